@@ -6,7 +6,7 @@ import { isProbe } from "../core/cib/operations/operation-result.js";
 import type { FencingRecord, OperationRecord } from "../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../core/model/names.js";
 import type { StatusModel } from "../status/model.js";
-import { describeDrain, listDrains } from "../status/resources/drains.js";
+import { listDrains, summarizeDrains } from "../status/resources/drains.js";
 import { fencingActionNoun } from "../status/text/fencing-lines.js";
 import { plainText } from "../status/text/lines.js";
 import { uncleanNodeLines } from "../status/text/node-lines.js";
@@ -25,7 +25,7 @@ export function progressTexts(status: StatusModel, successors: TakeoverPlacement
     ...fencing.map((record) => fencingText(record, now)),
     ...waitingTexts(status, fencing),
     ...(state.revision.files?.rollout?.files ?? []).map(({ path }) => `rolling out ${path}`),
-    ...listDrains(state).map(describeDrain),
+    ...summarizeDrains(listDrains(state)),
     ...operations,
   ];
   return texts.length > 0 || state.activity === "" ? texts : [state.activity];

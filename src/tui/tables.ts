@@ -173,9 +173,7 @@ function isProblem(label: Label | undefined): boolean {
 
 function serviceItems(services: readonly ServiceRow[], resources: readonly ResourceRow[]): Item[] {
   const byId = new Map(resources.map((row) => [row.id, row]));
-  const byState = (a: ServiceRow, b: ServiceRow) => Number(isProblem(b.state)) - Number(isProblem(a.state));
-  const rows = services.length > MAX_UNSORTED_RESOURCES ? services.toSorted(byState) : services;
-  return rows.flatMap((service) => {
+  return services.flatMap((service) => {
     const resource = byId.get(service.resource);
     return resource ? serviceItem(service, resource) : [];
   });

@@ -1,4 +1,6 @@
-import { primitiveId } from "../../core/model/names.js";
+import { at } from "../../core/model/collections.js";
+import { primitiveId, type ResourceId } from "../../core/model/names.js";
+import { groupRepetitions, likewise } from "../repetitions.js";
 import type { Subject } from "../text/lines.js";
 
 /** The headings of `crm cluster health`. */
@@ -24,6 +26,27 @@ export interface HealthProblem {
   readonly subject?: Subject;
   /** The cause and the next step, unless `text` has them: a clause, or complete sentences. `crm_mon -s` omits it. */
   readonly advice?: string;
+  /** Problems with the same `key` say the same about different resources. */
+  readonly pattern?: { readonly key: string; readonly resource: ResourceId };
+}
+
+/** Returns a problem that `foldRepetitions` may merge with those of other resources that have the same `facts`. */
+export function repeatable(problem: HealthProblem, resource: ResourceId, facts: readonly unknown[]): HealthProblem {
+  return { ...problem, pattern: { key: JSON.stringify([problem.critical, ...facts]), resource } };
+}
+
+/** Returns the problems for a screen. Of many with the same pattern, the first remains and names the others. */
+export function foldRepetitions(problems: readonly HealthProblem[]): HealthProblem[] {
+  return groupRepetitions(problems, (problem) => problem.pattern?.key ?? problem).map((group) => {
+    const first = at(group, 0);
+    const others = group.slice(1).flatMap(({ pattern }) => pattern?.resource ?? []);
+    return { ...first, text: likewise(first.text, others) };
+  });
+}
+
+/** Returns `LABEL: RESOURCE on NODES`, which is repeatable for the same label and nodes. */
+export function resourceWarning(label: string, resource: ResourceId, nodes: string): HealthProblem {
+  return repeatable(resourceProblem(`${label}: ${resource} on ${nodes}`, resource), resource, [label, nodes]);
 }
 
 export function advise(problem: HealthProblem, advice: string): HealthProblem {

@@ -7,6 +7,7 @@
 
 import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
+import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
 import { confirmedOffNodes } from "../../core/cib/membership/membership-config.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
 import { listSetups } from "../../core/cib/setups/setups.js";
@@ -47,11 +48,13 @@ import {
   clusterWarning,
   type HealthProblem,
   nodeProblem,
+  repeatable,
   resourceProblem,
+  resourceWarning,
   type Topic,
   withExplainAdvice,
 } from "./problem.js";
-import { describeReadinessProblem, readinessProblems } from "./readiness.js";
+import { describeReadinessProblem, type NodeReadinessProblem, readinessProblems } from "./readiness.js";
 import { type Explainer, serviceProblems } from "./service-problems.js";
 
 export interface Health {
@@ -254,12 +257,12 @@ function describeBans(model: StatusModel, bans: readonly FailureBan[]): HealthPr
   const nodes = bans.map((ban) => ban.node).join(" ");
   return isConflict
     ? advise(
-        resourceProblem(`address conflict: ${resource} on ${nodes}`, resource),
+        resourceWarning("address conflict", resource, nodes),
         "remove the address from the other host that answers for it; the cluster tries again by itself. " +
           `If that is a router with proxy ARP, run \`crm resource param ${primitiveId(resource)} set conflict_wait 0\``,
       )
     : advise(
-        resourceProblem(`banned resource: ${resource} on ${nodes}`, resource),
+        resourceWarning("banned resource", resource, nodes),
         failureAdvice(model, [resource]) ?? `it has failed there; run \`crm why ${primitiveId(resource)}\``,
       );
 }
@@ -300,10 +303,7 @@ function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>)
         ]
       : []),
     ...degraded.map(({ node, record: { resource, exitReason } }) =>
-      advise(
-        resourceProblem(`degraded resource: ${resource} on ${node}`, resource),
-        exitReason || `see the agent's log on ${node}`,
-      ),
+      advise(resourceWarning("degraded resource", resource, node), exitReason || `see the agent's log on ${node}`),
     ),
     ...(model.view.settings.options["maintenance-mode"]
       ? [
@@ -316,7 +316,7 @@ function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>)
     ...[...bansByResource.values()].map((each) => describeBans(model, each)),
     ...cliConstraints.map(({ resource, node, score }) =>
       advise(
-        resourceProblem(`${score < 0 ? "ban constraint" : "pinned resource"}: ${resource} on ${node}`, resource),
+        resourceWarning(score < 0 ? "ban constraint" : "pinned resource", resource, `${node}`),
         `to end that, run \`crm resource clear ${resource}\``,
       ),
     ),
@@ -328,10 +328,7 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
   const fencing = assessClusterFencing(model);
   const witness = witnessWarning(model.state);
   return [
-    ...about(
-      "readiness",
-      readinessProblems(model.view).map((problem) => nodeProblem(describeReadinessProblem(problem), problem.node)),
-    ),
+    ...about("readiness", readinessProblems(model.view).map(readinessWarning)),
     ...about(
       "fencing",
       fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)],
@@ -341,6 +338,12 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
     ...twoNodeWarnings(model).map(clusterWarning),
     ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
   ];
+}
+
+function readinessWarning(problem: NodeReadinessProblem): HealthProblem {
+  const { node, service, state } = problem;
+  const warning = nodeProblem(describeReadinessProblem(problem), node);
+  return service === WHOLE_NODE ? warning : repeatable(warning, service, ["readiness", node, state]);
 }
 
 /** A site is passive only while another one is active. That is known only for an automatic ticket. */

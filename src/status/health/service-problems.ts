@@ -22,7 +22,9 @@ import {
   clusterWarning,
   type HealthProblem,
   nodeProblem,
+  repeatable,
   resourceProblem,
+  resourceWarning,
   withExplainAdvice,
 } from "./problem.js";
 
@@ -48,7 +50,12 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
       .flatMap(instanceViews)
       .filter(applies)
       .map((each) => {
-        const problem = resourceProblem(`${label}: ${each.id}`, each.historyId, isCritical([each]));
+        const facts = [label, ...each.on.map(({ node }) => node)];
+        const problem = repeatable(
+          resourceProblem(`${label}: ${each.id}`, each.historyId, isCritical([each])),
+          each.id,
+          facts,
+        );
         const advice = failureAdvice(model, [each.historyId]);
         return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
       });
@@ -74,8 +81,9 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
         first?.kind === "address-probe" ? adviseOnProbe(model.view.input.configuration, first, first.node) : undefined;
       // The problem of the check has all its nodes, and its output.
       const check = checkBehind(service);
+      const problem = resourceProblem(`service ${state}: ${id} (${check?.text ?? cause})`, id, true);
       return advise(
-        resourceProblem(`service ${state}: ${id} (${check?.text ?? cause})`, id, true),
+        repeatable(problem, id, [state, first?.kind, check?.pattern?.key ?? first?.node]),
         cure ??
           check?.advice ??
           failureAdvice(
@@ -120,8 +128,9 @@ function stoppedResources(
     return [resourceProblem(text, stopped[0].id, isCritical(stopped.flatMap(({ missing }) => missing)))];
   }
   return stopped.map(({ id, missing }, index) => {
-    const problem = resourceProblem(`${label}: ${id}`, id, isCritical(missing));
     const failed = missing.map(({ historyId }) => historyId).filter((each) => banned.has(each));
+    const facts = [label, failed.length > 0];
+    const problem = repeatable(resourceProblem(`${label}: ${id}`, id, isCritical(missing)), id, facts);
     const advice =
       failureAdvice(model, failed) ?? (problem.critical && index < MAX_EXPLAINED ? explain?.(id) : undefined);
     return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
@@ -191,15 +200,12 @@ function checkProblems(model: StatusModel): HealthProblem[] {
   return [
     ...problemsOf(model, "check", checkId, (fault, nodes) =>
       advise(
-        resourceProblem(`failing check: ${fault.resource} on ${nodes}`, fault.resource),
+        resourceWarning("failing check", fault.resource, nodes),
         `${describeResult(fault)}; run \`crm why ${fault.resource}\``,
       ),
     ),
     ...problemsOf(model, "several-primaries", checkId, ({ resource }, nodes) =>
-      advise(
-        resourceProblem(`check passes on several nodes: ${resource} on ${nodes}`, resource),
-        "only one should be the primary",
-      ),
+      advise(resourceWarning("check passes on several nodes", resource, nodes), "only one should be the primary"),
     ),
   ];
 }

@@ -25,7 +25,7 @@ import { type TicketView, ticketViews } from "../cluster/tickets.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import { type Assessment, assessmentOf } from "../health/assessment.js";
 import { checkRows } from "../health/checks.js";
-import { checkHealth } from "../health/problems.js";
+import { checkHealth, findProblems } from "../health/problems.js";
 import { readinessProblems } from "../health/readiness.js";
 import type { Explainer } from "../health/service-problems.js";
 import type { StatusModel } from "../model.js";
@@ -56,7 +56,7 @@ function buildStatus(model: StatusModel, services: Assessment, explain: Explaine
     format: "quorate-status/1",
     time: isoTime(model.now),
     health: checkHealth(model, services),
-    verdict: buildVerdict(model, rows, services, explain),
+    verdict: buildVerdict(model, rows, services, findProblems(model, services, explain)),
     summary: summaryJson(model),
     quorum: quorumJson(state),
     nodes: view.nodes.map((node) => nodeJson(node, addressesHeldBy(node.name, rows), model)),

@@ -5,7 +5,7 @@ import { assessNodeFencing } from "../cluster/fencing-readiness.js";
 import { isUnreachable } from "../cluster/membership.js";
 import { nodeTone, plainPresence } from "../cluster/node-condition.js";
 import type { StatusModel } from "../model.js";
-import { describeDrain, listDrains } from "../resources/drains.js";
+import { listDrains, summarizeDrains } from "../resources/drains.js";
 import type { Label, LinkRow, NodeRow, ResourceRow } from "./schema.js";
 
 export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]): NodeRow[] {
@@ -27,7 +27,7 @@ export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]):
       votes: state.membership.nodes[name]?.votes ?? 0,
       resources: active.map(({ historyId }) => historyId),
       holds: addressesHeldBy(name, resources),
-      drains: drains.filter((drain) => drain.node === name).map(describeDrain),
+      drains: summarizeDrains(drains.filter((drain) => drain.node === name)),
       ...(links.length > 0 && { links: upCount(links.filter(({ up }) => up).length, links.length) }),
       ...(fencing && { fencing: { text: fencing.text, tone: fencing.style } }),
     };

@@ -9,6 +9,8 @@ import { formatVersion } from "../../core/cib/revisions/revision.js";
 import { clusterName } from "../cluster/cluster-name.js";
 import { assessmentOf } from "../health/assessment.js";
 import { checkRows } from "../health/checks.js";
+import { foldRepetitions } from "../health/problem.js";
+import { findProblems } from "../health/problems.js";
 import type { StatusModel } from "../model.js";
 import { backendRows, serverRows } from "./backend-rows.js";
 import { fileRows } from "./file-rows.js";
@@ -26,6 +28,7 @@ export function buildOverview(model: StatusModel): Overview {
   const { state, now } = model;
   const services = assessmentOf(model);
   const resources = resourceRows(model, services);
+  const problems = findProblems(model, services, stopExplainer(model));
   return {
     cluster: clusterName(state),
     self: state.self,
@@ -34,8 +37,8 @@ export function buildOverview(model: StatusModel): Overview {
     quorum: state.quorumNote,
     revision: formatVersion(state.revision.version),
     time: now,
-    verdict: buildVerdict(model, resources, services, stopExplainer(model)),
-    services: serviceRows(model, resources, services),
+    verdict: buildVerdict(model, resources, services, foldRepetitions(problems)),
+    services: serviceRows(model, resources, services, problems),
     checks: checkRows(model),
     nodes: nodeRows(model, resources),
     links: linkRows(model),

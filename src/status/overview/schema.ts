@@ -38,7 +38,7 @@ export interface NodeRow {
   readonly resources: readonly string[];
   /** The service addresses that the node answers for. */
   readonly holds: readonly string[];
-  /** One sentence for each address that has left the node, but still has connections there. */
+  /** Sentences about the addresses that have left the node, but still have connections there. */
   readonly drains: readonly string[];
   /** The links from `self`, for example `1/2 up`. Absent for that node itself. */
   readonly links?: Label;

@@ -9,17 +9,24 @@ import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
 import { unprobedServices } from "../health/address-probe.js";
 import type { Assessment } from "../health/assessment.js";
+import type { HealthProblem } from "../health/problem.js";
 import type { StatusModel } from "../model.js";
 import type { Label, ResourceRow, ServiceRow, Tone } from "./schema.js";
+import { serviceRanker } from "./service-order.js";
 
 const TONES: Partial<Record<ServiceAssessment["state"], Tone>> = { up: "good", passive: "quiet", down: "bad" };
 
-/** The assessment omits a service that the user has stopped, but the table lists it. */
+/**
+ * Returns the rows with the worst problems first, and otherwise in configuration order. The assessment omits a service that
+ * the user has stopped, but the table lists it.
+ */
 export function serviceRows(
-  { view }: StatusModel,
+  model: StatusModel,
   resources: readonly ResourceRow[],
   services: Assessment,
+  problems: readonly HealthProblem[],
 ): ServiceRow[] {
+  const { view } = model;
   const setups = listSetups(view.input.configuration);
   const setupOf = ({ id }: ResourceSettings) => setups.find((setup) => setup.resources.some((each) => each.id === id));
   const assessments = new Map(services.map((service) => [service.id, service]));
@@ -30,8 +37,13 @@ export function serviceRows(
   );
   // The IPv4 and IPv6 addresses of a set-up share a row. A proxy that has lost its address is not that service.
   const byName = groupBy(roots, (root) => (root.kind === "clone" ? undefined : setupOf(root)?.name) ?? root.id);
-  return [...byName].map(([name, members]) => {
+  const rankOf = serviceRanker(model, problems);
+  const ranked = [...byName].map(([name, members]) => {
     const assessed = members.flatMap(({ id }) => assessments.get(id) ?? []);
+    return { name, members, assessed, rank: rankOf(assessed) };
+  });
+  ranked.sort((a, b) => a.rank - b.rank);
+  return ranked.map(({ name, members, assessed }) => {
     const own = members.flatMap(primitivesIn);
     const parts = assessed.length > 0 ? assessed.flatMap((service) => service.parts) : own;
     // An address that follows another service does not take that service's address into its row.

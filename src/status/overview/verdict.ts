@@ -8,7 +8,8 @@ import { isImpaired } from "../../core/services/assessment.js";
 import { describeFaults, listNames } from "../../core/services/faults.js";
 import { missingTickets } from "../cluster/tickets.js";
 import { type Assessment, describeRedundancy, essentialServices } from "../health/assessment.js";
-import { findProblems, healthLevel } from "../health/problems.js";
+import type { HealthProblem } from "../health/problem.js";
+import { healthLevel } from "../health/problems.js";
 import type { Explainer } from "../health/service-problems.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
 import { pluralize } from "../text/lines.js";
@@ -20,9 +21,9 @@ export function buildVerdict(
   model: StatusModel,
   resources: readonly ResourceRow[],
   services: Assessment,
-  explain: Explainer | undefined,
+  found: readonly HealthProblem[],
 ): Verdict {
-  const problems = findProblems(model, services, explain).map(({ topic: _, ...problem }) => problem);
+  const problems = found.map(({ topic: _, pattern: __, ...problem }) => problem);
   const service = withMissingTickets(serviceVerdict(model, resources, services), model);
   const redundancy = describeRedundancy(model, services);
   return { level: healthLevel(problems, redundancy), service, redundancy, problems };

@@ -1,18 +1,25 @@
 /** Says which resources the cluster would not recover, because an administrator has told it to leave them alone. */
+
+import { at } from "../../core/model/collections.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
+import { primitivesIn, type ResourceSettings } from "../../core/scheduler/resolve/settings.js";
 import type { StatusModel } from "../model.js";
+import { groupRepetitions, likewise } from "../repetitions.js";
 
 /** With `ids`, covers only these primitives. Maintenance of the whole cluster is a problem of its own (health.ts). */
 export function maintenanceNotes({ view: { settings } }: StatusModel, ids?: readonly ResourceId[]): string[] {
   if (settings.options["maintenance-mode"]) return [];
-  return settings.resources.flatMap((root) => {
+  const resources = settings.resources.flatMap((root): readonly ResourceSettings[] => {
     const unmanaged = primitivesIn(root).filter(({ id, managed }) => !managed && (!ids || ids.includes(id)));
     if (unmanaged.length === 0) return [];
-    return (root.managed ? unmanaged : [root]).map(({ id, maintenance }) =>
-      maintenance
-        ? `${id} is in maintenance, so it is not recovered; to end that, run \`crm resource maintenance ${id} off\``
-        : `${id} is unmanaged, so it is not recovered; to end that, run \`crm resource manage ${id}\``,
-    );
+    return root.managed ? unmanaged : [root];
+  });
+  return groupRepetitions(resources, ({ maintenance }) => maintenance).map((group) => {
+    const { id, maintenance } = at(group, 0);
+    const others = group.slice(1).map((each) => each.id);
+    const note = maintenance
+      ? `${id} is in maintenance, so it is not recovered; to end that, run \`crm resource maintenance ${id} off\``
+      : `${id} is unmanaged, so it is not recovered; to end that, run \`crm resource manage ${id}\``;
+    return likewise(note, others);
   });
 }

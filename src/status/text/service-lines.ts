@@ -8,7 +8,7 @@ import type { StatusModel } from "../model.js";
 import { buildOverview } from "../overview/overview.js";
 import type { Overview, ServiceRow } from "../overview/schema.js";
 import { abbreviateAddresses } from "../overview/service-rows.js";
-import { describeDrain, listDrains } from "../resources/drains.js";
+import { listDrains, summarizeDrains } from "../resources/drains.js";
 import { maintenanceNotes } from "../resources/maintenance.js";
 import { joinSections, type Line, line, pluralize, type Span, styled } from "./lines.js";
 import { levelSpan } from "./verdict-lines.js";
@@ -71,7 +71,7 @@ function notes(model: StatusModel, { servers }: Overview): string[] {
   return [
     ...maintenanceNotes(model),
     ...splitRisk(model),
-    ...listDrains(model.state).map(describeDrain),
+    ...summarizeDrains(listDrains(model.state)),
     ...servers.flatMap(({ backend, server, state, status }) =>
       state === "ready" ? [] : `server ${backend}/${server}: ${status.text}`,
     ),
