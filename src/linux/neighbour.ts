@@ -19,11 +19,7 @@ import { readSetting } from "./sysctl.js";
  * Returns the targets for which another host answers within `waitMs`. The kernel resolves them afresh, so this works
  * on every type of interface. It leaves no cache entry behind. A target that cannot be probed counts as unanswered.
  */
-export async function probeNeighbours(
-  targets: readonly Neighbour[],
-  waitMs: number,
-  signal?: AbortSignal,
-): Promise<NeighbourEntry[]> {
+export async function probeNeighbours(targets: readonly Neighbour[], waitMs: number): Promise<NeighbourEntry[]> {
   if (targets.length === 0) return [];
   const kernel = sharedSocket(NETLINK_ROUTE);
   // This probe resets entries that a running one has yet to read.
@@ -33,7 +29,7 @@ export async function probeNeighbours(
   const probe: RunningProbe = { wanted: new Set(targets.map(keyOf)), answers: new Map() };
   runningProbes.add(probe);
   try {
-    await delay(waitMs, undefined, signal && { signal });
+    await delay(waitMs);
     collectAnswers();
     return [...probe.answers.values()];
   } finally {

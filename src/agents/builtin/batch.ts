@@ -24,3 +24,31 @@ export function batched<Request, Result>(
     return result;
   };
 }
+
+const MAX_REUSE_MS = 5;
+
+/**
+ * Returns a function that shares a result of `read` among the callers that one batch has resumed, for at most 5 ms. It is
+ * for a reading that must directly precede its use: no timer, message or other event is handled in between.
+ */
+export function sharedWithinBatch<Result>(read: () => Result): () => Result {
+  let last: { readonly result: Result; readonly at: number } | undefined;
+  return () => {
+    if (last && performance.now() - last.at < MAX_REUSE_MS) return last.result;
+    last = { result: read(), at: performance.now() };
+    process.nextTick(() => {
+      last = undefined;
+    });
+    return last.result;
+  };
+}
+
+/** Settles like `shared`, but rejects as soon as `signal` aborts. The work continues for the rest of the batch. */
+export function unlessAborted<Result>(shared: Promise<Result>, signal: AbortSignal): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal.reason);
+    if (signal.aborted) abort();
+    signal.addEventListener("abort", abort);
+    void shared.then(resolve, reject).finally(() => signal.removeEventListener("abort", abort));
+  });
+}

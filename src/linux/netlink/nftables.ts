@@ -38,13 +38,18 @@ const MESSAGES = {
   getTable: 1,
   deleteTable: 2,
   newChain: 3,
+  getChain: 4,
+  deleteChain: 5,
   newRule: 6,
   deleteRule: 8,
   newSet: 9,
+  getSet: 10,
+  deleteSet: 11,
   newElements: 12,
   getElements: 13,
   deleteElements: 14,
   getObject: 19,
+  deleteObject: 20,
 } as const;
 
 type Command = keyof typeof MESSAGES;
@@ -57,12 +62,13 @@ const RULE = { chain: 2, expressions: 4 };
 const SET = { name: 2, flags: 3, keyType: 4, keyLength: 5, id: 10 };
 const ELEMENT_LIST = { set: 2, elements: 3 };
 const ELEMENT = { key: 1, timeout: 4 };
-const OBJECT = { type: 3, data: 4 };
+const OBJECT = { name: 2, type: 3, data: 4 };
 const LIST_ELEMENT = 1;
 const DATA_VALUE = 1;
 const COUNTER_PACKETS = 2;
 
 const NO_FLAGS = 0;
+const NLM_F_NONREC = 0x100;
 const NFT_TABLE_F_OWNER = 2;
 const NFT_SET_TIMEOUT = 0x10;
 const NFT_OBJECT_COUNTER = 1;
@@ -111,6 +117,39 @@ export function addTable(table: Table, isOwned = false): Message {
 /** Adding the table first makes the deletion succeed if it does not exist. */
 export function deleteTable(table: Table): Message[] {
   return [addTable(table), command("deleteTable", NO_FLAGS, table)];
+}
+
+/** Fails with EBUSY if the table contains anything. */
+export function deleteEmptyTable(table: Table): Message {
+  return command("deleteTable", NLM_F_NONREC, table);
+}
+
+/** A chain, set or counter. */
+export interface TableMember {
+  readonly name: string;
+  /** The command that deletes it. It fails with EBUSY while a rule refers to the member. */
+  readonly remove: () => Message;
+}
+
+const MEMBER_KINDS = {
+  chain: { get: "getChain", remove: "deleteChain", nameType: CHAIN.name },
+  set: { get: "getSet", remove: "deleteSet", nameType: SET.name },
+  counter: { get: "getObject", remove: "deleteObject", nameType: OBJECT.name },
+} as const;
+
+/** Lists the members of one kind, in the order of their creation. A table that does not exist has none. */
+export function tableMembers(table: Table, kind: keyof typeof MEMBER_KINDS): Dump<TableMember> {
+  const { get, remove, nameType } = MEMBER_KINDS[kind];
+  const objectType = kind === "counter" ? [numberAttribute(OBJECT.type, NFT_OBJECT_COUNTER)] : [];
+  return {
+    request: dumpRequest(get, FAMILIES[table.family]),
+    decode: (payload) => {
+      const attributes = new Attributes(payload, HEADER_BYTES);
+      if (decodeString(attributes.require(TABLE.name)) !== table.name) return undefined;
+      const name = decodeString(attributes.require(nameType));
+      return { name, remove: () => command(remove, NO_FLAGS, table, textAttribute(nameType, name), ...objectType) };
+    },
+  };
 }
 
 /** The key is the concatenation of `types`. */
@@ -237,13 +276,14 @@ function decodeKeys(payload: Buffer): Buffer[] {
 }
 
 /** The named counters of all tables. */
-export const COUNTERS: Dump<{ readonly table: string; readonly packets: number }> = {
+export const COUNTERS: Dump<{ readonly table: string; readonly name: string; readonly packets: number }> = {
   request: dumpRequest("getObject", NFPROTO_UNSPEC),
   decode: (payload) => {
     const attributes = new Attributes(payload, HEADER_BYTES);
     if (attributes.require(OBJECT.type).readUInt32BE() !== NFT_OBJECT_COUNTER) return undefined;
     const packets = attributes.nested(OBJECT.data).require(COUNTER_PACKETS).readBigUInt64BE();
-    return { table: decodeString(attributes.require(TABLE.name)), packets: Number(packets) };
+    const name = decodeString(attributes.require(OBJECT.name));
+    return { table: decodeString(attributes.require(TABLE.name)), name, packets: Number(packets) };
   },
 };
 

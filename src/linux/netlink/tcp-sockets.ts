@@ -100,7 +100,7 @@ export function tcpSockets(family: Family, query: SocketQuery): Dump<TcpSocket> 
       if (quota.isSpent(uid)) return undefined;
       const address = decodeAddress(family, payload, 8);
       const port = payload.readUInt16BE(4);
-      const state = STATES[payload.readUInt8(1) - 1];
+      const state = decodeState(payload);
       if (!state || addresses?.has(address) === false) return undefined;
       if (ranges?.some(([first, last]) => first <= port && port <= last) === false) return undefined;
       const peer = { address: decodeAddress(family, payload, 24), port: payload.readUInt16BE(6) };
@@ -122,8 +122,13 @@ export function tcpSockets(family: Family, query: SocketQuery): Dump<TcpSocket> 
   };
 }
 
+/** Returns the state of a socket in a dump of `tcpSockets`. */
+export function decodeState(payload: Buffer): TcpState | undefined {
+  return STATES[payload.readUInt8(1) - 1];
+}
+
 /** Keeps one user's sockets from crowding out another's. The total matters because a user can have subordinate ids. */
-class UserQuota {
+export class UserQuota {
   private readonly counts = new Map<number, number>();
   private total = 0;
 

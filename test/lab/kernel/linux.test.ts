@@ -1,4 +1,5 @@
 /** Tests src/linux against the real kernel, in the lab's own network namespace. `ip` and `nft` make the changes. */
+
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -10,15 +11,10 @@ import { runOrFail } from "../../../lab/common/command.js";
 import { isRealRoot } from "../../../lab/common/debian-package.js";
 import { type Machine, macAddress } from "../../../lab/namespaces/machine.js";
 import { removeOrphanedDrains } from "../../../src/agents/builtin/vip/handover/leftovers.js";
+import { listListeners, measureUsage } from "../../../src/agents/builtin/vip/handover/move-listings.js";
 import { addRoutes } from "../../../src/agents/builtin/vip/handover/routes.js";
 import { relayRules } from "../../../src/agents/builtin/vip/handover/rules.js";
-import {
-  listBusyListeners,
-  listListeners,
-  listSockets,
-  listTranslated,
-  resetConnections,
-} from "../../../src/agents/builtin/vip/handover/sockets.js";
+import { listSockets, listTranslated, resetConnections } from "../../../src/agents/builtin/vip/handover/sockets.js";
 import { Network } from "../../../src/agents/builtin/vip/network.js";
 import { NetworkProber } from "../../../src/daemon/executor/network-probe.js";
 import { mayBeUp } from "../../../src/daemon/links/machine-probe.js";
@@ -197,11 +193,11 @@ await inLab(import.meta.url, () => {
         await once(child.stdout, "data");
       };
       await Promise.all([listen(65534, 10_000, 500), listen(1000, 20_000, 1), listen(0, 30_000, 100)]);
-      const listeners = listListeners(["198.18.0.2"]);
+      const listeners = await listListeners(["198.18.0.2"]);
       const count = (prefix: string) => listeners.filter((each) => each.startsWith(`198.18.0.2 ${prefix}`)).length;
       assert.deepEqual(["10", "20", "30"].map(count), [32, 1, 100]);
       assert.deepEqual(
-        listBusyListeners(["198.18.0.2"]).filter((each) => / [12]0...$/.test(each)),
+        (await measureUsage(["198.18.0.2"])).busyListeners.filter((each) => / [12]0...$/.test(each)),
         [],
       );
     });
@@ -225,14 +221,14 @@ await inLab(import.meta.url, () => {
         for (const server of servers) server.close();
       });
       await eventually("all are connected", () => assert.equal(accepted.length, 4));
-      const listeners = listListeners(["198.18.0.2", "2001:2::2"]).filter((each) => / 800.$/.test(each));
+      const listeners = (await listListeners(["198.18.0.2", "2001:2::2"])).filter((each) => / 800.$/.test(each));
       assert.deepEqual(listeners.toSorted(), ["198.18.0.2 8001", "2001:2::2 8001", "2001:2::2 8002"]);
       assert.deepEqual(listSockets(["198.18.0.2"]).connections.toSorted(), [
         "198.18.0.2 8001 198.19.9.2 4001",
         "198.18.0.2 8001 198.19.9.2 4002",
       ]);
       assert.deepEqual(listTranslated(["198.18.0.2"]), ["198.18.0.2 80 198.19.9.2 4002"]);
-      assert.ok(listBusyListeners(["198.18.0.2"]).includes("198.18.0.2 80"));
+      assert.ok((await measureUsage(["198.18.0.2"])).busyListeners.includes("198.18.0.2 80"));
       for (const socket of [...clients, ...accepted]) socket.on("error", () => undefined);
       // A container's socket cannot be aborted, so connection tracking sees no reset.
       await runOrFail([

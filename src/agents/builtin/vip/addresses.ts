@@ -1,6 +1,10 @@
 /** Places, adds and removes the addresses of `vip` and `routed-vip`. Each step handles all of them in one batch. */
+
+import { readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { LOOPBACK_PROBLEM } from "../../../core/cib/addresses/address-agents.js";
+import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, AF_INET6, familyOf, hostPrefix, isInNetwork } from "../../../linux/inet.js";
@@ -11,7 +15,8 @@ import { LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
 import { routes } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
 import { ensureSetting, readSetting } from "../../../linux/sysctl.js";
-import { AgentFailure, notConfigured } from "../agent.js";
+import { type AgentCall, AgentFailure, notConfigured, readIfPresent } from "../agent.js";
+import { batched, unlessAborted } from "../batch.js";
 import type { Assignment, Network, PresentAddress } from "./network.js";
 import type { VipSettings } from "./settings.js";
 
@@ -70,9 +75,33 @@ export function watchLines(present: readonly Assignment[]): string[] {
   return present.map(({ link, address, prefix }) => `address ${link.name} ${address} ${prefix}`);
 }
 
+/** Returns the addresses of all resources on this node, or undefined outside a cluster. */
+export async function readWatchedAddresses({ environment }: AgentCall): Promise<ReadonlySet<string> | undefined> {
+  return environment.QUORATE_WATCH ? readWatchFiles(dirname(environment.QUORATE_WATCH)) : undefined;
+}
+
+const readWatchFiles = batched((directories: readonly string[]) => {
+  const files = [...new Set(directories)].flatMap((each) => readdirSync(each).map((name) => join(each, name)));
+  return new Set(files.flatMap((file) => readIfPresent(file).split(/\s+/)));
+});
+
+/** Starts one probe for each length of wait. */
+const startProbes = batched((requests: readonly { wanted: readonly Assignment[]; waitMs: Millis }[]) => {
+  const probes = [...groupBy(requests, ({ waitMs }) => waitMs)].map(([waitMs, group]) => {
+    const targets = group.flatMap(({ wanted }) => wanted);
+    return [waitMs, probeNeighbours(targets, waitMs)] as const;
+  });
+  return new Map(probes);
+});
+
 /** Fails if another host answers for one of the addresses within `waitMs`. */
 export async function requireNoConflict(wanted: readonly Assignment[], waitMs: Millis, signal: AbortSignal) {
-  const [conflict] = waitMs > 0 ? await probeNeighbours(wanted, waitMs, signal) : [];
+  if (waitMs <= 0 || wanted.length === 0) return;
+  const probe = startProbes({ wanted, waitMs }).then((probes) => probes.get(waitMs) ?? []);
+  const answers = await unlessAborted(probe, signal);
+  const conflict = answers.find(({ index, address }) =>
+    wanted.some((own) => own.index === index && own.address === address),
+  );
   if (!conflict) return;
   const { address, hardwareAddress } = conflict;
   const reason = `${address} is in use by another host, ${hardwareAddress}: remove the address from that host, or set conflict_wait=0 if it is a router with proxy ARP`;
@@ -102,14 +131,15 @@ function addFailure({ address, prefix, link }: Assignment, error: SystemError): 
     : new AgentFailure(OcfRc.error, `cannot add ${address}/${prefix} to ${link.name}: ${error.message}`);
 }
 
+const listLocalIpv6Routes = batched<void, ReadonlySet<string>>(() => {
+  const local = sharedSocket(NETLINK_ROUTE).dump(routes(AF_INET6, "local"));
+  return new Set(local.map((route) => route.destination));
+});
+
 /** The kernel adds the local route of an IPv6 address a moment later. Packets that arrive before that are lost. */
 async function waitForIpv6Routes(added: readonly Assignment[]): Promise<void> {
   for (let attempt = 0; added.length > 0 && attempt < IPV6_ROUTE_ATTEMPTS; attempt++) {
-    const local = new Set(
-      sharedSocket(NETLINK_ROUTE)
-        .dump(routes(AF_INET6, "local"))
-        .map((route) => route.destination),
-    );
+    const local = await listLocalIpv6Routes();
     if (added.every(({ address }) => local.has(address))) return;
     await delay(1);
   }

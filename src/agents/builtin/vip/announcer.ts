@@ -8,13 +8,15 @@
  * Never: an address is announced after it was removed, or after its lease has ended. Gratuitous ARP bypasses the lease
  * gate, so the gate is read before each announcement.
  */
+
 import { deepEqual } from "../../../core/model/deep-equal.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { announceAddresses } from "../../../linux/neighbour.js";
 import { listTcpSockets } from "../../../linux/netlink/tcp-sockets.js";
+import { sharedWithinBatch } from "../batch.js";
 import { isSilenced } from "./gate.js";
-import { type Assignment, Network } from "./network.js";
+import { type Assignment, readNetwork } from "./network.js";
 import type { VipSettings } from "./settings.js";
 
 /** The pauses before the repetitions, which follow the first announcement after 1, 5 and 30 seconds. */
@@ -26,7 +28,11 @@ const MAX_WAIT_MS: Millis = 1000;
 const MIN_PERIOD_MS = 1000;
 const MAX_PERIOD_MS = 86_400_000;
 
+/** Returns the addresses to announce. Throws if the kernel cannot list them. */
+type FindPresent = () => readonly Assignment[];
+
 export class Announcer {
+  private cancellations = 0;
   private timer: NodeJS.Timeout | undefined;
   private periodic: { readonly settings: VipSettings; readonly timer: NodeJS.Timeout } | undefined;
 
@@ -47,30 +53,43 @@ export class Announcer {
     this.periodic = undefined;
     if (settings.announceIntervalMs === 0) return;
     const periodMs = Math.min(Math.max(settings.announceIntervalMs, MIN_PERIOD_MS), MAX_PERIOD_MS);
-    const timer = setInterval(() => attempt(() => send(findPresent(settings), settings)), periodMs).unref();
+    const timer = setInterval(() => this.sendAgain(settings), periodMs).unref();
     this.periodic = { settings, timer };
   }
 
   cancel(): void {
+    this.cancellations++;
     clearTimeout(this.timer);
     clearInterval(this.periodic?.timer);
     this.periodic = undefined;
   }
 
-  private sendFirst(find: () => readonly Assignment[], settings: VipSettings, ports: readonly number[], until: Millis) {
+  private sendFirst(find: FindPresent, settings: VipSettings, ports: readonly number[], until: Millis) {
     const mayWait = performance.now() < until;
     const outcome = attempt(() => (!mayWait || haveListeners(ports)) && send(find(), settings));
+    const retry = () => this.withAddresses(settings, (current) => this.sendFirst(current, settings, ports, until));
     if (outcome.isComplete || !mayWait) this.repeat(settings, PAUSES_MS);
-    else this.timer = setTimeout(() => this.sendFirst(() => findPresent(settings), settings, ports, until), POLL_MS);
+    else this.timer = setTimeout(retry, POLL_MS);
     return outcome.problem;
   }
 
   private repeat(settings: VipSettings, [pauseMs, ...later]: readonly Millis[]): void {
     if (pauseMs === undefined) return;
     this.timer = setTimeout(() => {
-      attempt(() => send(findPresent(settings), settings));
+      this.sendAgain(settings);
       this.repeat(settings, later);
     }, pauseMs);
+  }
+
+  private sendAgain(settings: VipSettings): void {
+    void this.withAddresses(settings, (find) => attempt(() => send(find(), settings)));
+  }
+
+  /** Resources that have started together also repeat their announcements together, so they share the listing. */
+  private async withAddresses(settings: VipSettings, announce: (find: FindPresent) => void): Promise<void> {
+    const { cancellations } = this;
+    const network = await readNetwork();
+    if (cancellations === this.cancellations) announce(() => network.ownCopies(settings.addresses, settings));
   }
 }
 
@@ -83,13 +102,15 @@ function attempt(announce: () => boolean): { readonly isComplete: boolean; reado
   }
 }
 
-function findPresent(settings: VipSettings): readonly Assignment[] {
-  return new Network().ownCopies(settings.addresses, settings);
-}
+const knownListeningPorts = sharedWithinBatch(() => new Map<number, boolean>());
 
 function haveListeners(ports: readonly number[]): boolean {
-  const listening = listTcpSockets({ states: ["listening"], ports, maxPerUser: 256 });
-  return ports.every((port) => listening.some(({ local }) => local.port === port));
+  const known = knownListeningPorts();
+  const unknown = ports.filter((port) => !known.has(port));
+  const listening = listTcpSockets({ states: ["listening"], ports: unknown, maxPerUser: 256 });
+  for (const port of unknown) known.set(port, false);
+  for (const { local } of listening) known.set(local.port, true);
+  return ports.every((port) => known.get(port));
 }
 
 /** Returns false, and sends nothing, if the gate is closed. It opens and closes for all addresses of a resource. */

@@ -1,8 +1,10 @@
 /** Reads the lease gate, which the daemon maintains (docs/internals/lease-gate.md). */
+
 import { AF_INET, AF_INET6, addressBytes, type Family } from "../../../linux/inet.js";
 import { SystemError } from "../../../linux/libc.js";
 import { setKeys, tableNames } from "../../../linux/netlink/nftables.js";
 import { type Dump, NETLINK_NETFILTER, sharedSocket } from "../../../linux/netlink/socket.js";
+import { sharedWithinBatch } from "../batch.js";
 
 /** The names of all the gate's tables begin with this. */
 export const GATE_TABLE = "quorate-lease";
@@ -32,20 +34,26 @@ export function gateKey(address: string, nic?: string): Buffer {
 
 /** Whether the lease of one of the addresses has ended, so that another node may have it. */
 export function isSilenced(places: readonly { readonly address: string; readonly nic: string }[]): boolean {
-  const hex = (keys: readonly Buffer[]) => keys.map((key) => key.toString("hex"));
-  const own = new Set(hex(places.flatMap(({ address, nic }) => [gateKey(address), gateKey(address, nic)])));
-  const tables = list(tableNames("inet")).filter((name) => name.startsWith(GATE_TABLE));
-  return tables.some((name) =>
-    GATE_SCOPES.some((scope) => {
-      const members = (set: "guarded" | "open") =>
-        hex(list(setKeys({ family: "inet", name }, gateSet(set, scope))).flat());
-      // `open` is read last, because it is the one that changes by itself.
-      const guarded = members("guarded").filter((key) => own.has(key));
-      const open = new Set(guarded.length > 0 ? members("open") : []);
-      return guarded.some((key) => !open.has(key));
-    }),
-  );
+  const keys = toHex(places.flatMap(({ address, nic }) => [gateKey(address), gateKey(address, nic)]));
+  const silenced = readSilencedKeys();
+  return keys.some((key) => silenced.has(key));
 }
+
+const readSilencedKeys = sharedWithinBatch(() => {
+  const tables = list(tableNames("inet")).filter((name) => name.startsWith(GATE_TABLE));
+  return new Set(tables.flatMap((name) => GATE_SCOPES.flatMap((scope) => listSilencedKeys(name, scope))));
+});
+
+function listSilencedKeys(name: string, scope: GateScope): string[] {
+  const members = (set: "guarded" | "open") =>
+    toHex(list(setKeys({ family: "inet", name }, gateSet(set, scope))).flat());
+  // `open` is read last, because it is the one that changes by itself.
+  const guarded = members("guarded");
+  const open = new Set(guarded.length > 0 ? members("open") : []);
+  return guarded.filter((key) => !open.has(key));
+}
+
+const toHex = (keys: readonly Buffer[]) => keys.map((key) => key.toString("hex"));
 
 /** These errors mean that a table has just been removed, or that this kernel has no gate. */
 const ABSENT = ["ENOENT", "EPROTONOSUPPORT", "EOPNOTSUPP", "ENOTSUP", "EINVAL"];

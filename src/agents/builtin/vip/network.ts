@@ -1,9 +1,11 @@
 /** This node's interfaces, addresses and routes at one moment. Each is listed once, when it is first needed. */
+
 import { type Family, familyOf, hostPrefix, isInNetwork } from "../../../linux/inet.js";
 import { ADDRESSES, type ListedAddress } from "../../../linux/netlink/addresses.js";
 import { LINKS, type Link, LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
 import { MAIN_TABLE, type Route, routes } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
+import { batched } from "../batch.js";
 import type { VipSettings } from "./settings.js";
 
 /** An address, with the interface that has it or should have it. */
@@ -124,3 +126,6 @@ export class Network {
     return listed;
   }
 }
+
+/** Resolves with a `Network` that concurrent actions share. It shows every change that was made before the call. */
+export const readNetwork = batched<void, Network>(() => new Network());

@@ -8,14 +8,14 @@ import { readSetting } from "../../../linux/sysctl.js";
 import { type AgentCall, AgentFailure } from "../agent.js";
 import { assign, requireNoConflict } from "./addresses.js";
 import { runNft } from "./handover/nft.js";
-import { type Assignment, Network } from "./network.js";
+import { type Assignment, type Network, readNetwork } from "./network.js";
 import { parseAddresses, type VipSettings } from "./settings.js";
 
 /** Unlike a start, the check of a proposed address delays nobody. */
 const PROPOSAL_WAIT_MS: Millis = 500;
 
 export async function checkReadiness(call: AgentCall, settings: VipSettings): Promise<void> {
-  const network = new Network();
+  const network = await readNetwork();
   for (const each of assign(network, settings)) checkInterface(each);
   if (!hasCapability("CAP_NET_ADMIN"))
     throw new AgentFailure(OcfRc.insufficientPrivileges, `addresses cannot be added ${without("CAP_NET_ADMIN")}`);

@@ -1,29 +1,17 @@
-/**
- * ocf:quorate:vip: virtual IP addresses that are active on one node at a time.
- *
- * `monitor` succeeds if all addresses are on their interfaces and those are up with a carrier, reports "not running" if
- * none is present, and fails otherwise. An address on a dead interface is a failure: it would return with the
- * interface, so it must be removed before another node adds it. `stop` removes the addresses even if the agent did
- * not add them. No action touches a copy on another interface (`Network.ownCopies`).
- *
- * Active addresses are listed in the watch file. quorated runs `start` when one disappears, and `announce` when the
- * network recovers. For planned moves and the reset of a failed node's connections, see docs/internals/handover.md.
- */
-import { readdirSync } from "node:fs";
-import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { PREVIOUS_ADDRESSES } from "../../../core/cib/addresses/address-operations.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, familyOf, isInNetwork } from "../../../linux/inet.js";
 import { readSetting } from "../../../linux/sysctl.js";
 import { awaitLease } from "../../lease-deadline.js";
-import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent } from "../agent.js";
+import { type AgentCall, AgentFailure, type BuiltInAgent } from "../agent.js";
 import {
   addAddresses,
   assign,
   keepOutOfArpRequests,
   keepSecondaries,
   linkProblem,
+  readWatchedAddresses,
   removeAddresses,
   requireNoConflict,
   requireUsable,
@@ -35,7 +23,7 @@ import { tickleUnforwardedClients } from "./handover/local-clients.js";
 import { acceptAddresses, releaseAddresses, silenceLoopback } from "./handover/moves.js";
 import { RECORDER, recordAllConnections, resetRecordedClients } from "./handover/recorded-connections.js";
 import { abortLocalClients } from "./handover/sockets.js";
-import { type Assignment, Network, type PresentAddress } from "./network.js";
+import { type Assignment, Network, type PresentAddress, readNetwork } from "./network.js";
 import { checkReadiness } from "./readiness.js";
 import { parseAddresses, readSettings, type VipSettings } from "./settings.js";
 
@@ -63,7 +51,7 @@ export class VipAgent implements BuiltInAgent {
       case "migrate_from":
         return this.withoutDrainProcess(call, () => this.migrateFrom(call, settings));
       case "announce":
-        return this.announce(call, settings, new Network().ownCopies(settings.addresses, settings));
+        return this.announce(call, settings, (await readNetwork()).ownCopies(settings.addresses, settings));
       case "ready":
         // No monitor runs on the old holder, so only this action can replace a drain process that has died there.
         if (!call.proposal.isStrict) this.drain.resume(call);
@@ -93,7 +81,7 @@ export class VipAgent implements BuiltInAgent {
   }
 
   private async start(call: AgentCall, settings: VipSettings): Promise<void> {
-    const plan = planStart(call, settings);
+    const plan = await planStart(call, settings);
     await requireNoConflict(plan.missing, settings.conflictWaitMs, call.signal);
     await this.activate(call, settings, plan);
     resetRecordedClients(call);
@@ -104,10 +92,10 @@ export class VipAgent implements BuiltInAgent {
     const dropped = parseAddresses(call.parameter(PREVIOUS_ADDRESSES)).filter(
       (each) => !settings.addresses.includes(each),
     );
-    const network = new Network();
+    const network = await readNetwork();
     silenceLoopback(call, dropped, network);
     remove(call, network.ownCopies(dropped, settings));
-    const plan = planStart(call, settings);
+    const plan = await planStart(call, settings);
     // A renewal of the lease adds every address that the file lists, and the activation may end without writing it.
     call.writeWatchFile(watchLines(plan.kept));
     await requireNoConflict(plan.missing, settings.conflictWaitMs, call.signal);
@@ -115,7 +103,7 @@ export class VipAgent implements BuiltInAgent {
   }
 
   private async migrateFrom(call: AgentCall, settings: VipSettings): Promise<void> {
-    const plan = planStart(call, settings);
+    const plan = await planStart(call, settings);
     // New connections are waiting, so the probe runs while the forwarding rules are loaded.
     const probe = requireNoConflict(plan.missing, settings.conflictWaitMs, call.signal);
     const [accepted, probed] = await Promise.allSettled([
@@ -145,7 +133,7 @@ export class VipAgent implements BuiltInAgent {
     this.announce(call, settings, present, ports);
     call.writeWatchFile(watchLines(present));
     if (call.parameter("CRM_meta_availability") !== "true") return;
-    const network = new Network();
+    const network = await readNetwork();
     for (const each of present) keepOutOfArpRequests(network, each);
   }
 
@@ -160,7 +148,7 @@ export class VipAgent implements BuiltInAgent {
     // After a partition both nodes may hold the address. The one that keeps it needs this time to announce it.
     const delayMs = Number(call.parameter("CRM_meta_stop_delay"));
     if (delayMs > 0) await delay(delayMs, undefined, { signal: call.signal });
-    const network = new Network();
+    const network = await readNetwork();
     silenceLoopback(call, settings.addresses, network);
     const present = network.ownCopies(settings.addresses, settings);
     remove(call, present);
@@ -184,7 +172,7 @@ export class VipAgent implements BuiltInAgent {
   }
 
   private async monitor(call: AgentCall, settings: VipSettings): Promise<void> {
-    const network = new Network();
+    const network = await readNetwork();
     const present = network.ownCopies(settings.addresses, settings);
     this.drain.resume(call);
     if (present.length === 0) throw new AgentFailure(OcfRc.notRunning);
@@ -192,15 +180,15 @@ export class VipAgent implements BuiltInAgent {
     call.writeWatchFile(watchLines(present));
     // After a restart of the daemon, no start has begun the announcements.
     this.announcer.refresh(settings);
-    if (!call.isProbe) await yieldPrimaryAddresses(call, settings, network, present);
+    if (!call.isProbe) await yieldPrimaryAddresses(call, settings, present);
     RECORDER.watch(this, call, settings.addresses);
     checkConntrackTable();
   }
 }
 
 /** Without `nic`, also removes the addresses from an interface that an earlier start has chosen. */
-function planStart(call: AgentCall, settings: VipSettings): StartPlan {
-  const network = new Network();
+async function planStart(call: AgentCall, settings: VipSettings): Promise<StartPlan> {
+  const network = await readNetwork();
   const wanted = assign(network, settings);
   const indexes = new Map(wanted.map(({ address, index }) => [address, index]));
   const present = network.ownCopies(settings.addresses, settings);
@@ -225,31 +213,27 @@ function remove(call: AgentCall, present: readonly PresentAddress[]): void {
 async function yieldPrimaryAddresses(
   call: AgentCall,
   settings: VipSettings,
-  network: Network,
   present: readonly PresentAddress[],
 ): Promise<void> {
   const primaries = present.filter(
     (each) => familyOf(each.address) === AF_INET && !each.isSecondary && each.prefix < 32,
   );
-  const watched = primaries.length > 0 ? watchedAddresses(call) : undefined;
-  for (const primary of watched ? primaries : []) {
+  const watched = primaries.length > 0 ? await readWatchedAddresses(call) : undefined;
+  if (!watched) return;
+  // The lease may have ended while the files were read, and an address that is gone must not be added again.
+  const network = new Network();
+  const current = network.ownCopies(settings.addresses, settings);
+  for (const primary of primaries) {
     const inNetwork = ({ index, address, prefix }: PresentAddress) =>
       index === primary.index && prefix === primary.prefix && isInNetwork(address, primary.address, prefix);
     const own = network.addresses.findIndex((each) => inNetwork(each) && !watched?.has(each.address));
     if (own < 0 || !keepSecondaries(primary)) continue;
     // The kernel promotes the secondary addresses in the order of this list.
-    const ahead = network.addresses.slice(0, own).filter((each) => inNetwork(each) && present.includes(each));
+    const ahead = network.addresses.slice(0, own).filter((each) => inNetwork(each) && current.includes(each));
     call.log(`adding ${primary.address} again, so that it is not the primary address of ${primary.link.name}`);
     removeAddresses(ahead);
     await addAddresses(ahead, settings);
   }
-}
-
-/** The addresses of all resources on this node. Undefined outside a cluster. */
-function watchedAddresses({ environment }: AgentCall): ReadonlySet<string> | undefined {
-  if (!environment.QUORATE_WATCH) return undefined;
-  const directory = dirname(environment.QUORATE_WATCH);
-  return new Set(readdirSync(directory).flatMap((file) => readIfPresent(join(directory, file)).split(/\s+/)));
 }
 
 /**

@@ -1,14 +1,16 @@
 /** Executes the effects of core/handover on this node's kernel, and keeps its state in a file. */
+
 import { writeFileSync } from "node:fs";
 import { hostname, uptime } from "node:os";
 import { handleFailure } from "../../../../core/handover/move.js";
-import { type Effect, type HandoverState, IDLE, type Step } from "../../../../core/handover/state.js";
+import { type Effect, type Forward, type HandoverState, IDLE, type Step } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { assertNever } from "../../../../core/model/invariant.js";
 import type { NodeName } from "../../../../core/model/names.js";
 import { type AgentCall, type Environment, readIfPresent, replaceRunFile } from "../../agent.js";
+import { batched } from "../../batch.js";
 import { removeAddresses } from "../addresses.js";
-import { Network } from "../network.js";
+import { Network, readNetwork } from "../network.js";
 import { runNft } from "./nft.js";
 import { addRoutes, probeNextHops, removeRoutes } from "./routes.js";
 import { forwardRules, relayRules, removeRules, waitRules } from "./rules.js";
@@ -50,7 +52,7 @@ export class HandoverHost {
         if (effect.kind === "fall-back") reasons.push(effect.reason);
         else if (isCleanUp(effect)) cleanUps.push(effect);
         else {
-          cleanUp(cleanUps.splice(0));
+          if (cleanUps.length > 0) await cleanUp(cleanUps.splice(0));
           await this.apply(effect);
         }
       } catch (error) {
@@ -58,7 +60,7 @@ export class HandoverHost {
         return [...reasons, ...(await this.execute(handleFailure(this.state, effect, (error as Error).message)))];
       }
     }
-    cleanUp(cleanUps);
+    if (cleanUps.length > 0) await cleanUp(cleanUps);
     return reasons;
   }
 
@@ -69,14 +71,14 @@ export class HandoverHost {
         this.state = effect.state;
         return;
       case "add-routes":
-        return addRoutes(effect.holds, new Network(), now());
+        return addRoutes(effect.holds, await readNetwork(), now());
       case "load-relay":
         return this.loadRules(effect.holds.map(relayRules));
       case "remove-addresses":
         await this.call?.endWatch();
-        return removeAddresses(new Network().holders(effect.holds.map(({ address }) => address)));
+        return removeAddresses((await readNetwork()).holders(effect.holds.map(({ address }) => address)));
       case "load-forwards":
-        probeNextHops(effect.forwards, new Network());
+        await resolveNextHops(effect.forwards);
         return this.loadRules([
           ...effect.forwards.map((forward) => forwardRules(forward, now())),
           ...effect.waits.map((wait) => waitRules(wait, now())),
@@ -99,8 +101,13 @@ function isCleanUp(effect: Effect): effect is CleanUp {
   return effect.kind === "reset-connections" || effect.kind === "remove-hold" || effect.kind === "remove-rules";
 }
 
-/** Executes consecutive clean-up effects as one batch. They never fail, and the resets come first. */
-function cleanUp(effects: readonly CleanUp[]): void {
+const resolveNextHops = batched((forwards: readonly (readonly Forward[])[]) =>
+  probeNextHops(forwards.flat(), new Network()),
+);
+
+/** Executes the consecutive clean-up effects of all resources together. They never fail, and the resets come first. */
+const cleanUp = batched((requests: readonly (readonly CleanUp[])[]) => {
+  const effects = requests.flat();
   const addresses = effects.flatMap((effect) => (effect.kind === "reset-connections" ? [effect.address] : []));
   const holds = effects.flatMap((effect) => (effect.kind === "remove-hold" ? [effect.hold] : []));
   const ids = [...holds, ...effects.flatMap((effect) => (effect.kind === "remove-rules" ? [effect] : []))].map(
@@ -109,7 +116,7 @@ function cleanUp(effects: readonly CleanUp[]): void {
   if (addresses.length > 0) bestEffort(() => resetConnections(addresses));
   if (holds.length > 0) bestEffort(() => removeRoutes(holds));
   if (ids.length > 0) bestEffort(() => removeRules(ids));
-}
+});
 
 function bestEffort(action: () => void): void {
   try {

@@ -6,13 +6,14 @@
 import { BlockList, isIPv6 } from "node:net";
 import { type Connection, clientOf, type Forward } from "../../../../core/handover/state.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
-import { Network } from "../network.js";
+import { type Network, readNetwork } from "../network.js";
 import { tickleClients } from "./tickles.js";
 
 /** Call after the addresses have been added. Never throws. */
 export function tickleUnforwardedClients(forwards: readonly Forward[]): void {
-  const network = new Network();
-  unlessThrown(() => tickleClients(forwards.flatMap((forward) => findUnforwarded(forward, network))));
+  void readNetwork().then((network) =>
+    unlessThrown(() => tickleClients(forwards.flatMap((forward) => findUnforwarded(forward, network)))),
+  );
 }
 
 export function findUnforwarded({ address, nic, connections }: Forward, network: Network): Connection[] {

@@ -1,4 +1,5 @@
 /** The agent's side of a planned move. If the handover fails, the exit reason says why, and the move is a plain one. */
+
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { accept, type Move, offer, release } from "../../../../core/handover/move.js";
@@ -7,11 +8,12 @@ import { fallbackMessage } from "../../../../core/handover/reports.js";
 import type { Address, Forward } from "../../../../core/handover/state.js";
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import type { AgentCall } from "../../agent.js";
-import { type Assignment, Network } from "../network.js";
+import { readWatchedAddresses } from "../addresses.js";
+import { type Assignment, type Network, readNetwork } from "../network.js";
 import type { VipSettings } from "../settings.js";
 import { HandoverHost, now } from "./host.js";
+import { listConnections, listListeners, measureUsage } from "./move-listings.js";
 import { findNextHop, removeLoopbackRoutes } from "./routes.js";
-import { listBusyListeners, listListeners, listSockets, listTranslated } from "./sockets.js";
 
 /** The file exists while a handover is in progress on this node. */
 export function handoverStateFile(call: AgentCall): string {
@@ -21,18 +23,20 @@ export function handoverStateFile(call: AgentCall): string {
 /** Removes the addresses but keeps their connections. Resolves with false if the caller must make a plain move. */
 export async function releaseAddresses(call: AgentCall, settings: VipSettings): Promise<boolean> {
   const isReleased = await withHost(call, async (host) => {
-    const network = new Network();
+    const watched = await readWatchedAddresses(call);
+    const network = await readNetwork();
     const own = network.ownCopies(settings.addresses, settings);
     // A handover makes the address remote for the whole node, and borrows `lo` for it.
     const other = network.holders(settings.addresses).find((each) => !own.includes(each));
     if (other) throw new Error(`${other.address} is also on ${other.link.name}`);
     const present = [...new Map(own.map((each) => [each.address, each])).values()];
-    const virtual = new Set(settings.addresses);
+    const virtual = new Set([...settings.addresses, ...(watched ?? [])]);
     const placements = present.map((each) => ({ ...placementOf(each), nextHop: findNextHop(each, virtual, network) }));
     const addresses = present.map(({ address }) => address);
-    const move = { ...describeMove(host, settings, placements), busyListeners: listBusyListeners(addresses) };
+    const [described, usage] = await Promise.all([describeMove(host, settings, placements), measureUsage(addresses)]);
+    const move = { ...described, busyListeners: usage.busyListeners };
     if (reportFallback(call, await host.execute(release(host.state, move, now())))) return false;
-    const connections = [...listSockets(addresses).connections, ...listTranslated(addresses)];
+    const connections = await listConnections(addresses, usage);
     reportFallback(call, await host.execute(offer(host.state, move, connections, now())));
     return host.state.holds.length > 0;
   });
@@ -47,7 +51,7 @@ export function acceptAddresses(
 ): Promise<{ readonly busyPorts: readonly number[]; readonly forwards: readonly Forward[] } | undefined> {
   return withHost(call, async (host) => {
     const text = host.readOffer();
-    const move = describeMove(host, settings, wanted.map(placementOf));
+    const move = await describeMove(host, settings, wanted.map(placementOf));
     const hasFailed = reportFallback(call, await host.execute(accept(host.state, move, text, now())));
     return hasFailed ? undefined : { busyPorts: busyPorts(text), forwards: host.state.forwards };
   });
@@ -71,8 +75,12 @@ function placementOf({ address, link }: Assignment) {
   return { address, nic: link.name };
 }
 
-function describeMove({ self }: HandoverHost, { drainTimeoutMs }: VipSettings, placements: Move["placements"]): Move {
-  const listeners = listListeners(placements.map(({ address }) => address));
+async function describeMove(
+  { self }: HandoverHost,
+  { drainTimeoutMs }: VipSettings,
+  placements: Move["placements"],
+): Promise<Move> {
+  const listeners = await listListeners(placements.map(({ address }) => address));
   return { id: randomBytes(4).toString("hex"), self, placements, drainTimeoutMs, listeners };
 }
 

@@ -5,7 +5,9 @@
  * policy rule that matches only arriving TCP packets selects its route in HOLD_TABLE instead. For ARP, NDP, UDP and
  * local programs the address is therefore remote, and it stays remote if any rule is lost.
  */
+
 import type { Address, Forward, Hold, Placement } from "../../../../core/handover/state.js";
+import { at, groupBy } from "../../../../core/model/collections.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { AF_INET, AF_INET6, familyOf, hostPrefix, isInNetwork } from "../../../../linux/inet.js";
 import { solicitWithoutLinkLocal } from "../../../../linux/neighbour.js";
@@ -33,7 +35,8 @@ const LIFETIME_MARGIN_S = 5;
 
 /**
  * This node's own address on the interface of a virtual address. Undefined if there is none, or if the route to the
- * network would disappear together with the virtual addresses.
+ * network would disappear together with the virtual addresses. `virtual` includes those of other resources, which
+ * may leave during the drain.
  */
 export function findNextHop(held: Assignment, virtual: ReadonlySet<Address>, network: Network): Address | undefined {
   const family = familyOf(held.address);
@@ -119,7 +122,9 @@ export function probeNextHops(forwards: readonly Forward[], network: Network): F
   if (forwards.length === 0) return [];
   const kernel = sharedSocket(NETLINK_ROUTE);
   const entries = kernel.dump(NEIGHBOURS);
-  const unresolved = forwards.filter(({ nextHop: address, nic }) => {
+  const byNextHop = groupBy(forwards, ({ nextHop, nic }) => `${nextHop} ${nic}`);
+  const unresolved = [...byNextHop.values()].filter((group) => {
+    const { nextHop: address, nic } = at(group, 0);
     const neighbour = { address, index: network.link(nic)?.index ?? 0 };
     const state =
       entries.find((entry) => entry.address === address && entry.index === neighbour.index)?.state ?? "none";
@@ -129,7 +134,7 @@ export function probeNextHops(forwards: readonly Forward[], network: Network): F
     return isUnresolved;
   });
   solicitPending(forwards, network);
-  return unresolved;
+  return unresolved.flat();
 }
 
 /** Completes the kernel's pending IPv6 resolutions on the interfaces of a handover: next hops, clients and routers. */

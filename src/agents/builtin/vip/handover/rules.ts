@@ -1,5 +1,6 @@
 /**
- * The nftables rules of a handover, in tables named `quorate-handover-ID`.
+ * The nftables rules of a handover. The name of each chain, set and counter is `PURPOSE-ID`. All drains share one table
+ * in each family, because nft(8) spends time and memory on every table that it adds or finds.
  *
  * Packets are passed on at the ingress hook, so the connection tracking, NAT, firewall and reverse path filter of the
  * forwarding node never see them.
@@ -14,32 +15,56 @@ import {
   type ListenerWait,
 } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
-import { COUNTERS, deleteTable, tableNames, transaction } from "../../../../linux/netlink/nftables.js";
+import {
+  COUNTERS,
+  deleteEmptyTable,
+  type Table,
+  type TableMember,
+  tableMembers,
+  transaction,
+} from "../../../../linux/netlink/nftables.js";
 import { NETLINK_NETFILTER, sharedSocket } from "../../../../linux/netlink/socket.js";
 
-const PREFIX = "quorate-handover-";
-const FAMILIES = ["netdev", "inet"] as const;
+const TABLE_NAME = "quorate-handover-rules";
+const NETDEV: Table = { family: "netdev", name: TABLE_NAME };
+const INET: Table = { family: "inet", name: TABLE_NAME };
 /** Forwarded packets get this TTL. It ends any loop, and lets the old holder tell them from other packets. */
 const FORWARD_TTL = 16;
 const IS_SYN = "tcp flags & (syn | ack) == syn";
 
+/** Also removes a table that becomes empty. */
 export function removeRules(ids: readonly DrainId[]): void {
-  const tables = ids.flatMap((id) => FAMILIES.map((family) => ({ family, name: PREFIX + id })));
-  sharedSocket(NETLINK_NETFILTER).requestAtOnce(transaction(tables.flatMap(deleteTable)));
+  const kernel = sharedSocket(NETLINK_NETFILTER);
+  const ended = new Set(ids);
+  for (const table of [NETDEV, INET]) {
+    const members = listMembers(table);
+    // A chain refers only to members that were created before it.
+    const removals = members.filter(({ name }) => ended.has(idOf(name))).reverse();
+    if (removals.length === 0) continue;
+    kernel.requestAtOnce(transaction(removals.map(({ remove }) => remove())));
+    // Another process may add or remove rules at the same time.
+    if (listMembers(table).length === 0) kernel.requestAtOnce(transaction([deleteEmptyTable(table)]));
+  }
 }
 
 export function listLoadedDrains(): DrainId[] {
-  const names = FAMILIES.flatMap((family) => sharedSocket(NETLINK_NETFILTER).dump(tableNames(family)));
-  return [...new Set(names)].filter((name) => name.startsWith(PREFIX)).map((name) => name.slice(PREFIX.length));
+  return [...new Set([NETDEV, INET].flatMap(listMembers).map(({ name }) => idOf(name)))];
+}
+
+function listMembers(table: Table): TableMember[] {
+  const kinds = ["counter", "set", "chain"] as const;
+  return kinds.flatMap((kind) => sharedSocket(NETLINK_NETFILTER).dump(tableMembers(table, kind)));
 }
 
 /** The packet counter of each hold and forward whose rules are loaded. */
 export function readCounters(): Record<DrainId, number> {
   const own = sharedSocket(NETLINK_NETFILTER)
     .dump(COUNTERS)
-    .filter((counter) => counter.table.startsWith(PREFIX));
-  return Object.fromEntries(own.map((counter) => [counter.table.slice(PREFIX.length), counter.packets]));
+    .filter(({ table }) => table === TABLE_NAME);
+  return Object.fromEntries(own.map(({ name, packets }) => [idOf(name), packets]));
 }
+
+const idOf = (name: string): DrainId => name.slice(name.indexOf("-") + 1);
 
 /**
  * Old holder: relays new connections and UDP to whichever node answers ARP or NDP for the address. Until one does, they
@@ -48,24 +73,23 @@ export function readCounters(): Record<DrainId, number> {
 export function relayRules({ id, address, nic }: Hold): string {
   const { ip, ttl, connection, connectionType } = syntax(address);
   const relay = `fwd ${ip} to ${address} device "${nic}"`;
-  const count = `iifname "${nic}" meta l4proto tcp ${ttl} ${FORWARD_TTL - 2}-${FORWARD_TTL - 1}`;
-  const relayTable = table("netdev", id, [
-    `set relayed { type ${connectionType}; flags dynamic, timeout; timeout 1m; size 65536; }`,
-    ...chain("relay", [
-      `${IS_SYN} update @relayed { ${connection} }`,
+  const count = `${ttl} ${FORWARD_TTL - 2}-${FORWARD_TTL - 1} iifname "${nic}" meta l4proto tcp`;
+  const relayTable = inTable(NETDEV, [
+    ["add set", `relayed-${id} { type ${connectionType}; flags dynamic, timeout; timeout 1m; size 65536; }`],
+    ...chain(`relay-${id}`, [
+      `${IS_SYN} update @relayed-${id} { ${connection} }`,
       `${IS_SYN} ${relay}`,
-      `${connection} @relayed ${relay}`,
+      `${connection} @relayed-${id} ${relay}`,
       `meta l4proto udp ${relay}`,
     ]),
-    ...chain("ingress", [
-      `type filter hook ingress device "${nic}" priority -10`,
-      `${ip} daddr ${address} meta pkttype host fib daddr type != local jump relay`,
+    ...baseChain(`ingress-${id}`, `ingress device "${nic}" priority -10`, [
+      `${ip} daddr ${address} meta pkttype host fib daddr type != local jump relay-${id}`,
     ]),
   ]);
-  const counterTable = table("inet", id, [
-    "counter received {}",
+  const counterTable = inTable(INET, [
+    ["add counter", `received-${id}`],
     ...["input", "forward"].flatMap((hook) =>
-      chain(`count_${hook}`, [`type filter hook ${hook} priority 1000`, `${count} counter name received`]),
+      baseChain(`count_${hook}-${id}`, `${hook} priority 1000`, [`${count} counter name received-${id}`]),
     ),
   ]);
   return relayTable + counterTable;
@@ -75,18 +99,18 @@ export function relayRules({ id, address, nic }: Hold): string {
 export function forwardRules({ id, address, nic, nextHop, connections, deadline }: Forward, now: Millis): string {
   const { ip, ttl, connection, connectionType } = syntax(address);
   const options = `flags dynamic, timeout; timeout ${seconds(deadline - now)}; size ${connections.length + 1};`;
-  return table("netdev", id, [
-    "counter sent {}",
-    `set held { type ${connectionType}; ${options} ${elements(connections)} }`,
-    ...chain("pass_on", [
-      `tcp flags & syn == syn delete @held { ${connection} }`,
+  return inTable(NETDEV, [
+    ["add counter", `sent-${id}`],
+    ["add set", `held-${id} { type ${connectionType}; ${options} ${elements(connections)} }`],
+    ...chain(`pass_on-${id}`, [
+      `tcp flags & syn == syn delete @held-${id} { ${connection} }`,
       "tcp flags & syn == syn accept",
       `${ttl} > ${FORWARD_TTL} ${ttl} set ${FORWARD_TTL}`,
-      `counter name sent fwd ${ip} to ${nextHop} device "${nic}"`,
+      `counter name sent-${id} fwd ${ip} to ${nextHop} device "${nic}"`,
     ]),
-    ...chain("ingress", [
-      `type filter hook ingress device "${nic}" priority -20`,
-      `meta pkttype host ${connection} @held jump pass_on`,
+    // The packets of all other addresses pass this chain too, and a comparison costs less than a lookup.
+    ...baseChain(`ingress-${id}`, `ingress device "${nic}" priority -20`, [
+      `${ip} daddr ${address} meta pkttype host ${connection} @held-${id} jump pass_on-${id}`,
     ]),
   ]);
 }
@@ -100,21 +124,15 @@ export function waitRules({ id, listeners, deadline }: ListenerWait, now: Millis
     .filter((family) => family.length > 0)
     .map((family) => ({ family, ...syntax(addressOf(family[0] ?? "")) }));
   const options = `flags dynamic, timeout; timeout ${seconds(deadline - now)}; size 65536;`;
-  return table("inet", id, [
-    ...families.map(
-      ({ ip, type, family }) => `set awaited_${ip} { type ${type} . inet_service; ${options} ${elements(family)} }`,
-    ),
-    ...chain("prerouting", [
-      "type filter hook prerouting priority raw",
-      ...families.flatMap(({ ip }) => {
-        const awaited = `${IS_SYN} ${ip} daddr . tcp dport @awaited_${ip}`;
-        return [
-          `${awaited} socket wildcard <= 1 delete @awaited_${ip} { ${ip} daddr . tcp dport } accept`,
-          `${awaited} drop`,
-        ];
-      }),
-    ]),
-  ]);
+  const sets = families.map(({ ip, type, family }): Command => {
+    return ["add set", `awaited_${ip}-${id} { type ${type} . inet_service; ${options} ${elements(family)} }`];
+  });
+  const rules = families.flatMap(({ ip }) => {
+    const set = `@awaited_${ip}-${id}`;
+    const awaited = `${IS_SYN} ${ip} daddr . tcp dport ${set}`;
+    return [`${awaited} socket wildcard <= 1 delete ${set} { ${ip} daddr . tcp dport } accept`, `${awaited} drop`];
+  });
+  return inTable(INET, [...sets, ...baseChain(`prerouting-${id}`, "prerouting priority raw", rules)]);
 }
 
 function syntax(address: Address) {
@@ -123,13 +141,24 @@ function syntax(address: Address) {
   return { ip, type, ttl, connection, connectionType: `${type} . inet_service . ${type} . inet_service` };
 }
 
-/** Replaces the table. Adding it first makes the deletion succeed if it does not exist. */
-function table(family: string, id: DrainId, body: readonly string[]): string {
-  const name = `${family} ${PREFIX}${id}`;
-  return `add table ${name}\ndelete table ${name}\ntable ${name} {\n${body.join("\n")}\n}\n`;
+/** The parts of a command before and after the name of its table. */
+type Command = readonly [verb: string, operands: string];
+
+function inTable({ family, name }: Table, commands: readonly Command[]): string {
+  const lines = commands.map(([verb, operands]) => `${verb} ${family} ${name} ${operands}\n`);
+  return `add table ${family} ${name}\n${lines.join("")}`;
 }
 
-const chain = (name: string, rules: readonly string[]) => [`chain ${name} {`, ...rules, "}"];
+/** Returns the commands that add the chain, and replace any rules that it has. */
+function chain(name: string, rules: readonly string[], declaration = ""): Command[] {
+  const additions = rules.map((rule): Command => ["add rule", `${name} ${rule}`]);
+  return [["add chain", `${name} ${declaration}`], ["flush chain", name], ...additions];
+}
+
+function baseChain(name: string, hook: string, rules: readonly string[]): Command[] {
+  return chain(name, rules, `{ type filter hook ${hook}; }`);
+}
+
 const seconds = (duration: Millis) => `${Math.max(1, Math.ceil(duration / 1000))}s`;
 
 function elements(tuples: readonly string[]): string {

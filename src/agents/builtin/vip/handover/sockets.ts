@@ -1,6 +1,6 @@
-/** Lists the TCP connections and listeners of virtual addresses, and resets connections. */
-import type { Address, Connection, Listener } from "../../../../core/handover/state.js";
-import { AF_INET, familyOf, hostPrefix } from "../../../../linux/inet.js";
+/** Lists the TCP connections of virtual addresses, and resets connections. */
+import type { Address, Connection } from "../../../../core/handover/state.js";
+import { hostPrefix } from "../../../../linux/inet.js";
 import { TRANSLATED_CONNECTIONS, type TranslatedConnection } from "../../../../linux/netlink/conntrack.js";
 import { NETLINK_NETFILTER, NETLINK_SOCK_DIAG, sharedSocket } from "../../../../linux/netlink/socket.js";
 import {
@@ -11,13 +11,10 @@ import {
   type TcpSocket,
   type TcpState,
 } from "../../../../linux/netlink/tcp-sockets.js";
-import { isSystemUser } from "../../../../linux/programs.js";
 import { readSetting } from "../../../../linux/sysctl.js";
 import { batched } from "../../batch.js";
 import { Network } from "../network.js";
 
-/** Any user can listen on thousands of ports, and each listener becomes part of an offer and of a rule. */
-const MAX_LISTENERS_PER_USER = 32;
 const MAX_LOCAL_RESETS_PER_USER = 1000;
 
 export interface Sockets {
@@ -63,30 +60,6 @@ function abortSockets(sockets: readonly TcpSocket[]): void {
   sharedSocket(NETLINK_SOCK_DIAG).request(sockets.map(({ abort }) => abort));
 }
 
-export function listListeners(addresses: readonly Address[]): readonly Listener[] {
-  const listeners = listenersOn([...addresses, "0.0.0.0", "::"]).flatMap(({ local, isIpv6Only }) => {
-    const ipv4Wildcards = isIpv6Only ? ["0.0.0.0"] : ["0.0.0.0", "::"];
-    return addresses
-      .filter((address) =>
-        [address, ...(familyOf(address) === AF_INET ? ipv4Wildcards : ["::"])].includes(local.address),
-      )
-      .map((address) => format({ address, port: local.port }));
-  });
-  return [...new Set(listeners)];
-}
-
-/**
- * The ports that a system account has bound to one of the addresses, or that have open or recently closed connections
- * from other hosts. The next holder waits for them, so nothing counts that a local user can do alone.
- */
-export function listBusyListeners(addresses: readonly Address[]): readonly Listener[] {
-  const bound = listenersOn(addresses).filter(({ uid }) => isSystemUser(uid));
-  const used = socketsOn(addresses, [...OPEN_STATES, "time-wait"]);
-  const translated = translatedOn(addresses).map(({ server }) => server);
-  const direct = [...bound, ...used].map(({ local }) => local);
-  return [...new Set([...direct, ...translated].map(format))];
-}
-
 /** Connections that destination NAT passes to a container or another port. No socket shows their original address. */
 export function listTranslated(addresses: readonly Address[]): readonly Connection[] {
   return translatedOn(addresses).map(({ client, server }) => formatConnection(server, client));
@@ -121,13 +94,7 @@ function ownAddresses(virtual: readonly Address[]): Set<Address> {
   return new Set([...virtual, ...new Network().addresses.map(({ address }) => address)]);
 }
 
-function listenersOn(addresses: readonly Address[]): TcpSocket[] {
-  return listTcpSockets({ states: ["listening"], addresses, maxPerUser: MAX_LISTENERS_PER_USER });
-}
-
 export function formatConnection(server: Endpoint, client: Endpoint): Connection {
   // Unlike a template, a join gives a flat string, which does not keep its parts in memory.
   return [server.address, server.port, client.address, client.port].join(" ");
 }
-
-const format = ({ address, port }: Endpoint) => `${address} ${port}`;

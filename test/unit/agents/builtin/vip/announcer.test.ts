@@ -1,9 +1,8 @@
-// Tags: computation
 /** When an address is announced. The lab checks the packets. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Announcer } from "../../../../../src/agents/builtin/vip/announcer.js";
-import { Network } from "../../../../../src/agents/builtin/vip/network.js";
+import { Network, readNetwork } from "../../../../../src/agents/builtin/vip/network.js";
 import { readSettings } from "../../../../../src/agents/builtin/vip/settings.js";
 import type { Link } from "../../../../../src/linux/netlink/links.js";
 import { agentCall } from "../agent-call.js";
@@ -30,7 +29,7 @@ const CASES: Readonly<Record<string, Case>> = {
 };
 
 for (const [title, { interval = "", monitorAt, stopAt, removalAt, expected }] of Object.entries(CASES)) {
-  test(`announcements ${title}`, (context) => {
+  test(`announcements ${title}`, async (context) => {
     const times: number[] = [];
     let seconds = 0;
     const link: Link = { index: 2, name: "q-front", state: "up" };
@@ -45,6 +44,7 @@ for (const [title, { interval = "", monitorAt, stopAt, removalAt, expected }] of
     assert.equal(announcer.begin(present, settings), undefined);
     for (seconds = 1; seconds <= 120; seconds++) {
       context.mock.timers.tick(1000);
+      await readNetwork();
       if (seconds === monitorAt) announcer.refresh({ ...settings });
       if (seconds === stopAt) announcer.cancel();
       if (seconds === removalAt) present = [];
@@ -52,3 +52,14 @@ for (const [title, { interval = "", monitorAt, stopAt, removalAt, expected }] of
     assert.deepEqual(times, expected);
   });
 }
+
+test("a stop cancels a repetition that is waiting for its listing", async (context) => {
+  const find = context.mock.method(Network.prototype, "ownCopies", () => []);
+  context.mock.timers.enable({ apis: ["setTimeout", "setInterval"] });
+  const announcer = new Announcer();
+  announcer.begin([], readSettings(agentCall("start", { ip: IP })));
+  context.mock.timers.tick(1000);
+  announcer.cancel();
+  await readNetwork();
+  assert.equal(find.mock.callCount(), 0);
+});

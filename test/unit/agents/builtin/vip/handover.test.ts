@@ -35,9 +35,9 @@ test("only a held IPv4 address goes to lo, where it expires shortly after the dr
 
 test("the old holder relays new connections and UDP", () => {
   const rules = relayRules(HOLD);
-  assert.match(rules, /^tcp flags & \(syn \| ack\) == syn fwd ip to 198.18.0.100 device "q-front"$/m);
-  assert.match(rules, /^meta l4proto udp fwd ip to 198.18.0.100 /m);
-  assert.match(relayRules({ ...HOLD, address: "2001:2::100" }), /ip6 hoplimit 14-15 counter name received/);
+  assert.match(rules, / relay-d1 tcp flags & \(syn \| ack\) == syn fwd ip to 198.18.0.100 device "q-front"$/m);
+  assert.match(rules, / relay-d1 meta l4proto udp fwd ip to 198.18.0.100 /m);
+  assert.match(relayRules({ ...HOLD, address: "2001:2::100" }), /ip6 hoplimit 14-15 .* counter name received/);
 });
 
 test("the new holder forwards the offered connections until the deadline", () => {
@@ -50,14 +50,14 @@ test("the new holder forwards the offered connections until the deadline", () =>
   };
   const rules = forwardRules(forward, 1000);
   assert.match(rules, /timeout 30s; size 2; elements = { 198.18.0.100 \. 80 \. 198.18.0.9 \. 4000 }/);
-  assert.match(rules, /ip daddr \. tcp dport \. ip saddr \. tcp sport @held jump/);
-  assert.match(rules, /ip ttl > 16 ip ttl set 16\ncounter name sent fwd ip to 198.18.0.1 device "q-front"/);
+  assert.match(rules, /ip daddr \. tcp dport \. ip saddr \. tcp sport @held-d1 jump/);
+  assert.match(rules, /ip ttl > 16 ip ttl set 16\n.* counter name sent-d1 fwd ip to 198.18.0.1 device "q-front"/);
   assert.match(forwardRules(forward, 40_000), /timeout 1s;/, "a timeout of 0 would never end");
 });
 
 test("the new holder waits for the listeners of both families", () => {
   const rules = waitRules({ ...DRAIN, listeners: ["198.18.0.100 80", "2001:2::100 443"] }, 1000);
-  assert.match(rules, /awaited_ip { type ipv4_addr .*timeout 30s.*{ 198.18.0.100 \. 80 }/);
-  assert.match(rules, /awaited_ip6 { type ipv6_addr .*{ 2001:2::100 \. 443 }/);
-  assert.match(rules, /accept\n.*@awaited_ip6 drop/);
+  assert.match(rules, /awaited_ip-d1 { type ipv4_addr .*timeout 30s.*{ 198.18.0.100 \. 80 }/);
+  assert.match(rules, /awaited_ip6-d1 { type ipv6_addr .*{ 2001:2::100 \. 443 }/);
+  assert.match(rules, /accept\n.*@awaited_ip6-d1 drop/);
 });
