@@ -51,7 +51,7 @@ const COMMANDS = {
   "executor-worker": { module: "dist/src/daemon/executor/executor-worker.js", name: "runExecutorWorker" },
   "tool-server": { module: "dist/src/cli/tools/tool-server.js", name: "serveTools" },
   "built-in-agent": { module: "dist/src/agents/builtin/main.js", name: "builtInAgent" },
-  "vip-drain": { module: "dist/src/agents/builtin/vip/handover/drain.js", name: "vipDrain" },
+  "vip-drain": { module: "dist/src/cli/vip-drain/main.js", name: "vipDrain" },
   "scheduler-thread": { module: "dist/src/daemon/scheduler/scheduler-thread.js", name: "runSchedulerThread" },
   "file-worker": { module: "dist/src/daemon/config/file-worker.js", name: "runFileWorker" },
   "etcd-worker": { module: "dist/src/daemon/etcd/etcd-worker.js", name: "runEtcdWorker" },

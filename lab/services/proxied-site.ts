@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import type { Lab } from "../lab.js";
 
-const HAPROXY_CONFIG = `defaults
+export const HAPROXY_CONFIG = `defaults
   mode http
   timeout connect 1s
   timeout server 10s

@@ -120,7 +120,7 @@ export function poll(previous: HandoverState, memory: PollMemory, seen: Observat
     // A reload resets the counter, so the new round must be saved first.
     ...loads,
   ];
-  const ended = previous.holds.filter((_, index) => !holds[index]?.next);
+  const ended = previous.holds.filter(({ isEmpty }, index) => !isEmpty && !holds[index]?.next);
   const done = [
     ...memory.done.filter(({ until }) => now < until),
     ...ended.map(({ id }) => ({ id, until: now + DONE_REPORT_MS })),

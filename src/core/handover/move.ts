@@ -101,7 +101,10 @@ export function offer(state: HandoverState, move: Move, connections: readonly Co
   const effects: Effect[] = [{ kind: "write-offer", text }];
   if (room < 0)
     effects.push({ kind: "fall-back", reason: `${-room} connections exceed the limit of ${MAX_OFFERED_CONNECTIONS}` });
-  return { state, effects };
+  const empty = new Set(own.filter((drain) => drain.connections.length === 0).map(({ id }) => id));
+  if (empty.size === 0) return { state, effects };
+  const next = { ...state, holds: state.holds.map((hold) => (empty.has(hold.id) ? { ...hold, isEmpty: true } : hold)) };
+  return { state: next, effects: [...effects, { kind: "save", state: next }] };
 }
 
 /** Forwards exactly the offered connections. Must complete before the addresses are added. */

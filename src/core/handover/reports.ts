@@ -34,7 +34,8 @@ export function fallbackMessage(reason: string): string {
   return `moved without connection handover (plain move): ${reason}`;
 }
 
-/** The journal comment for a change of node attributes: empty, unless it reports a fallback. */
+/** The journal comment for a change of node attributes: empty, unless it reports fallbacks. */
 export function fallbackComment(attributes: Readonly<Record<string, string>>): string {
-  return Object.entries(attributes).find(([name]) => name.startsWith(FALLBACK_ATTRIBUTE))?.[1] ?? "";
+  const fallbacks = Object.entries(attributes).filter(([name]) => name.startsWith(FALLBACK_ATTRIBUTE));
+  return fallbacks.map(([, message]) => message).join("; ");
 }

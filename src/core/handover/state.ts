@@ -27,6 +27,8 @@ export interface Hold extends Placement {
   /** The current verification of the path, and the number of forwarded packets that had arrived before it. */
   readonly round: number;
   readonly baseline: number;
+  /** The offer had no connection to the address, so the hold only relays new ones. No other node knows of it. */
+  readonly isEmpty?: boolean;
 }
 
 /** On the new holder: the connections that are forwarded to one old holder. */
@@ -58,6 +60,11 @@ export const IDLE: HandoverState = { holds: [], forwards: [], waits: [] };
 
 export function isIdle({ holds, forwards, waits }: HandoverState): boolean {
   return holds.length + forwards.length + waits.length === 0;
+}
+
+/** Returns whether connections may be draining. Otherwise the state only has rules that are removed after `SETTLE_MS`. */
+export function isDraining({ holds, forwards }: HandoverState): boolean {
+  return forwards.length > 0 || holds.some(({ isEmpty }) => !isEmpty);
 }
 
 /** How long neighbours may take to learn the new location of an address, and a server to start there. */

@@ -33,6 +33,7 @@ import { type AgentHost, replaceRunFile } from "../../agents/builtin/agent.js";
 import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { releaseUnits } from "../../agents/builtin/servers/found-units.js";
 import { removeOrphanedDrains } from "../../agents/builtin/vip/handover/leftovers.js";
+import { type NodeDrains, nodeDrains } from "../../agents/builtin/vip/handover/node-drains.js";
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { PathAudit } from "../../agents/path-audit.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
@@ -148,6 +149,7 @@ export class Executor {
   );
   private readonly systemd = new SystemdExecutor();
   private readonly runDirectory: string;
+  private readonly drains: NodeDrains;
   /** For each busy resource, the completion of its last queued operation. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
 
@@ -193,6 +195,8 @@ export class Executor {
     });
     this.prepareDirectories();
     this.cleanUpKernel();
+    this.drains = nodeDrains({ stateDirectory: temporary, environment: { QUORATE_SOCKET: socket } });
+    this.drains.resumeAll();
     this.sbin = new AgentSbin(join(runDirectory, "sbin"));
     setLauncherLockFile(join(runDirectory, "launcher.lock"));
   }
@@ -304,6 +308,7 @@ export class Executor {
     this.addresses.close();
     this.systemd.close();
     this.builtIns.close();
+    this.drains.close();
     this.checks.close();
     terminateRunningAgents();
   }

@@ -154,16 +154,17 @@ await inLab(import.meta.url, () => {
     }
   }
 
-  testMove("a readiness test replaces a drain process that has died on the old holder", async ({ source, target }) => {
+  testMove("the daemon replaces a drain process that has died on the old holder", async ({ source, target }) => {
     const drainers = () => source.machine.processes().filter(({ command }) => /vip-drain/.test(command));
     await setDrainTimeout(300);
     await moveTo(target);
     await cluster.waitUntilSettled();
     await eventually(`${source.name} drains`, () => assert.ok(drainers().length > 0));
-    for (const { pid } of drainers()) signalProcess(pid, "SIGKILL");
-    await eventually("the process has exited", () => assert.equal(drainers().length, 0));
-    await source.command("crm", "cluster", "health");
-    await eventually(`${source.name} drains again`, () => assert.ok(drainers().length > 0));
+    const killed = drainers().map(({ pid }) => pid);
+    for (const pid of killed) signalProcess(pid, "SIGKILL");
+    await eventually(`${source.name} drains again`, () =>
+      assert.ok(drainers().some(({ pid }) => !killed.includes(pid))),
+    );
   });
 
   testMove("connections survive a crash of the daemons and drain processes on both nodes", async (move) => {

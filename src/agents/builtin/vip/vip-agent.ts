@@ -18,9 +18,9 @@ import {
   watchLines,
 } from "./addresses.js";
 import { Announcer } from "./announcer.js";
-import { DrainProcess } from "./handover/drain-process.js";
 import { tickleUnforwardedClients } from "./handover/local-clients.js";
 import { acceptAddresses, releaseAddresses, silenceLoopback } from "./handover/moves.js";
+import { type NodeDrains, nodeDrains } from "./handover/node-drains.js";
 import { RECORDER, recordAllConnections, resetRecordedClients } from "./handover/recorded-connections.js";
 import { abortLocalClients } from "./handover/sockets.js";
 import { type Assignment, Network, type PresentAddress, readNetwork } from "./network.js";
@@ -35,33 +35,34 @@ interface StartPlan {
 
 export class VipAgent implements BuiltInAgent {
   private readonly announcer = new Announcer();
-  private readonly drain = new DrainProcess();
+  private drains: NodeDrains | undefined;
 
   async run(call: AgentCall): Promise<void> {
     const settings = readSettings(call);
+    this.drains = nodeDrains(call);
     switch (call.action) {
       case "start":
-        return this.withoutDrainProcess(call, () => this.start(call, settings));
+        return withHandoverLock(call, () => this.start(call, settings));
       case "stop":
         return this.stop(call, settings);
       case "monitor":
         return this.monitor(call, settings);
       case "migrate_to":
-        return this.withoutDrainProcess(call, () => this.migrateTo(call, settings));
+        return withHandoverLock(call, () => this.migrateTo(call, settings));
       case "migrate_from":
-        return this.withoutDrainProcess(call, () => this.migrateFrom(call, settings));
+        return withHandoverLock(call, () => this.migrateFrom(call, settings));
       case "announce":
         return this.announce(call, settings, (await readNetwork()).ownCopies(settings.addresses, settings));
       case "ready":
-        // No monitor runs on the old holder, so only this action can replace a drain process that has died there.
-        if (!call.proposal.isStrict) this.drain.resume(call);
+        // No monitor runs on the old holder, so only this action tells its drain of a new `drain_timeout`.
+        if (!call.proposal.isStrict) nodeDrains(call).resume(call);
         return checkReadiness(call, settings);
       // The other reloadable parameters are read each time they are used.
       case "reload":
         return this.announcer.refresh(settings);
       case "reload-agent":
         if (!call.parameter(PREVIOUS_ADDRESSES)) return this.announcer.refresh(settings);
-        return this.withoutDrainProcess(call, () => this.changeAddresses(call, settings));
+        return withHandoverLock(call, () => this.changeAddresses(call, settings));
       case "validate-all":
         return;
       default:
@@ -72,12 +73,7 @@ export class VipAgent implements BuiltInAgent {
   close(): void {
     this.announcer.cancel();
     RECORDER.forget(this);
-    this.drain.close();
-  }
-
-  private async withoutDrainProcess(call: AgentCall, action: () => Promise<void>): Promise<void> {
-    call.makeStateDirectory();
-    await this.drain.whilePaused(call, action);
+    this.drains?.close();
   }
 
   private async start(call: AgentCall, settings: VipSettings): Promise<void> {
@@ -158,7 +154,7 @@ export class VipAgent implements BuiltInAgent {
       // The next holder waits for the result of this stop.
       void abortLocalClients(present.map(({ address }) => address)).catch(() => undefined);
     }
-    this.drain.resume(call);
+    nodeDrains(call).resume(call);
   }
 
   private async migrateTo(call: AgentCall, settings: VipSettings): Promise<void> {
@@ -174,7 +170,7 @@ export class VipAgent implements BuiltInAgent {
   private async monitor(call: AgentCall, settings: VipSettings): Promise<void> {
     const network = await readNetwork();
     const present = network.ownCopies(settings.addresses, settings);
-    this.drain.resume(call);
+    nodeDrains(call).resume(call);
     if (present.length === 0) throw new AgentFailure(OcfRc.notRunning);
     requireUsable(settings.addresses, present, settings.nic);
     call.writeWatchFile(watchLines(present));
@@ -184,6 +180,11 @@ export class VipAgent implements BuiltInAgent {
     RECORDER.watch(this, call, settings.addresses);
     checkConntrackTable();
   }
+}
+
+async function withHandoverLock(call: AgentCall, action: () => Promise<void>): Promise<void> {
+  call.makeStateDirectory();
+  await nodeDrains(call).whileLocked(call, action);
 }
 
 /** Without `nic`, also removes the addresses from an interface that an earlier start has chosen. */

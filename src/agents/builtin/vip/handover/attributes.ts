@@ -1,5 +1,7 @@
-/** Reads and writes the node attributes of a drain, with `attrd_updater`. See core/handover/reports.ts. */
-import { spawnSync } from "node:child_process";
+/** Reads and writes the node attributes of all drains, with one request each. See core/handover/reports.ts. */
+import { rmSync, writeFileSync } from "node:fs";
+import type { Values } from "../../../../core/cib/configuration.js";
+import type { Observation } from "../../../../core/handover/drain.js";
 import {
   FAILED_FLAG,
   FALLBACK_ATTRIBUTE,
@@ -8,71 +10,98 @@ import {
 } from "../../../../core/handover/reports.js";
 import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../core/handover/settings.js";
 import type { Millis } from "../../../../core/model/duration.js";
+import { unlessThrown } from "../../../../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../../../../core/model/names.js";
+import type { DrainFiles } from "./files.js";
 
-const EXIT_NO_SUCH_ATTRIBUTE = 105;
-const TIMEOUT_MS: Millis = 10_000;
-/** Each change of the connection count runs the scheduler. */
+/** Each change of a connection count runs the scheduler. */
 const COUNT_INTERVAL_MS: Millis = 5000;
 
+/** The cluster's transient node attributes. Neither method rejects. */
+export interface AttributeStore {
+  read(): Promise<AttributeReading>;
+  /** Resolves with true if the cluster has made the change. */
+  write(node: NodeName, set: Values, remove: readonly string[]): Promise<boolean>;
+}
+
+export type AttributeReading =
+  | { readonly kind: "read"; readonly self: NodeName; readonly own: Values; readonly others: readonly Values[] }
+  /** The daemon is running, but does not answer or has no DC. */
+  | { readonly kind: "unavailable" }
+  | { readonly kind: "no-daemon" };
+
+export type ReceivedFlags = Pick<Observation, "reports" | "hasServiceFailed">;
+
+export interface DrainReport {
+  readonly flags: readonly string[];
+  readonly heldConnections: number;
+  /** When the last hold ends, in milliseconds since 1970. */
+  readonly deadline: number;
+  /** The reasons why connections were reset since the last report. */
+  readonly fallbacks: readonly string[];
+}
+
+const ENDED: DrainReport = { flags: [], heldConnections: 0, deadline: 0, fallbacks: [] };
+
+export function receivedFlags(reading: AttributeReading, resource: ResourceId): ReceivedFlags {
+  if (reading.kind !== "read") return { reports: undefined };
+  const flagsIn = (attributes: Values) => attributes[reportAttribute(resource)]?.split(",") ?? [];
+  return { reports: reading.others.flatMap(flagsIn), hasServiceFailed: flagsIn(reading.own).includes(FAILED_FLAG) };
+}
+
 export class DrainAttributes {
-  /** This node's report as the cluster has it, or undefined if the last query failed. */
-  private ownReport: string | undefined;
-  private published: { readonly count: number; readonly at: Millis } | undefined;
-  /** In seconds since the epoch. */
-  private deadline = 0;
+  private countsDueAt: Millis = 0;
 
   constructor(
-    private readonly resource: ResourceId,
-    private readonly self: NodeName,
+    private readonly store: AttributeStore,
+    private readonly files: DrainFiles,
   ) {}
 
-  /** Returns the other nodes' flags, or undefined if the cluster cannot be queried. */
-  query(): readonly string[] | undefined {
-    const { status, stdout } = attrdUpdater(reportAttribute(this.resource), "--query", "--all");
-    this.ownReport = undefined;
-    if (status !== 0 && status !== EXIT_NO_SUCH_ATTRIBUTE) return undefined;
-    const reports = [...stdout.matchAll(/host="([^"]*)" value="([^"]*)"/g)];
-    this.ownReport = reports.find(([, host]) => host === this.self)?.[2] ?? "";
-    return reports.flatMap(([, host, value = ""]) => (host === this.self ? [] : value.split(",")));
+  /**
+   * Sends the values that differ from `reading`. A resource whose report is undefined keeps its attributes, and one that is
+   * not in `reports` loses them, even if an earlier process has set them.
+   */
+  async publish(reading: AttributeReading, reports: ReadonlyMap<ResourceId, DrainReport | undefined>, now: Millis) {
+    if (reading.kind !== "read") return;
+    const { self, own } = reading;
+    const areCountsDue = now >= this.countsDueAt;
+    if (areCountsDue) this.countsDueAt = now + COUNT_INTERVAL_MS;
+    const ended = this.files.list("handover-reported").filter((resource) => !reports.has(resource));
+    // These are removed even if the reading lacks them, as it may while the daemon joins.
+    const changes = ended.flatMap((resource) => wantedValues(resource, ENDED, own, true));
+    for (const [resource, report] of reports) {
+      const wanted = report ? wantedValues(resource, report, own, areCountsDue) : [];
+      const changed = wanted.filter(([name, value]) => value !== (own[name] ?? ""));
+      if (changed.length > 0) unlessThrown(() => writeFileSync(this.markerOf(resource), "", { mode: 0o600 }));
+      changes.push(...changed);
+    }
+    if (changes.length === 0) return;
+    const set = Object.fromEntries(changes.filter(([, value]) => value !== ""));
+    const remove = changes.filter(([, value]) => value === "").map(([name]) => name);
+    if (!(await this.store.write(self, set, remove))) return;
+    for (const resource of ended) rmSync(this.markerOf(resource), { force: true });
   }
 
-  /** Call after `query`. */
-  hasServiceFailed(): boolean {
-    return this.ownReport?.split(",").includes(FAILED_FLAG) ?? false;
-  }
-
-  /** Call after `query`. Returns true if the cluster has the values. */
-  publish(flags: readonly string[], count: number, remainingMs: Millis, now: Millis): boolean {
-    if (this.ownReport === undefined) return false;
-    const report = flags.join(",");
-    const { published } = this;
-    // An unchanged count is sent too, because a restarted daemon has lost it. The DC ignores a repeated value.
-    const due = !published || now >= published.at + COUNT_INTERVAL_MS || (count === 0 && published.count > 0);
-    if (report !== this.ownReport && !this.set(reportAttribute(""), report)) return false;
-    if (!due) return true;
-    const deadline = Math.round((Date.now() + remainingMs) / 1000);
-    // Rounding must not change the attribute.
-    if (Math.abs(deadline - this.deadline) > 1) this.deadline = deadline;
-    const isSet =
-      this.set(DRAIN_DEADLINE_ATTRIBUTE, count > 0 ? String(this.deadline) : "") &&
-      this.set(HELD_CONNECTIONS_ATTRIBUTE, count > 0 ? String(count) : "");
-    this.published = isSet ? { count, at: now } : undefined;
-    return this.published !== undefined;
-  }
-
-  /** The journal records the change, so the attribute itself is not kept. */
-  reportFallback(reason: string): void {
-    if (this.set(FALLBACK_ATTRIBUTE, `${this.resource} ${fallbackMessage(reason)}`)) this.set(FALLBACK_ATTRIBUTE, "");
-  }
-
-  private set(prefix: string, value: string): boolean {
-    const change = value === "" ? ["--delete"] : ["--update", value];
-    return attrdUpdater(prefix + this.resource, ...change).status === 0;
+  private markerOf(resource: ResourceId): string {
+    return this.files.path(resource, "handover-reported");
   }
 }
 
-/** Blocks, because the drain process has nothing else to do meanwhile. */
-function attrdUpdater(name: string, ...args: readonly string[]) {
-  return spawnSync("attrd_updater", ["--name", name, ...args], { encoding: "utf8", timeout: TIMEOUT_MS });
+/** Returns the resource's attributes. An empty value stands for an attribute that should not exist. */
+function wantedValues(resource: ResourceId, report: DrainReport, own: Values, isCountDue: boolean) {
+  const countName = HELD_CONNECTIONS_ATTRIBUTE + resource;
+  const deadlineName = DRAIN_DEADLINE_ATTRIBUTE + resource;
+  const isHolding = report.heldConnections > 0;
+  const count = isCountDue ? report.heldConnections : (own[countName] ?? report.heldConnections);
+  const seconds = Math.round(report.deadline / 1000);
+  // Rounding must not change the attribute.
+  const deadline = Math.abs(seconds - Number(own[deadlineName])) <= 1 ? own[deadlineName] : seconds;
+  const fallbacks = report.fallbacks.map((reason) => `${resource} ${fallbackMessage(reason)}`);
+  return Object.entries({
+    [reportAttribute(resource)]: report.flags.join(","),
+    [countName]: isHolding ? String(count) : "",
+    [deadlineName]: isHolding ? String(deadline) : "",
+    // The journal records the change, so the next report removes the attribute.
+    [FALLBACK_ATTRIBUTE + resource]: fallbacks.join("; "),
+  });
 }

@@ -1,106 +1,99 @@
 /**
- * Starts and stops the process that supervises a resource's drain (drain.ts). It is independent of the daemon, so a
- * drain survives a restart, and is cleaned up even after the daemon has stopped.
+ * The process `vip-drain`, which supervises all drains of a node until none is left. It is independent of the daemon, so
+ * a drain survives a restart, and is cleaned up even after the daemon has stopped. It may be killed at any time.
+ *
+ * Never: two run at once. The process inherits a lock from the one that starts it.
  */
 import { spawn } from "node:child_process";
-import { existsSync } from "node:fs";
+import { closeSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { POLL_INTERVAL_MS } from "../../../../core/handover/drain.js";
 import type { Millis } from "../../../../core/model/duration.js";
+import { tryLockFile } from "../../../../linux/file-lock.js";
 import { processStartTime } from "../../../../linux/process-start-time.js";
 import { PACKAGE_ROOT } from "../../../agent-files.js";
 import { trySpawn } from "../../../try-spawn.js";
-import { type AgentCall, readIfPresent, replaceRunFile } from "../../agent.js";
+import { type Environment, readIfPresent, replaceRunFile } from "../../agent.js";
 import { sendSignal } from "../../processes.js";
-import { readSettings } from "../settings.js";
-import { handoverStateFile } from "./moves.js";
+import { type AttributeStore, DrainAttributes, receivedFlags } from "./attributes.js";
+import { DrainFiles } from "./files.js";
+import { now } from "./host.js";
+import { DrainSupervisor } from "./supervisor.js";
 
-/** Leaves the processor to the rest of the move, for which clients are waiting. */
-const START_DELAY_MS: Millis = 500;
+/** The process exits after this many polls in a row that fail. A running daemon then starts another. */
+const MAX_FAILED_POLLS = 600;
 const EXIT_TIMEOUT_MS: Millis = 1000;
+const INHERITED_LOCK = 3;
 
-export class DrainProcess {
-  private pending: { readonly timer: NodeJS.Timeout; readonly call: AgentCall } | undefined;
-  private isPaused = false;
+const lockFile = (directory: string) => join(directory, "vip-drain.lock");
+const pidFile = (directory: string) => join(directory, "vip-drain.pid");
 
-  /** Keeps the process from changing anything during `action`, even if a concurrent readiness test calls `resume`. */
-  async whilePaused(call: AgentCall, action: () => Promise<void>): Promise<void> {
-    this.cancelStart();
-    this.isPaused = true;
-    try {
-      await endProcess(call);
-      await action();
-    } finally {
-      this.isPaused = false;
-      this.resume(call);
-    }
-  }
-
-  /** Starts the process soon, if a handover is in progress. Never throws. */
-  resume(call: AgentCall): void {
-    if (this.isPaused || !existsSync(handoverStateFile(call))) return;
-    writeDrainTimeout(call);
-    if (this.pending) return;
-    this.pending = { call, timer: setTimeout(() => this.close(), START_DELAY_MS) };
-  }
-
-  /** Makes a pending start happen now. */
-  close(): void {
-    const call = this.pending?.call;
-    this.cancelStart();
-    if (call) startUnlessRunning(call);
-  }
-
-  private cancelStart(): void {
-    clearTimeout(this.pending?.timer);
-    this.pending = undefined;
-  }
-}
-
-const timeoutFile = (stateFile: string) => `${stateFile}-timeout`;
-
-/** On the old holder, the readiness test that follows a change of the parameter passes it on in this way. */
-function writeDrainTimeout(call: AgentCall): void {
-  try {
-    replaceRunFile(timeoutFile(handoverStateFile(call)), `${readSettings(call).drainTimeoutMs}\n`);
-  } catch {
-    // The drain keeps its deadline.
-  }
-}
-
-/** The `drain_timeout` of the agent's latest action. */
-export function readDrainTimeout(stateFile: string): Millis | undefined {
-  const text = readIfPresent(timeoutFile(stateFile));
-  return text.endsWith("\n") ? Number(text) : undefined;
-}
-
-function findProcess(call: AgentCall): number | undefined {
-  const [pid, startTime] = readIfPresent(call.stateFile("drainer")).trim().split(" ");
+/** Returns the pid of the process, if it is running. */
+export function findDrainProcess(directory: string): number | undefined {
+  const [pid, startTime] = readIfPresent(pidFile(directory)).trim().split(" ");
   return startTime !== undefined && processStartTime(Number(pid)) === startTime ? Number(pid) : undefined;
 }
 
-async function endProcess(call: AgentCall): Promise<void> {
-  const pid = findProcess(call);
-  if (pid === undefined) return;
-  sendSignal(-pid, "SIGKILL");
-  for (const end = performance.now() + EXIT_TIMEOUT_MS; findProcess(call) && performance.now() < end; ) await delay(1);
-}
-
-/** If this fails, the next action tries again. */
-function startUnlessRunning(call: AgentCall): void {
+/** Starts the process, unless it is running. Throws if that fails. */
+export function startDrainProcess(directory: string, env: Environment): void {
+  const lock = tryLockFile(lockFile(directory));
+  if (lock === undefined) return;
   let pid: number | undefined;
   try {
-    if (findProcess(call) || !existsSync(handoverStateFile(call))) return;
-    const args = [join(PACKAGE_ROOT, "bin/tool.js"), "vip-drain", handoverStateFile(call)];
+    const args = [join(PACKAGE_ROOT, "bin/tool.js"), "vip-drain", directory];
     const child = trySpawn(() =>
-      spawn(process.execPath, args, { env: call.environment, detached: true, stdio: "ignore" }),
+      spawn(process.execPath, args, { env, detached: true, stdio: ["ignore", "ignore", "ignore", lock] }),
     );
-    if (child instanceof Error) return;
+    if (child instanceof Error) throw child;
     child.on("error", () => undefined).unref();
     pid = child.pid;
-    if (pid) replaceRunFile(call.stateFile("drainer"), `${pid} ${processStartTime(pid)}\n`);
-  } catch {
-    // A process that is not recorded could not be paused.
+    if (pid) replaceRunFile(pidFile(directory), `${pid} ${processStartTime(pid)}\n`);
+  } catch (error) {
+    // A process that is not recorded could not be killed if it hangs.
     if (pid) sendSignal(-pid, "SIGKILL");
+    throw error;
+  } finally {
+    closeSync(lock);
+  }
+}
+
+/** Kills the process and any `nft` that it runs. */
+export async function killDrainProcess(directory: string): Promise<void> {
+  const pid = findDrainProcess(directory);
+  if (pid === undefined) return;
+  sendSignal(-pid, "SIGKILL");
+  const end = performance.now() + EXIT_TIMEOUT_MS;
+  while (findDrainProcess(directory) === pid && performance.now() < end) await delay(1);
+}
+
+/** The main function of the process. Rejects if its polls keep failing. */
+export async function runDrainProcess(directory: string, store: AttributeStore): Promise<void> {
+  const files = new DrainFiles(directory);
+  let lock: number | undefined = INHERITED_LOCK;
+  while (lock !== undefined) {
+    await pollUntilFinished(files, store);
+    closeSync(lock);
+    // An agent that has just saved a state may have found the lock taken, and relies on this process.
+    lock = files.list("handover").length > 0 ? tryLockFile(lockFile(directory)) : undefined;
+  }
+}
+
+async function pollUntilFinished(files: DrainFiles, store: AttributeStore): Promise<void> {
+  const supervisor = new DrainSupervisor(files, process.env);
+  const attributes = new DrainAttributes(store, files);
+  for (let failures = 0; ; await delay(POLL_INTERVAL_MS)) {
+    try {
+      supervisor.refresh();
+      const reading = await store.read();
+      await supervisor.poll((resource) => receivedFlags(reading, resource));
+      await attributes.publish(reading, supervisor.takeReports(), now());
+      // The next daemon starts another process for any attributes that remain.
+      const hasReportsToRemove = reading.kind !== "no-daemon" && files.list("handover-reported").length > 0;
+      if (supervisor.isFinished && !hasReportsToRemove) return;
+      failures = 0;
+    } catch (error) {
+      if (++failures >= MAX_FAILED_POLLS) throw error;
+    }
   }
 }

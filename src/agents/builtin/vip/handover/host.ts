@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { hostname, uptime } from "node:os";
 import { handleFailure } from "../../../../core/handover/move.js";
-import { type Effect, type Forward, type HandoverState, IDLE, type Step } from "../../../../core/handover/state.js";
+import type { Effect, Forward, HandoverState, Step } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { assertNever } from "../../../../core/model/invariant.js";
 import type { NodeName } from "../../../../core/model/names.js";
@@ -23,18 +23,16 @@ export const now = (): Millis => Math.round(uptime() * 1000);
 type CleanUp = Extract<Effect, { kind: "reset-connections" | "remove-hold" | "remove-rules" }>;
 
 export class HandoverHost {
-  /** The last saved state. */
-  state: HandoverState;
   readonly self: NodeName;
   private readonly offerFile: string;
 
-  /** `environment` is the agent's. The drain process has no `call`. */
+  /** `state` is always the last saved state. A poll has no `call`. */
   constructor(
     private readonly stateFile: string,
+    public state: HandoverState,
     private readonly environment: Environment,
     private readonly call?: AgentCall,
   ) {
-    this.state = JSON.parse(readIfPresent(stateFile) || JSON.stringify(IDLE));
     this.self = environment.OCF_RESKEY_CRM_meta_on_node || hostname();
     this.offerFile = environment.QUORATE_HANDOVER_DATA ?? "";
   }

@@ -1,7 +1,8 @@
 /** Cleans up after drains whose state is lost. A container gets an empty /run when it restarts, but the kernel stays. */
-import { readdirSync } from "node:fs";
+
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import { Network } from "../network.js";
+import { DrainFiles } from "./files.js";
 import { listHeldPlacements, removeRoutes } from "./routes.js";
 import { listLoadedDrains, removeRules } from "./rules.js";
 import { resetConnections } from "./sockets.js";
@@ -11,7 +12,7 @@ import { resetConnections } from "./sockets.js";
  * a handover. Call it before any agent runs. Throws if the kernel refuses.
  */
 export function removeOrphanedDrains(stateDirectory: string): void {
-  if (readdirSync(stateDirectory).some((file) => /^vip-.+\.handover$/.test(file))) return;
+  if (new DrainFiles(stateDirectory).list("handover").length > 0) return;
   const held = listHeldPlacements();
   const network = new Network();
   // The connections of an address that has moved back are ordinary ones.

@@ -5,18 +5,19 @@ import { existsSync } from "node:fs";
 import { accept, type Move, offer, release } from "../../../../core/handover/move.js";
 import { busyPorts } from "../../../../core/handover/offer.js";
 import { fallbackMessage } from "../../../../core/handover/reports.js";
-import type { Address, Forward } from "../../../../core/handover/state.js";
+import { type Address, type Forward, IDLE } from "../../../../core/handover/state.js";
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import type { AgentCall } from "../../agent.js";
 import { readWatchedAddresses } from "../addresses.js";
 import { type Assignment, type Network, readNetwork } from "../network.js";
 import type { VipSettings } from "../settings.js";
+import { readState } from "./files.js";
 import { HandoverHost, now } from "./host.js";
 import { listConnections, listListeners, measureUsage } from "./move-listings.js";
 import { findNextHop, removeLoopbackRoutes } from "./routes.js";
 
 /** The file exists while a handover is in progress on this node. */
-export function handoverStateFile(call: AgentCall): string {
+function handoverStateFile(call: AgentCall): string {
   return call.stateFile("handover");
 }
 
@@ -64,9 +65,9 @@ export function silenceLoopback(call: AgentCall, addresses: readonly Address[], 
 }
 
 async function withHost<T>(call: AgentCall, step: (host: HandoverHost) => Promise<T>): Promise<T | undefined> {
-  const result = await (async () => step(new HandoverHost(handoverStateFile(call), call.environment, call)))().catch(
-    (error: Error) => void reportFallback(call, [error.message]),
-  );
+  const file = handoverStateFile(call);
+  const run = async () => step(new HandoverHost(file, readState(file) ?? IDLE, call.environment, call));
+  const result = await run().catch((error: Error) => void reportFallback(call, [error.message]));
   call.signal.throwIfAborted();
   return result;
 }
