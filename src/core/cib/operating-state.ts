@@ -98,6 +98,10 @@ export function operatingStateKeys(configuration: Configuration): string[] {
   return settingsOf(configuration).map(keyOf);
 }
 
+export function isOperatingStateKey(key: string): boolean {
+  return key.startsWith("state/");
+}
+
 function keyOf({ kind, owner, name, value }: Setting): string {
   return `state/${kind}/${kind === "property" ? "" : owner}/${name}=${value}`;
 }

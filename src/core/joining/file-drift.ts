@@ -2,20 +2,33 @@
 
 import type { DeclaredFile } from "../cib/applied-file/declarations.js";
 import { mergeFile } from "../cib/applied-file/merge.js";
-import { ageOfFile, exclusiveKeys, type FileAge, identifyFile, NODE_FILE } from "../cib/applied-file/record.js";
+import {
+  ageOfFile,
+  exclusiveKeys,
+  type FileAge,
+  identifyFile,
+  listRecords,
+  NODE_FILE,
+} from "../cib/applied-file/record.js";
 import type { Configuration } from "../cib/configuration.js";
 import { diffConfigurations } from "../cib/editing/diff.js";
 import { restoreIds } from "../cib/editing/restore-ids.js";
 import { describeMembershipChanges } from "../cib/membership/membership-changes.js";
 import { type MembershipConfig, nodesById } from "../cib/membership/membership-config.js";
 import { differingObjects } from "../cib/objects.js";
-import { keepOperatingState } from "../cib/operating-state.js";
+import {
+  isOperatingStateKey,
+  keepOperatingState,
+  operatingStateKeys,
+  withoutOperatingState,
+} from "../cib/operating-state.js";
 import { quorumValues } from "../cib/options/quorum-options.js";
 import { isEmptyVersion, NO_REVISION } from "../cib/revisions/history.js";
 import type { Revision } from "../cib/revisions/revision.js";
+import { deepEqual } from "../model/deep-equal.js";
 import type { Name, NodeName } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
-import { getOwn } from "../model/records.js";
+import { getOwn, memoize } from "../model/records.js";
 
 /** The parts of quorate.yaml that describe the whole cluster. */
 interface ClusterFile {
@@ -51,13 +64,35 @@ export function describeFileDrift(
     return publicText`differs from the cluster (${change}); ${remedy}`;
   }
   if (!file.content || isEmptyVersion(revision.version)) return undefined;
+  const compared = comparedParts(file.content, revision);
+  if (deepEqual(compared, lastMatches.get(file.content))) return undefined;
   const { configuration: current, applied } = revision;
   const identity = identifyFile(applied, { name: NODE_FILE }, file.content);
   const merged = restoreIds(mergeFile(current, identity, file.content), current);
   const wanted = keepOperatingState(current, merged, exclusiveKeys(identity)).configuration;
-  if (diffConfigurations(current, wanted).length === 0) return undefined;
+  if (diffConfigurations(current, wanted).length === 0) {
+    lastMatches.set(file.content, compared);
+    return undefined;
+  }
   const advice = adviceFor(ageOfFile(identity.own, file.content, file.modifiedAt), file.path);
   return publicText`differs from the cluster in ${nameDifferences(current, wanted)}, ${advice}`;
+}
+
+/**
+ * The parts of the last revision that matched each file. The comparison runs in the daemon's main thread, where that of a
+ * hundred services would hold up the moves of a standby for more than 100 ms.
+ */
+const lastMatches = new WeakMap<DeclaredFile, object>();
+
+const stateKeysOf = memoize(({ configuration }: DeclaredFile) => operatingStateKeys(configuration));
+
+/** Returns what the comparison depends on. A standby, a ban or a pin matters only if a file declares operating state. */
+function comparedParts(file: DeclaredFile, { configuration, applied }: Revision): object {
+  const wasDeclared = listRecords(applied).some(({ declared }) => declared.some(isOperatingStateKey));
+  if (wasDeclared || stateKeysOf(file).length > 0) return { configuration, applied };
+  const { nodes, constraints } = withoutOperatingState({ ...configuration, resources: [] });
+  const configuredNodes = Object.entries(nodes).filter(([, node]) => !deepEqual(node, { attributes: [] }));
+  return { configuration: { ...configuration, nodes: configuredNodes, constraints }, applied };
 }
 
 function adviceFor(age: FileAge, path: Name): PublicText {

@@ -1,4 +1,5 @@
 /** Reads and rewrites quorate.yaml and the key. Whoever can change either can run commands as root on every node. */
+
 import { readFile, realpath } from "node:fs/promises";
 import { dirname } from "node:path";
 import { examinePath, requireTrustedPath } from "../../agents/trusted-path.js";
@@ -6,6 +7,10 @@ import type { Configuration } from "../../core/cib/configuration.js";
 import { containsPassword } from "../../core/cib/secrets/secret-values.js";
 import type { Name } from "../../core/model/names.js";
 import { type PublicText, publicText } from "../../core/model/public-text.js";
+import { memoize } from "../../core/model/records.js";
+
+/** The permissions are checked after every revision, but a large file is searched only once. */
+const searchForPassword = memoize((configuration: Configuration) => ({ isFound: containsPassword(configuration) }));
 
 /** Empty if the file is missing, unreadable or untrusted. */
 export function readIfTrusted(path: string): Promise<string> {
@@ -27,7 +32,7 @@ export async function describeExposedPassword(
   path: Name,
   configuration: Configuration | undefined,
 ): Promise<PublicText | undefined> {
-  if (!containsPassword(configuration)) return undefined;
+  if (!configuration || !searchForPassword(configuration).isFound) return undefined;
   const { entries } = await examinePath(path);
   const isReadable = entries.every(({ stats }) => {
     const others = stats.gid === process.getegid?.() ? 0o007 : 0o077;

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NODE_FILE, updateRecord } from "../../../../src/core/cib/applied-file/record.js";
-import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
+import type { Configuration, Values } from "../../../../src/core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { NO_REVISION } from "../../../../src/core/cib/revisions/history.js";
+import type { FileRecord } from "../../../../src/core/cib/revisions/revision.js";
 import { describeFileDrift } from "../../../../src/core/joining/file-drift.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseFileConfiguration } from "../../../../src/formats/node-config/file-configuration.js";
@@ -92,4 +94,41 @@ test("each difference from the cluster names its command", () => {
   assert.match(drift("setup", "quorum: { wait_for_all: false }\nsetup"), /`crm cluster quorum set wait_for_all=false`/);
   assert.match(drift("id: 2", "id: 7"), /id cannot change/);
   assert.match(drift("cluster: dns", "cluster: web"), /restore `cluster: dns`/);
+});
+
+/** Returns the drift of an applied file after ns1 has got these attributes. */
+function driftWithAttributes(file: ReturnType<typeof read>, applied: FileRecord, values?: Values) {
+  const nodes: Configuration["nodes"] = values ? { ns1: { attributes: optionsOf(values) } } : {};
+  const configuration = { ...file.configuration, nodes };
+  const revision = { ...NO_REVISION, version: { epoch: 1, number: 1 }, configuration, applied };
+  return describeFileDrift(file, { name: "dns", membership: file.membership, revisions: [revision] });
+}
+
+test("a standby does not repeat the comparison with the file", () => {
+  const file = read(PAIR + SETUP);
+  const applied = updateRecord(NODE_FILE, undefined, file.content, 0);
+  let reads = 0;
+  const content = {
+    ...file.content,
+    get configuration() {
+      reads++;
+      return file.content.configuration;
+    },
+  };
+  const isCompared = (values?: Values) => {
+    reads = 0;
+    assert.equal(driftWithAttributes({ ...file, content }, applied, values), undefined);
+    return reads > 0;
+  };
+  assert.deepEqual(
+    [isCompared(), isCompared({ standby: "on" }), isCompared({ standby: "off" }), isCompared({ rack: "1" })],
+    [true, false, false, true],
+  );
+});
+
+test("the end of a standby that the file declares is a difference", () => {
+  const file = read(`${PAIR}${SETUP}configuration: { nodes: { ns1: { attributes: { standby: "on" } } } }`);
+  const applied = updateRecord(NODE_FILE, undefined, file.content, 0);
+  assert.equal(driftWithAttributes(file, applied, { standby: "on" }), undefined);
+  assert.match(driftWithAttributes(file, applied, { standby: "off" }) ?? "", /differs from the cluster in ns1/);
 });
