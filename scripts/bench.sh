@@ -14,8 +14,7 @@ elif [ "${1:-}" = unit ]; then
   bench=main.js
 elif [ "${1:-}" = peers ]; then
   shift
-  scripts/setup.sh
-  scripts/setup.sh --peer
+  scripts/setup.sh --bench
   bench=peers/main.js
 else
   scripts/setup.sh

@@ -34,6 +34,11 @@ export function memoryBytes(pid: number, measure: "Rss" | "Pss"): number {
   return text === undefined ? 0 : readBytesField(text, measure);
 }
 
+/** Returns the resident set from the kernel's counters, which is quick. Returns 0 if the process has exited. */
+export function residentBytes(pid: number): number {
+  return readBytesField(readIfExists(`/proc/${pid}/status`) ?? "", "VmRSS") || 0;
+}
+
 /** Returns the number of open file descriptors of a process, or 0 if it has exited. */
 export function descriptorCount(pid: number): number {
   return unlessExited(() => readdirSync(`/proc/${pid}/fd`).length) ?? 0;

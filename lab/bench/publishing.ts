@@ -18,6 +18,11 @@ export function publishSection(file: string, name: string, text: string): void {
   writeFileSync(path, replaceSection(readFileSync(path, "utf8"), name, text));
 }
 
+/** `file` is relative to the project. */
+export function publishFile(file: string, text: string): void {
+  writeFileSync(join(PROJECT, file), text);
+}
+
 /** Replaces the text between `<!-- NAME -->` and `<!-- /NAME -->`. Throws if the document lacks these markers. */
 export function replaceSection(document: string, name: string, text: string): string {
   const section = new RegExp(`<!-- ${name} -->.*<!-- /${name} -->`, "s");

@@ -72,9 +72,15 @@ export class AddressWatch {
 
 /** True if this IPv4 address is local to the machine's kernel. */
 export function holdsAddress(machine: Machine, address: string): boolean {
-  if (!machine.powered) return false;
-  const localEntry = new RegExp(`\\|-- ${address.replaceAll(".", "\\.")}\\n(?:\\s+/.*\\n)*?\\s+/32 host LOCAL`);
-  return localEntry.test(localTable(machine.initPid));
+  return heldAddresses(machine, [address]).length > 0;
+}
+
+/** Returns the IPv4 addresses among these that are local to the machine's kernel. */
+export function heldAddresses(machine: Machine, addresses: readonly string[]): string[] {
+  if (!machine.powered) return [];
+  const entries = localTable(machine.initPid).matchAll(/\|-- (\S+)\n(?:\s+\/.*\n)*?\s+\/32 host LOCAL/g);
+  const local = new Set([...entries].map(([, address]) => address));
+  return addresses.filter((address) => local.has(address));
 }
 
 /** True if the address is on an interface other than loopback, and its lease gate is not closed. */

@@ -7,6 +7,7 @@
  * - If only some requests fail, as with ECMP, the gaps stay short. `failingUntilMs` measures such an outage.
  * - A stalled prober sends nothing, which looks like an outage. Downtime below `proberLateMs` is not meaningful.
  */
+import { groupBy } from "../../src/core/model/collections.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { ProbeResult } from "./probe-result.js";
 
@@ -49,6 +50,13 @@ export function measureOutage(results: readonly ProbeResult[], window: Window): 
     proberLateMs: maxDuration(sent.map((each) => each.sentMs - each.dueMs)),
     ...(firstFailed?.error !== undefined && { firstError: firstFailed.error }),
   };
+}
+
+/** Like `measureOutage`, but the downtime is the longest of any one host. A response of another host does not end it. */
+export function measureWorstOutage(results: readonly ProbeResult[], hosts: readonly string[], window: Window): Outage {
+  const byHost = groupBy(results, ({ host }) => host);
+  const downtimeMs = maxDuration(hosts.map((host) => longestGap(byHost.get(host) ?? [], window)));
+  return { ...measureOutage(results, window), downtimeMs };
 }
 
 export function formatOutage({ downtimeMs, failed, requests }: Outage): string {

@@ -6,6 +6,8 @@ export interface ProbeResult {
   readonly dueMs: Millis;
   readonly sentMs: Millis;
   readonly endedMs: Millis;
+  /** The address that was asked. */
+  readonly host: string;
   /** The name of the web server that responded. Absent if the request failed, and for DNS. */
   readonly servedBy?: string;
   /** A one-line error. Absent if the request succeeded. */

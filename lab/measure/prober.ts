@@ -18,7 +18,8 @@ const RETAINED_RESULTS = 120_000;
 export interface ProberSettings {
   /** The machine that sends the requests. */
   readonly machine: Machine;
-  readonly host: string;
+  /** Several hosts are asked in turn, and share the rate. */
+  readonly host: string | readonly string[];
   readonly port: number;
   /** Requests per second; default 200. */
   readonly rate?: number;
@@ -36,7 +37,7 @@ export class Prober {
 
   constructor(settings: ProberSettings) {
     this.timeoutMs = settings.timeoutMs ?? 1000;
-    const args = [settings.host, settings.port, settings.rate ?? 200, this.timeoutMs].map(String);
+    const args = [[settings.host].flat().join(), settings.port, settings.rate ?? 200, this.timeoutMs].map(String);
     this.child = settings.machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
     if (!this.child.stdout) throw new Error("the prober has no standard output");
     createInterface({ input: this.child.stdout }).on("line", (line) => this.record(JSON.parse(line) as ProbeResult));

@@ -5,6 +5,7 @@
  * Each outcome is appended to the file `outcomes` as a line of JSON. After a failure the state of the stack is unknown,
  * so the program exits.
  */
+
 import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -14,11 +15,13 @@ import { Lab } from "../../lab.js";
 import { onShutdownRequest } from "../../namespaces/isolation.js";
 import type { Contender } from "./contenders.js";
 import { Keepalived } from "./keepalived.js";
-import type { Outcome, ScenarioName } from "./outcome.js";
+import type { Metrics, Outcome, ScenarioName } from "./outcome.js";
 import { Pacemaker } from "./pacemaker.js";
 import { Quorate } from "./quorate.js";
 import { QuorateWithChecks } from "./quorate-checks.js";
 import { SCENARIOS } from "./scenarios.js";
+import { QuorateServices } from "./services/quorate.js";
+import { ServicesTestbed } from "./services/testbed.js";
 import type { Stack, StackSettings } from "./stack.js";
 import { Testbed } from "./testbed.js";
 
@@ -26,7 +29,7 @@ export interface BatchSettings {
   /** The batch creates the file `ready` here once its service is up, and then waits for the file `go`. */
   readonly directory: string;
   readonly contender: Contender;
-  /** One entry for each run. `soak` cannot be mixed with others, and `idle` only as the last. */
+  /** One entry for each run. With one address, `soak` and `throughput` cannot be mixed with others, and `idle` only as the last. */
   readonly scenarios: readonly ScenarioName[];
   readonly soakMs: Millis;
   /** No run starts after this time on the monotonic clock. */
@@ -44,17 +47,33 @@ const isIdleOnly = scenarios.every((scenario) => scenario === "idle");
 function makeStack(settings: StackSettings): Stack {
   if (contender.stack === "quorate") return new Quorate(settings, contender);
   if (contender.stack === "quorate-checks") return new QuorateWithChecks(settings, contender);
+  if (contender.stack === "quorate-services") return new QuorateServices(settings, contender.services);
   return contender.stack === "keepalived" ? new Keepalived(settings, contender) : new Pacemaker(settings);
 }
 
-async function prepare(): Promise<Testbed> {
+/** Makes one run. `phase` is that of `RunSettings`. */
+type Measure = (scenario: ScenarioName, phase: number) => Promise<Metrics>;
+
+async function buildTestbed(lab: Lab): Promise<Measure> {
+  if (contender.services) {
+    const testbed = await ServicesTestbed.build(lab, contender.services, makeStack);
+    return (scenario) => testbed.measure(scenario);
+  }
   // Several labs soak at once, and their clients must not overload the machine.
   const requestsPerSecond = scenarios.includes("soak") ? 25 : 200;
-  const testbed = await Testbed.build(await Lab.open({ directory }), contender, makeStack, requestsPerSecond);
+  const testbed = await Testbed.build(lab, contender, makeStack, requestsPerSecond);
   if (isIdleOnly) await testbed.stopTraffic();
+  return async (scenario, phase) => {
+    if (scenario === "idle" && !isIdleOnly) await becomeIdle(testbed);
+    return SCENARIOS[scenario](testbed, { soakMs, phase });
+  };
+}
+
+async function prepare(): Promise<Measure> {
+  const measure = await buildTestbed(await Lab.open({ directory }));
   writeFileSync(join(directory, "ready"), "");
   while (!existsSync(join(directory, "go"))) await delay(100);
-  return testbed;
+  return measure;
 }
 
 function report(outcome: Omit<Outcome, "contender">): void {
@@ -69,11 +88,11 @@ async function becomeIdle(testbed: Testbed): Promise<void> {
 }
 
 /** Returns whether the run succeeded. */
-async function run(testbed: Promise<Testbed>, scenario: ScenarioName, index: number): Promise<boolean> {
+async function run(prepared: Promise<Measure>, scenario: ScenarioName, index: number): Promise<boolean> {
   const phase = (index + 0.5) / scenarios.length;
   try {
-    if (scenario === "idle" && !isIdleOnly) await becomeIdle(await testbed);
-    report({ scenario, metrics: await SCENARIOS[scenario](await testbed, { soakMs, phase }) });
+    const measure = await prepared;
+    report({ scenario, metrics: await measure(scenario, phase) });
     return true;
   } catch (error) {
     report({ scenario, metrics: {}, error: (error as Error).message });
@@ -82,13 +101,13 @@ async function run(testbed: Promise<Testbed>, scenario: ScenarioName, index: num
 }
 
 onShutdownRequest(() => process.exit(1));
-const testbed = prepare();
+const prepared = prepare();
 if (isIdleOnly) {
-  const startAfter = (delayMs: Millis) => testbed.then((ready) => delay(IDLE_WARM_UP_MS + delayMs, ready));
+  const startAfter = (delayMs: Millis) => prepared.then((ready) => delay(IDLE_WARM_UP_MS + delayMs, ready));
   await Promise.all(scenarios.map((scenario, index) => run(startAfter(index * IDLE_SPACING_MS), scenario, index)));
 } else {
   for (const [index, scenario] of scenarios.entries())
-    if (!(await run(testbed, scenario, index)) || monotonicMs() > deadlineMs) break;
+    if (!(await run(prepared, scenario, index)) || monotonicMs() > deadlineMs) break;
 }
 // Exiting also kills all remaining processes of the lab.
 process.exit(0);

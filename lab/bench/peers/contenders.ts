@@ -8,6 +8,8 @@ export interface Layout {
   readonly isPair?: true;
   /** The backends and Quorate's heartbeats are on an inner network, and the clients on an outer one. */
   readonly hasInnerNetwork?: true;
+  /** The number of addresses, each with its own check. Such a contender runs in the test bed of `services/`. */
+  readonly services?: number;
 }
 
 export type Contender = { readonly name: string } & Layout &
@@ -22,6 +24,7 @@ export type Contender = { readonly name: string } & Layout &
         readonly logsPhases?: true;
       }
     | { readonly stack: "quorate-checks"; readonly checks: readonly CheckKind[] }
+    | { readonly stack: "quorate-services"; readonly services: number }
     | { readonly stack: "keepalived"; readonly advertSeconds: number; readonly hasHttpCheck?: true }
     | { readonly stack: "pacemaker" }
   );
@@ -63,6 +66,18 @@ function onTwoNetworks(contender: Contender): Contender {
 
 export function quorateWithToken(tokenMs: Millis): Contender {
   return { name: `Quorate, ${tokenMs} ms token`, stack: "quorate", timing: `${tokenMs}ms` };
+}
+
+export function quorateWithServices(services: number): Contender {
+  return { name: `Quorate, ${countServices(services)}`, stack: "quorate-services", services };
+}
+
+export function keepalivedWithServices(services: number): Contender {
+  return { ...KEEPALIVED_HTTP, name: `keepalived, ${countServices(services)}`, services };
+}
+
+function countServices(count: number): string {
+  return count === 1 ? "1 service" : `${count} services`;
 }
 
 export function quorateWithNodes(size: number): Contender {

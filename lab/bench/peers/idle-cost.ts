@@ -3,7 +3,9 @@
  *
  * The kernel adds the CPU time of an exited process to the parent that waits for it, or to init for an orphan.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
+import { sum } from "../../../src/core/model/collections.js";
 import type { Millis } from "../../../src/core/model/duration.js";
 import { monotonicMs } from "../../common/monotonic.js";
 import type { Machine } from "../../namespaces/machine.js";
@@ -18,8 +20,13 @@ const MIB = 1024 * 1024;
 /** How often `readCounters` has started a process on each machine. */
 const ownProcesses = new Map<Machine, number>();
 
-export async function measureIdleCost(holder: Machine, standbys: readonly Machine[]): Promise<Metrics> {
-  const [held, ...others] = await Promise.all([measureNode(holder), ...standbys.map(measureNode)]);
+export async function measureIdleCost(
+  holder: Machine,
+  standbys: readonly Machine[],
+  durationMs = MEASURE_MS,
+): Promise<Metrics> {
+  const measure = (machine: Machine) => measureNode(machine, durationMs);
+  const [held, ...others] = await Promise.all([measure(holder), ...standbys.map(measure)]);
   const { cpu, ...rest } = held;
   const standbyCpu = sum(others.map((each) => each.cpu)) / others.length;
   // The DC needs the most memory in both stacks, but is not the holder in both.
@@ -33,9 +40,9 @@ export async function measureIdleCost(holder: Machine, standbys: readonly Machin
   };
 }
 
-async function measureNode(machine: Machine) {
+async function measureNode(machine: Machine, durationMs: Millis) {
   const before = await readCounters(machine);
-  await delay(MEASURE_MS);
+  await delay(durationMs);
   const after = await readCounters(machine);
   const seconds = (after.atMs - before.atMs) / 1000;
   const resident = after.stackPids.filter((pid) => before.stackPids.includes(pid));
@@ -55,17 +62,18 @@ async function readCounters(machine: Machine) {
   const own = (ownProcesses.get(machine) ?? 0) + 1;
   ownProcesses.set(machine, own);
   const processes = machine.processes().filter((each) => !isProgram(each, "haproxy"));
-  const isInit = ({ pid, parentPid, command }: LabProcess) =>
-    pid === machine.initPid || (parentPid === machine.initPid && command === "sleep infinity");
   return {
     atMs: monotonicMs(),
     started: lastPid - own,
     traffic: readTraffic(machine.initPid ?? 0),
     cpuMs: sum(processes.map(({ pid }) => cpuMsWithChildren(pid))),
-    stackPids: processes.filter((each) => !isInit(each)).map(({ pid }) => pid),
+    stackPids: stackProcesses(machine).map(({ pid }) => pid),
   };
 }
 
-function sum(values: readonly number[]): number {
-  return values.reduce((all, each) => all + each, 0);
+/** Returns all processes of the machine except HAProxy and the lab's init. */
+export function stackProcesses(machine: Machine): LabProcess[] {
+  const isInit = ({ pid, parentPid, command }: LabProcess) =>
+    pid === machine.initPid || (parentPid === machine.initPid && command === "sleep infinity");
+  return machine.processes().filter((each) => !isProgram(each, "haproxy") && !isInit(each));
 }

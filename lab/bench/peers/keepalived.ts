@@ -4,20 +4,30 @@
  *
  * With one advertisement per second it uses VRRPv2, and a failed check costs two priority points. With more, it uses
  * VRRPv3. With those or with an HTTP check, it checks every second, and a failed check faults the instance.
+ *
+ * With many services, each has an instance, and the machines take turns at having the highest priority.
  */
+
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
-import { LabError } from "../../common/command.js";
-import { monotonicMs } from "../../common/monotonic.js";
-import { holdsAddress } from "../../measure/address-watch.js";
+import { isDeepStrictEqual } from "node:util";
+import { heldAddresses } from "../../measure/address-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
 import type { Contender } from "./contenders.js";
-import { countLinks, isRunning, MACHINE_NAMES, type Stack, type StackSettings, startMissingProxy } from "./stack.js";
+import { checkedUrl, serviceAddresses } from "./services/addresses.js";
+import {
+  countLinks,
+  isRunning,
+  MACHINE_NAMES,
+  type Stack,
+  type StackSettings,
+  startMissingProxy,
+  waitUntil,
+} from "./stack.js";
 
-const TIMEOUT_MS = 40_000;
-const POLL_MS = 50;
+/** Further instances share these scripts. A hundred runs of curl per second on each node would overload a small machine. */
+const MAX_SCRIPTS = 30;
 
 type KeepalivedContender = Extract<Contender, { stack: "keepalived" }>;
 
@@ -25,18 +35,20 @@ export class Keepalived implements Stack {
   readonly machines: readonly Machine[];
   readonly address = SITE_ADDRESS;
   readonly checkPeriodMs: number;
+  private readonly addresses: readonly string[];
 
   constructor(
     private readonly settings: StackSettings,
     contender: KeepalivedContender,
   ) {
-    const { isPair } = contender;
+    const { isPair, services = 1 } = contender;
+    this.addresses = serviceAddresses(services);
     this.checkPeriodMs = hasFastCheck(contender) ? 1000 : 2000;
     this.machines = MACHINE_NAMES.slice(0, isPair ? 2 : undefined).map((name) =>
       settings.lab.addMachine(name, "node", countLinks(contender)),
     );
     for (const [index, machine] of this.machines.entries()) {
-      writeFileSync(configFile(machine), keepalivedConf(contender, index));
+      writeFileSync(configFile(machine), keepalivedConf(contender, this.addresses, index));
       machine.boot = () => this.startMissingDaemons(machine);
     }
   }
@@ -45,15 +57,16 @@ export class Keepalived implements Stack {
     await Promise.all(this.machines.map((machine) => machine.powerOn()));
   }
 
-  /** Preemption is on, so in the steady state only the first machine holds the address. */
+  /** Preemption is on, so in the steady state only the machine with the highest priority holds an address. */
   async settle(): Promise<void> {
     for (const machine of this.machines) await this.startMissingDaemons(machine);
-    const isSteady = () =>
-      this.machines.every((machine, index) => holdsAddress(machine, SITE_ADDRESS) === (index === 0));
-    for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
-      if (isSteady()) return;
-    }
-    throw new LabError("keepalived did not converge: the first machine is not the only holder of the address");
+    const holdsItsOwn = (machine: Machine, index: number) => {
+      const own = this.addresses.filter((_, instance) => rankOf(index, instance) === 0);
+      return isDeepStrictEqual(heldAddresses(machine, this.addresses), own);
+    };
+    await waitUntil("keepalived has each address only where its priority is highest", () =>
+      this.machines.every(holdsItsOwn),
+    );
   }
 
   /** keepalived cannot move to a given node: the one with the next priority takes over. */
@@ -84,28 +97,42 @@ function hasFastCheck({ advertSeconds, hasHttpCheck }: KeepalivedContender): boo
   return hasHttpCheck ?? advertSeconds < 1;
 }
 
-function keepalivedConf(contender: KeepalivedContender, index: number): string {
-  const { advertSeconds, hasHttpCheck } = contender;
-  const tuned = hasFastCheck(contender);
-  return `global_defs {
+/** Returns 0 for the machine with the highest priority in the instance, 1 for the next, and so on. */
+function rankOf(machine: number, instance: number): number {
+  return (machine + instance) % MACHINE_NAMES.length;
+}
+
+function keepalivedConf(contender: KeepalivedContender, addresses: readonly string[], machine: number): string {
+  const globals = `global_defs {
   script_user root
-  enable_script_security${advertSeconds < 1 ? "\n  vrrp_version 3" : ""}
+  enable_script_security${contender.advertSeconds < 1 ? "\n  vrrp_version 3" : ""}
 }
-vrrp_script proxy_runs {
-  script "${hasHttpCheck ? "/usr/bin/curl -fsm 1 -o /dev/null http://127.0.0.1/" : "/usr/bin/pgrep -x haproxy"}"
-  ${tuned ? "interval 1\n  fall 1\n  rise 1" : "interval 2\n  weight 2"}
+`;
+  const scripts = addresses.slice(0, MAX_SCRIPTS).map((_, index) => scriptConf(contender, index));
+  const instances = addresses.map((address, index) => instanceConf(contender, index, address, rankOf(machine, index)));
+  return [globals, ...scripts, ...instances].join("");
 }
-vrrp_instance site {
-  state ${index === 0 ? "MASTER" : "BACKUP"}
+
+function scriptConf(contender: KeepalivedContender, index: number): string {
+  return `vrrp_script check${index} {
+  script "${contender.hasHttpCheck ? `/usr/bin/curl -fsm 1 -o /dev/null ${checkedUrl(index)}` : "/usr/bin/pgrep -x haproxy"}"
+  ${hasFastCheck(contender) ? "interval 1\n  fall 1\n  rise 1" : "interval 2\n  weight 2"}
+}
+`;
+}
+
+function instanceConf(contender: KeepalivedContender, index: number, address: string, rank: number): string {
+  return `vrrp_instance site${index} {
+  state ${rank === 0 ? "MASTER" : "BACKUP"}
   interface eth0
-  virtual_router_id 51
-  priority ${tuned ? 150 - 50 * index : 102 - index}
-  advert_int ${advertSeconds}
+  virtual_router_id ${51 + index}
+  priority ${hasFastCheck(contender) ? 150 - 50 * rank : 102 - rank}
+  advert_int ${contender.advertSeconds}
   virtual_ipaddress {
-    ${SITE_ADDRESS}/24
+    ${address}/24
   }
   track_script {
-    proxy_runs
+    check${index % MAX_SCRIPTS}
   }
 }
 `;

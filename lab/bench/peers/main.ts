@@ -5,6 +5,7 @@
  *
  * Exit code: 0, even if a goal was missed; 1 if a run failed or no lab can be created; 64 for a usage error.
  */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +15,7 @@ import { parseOrExit } from "../../common/command-line.js";
 import { monotonicMs } from "../../common/monotonic.js";
 import { labToolsMissing } from "../../common/tools.js";
 import { runIsolated, whyLabUnavailable } from "../../namespaces/isolation.js";
-import { describeMachine, publishSection } from "../publishing.js";
+import { describeMachine, publishFile, publishSection } from "../publishing.js";
 import type { BatchSettings } from "./batch.js";
 import {
   type Contender,
@@ -25,6 +26,7 @@ import {
   KEEPALIVED_TUNED,
   KEEPALIVED_TUNED_HTTP,
   KEEPALIVED_TWO_NETWORKS,
+  keepalivedWithServices,
   PACEMAKER,
   QUORATE,
   QUORATE_EQUAL_TOKEN,
@@ -39,6 +41,7 @@ import {
   QUORATE_TEN_CHECKS,
   QUORATE_TWO_NETWORKS,
   quorateWithNodes,
+  quorateWithServices,
   quorateWithToken,
 } from "./contenders.js";
 import { parseOptions } from "./options.js";
@@ -49,6 +52,7 @@ import {
   PAIR_FAULTS,
   type PairFault,
   type ScenarioName,
+  SERVICE_FAULTS,
 } from "./outcome.js";
 import {
   formatCheckComparison,
@@ -59,6 +63,8 @@ import {
   formatTokenSearch,
   isStable,
 } from "./report.js";
+import { drawChart } from "./services/chart.js";
+import { formatServices } from "./services/report.js";
 import { simulateFailover } from "./simulated.js";
 
 const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
@@ -67,6 +73,9 @@ const TIME_LIMIT_MS = 18 * 60_000;
 const FAULTS: readonly ScenarioName[] = ["planned-move", "proxy-crash", "power-cut"];
 const REAL_SIZES = [3, 8, 16];
 const SIMULATED_SIZES = [...REAL_SIZES, 32];
+/** With this many services, keepalived mostly waits for its timers, so such clusters share the machine to save time. */
+const FEW_SERVICES = 10;
+const CHART_LINK = "![The outages of Quorate and keepalived against the number of services](services.svg)";
 const GRACE_MS = 5000;
 const EXIT_TERMINATED = 128 + 15;
 
@@ -107,6 +116,16 @@ async function compareChecks(): Promise<void> {
 async function compareSizes(): Promise<void> {
   await runStage([QUORATE_PHASES], repeat(["power-cut"]));
   for (const size of REAL_SIZES) await runStage([quorateWithNodes(size)], [...repeat(["power-cut"]), "idle"]);
+}
+
+async function compareServices(counts: readonly number[]): Promise<void> {
+  const scenarios = ["idle", ...repeat(options.faults ?? SERVICE_FAULTS.map(({ scenario }) => scenario))] as const;
+  await runStage(counts.filter((count) => count <= FEW_SERVICES).map(keepalivedWithServices), scenarios);
+  for (const count of counts) {
+    if (count > FEW_SERVICES) await runStage([keepalivedWithServices(count)], scenarios);
+    await runStage([quorateWithServices(count)], scenarios);
+  }
+  if (!options.faults) await runStage([QUORATE], repeat(["throughput"]));
 }
 
 /** Each token soaks alone, because the clusters would stall each other for longer than their token timeouts. */
@@ -176,6 +195,10 @@ async function measure(): Promise<{ section: string; tables: string }> {
     await searchToken(options.tokens);
     return { section: "tokens", tables: formatTokenSearch(outcomes, options.soakSeconds) };
   }
+  if (options.services) {
+    await compareServices(options.services);
+    return { section: "services", tables: formatServices(outcomes) };
+  }
   if (options.pair) {
     await comparePairs();
     return { section: "pair", tables: formatPairComparison(outcomes) };
@@ -203,6 +226,10 @@ async function main(): Promise<number> {
   const { section, tables } = await measure();
   console.log(`\n${origin}\n\n${tables}\n\nFinished after ${Math.round((monotonicMs() - beganMs) / 1000)} s.`);
   if (options.publish) publishSection("benchmarks/README.md", section, `${origin}\n\n${tables}`);
+  if (options.publish && options.services) {
+    publishFile("benchmarks/services.svg", drawChart(outcomes, options.services));
+    publishSection("benchmarks/README.md", "chart", CHART_LINK);
+  }
   if (options.publish && section === "comparison")
     publishSection(
       "README.md",

@@ -20,9 +20,24 @@ export const CABLE_FAULTS = {
   "standby-outer-cable": "The standby's outer cable",
 } as const;
 
+/** The faults of the comparison with many services. `name` is for the command line. */
+export const SERVICE_FAULTS = [
+  { scenario: "proxy-crash", name: "crash", title: "The checked server crashes" },
+  { scenario: "planned-move", name: "standby", title: "Standby" },
+  { scenario: "power-cut", name: "power-cut", title: "Power cut" },
+] as const;
+
+export type ServiceFault = (typeof SERVICE_FAULTS)[number]["scenario"];
 export type CableFault = keyof typeof CABLE_FAULTS;
 export type PairFault = keyof typeof PAIR_FAULTS;
-export type ScenarioName = PairFault | CableFault | "planned-move" | "crash-between-checks" | "idle" | "soak";
+export type ScenarioName =
+  | PairFault
+  | CableFault
+  | "planned-move"
+  | "crash-between-checks"
+  | "idle"
+  | "soak"
+  | "throughput";
 
 /** Each scenario reports a subset. */
 export interface Metrics {
@@ -38,6 +53,27 @@ export interface Metrics {
   readonly viewChanges?: number;
   /** The longest delay of the client itself. A shorter outage may be noise. */
   readonly clientDelayMs?: number;
+  /** The longest time that a successful request took. */
+  readonly slowestMs?: number;
+  /** The addresses of the node that the fault hit. */
+  readonly movedAddresses?: number;
+  /** Since the previous run. A move is needless if no fault has hit the address's node. */
+  readonly leaseLapses?: number;
+  readonly needlessMoves?: number;
+  /** The durations of `crm configure apply` and of `crm --wait node standby`. */
+  readonly applyMs?: number;
+  readonly waitMs?: number;
+  /** The resident memory of the node that grew most, and the ratio of the two. */
+  readonly idleResidentMiB?: number;
+  readonly peakResidentMiB?: number;
+  readonly memoryGrowth?: number;
+  /** The most that ran on one node at once. */
+  readonly drainProcesses?: number;
+  /** Requests per second over keep-alive connections, and over new ones. A plain proxy runs without a stack. */
+  readonly keepAliveRate?: number;
+  readonly plainKeepAliveRate?: number;
+  readonly connectionRate?: number;
+  readonly plainConnectionRate?: number;
   /** The phases of a failover (phases.ts), which add up to the outage. */
   readonly detectionMs?: number;
   readonly viewChangeMs?: number;

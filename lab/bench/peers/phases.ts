@@ -5,6 +5,8 @@ export interface LogRecord {
   /** ISO 8601. */
   readonly time: string;
   readonly event?: string;
+  /** For example `stop:vip@lb1`. */
+  readonly action?: string;
   readonly msg: string;
 }
 

@@ -110,8 +110,8 @@ export async function startCluster(
   return cluster;
 }
 
-/** A power cut may leave a partial line. */
-function readLog(file: string, since: number): readonly LogRecord[] {
+/** Returns the records from `since` on, in ms since 1970. A power cut may leave a partial line. */
+export function readLog(file: string, since: number): readonly LogRecord[] {
   const lines = readFileSync(file, "utf8").split("\n");
   const records = lines.flatMap((line) => unlessThrown(() => JSON.parse(line) as LogRecord) ?? []);
   return records.filter(({ time }) => Date.parse(time) >= since);

@@ -33,10 +33,10 @@ import {
 import type { SimulatedFailover } from "./simulated.js";
 
 type Outcomes = readonly Outcome[];
-type Figure = readonly [Pick<Contender, "name">, ScenarioName, keyof Metrics];
-type Columns = Partial<Record<keyof Metrics, string>>;
+export type Figure = readonly [Pick<Contender, "name">, ScenarioName, keyof Metrics];
+export type Columns = Partial<Record<keyof Metrics, string>>;
 
-const GOAL_HEADER = ["Goal", "Measured", "At most", "Result"];
+export const GOAL_HEADER = ["Goal", "Measured", "At most", "Result"];
 const FAULT_COLUMNS: Columns = {
   outageMs: "Outage, ms",
   failedRequests: "Failed requests",
@@ -260,9 +260,10 @@ function checkGoals(outcomes: Outcomes): readonly string[][] {
   });
 }
 
-function formatGoal(description: string, value: number | undefined, limit: number): string[] {
-  if (value === undefined) return [description, "", String(limit), "not measured"];
-  return [description, String(Number(value.toFixed(2))), String(limit), verdict(value <= limit)];
+export function formatGoal(description: string, value: number | undefined, limit: number): string[] {
+  const format = (number: number) => String(Number(number.toFixed(2)));
+  if (value === undefined) return [description, "", format(limit), "not measured"];
+  return [description, format(value), format(limit), verdict(value <= limit)];
 }
 
 /** A single conflict misses the goal, so this is no median. */
@@ -279,17 +280,17 @@ function verdict(isMet: boolean): string {
   return isMet ? "met" : "**missed**";
 }
 
-function divide(outcomes: Outcomes, dividend: Figure, divisor: Figure): number | undefined {
+export function divide(outcomes: Outcomes, dividend: Figure, divisor: Figure): number | undefined {
   const [ours, theirs] = [dividend, divisor].map((figure) => summarizeFigure(outcomes, figure)?.median);
   return ours === undefined || !theirs ? undefined : ours / theirs;
 }
 
-function summarizeFigure(outcomes: Outcomes, [{ name }, scenario, metric]: Figure): Summary | undefined {
+export function summarizeFigure(outcomes: Outcomes, [{ name }, scenario, metric]: Figure): Summary | undefined {
   const runs = outcomes.filter((each) => each.contender === name && each.scenario === scenario);
   return summarize(runs.flatMap(({ metrics }) => metrics[metric] ?? []));
 }
 
-function formatScenario(outcomes: Outcomes, scenario: ScenarioName, title: string, columns: Columns): string {
+export function formatScenario(outcomes: Outcomes, scenario: ScenarioName, title: string, columns: Columns): string {
   const runs = outcomes.filter((each) => each.scenario === scenario && each.error === undefined);
   const names = [...new Set(runs.map(({ contender }) => contender))].sort(
     new Intl.Collator("en", { numeric: true }).compare,
@@ -304,13 +305,13 @@ function formatScenario(outcomes: Outcomes, scenario: ScenarioName, title: strin
   return formatMarkdownTable([title, ...Object.values(columns), "Runs"], rows);
 }
 
-function formatErrors(outcomes: Outcomes): readonly string[] {
+export function formatErrors(outcomes: Outcomes): readonly string[] {
   return outcomes.flatMap(({ contender, scenario, error }) =>
     error === undefined ? [] : `**A run failed** (${contender}; ${scenario}): ${error.split("\n")[0]}`,
   );
 }
 
-function formatRange(summary: Summary | undefined): string {
+export function formatRange(summary: Summary | undefined): string {
   if (!summary) return "";
   const [median, min, max] = [summary.median, summary.min, summary.max].map(round);
   return min === max ? `${median}` : `${median} (${min} to ${max})`;

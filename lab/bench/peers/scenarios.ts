@@ -1,4 +1,5 @@
 /** The faults and workloads of the comparison. */
+
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
@@ -8,8 +9,9 @@ import { HeldConnections } from "../../measure/held-connections.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { measureIdleCost } from "./idle-cost.js";
 import type { Metrics, ScenarioName } from "./outcome.js";
-import { INNER_LINK, OUTER_LINK } from "./stack.js";
+import { INNER_LINK, OUTER_LINK, waitUntil } from "./stack.js";
 import type { Testbed } from "./testbed.js";
+import { measureThroughput } from "./throughput.js";
 
 const HELD_CONNECTIONS = 10;
 const HELD_TIMEOUT_MS: Millis = 1500;
@@ -48,6 +50,7 @@ export const SCENARIOS: Record<ScenarioName, (testbed: Testbed, settings: RunSet
   "planned-move": plannedMove,
   idle: (testbed) => measureIdleCost(testbed.holder(), testbed.standbys()),
   soak,
+  throughput: measureThroughput,
 };
 
 /**
@@ -124,7 +127,7 @@ async function plannedMove(testbed: Testbed): Promise<Metrics> {
   const held = await HeldConnections.open(client, HELD_CONNECTIONS, 80, [stack.address]);
   const metrics = await testbed.measureFault(async () => {
     await stack.move(from, to);
-    await testbed.waitUntil(`the address has left ${from.name}`, () => testbed.holder() !== from);
+    await waitUntil(`the address has left ${from.name}`, () => testbed.holder() !== from);
   });
   const responding = await held.countResponding(HELD_TIMEOUT_MS);
   await held.close();

@@ -4,6 +4,9 @@
  *
  * The benchmark measures a stack from outside, through its answers to ARP and a client's requests.
  */
+import { setTimeout as delay } from "node:timers/promises";
+import { LabError } from "../../common/command.js";
+import { monotonicMs } from "../../common/monotonic.js";
 import type { Lab } from "../../lab.js";
 import type { Machine } from "../../namespaces/machine.js";
 import type { Layout } from "./contenders.js";
@@ -35,6 +38,8 @@ export interface Stack {
   viewEpoch?(): Promise<number>;
   /** Returns the phases of the failover since `since`, in ms since 1970, if the stack has logged them. */
   phases?(since: number, outageMs: number): Metrics | undefined;
+  /** Returns what only the stack knows about the time since the last call, in which a fault has hit `victim`. */
+  takeMetrics?(victim?: Machine): Metrics;
 }
 
 export interface StackSettings {
@@ -47,6 +52,17 @@ export interface StackSettings {
 /** Returns the number of links of each node and backend. */
 export function countLinks({ hasInnerNetwork }: Layout): number {
   return hasInnerNetwork ? 2 : 1;
+}
+
+/** Polls until the condition holds. Rejects with LabError after the timeout. */
+export async function waitUntil(
+  description: string,
+  condition: () => boolean | Promise<boolean>,
+  { pollMs, timeoutMs } = { pollMs: 100, timeoutMs: 40_000 },
+): Promise<void> {
+  for (const deadline = monotonicMs() + timeoutMs; !(await condition()); await delay(pollMs)) {
+    if (monotonicMs() > deadline) throw new LabError(`timed out waiting until ${description}`);
+  }
 }
 
 export function isRunning(machine: Machine, program: string): boolean {

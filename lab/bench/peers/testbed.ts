@@ -17,16 +17,14 @@ import type { Machine } from "../../namespaces/machine.js";
 import { WEB_SERVER_PORT } from "../../services/web-server.js";
 import type { Layout } from "./contenders.js";
 import type { Metrics } from "./outcome.js";
-import { countLinks, type Stack, type StackSettings } from "./stack.js";
+import { countLinks, type Stack, type StackSettings, waitUntil } from "./stack.js";
 
 /** The service is up after this long with a steady flow of responses. Longer than the request timeout. */
-const STEADY_MS: Millis = 1200;
+export const STEADY_MS: Millis = 1200;
 /** A steady flow has no longer gap, for every eight machines. They compete with the client for the processors. */
 const MAX_GAP_MS: Millis = 300;
 /** The longest period of heartbeats and advertisements. */
 const HEARTBEAT_PERIOD_MS: Millis = 1000;
-const TIMEOUT_MS: Millis = 40_000;
-const POLL_MS: Millis = 100;
 
 export class Testbed {
   private readonly prober: Prober;
@@ -38,6 +36,7 @@ export class Testbed {
     readonly lab: Lab,
     readonly stack: Stack,
     readonly client: Machine,
+    readonly haproxyFile: string,
     requestsPerSecond: number,
   ) {
     this.prober = lab.startProber({ machine: client, host: stack.address, port: 80, rate: requestsPerSecond });
@@ -57,7 +56,7 @@ export class Testbed {
     writeFileSync(haproxyFile, haproxyConf(servers));
     const stack = makeStack({ lab, client, haproxyFile });
     await stack.start();
-    const testbed = new Testbed(lab, stack, client, requestsPerSecond);
+    const testbed = new Testbed(lab, stack, client, haproxyFile, requestsPerSecond);
     await testbed.restore();
     return testbed;
   }
@@ -119,12 +118,6 @@ export class Testbed {
     };
   }
 
-  async waitUntil(description: string, condition: () => boolean): Promise<void> {
-    for (const deadline = monotonicMs() + TIMEOUT_MS; !condition(); await delay(POLL_MS)) {
-      if (monotonicMs() > deadline) throw new LabError(`timed out waiting until ${description}`);
-    }
-  }
-
   private get maxGapMs(): Millis {
     return MAX_GAP_MS * Math.ceil(this.stack.machines.length / 8);
   }
@@ -138,7 +131,7 @@ export class Testbed {
   /** Waits until the requests that were sent during `steadyMs` got a steady flow of responses, and none failed. */
   private async waitForService(steadyMs: Millis): Promise<void> {
     await delay(steadyMs);
-    await this.waitUntil("the service is up", () => {
+    await waitUntil("the service is up", () => {
       const toMs = monotonicMs();
       const { downtimeMs, failed } = this.prober.measureSoFar({ fromMs: toMs - steadyMs, toMs });
       return failed === 0 && downtimeMs < this.maxGapMs;

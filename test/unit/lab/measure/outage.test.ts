@@ -1,15 +1,22 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { measureOutage } from "../../../../lab/measure/outage.js";
+import { measureOutage, measureWorstOutage } from "../../../../lab/measure/outage.js";
 import type { ProbeResult } from "../../../../lab/measure/probe-result.js";
 
 const succeeded = (sentMs: number, tookMs = 1): ProbeResult => ({
+  host: "a",
   dueMs: sentMs,
   sentMs,
   endedMs: sentMs + tookMs,
   servedBy: "web1",
 });
-const failed = (sentMs: number): ProbeResult => ({ dueMs: sentMs, sentMs, endedMs: sentMs + 2, error: "refused" });
+const failed = (sentMs: number): ProbeResult => ({
+  host: "a",
+  dueMs: sentMs,
+  sentMs,
+  endedMs: sentMs + 2,
+  error: "refused",
+});
 
 /** Returns one request every 5 ms, from 0 up to `toMs`. */
 function requests(toMs: number, createResult: (sentMs: number) => ProbeResult): ProbeResult[] {
@@ -77,4 +84,10 @@ test("only requests sent in the window count", () => {
   const results = requests(2000, (sentAt) => (sentAt < 500 ? failed(sentAt) : succeeded(sentAt)));
   const outage = measureOutage(results, { fromMs: 1000, toMs: 1500 });
   assert.deepEqual([outage.requests, outage.failed], [100, 0]);
+});
+
+test("the responses of one host do not hide the outage of another", () => {
+  const results = [...requests(2000, succeeded), { ...succeeded(499), host: "b" }];
+  const downtimeOf = (...hosts: string[]) => measureWorstOutage(results, hosts, { fromMs: 0, toMs: 2000 }).downtimeMs;
+  assert.deepEqual([downtimeOf("a"), downtimeOf("a", "b"), downtimeOf("a", "silent")], [5, 1500, 2000]);
 });
