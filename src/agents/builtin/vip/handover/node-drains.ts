@@ -117,16 +117,22 @@ export class NodeDrains {
     return lock;
   }
 
-  private scheduleCheck(delayMs: Millis): void {
+  private scheduleCheck(delayMs: Millis): NodeJS.Timeout {
     // If a check fails, the next one tries again.
     this.timer ??= setTimeout(() => this.check().catch(() => undefined), delayMs);
+    return this.timer;
   }
 
   private async check(): Promise<void> {
     this.timer = undefined;
     if (unlessThrown(() => this.hasWork()) === false) return;
-    this.scheduleCheck(POLL_INTERVAL_MS);
-    if (this.unlockedActions > 0 || findDrainProcess(this.files.directory)) return;
+    const nextCheck = this.scheduleCheck(POLL_INTERVAL_MS);
+    if (this.unlockedActions > 0) return;
+    if (findDrainProcess(this.files.directory)) {
+      // An agent that runs as a program need not stay for the drain.
+      nextCheck.unref();
+      return;
+    }
     this.supervisor ??= new DrainSupervisor(this.files, this.environment);
     this.supervisor.refresh();
     if (!this.supervisor.isDraining && !this.hasReports()) return this.supervisor.poll(() => ({ reports: [] }));

@@ -34,8 +34,8 @@ export class DrainSupervisor {
       if (!this.handovers.has(resource))
         this.handovers.set(resource, new SupervisedHandover(resource, this.files, this.environment));
     for (const [resource, handover] of this.handovers) {
-      unlessThrown(() => handover.refresh());
-      if (!saved.has(resource) && handover.isFinished) this.handovers.delete(resource);
+      if (!saved.has(resource) || unlessThrown(() => handover.refresh()) === "finished")
+        this.handovers.delete(resource);
     }
   }
 
@@ -85,14 +85,11 @@ class SupervisedHandover {
     this.host = new HandoverHost(this.stateFile, IDLE, environment);
   }
 
-  get isFinished(): boolean {
-    return this.memory.done.every(({ until }) => now() >= until);
-  }
-
-  refresh(): void {
+  /** Removes the state file once the other side has had time to read the last report. */
+  refresh(): "locked" | "current" | "finished" {
     this.isCurrent = false;
     const lock = this.files.tryLock(this.resource);
-    if (!lock) return;
+    if (!lock) return "locked";
     try {
       // If the file is corrupt, the last known state still tells what to clean up.
       if (lock.generation !== this.generation) {
@@ -101,8 +98,10 @@ class SupervisedHandover {
         this.memory = { ...this.memory, progress: {} };
       }
       this.generation = lock.generation;
-      if (isIdle(this.host.state)) rmSync(this.stateFile, { force: true });
       this.isCurrent = true;
+      if (!isIdle(this.host.state) || this.memory.done.length > 0) return "current";
+      rmSync(this.stateFile, { force: true });
+      return "finished";
     } finally {
       lock.release();
     }
