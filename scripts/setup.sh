@@ -11,7 +11,7 @@
 #   setup.sh --image   only debootstrap, for debian-image.sh
 #   setup.sh --build   only the npm packages
 #   setup.sh --peer    only Pacemaker, corosync and keepalived, for comparisons
-#   setup.sh --bench   those of the lab and of --peer, plus curl and wrk, for `npm run bench -- peers`
+#   setup.sh --bench   those of the lab and of --peer, plus curl, perl and wrk, for `npm run bench -- peers`
 #   setup.sh --import  only keepalived, whose sample configurations test the importer
 #   setup.sh --kubernetes  only Kubernetes, from conda-forge, for `npm run test:nightly`. Needs micromamba in PATH
 set -euo pipefail
@@ -161,7 +161,7 @@ case "$*" in
   --image) packages=("debootstrap debootstrap") ;;
   --build) packages=() ;;
   --peer) packages=("${peer_packages[@]}") ;;
-  --bench) packages=("${demo_packages[@]}" "${peer_packages[@]}" "curl curl" "wrk wrk") ;;
+  --bench) packages=("${demo_packages[@]}" "${peer_packages[@]}" "curl curl" "perl /usr/share/perl" "wrk wrk") ;;
   --import) packages=("${import_packages[@]}") ;;
   --kubernetes)
     install_kubernetes

@@ -1,4 +1,5 @@
 /** Runs programs/prober.ts, which sends requests continuously, and queries its results. */
+
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
@@ -6,11 +7,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import type { Millis } from "../../src/core/model/duration.js";
 import { monotonicMs } from "../common/monotonic.js";
+import { PROJECT } from "../common/project.js";
 import type { Machine } from "../namespaces/machine.js";
 import { measureOutage, type Outage, type Window } from "./outage.js";
 import type { ProbeResult } from "./probe-result.js";
 
 const PROGRAM = fileURLToPath(new URL("../programs/prober.js", import.meta.url));
+const LIGHT_PROGRAM = `${PROJECT}/lab/programs/light-prober.pl`;
 
 /** Ten minutes of results at 200 requests per second. At most twice as many are kept. */
 const RETAINED_RESULTS = 120_000;
@@ -18,7 +21,7 @@ const RETAINED_RESULTS = 120_000;
 export interface ProberSettings {
   /** The machine that sends the requests. */
   readonly machine: Machine;
-  /** Several hosts are asked in turn, and share the rate. */
+  /** A list of IPv4 addresses is asked in turn by programs/light-prober.pl, whose results arrive about 100 ms late. */
   readonly host: string | readonly string[];
   readonly port: number;
   /** Requests per second; default 200. */
@@ -38,7 +41,8 @@ export class Prober {
   constructor(settings: ProberSettings) {
     this.timeoutMs = settings.timeoutMs ?? 1000;
     const args = [[settings.host].flat().join(), settings.port, settings.rate ?? 200, this.timeoutMs].map(String);
-    this.child = settings.machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
+    const program = typeof settings.host === "string" ? [process.execPath, PROGRAM] : ["perl", LIGHT_PROGRAM];
+    this.child = settings.machine.spawn([...program, ...args], ["pipe", "pipe", "inherit"]);
     if (!this.child.stdout) throw new Error("the prober has no standard output");
     createInterface({ input: this.child.stdout }).on("line", (line) => this.record(JSON.parse(line) as ProbeResult));
   }

@@ -1,6 +1,6 @@
 /**
- * `prober.js HOST,... PORT RATE TIMEOUT_MS` requests a page RATE times per second, each over a new connection, until
- * standard input ends. On port 53, it asks for the address of www.example.test over UDP instead. The hosts take turns.
+ * `prober.js HOST PORT RATE TIMEOUT_MS` requests a page RATE times per second, each over a new connection, until
+ * standard input ends. On port 53, it asks for the address of www.example.test over UDP instead.
  *
  * The load is open-loop: requests are sent on schedule even if earlier ones are pending. A request succeeds if a
  * complete 200 response arrives in time. After a stall, overdue requests are sent at once and their results show the
@@ -17,19 +17,18 @@ type Outcome = Pick<ProbeResult, "servedBy" | "error">;
 const DNS_PORT = "53";
 const DNS_NAME = "www.example.test";
 
-const [hostList = "", port = "80", rate = "200", timeoutMs = "1000"] = process.argv.slice(2);
-const hosts = hostList.split(",");
+const [host = "", port = "80", rate = "200", timeoutMs = "1000"] = process.argv.slice(2);
 const periodMs = 1000 / Number(rate);
 const startMs = monotonicMs();
 let sent = 0;
 
 function sendDueRequests(): void {
   const now = monotonicMs();
-  for (; startMs + sent * periodMs <= now; sent++) probe(hosts[sent % hosts.length] ?? "", startMs + sent * periodMs);
+  for (; startMs + sent * periodMs <= now; sent++) probe(startMs + sent * periodMs);
   setTimeout(sendDueRequests, timerDelay(startMs + sent * periodMs - monotonicMs()));
 }
 
-function probe(host: string, dueMs: number): void {
+function probe(dueMs: number): void {
   const sentMs = monotonicMs();
   let finished = false;
   const finish = (outcome: Outcome) => {
@@ -40,12 +39,12 @@ function probe(host: string, dueMs: number): void {
     const result: ProbeResult = { host, dueMs, sentMs, endedMs: monotonicMs(), ...outcome };
     process.stdout.write(`${JSON.stringify(result)}\n`);
   };
-  const close = (port === DNS_PORT ? queryDns : requestPage)(host, finish);
+  const close = (port === DNS_PORT ? queryDns : requestPage)(finish);
   const timer = setTimeout(() => finish({ error: `no response within ${timeoutMs} ms` }), Number(timeoutMs));
 }
 
 /** Returns a function that closes the socket. */
-function requestPage(host: string, finish: (outcome: Outcome) => void): () => void {
+function requestPage(finish: (outcome: Outcome) => void): () => void {
   let response = "";
   const socket = connect(Number(port), host);
   socket.setEncoding("latin1");
@@ -59,7 +58,7 @@ function requestPage(host: string, finish: (outcome: Outcome) => void): () => vo
 }
 
 /** Sends one datagram, and accepts a reply only from the address that it asked. Returns a function that cancels it. */
-function queryDns(host: string, finish: (outcome: Outcome) => void): () => void {
+function queryDns(finish: (outcome: Outcome) => void): () => void {
   const resolver = new Resolver({ timeout: Number(timeoutMs), tries: 1 });
   resolver.setServers([host]);
   resolver.resolve4(DNS_NAME, (error) => finish(error ? { error: error.message } : {}));

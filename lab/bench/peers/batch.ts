@@ -57,7 +57,7 @@ type Measure = (scenario: ScenarioName, phase: number) => Promise<Metrics>;
 async function buildTestbed(lab: Lab): Promise<Measure> {
   if (contender.services) {
     const testbed = await ServicesTestbed.build(lab, contender.services, makeStack);
-    return (scenario) => testbed.measure(scenario);
+    return (scenario, phase) => testbed.measure(scenario, phase);
   }
   // Several labs soak at once, and their clients must not overload the machine.
   const requestsPerSecond = scenarios.includes("soak") ? 25 : 200;

@@ -26,8 +26,8 @@ import {
   waitUntil,
 } from "./stack.js";
 
-/** Further instances share these scripts. A hundred runs of curl per second on each node would overload a small machine. */
-const MAX_SCRIPTS = 30;
+/** Further instances share these scripts. Thirty runs of curl per second on each node take all of two cores. */
+const MAX_SCRIPTS = 10;
 
 type KeepalivedContender = Extract<Contender, { stack: "keepalived" }>;
 

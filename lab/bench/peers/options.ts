@@ -35,7 +35,7 @@ export function parseOptions(args: readonly string[]): PeersOptions {
   )
     .option(
       "--runs <count>",
-      "runs per scenario and contender (default: 5, or 3 with --services)",
+      "runs per scenario and contender (default: 5, or 2 with --services)",
       parsePositiveInteger,
     )
     .option("--only <pattern>", "run only the contenders whose names match", (text) => new RegExp(text, "i"))
@@ -70,7 +70,7 @@ export function parseOptions(args: readonly string[]): PeersOptions {
     .parse(args, { from: "user" });
   const options = command.opts<Omit<PeersOptions, "runs">>();
   if (options.faults && !options.services) command.error("error: --faults needs --services");
-  return { runs: options.services ? 3 : 5, ...options };
+  return { runs: options.services ? 2 : 5, ...options };
 }
 
 function parseCounts(text: string): number[] {

@@ -5,8 +5,6 @@ export interface LogRecord {
   /** ISO 8601. */
   readonly time: string;
   readonly event?: string;
-  /** For example `stop:vip@lb1`. */
-  readonly action?: string;
   readonly msg: string;
 }
 

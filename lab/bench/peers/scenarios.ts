@@ -66,7 +66,7 @@ function crashBetweenChecks(testbed: Testbed, { phase }: RunSettings): Promise<M
 }
 
 /** Only the check uses the loopback interface. */
-async function waitForLoopbackTraffic({ initPid, name }: Machine): Promise<void> {
+export async function waitForLoopbackTraffic({ initPid, name }: Machine): Promise<void> {
   const readBytes = () => /^\s*lo:\s*(\d+)/m.exec(readFileSync(`/proc/${initPid}/net/dev`, "utf8"))?.[1];
   const before = readBytes();
   for (const deadline = monotonicMs() + REACTION_MS; readBytes() === before; await delay(2)) {

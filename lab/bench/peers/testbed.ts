@@ -24,7 +24,7 @@ export const STEADY_MS: Millis = 1200;
 /** A steady flow has no longer gap, for every eight machines. They compete with the client for the processors. */
 const MAX_GAP_MS: Millis = 300;
 /** The longest period of heartbeats and advertisements. */
-const HEARTBEAT_PERIOD_MS: Millis = 1000;
+export const HEARTBEAT_PERIOD_MS: Millis = 1000;
 
 export class Testbed {
   private readonly prober: Prober;

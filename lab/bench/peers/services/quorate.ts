@@ -69,8 +69,8 @@ export class QuorateServices implements Stack {
   takeMetrics(victim?: Machine): Metrics {
     const log = this.startedCluster.nodes.flatMap(({ logFile }) => readLog(logFile, this.reportedUntil));
     const countStops = (machine: Machine) => {
-      const stops = new Set(this.setups.map(({ name }) => `stop:${vipId(name, 4)}@${machine.name}`));
-      return log.filter(({ event, action = "" }) => event === "operation.dispatched" && stops.has(action)).length;
+      const stops = new Set(this.setups.map(({ name }) => `dispatching stop ${vipId(name, 4)} on ${machine.name}`));
+      return log.filter(({ msg }) => stops.has(msg)).length;
     };
     if (this.standby && countStops(this.standby) === 0)
       throw new LabError("the logs show no stop for the standby, so they would not show other moves either");

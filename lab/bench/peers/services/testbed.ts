@@ -2,6 +2,7 @@
  * Injects faults into a stack with many services. A fault hits the node with the most addresses. The client runs only
  * during a fault, and asks only those addresses, because it shares the processors with the stack.
  */
+
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,8 +18,9 @@ import type { Prober } from "../../../measure/prober.js";
 import type { Machine } from "../../../namespaces/machine.js";
 import { measureIdleCost } from "../idle-cost.js";
 import type { Metrics, ScenarioName } from "../outcome.js";
+import { waitForLoopbackTraffic } from "../scenarios.js";
 import { type Stack, type StackSettings, waitUntil } from "../stack.js";
-import { STEADY_MS } from "../testbed.js";
+import { HEARTBEAT_PERIOD_MS, STEADY_MS } from "../testbed.js";
 import { serviceAddresses } from "./addresses.js";
 import { type Footprint, readFootprint, withPeakFootprint } from "./footprint.js";
 
@@ -71,8 +73,8 @@ export class ServicesTestbed {
     return testbed;
   }
 
-  /** Returns the metrics of one run. Rejects if a service does not recover. */
-  async measure(scenario: ScenarioName): Promise<Metrics> {
+  /** Returns the metrics of one run. `phase` is from 0 to 1. Rejects if a service does not recover. */
+  async measure(scenario: ScenarioName, phase: number): Promise<Metrics> {
     const victim = await this.restore();
     const { machine } = victim;
     if (scenario === "idle") {
@@ -82,11 +84,18 @@ export class ServicesTestbed {
     this.idleFootprints ??= this.stack.machines.map(readFootprint);
     switch (scenario) {
       case "proxy-crash":
-        return this.measureFault(victim, async () => machine.signalByName("haproxy", "SIGKILL"));
+        return this.measureFault(victim, async () => {
+          // The wait for the next check is much of keepalived's outage, so a few random phases would measure luck.
+          await waitForLoopbackTraffic(machine);
+          await delay(phase * this.stack.checkPeriodMs);
+          machine.signalByName("haproxy", "SIGKILL");
+        });
       case "planned-move":
         return withPeakFootprint(this.idleFootprints, () => this.measureStandby(victim));
       case "power-cut":
-        return this.measureFault(victim, () => machine.cutPower());
+        return this.measureFault(victim, () =>
+          delay(Math.random() * HEARTBEAT_PERIOD_MS).then(() => machine.cutPower()),
+        );
       default:
         throw new LabError(`the scenario ${scenario} cannot run with many services`);
     }
@@ -132,13 +141,14 @@ export class ServicesTestbed {
     const rate = Math.min(MAX_RATE, RATE_PER_ADDRESS * addresses.length);
     const prober = this.lab.startProber({ machine: this.client, host: addresses, port: 80, rate });
     await waitForResponses(prober, addresses, [machine]);
-    await delay(Math.random() * this.stack.checkPeriodMs);
     const fromMs = monotonicMs();
     const survivors = this.otherThan(machine);
     const recovered = waitForResponses(prober, addresses, survivors);
     await Promise.all([inject(recovered), recovered.then(() => delay(STEADY_MS))]);
     await waitForResponses(prober, addresses, survivors);
-    const outage = measureWorstOutage(prober.endedSince(fromMs), addresses, { fromMs, toMs: monotonicMs() });
+    // Results arrive in batches, so the time since the last one is no gap.
+    const toMs = prober.lastSuccess()?.endedMs ?? monotonicMs();
+    const outage = measureWorstOutage(prober.endedSince(fromMs), addresses, { fromMs, toMs });
     await prober.stop();
     return {
       movedAddresses: addresses.length,

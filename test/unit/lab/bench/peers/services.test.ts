@@ -73,6 +73,6 @@ test("counts, faults and runs have defaults, and can be selected", () => {
     const { services, faults, runs } = parseOptions(line.split(" "));
     return [services, faults, runs];
   };
-  assert.deepEqual(parse("--services"), [[1, 10, 30, 100], undefined, 3]);
+  assert.deepEqual(parse("--services"), [[1, 10, 30, 100], undefined, 2]);
   assert.deepEqual(parse("--services 30,4 --faults standby --runs 1"), [[4, 30], ["planned-move"], 1]);
 });
