@@ -17,7 +17,7 @@ import { findMisrouted, probeNextHops, solicitPending } from "./routes.js";
 import { readCounters } from "./rules.js";
 import { listSockets, listTranslated } from "./sockets.js";
 
-export type KernelObservation = Omit<Observation, "reports" | "hasServiceFailed" | "drainTimeoutMs">;
+type KernelObservation = Omit<Observation, "reports" | "hasServiceFailed" | "drainTimeoutMs">;
 
 /** Reading the connection tracking table is expensive, and a held address gains no connections. */
 const holdsWithoutNat = new WeakSet<Hold>();
