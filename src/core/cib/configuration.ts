@@ -6,6 +6,7 @@
  */
 import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";
+import { memoize } from "../model/records.js";
 import type { Role } from "../model/role.js";
 import type { Score } from "../model/score.js";
 
@@ -403,8 +404,12 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
 
 /** All resources, including those in groups and clones. */
 export function allResources(configuration: Configuration): readonly Resource[] {
-  return configuration.resources.flatMap((resource) => [resource, ...descendantsOf(resource)]);
+  return withDescendants(configuration.resources);
 }
+
+const withDescendants = memoize((resources: readonly Resource[]): readonly Resource[] =>
+  resources.flatMap((resource) => [resource, ...descendantsOf(resource)]),
+);
 
 /** The members of a group, or the child of a clone. */
 export function childResources(resource: Resource): readonly Resource[] {
@@ -418,8 +423,12 @@ export function descendantsOf(resource: Resource): readonly Resource[] {
 }
 
 /** Whether the speed of working on the configuration matters more than memory. */
-export function isLarge({ resources }: Configuration): boolean {
-  return resources.flatMap(primitivesOf).length >= 100;
+export function isLarge(configuration: Configuration): boolean {
+  return countPrimitives(configuration) >= 100;
+}
+
+export function countPrimitives(configuration: Configuration): number {
+  return allResources(configuration).filter(({ kind }) => kind === "primitive").length;
 }
 
 export function formatAgent(agent: AgentName): string {

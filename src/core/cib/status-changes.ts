@@ -7,6 +7,7 @@
 
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
+import { withEntry } from "../model/records.js";
 import type { AddressHolder } from "./addresses/address-holders.js";
 import type { Values } from "./configuration.js";
 import { NO_CONDITIONS, type NodeConditions } from "./health/conditions.js";
@@ -32,13 +33,17 @@ const KEPT_REQUEST_IDS = 100;
 
 /** Applies the changes in order. `self` is the local node, whose own operation records take precedence. */
 export function applyChanges(status: ClusterStatus, changes: readonly StatusChange[], self: NodeName): ClusterStatus {
-  return changes.reduce((before, change) => applyChange(before, change, self), status);
+  const copies: Copies = new Set();
+  return changes.reduce((before, change) => applyChange(before, change, self, copies), status);
 }
 
-function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName): ClusterStatus {
+/** The tables of records that one call of `applyChanges` has copied. Nobody else has seen them, so it may modify them. */
+type Copies = Set<NodeStatus["operations"]>;
+
+function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName, copies: Copies): ClusterStatus {
   switch (change.kind) {
     case "operation":
-      return changeNode(status, change.node, (node) => withOperation(node, change, change.node === self));
+      return changeNode(status, change.node, (node) => withOperation(node, change, change.node === self, copies));
     case "clear-operations":
       // Nothing can probe a node that has left, so its records are the only evidence of what it left running.
       if (status.nodes[change.node]?.state === "left") return status;
@@ -100,13 +105,17 @@ function withOperation(
   node: NodeStatus,
   change: Extract<StatusChange, { kind: "operation" }>,
   isLocalNode: boolean,
+  copies: Copies,
 ): NodeStatus {
   const { key, record } = change;
   const existing = node.operations[key];
   const isRegularKey = key === operationKey(record.resource, record.operation, record.interval);
   const isOutdated = existing && (isLocalNode ? existing.callId >= record.callId : existing.callId > record.callId);
   if (isRegularKey && isOutdated) return node;
-  const operations = { ...node.operations, [key]: record };
+  const operations = copies.has(node.operations)
+    ? Object.assign(node.operations, { [key]: record })
+    : withEntry(node.operations, key, record);
+  copies.add(operations);
   return { ...node, operations: isRegularKey && isReload(record) ? applyReload(operations, record) : operations };
 }
 

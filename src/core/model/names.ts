@@ -10,7 +10,7 @@ export type Name = string & { readonly isName?: true };
 
 /** The id of a primitive, given that of a clone instance (`db:1`) or its own. */
 export function primitiveId(instance: ResourceId): ResourceId {
-  return instance.replace(/:\d+$/, "");
+  return instance.includes(":") ? instance.replace(/:\d+$/, "") : instance;
 }
 
 export function compareNames(a: string, b: string): number {

@@ -1,16 +1,18 @@
 /** The health checks of a configuration, and the resources that depend on them. Works on the public view too. */
 
 import { parseBoolean } from "../../model/boolean.js";
+import { append, groupBy } from "../../model/collections.js";
 import { type Millis, parseDuration } from "../../model/duration.js";
 import type { Name, ResourceId } from "../../model/names.js";
 import { compilePattern } from "../../model/pattern.js";
-import { memoize } from "../../model/records.js";
+import { memoize, memoizeRecent } from "../../model/records.js";
 import type { Role } from "../../model/role.js";
 import { INFINITY } from "../../model/score.js";
 import {
   allResources,
   type Condition,
   type Configuration,
+  type Constraint,
   descendantsOf,
   type LocationSubject,
   type Primitive,
@@ -69,14 +71,51 @@ interface CheckDependent {
 }
 
 /** In configuration order. */
-export const listChecks = memoize((configuration: Configuration): readonly ConfiguredCheck[] =>
-  configuration.resources.flatMap((top) =>
-    primitivesOf(top).flatMap((primitive) => configuredCheck(configuration, top, primitive) ?? []),
+export function listChecks(configuration: Configuration): readonly ConfiguredCheck[] {
+  return indexOf(configuration).checks;
+}
+
+export function findCheck(configuration: Configuration, id: ResourceId): ConfiguredCheck | undefined {
+  return indexOf(configuration).byId.get(id)?.[0];
+}
+
+/** Returns the primitive's own check and the checks that have it as a dependent, in configuration order. */
+export function checksAffecting(configuration: Configuration, primitive: ResourceId): readonly ConfiguredCheck[] {
+  return indexOf(configuration).byAffected.get(primitive) ?? [];
+}
+
+/** A standby makes a new configuration with the same checks. */
+const indexOf = memoize(
+  memoizeRecent(
+    ({ resources, constraints, templates, tags }: Configuration) => [resources, constraints, templates, tags],
+    buildIndex,
   ),
 );
 
-export function findCheck(configuration: Configuration, id: ResourceId): ConfiguredCheck | undefined {
-  return listChecks(configuration).find((check) => check.id === id);
+function buildIndex(configuration: Configuration) {
+  const checks: readonly ConfiguredCheck[] = configuration.resources.flatMap((top) =>
+    primitivesOf(top).flatMap((primitive) => configuredCheck(configuration, top, primitive) ?? []),
+  );
+  const byAffected = new Map<ResourceId, ConfiguredCheck[]>();
+  for (const check of checks) {
+    const affected = check.owner === "resource" ? [check.id] : check.dependents.map(({ resource }) => resource);
+    for (const id of new Set(affected)) append(byAffected, id, check);
+  }
+  return { checks, byId: groupBy(checks, ({ id }) => id), byAffected };
+}
+
+/** Returns the location constraints whose rules read each attribute. */
+const readersByAttribute = memoize(({ constraints }: Configuration) => {
+  const readers = new Map<Name, Extract<Constraint, { kind: "location-rule" }>[]>();
+  for (const constraint of constraints.filter((each) => each.kind === "location-rule"))
+    for (const name of new Set(constraint.rules.flatMap(attributesOf))) append(readers, name, constraint);
+  return readers;
+});
+
+function attributesOf(condition: Condition): Name[] {
+  if (condition.kind === "rule")
+    return condition.conditions.flatMap(attributesOf).concat(condition.scoreAttribute ?? []);
+  return condition.kind === "attribute" ? [condition.attribute] : [];
 }
 
 /** Whether the primitive is unsound where the check fails. A rule for the promoted role binds only a promoted instance. */
@@ -136,8 +175,7 @@ function describe(owner: CheckOwner, { target, command, host_list: hosts }: Valu
 }
 
 function dependentsOf(configuration: Configuration, attribute: Name, failsOpen: boolean): CheckDependent[] {
-  return configuration.constraints.flatMap((constraint) => {
-    if (constraint.kind !== "location-rule") return [];
+  return (readersByAttribute(configuration).get(attribute) ?? []).flatMap((constraint) => {
     return constraint.rules
       .filter((rule) => stance(rule, attribute) === "wants-passing")
       .flatMap((rule) => {
@@ -175,8 +213,8 @@ function stance(rule: Condition, attribute: Name, score = 0): "wants-passing" | 
   return opposite.includes(test) ? "wants-failing" : "wants-passing";
 }
 
-function isReversed({ constraints }: Configuration, attribute: Name): boolean {
-  const rules = constraints.flatMap((each) => (each.kind === "location-rule" ? each.rules : []));
+function isReversed(configuration: Configuration, attribute: Name): boolean {
+  const rules = (readersByAttribute(configuration).get(attribute) ?? []).flatMap((each) => each.rules);
   const stances = rules.map((rule) => stance(rule, attribute));
   return stances.includes("wants-failing") && !stances.includes("wants-passing");
 }

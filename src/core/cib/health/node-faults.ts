@@ -5,12 +5,13 @@
  * It looks at one node only. Whether another node is better is for placement to say.
  */
 
+import { groupBy } from "../../model/collections.js";
 import type { ResourceId } from "../../model/names.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, memoize } from "../../model/records.js";
 import type { Configuration, Values } from "../configuration.js";
 import { type BackendTrend, type EstimatedTime, publishedServerChange } from "./backend-attributes.js";
 import { type Backend, backendId, expectationOf, requiredBackends } from "./backend-states.js";
-import { findCheck, isNeededBy, listChecks } from "./checks.js";
+import { checksAffecting, findCheck, isNeededBy, listChecks } from "./checks.js";
 import type { NodeConditions } from "./conditions.js";
 import { isUnreachable, type ProbeFailure } from "./probe-results.js";
 import { type ReadinessProblem, readinessProblem, resourcesWithProblems } from "./readiness.js";
@@ -70,6 +71,13 @@ export function nodeFaults(configuration: Configuration, node: NodeFacts): reado
   return faults;
 }
 
+const byResource = memoize((faults: readonly NodeFault[]) => groupBy(faults, ({ resource }) => resource));
+
+/** A node whose server has died has a fault for each service, and each service asks for its own. */
+function faultsOf(configuration: Configuration, node: NodeFacts, resource: ResourceId): readonly NodeFault[] {
+  return byResource(nodeFaults(configuration, node)).get(resource) ?? [];
+}
+
 /** Returns the faults of one kind that a primitive or check has on a node. */
 export function faultsOfKind<Kind extends NodeFault["kind"]>(
   configuration: Configuration,
@@ -77,15 +85,15 @@ export function faultsOfKind<Kind extends NodeFault["kind"]>(
   kind: Kind,
   resource: ResourceId,
 ): (NodeFault & { readonly kind: Kind })[] {
-  return nodeFaults(configuration, node).filter(
-    (fault): fault is NodeFault & { kind: Kind } => fault.kind === kind && fault.resource === resource,
+  return faultsOf(configuration, node, resource).filter(
+    (fault): fault is NodeFault & { kind: Kind } => fault.kind === kind,
   );
 }
 
 /** Returns whether the primitive or check has a fault of its own with which the node would serve no client. */
 export function servesNobody(configuration: Configuration, node: NodeFacts, resource: ResourceId): boolean {
-  return nodeFaults(configuration, node).some(
-    (fault) => fault.kind !== "address-probe" && fault.resource === resource && fault.effect === "serves-nobody",
+  return faultsOf(configuration, node, resource).some(
+    (fault) => fault.kind !== "address-probe" && fault.effect === "serves-nobody",
   );
 }
 
@@ -146,12 +154,18 @@ export function clientFaults(
   node: NodeFacts,
   parts: readonly { readonly id: ResourceId; readonly mustBePromoted: boolean }[],
 ): NodeFault[] {
-  return nodeFaults(configuration, node).filter(({ kind, resource, effect }) => {
-    if (kind === "address-probe") return false;
-    if (effect !== "serves-nobody" && effect !== "serves-some") return false;
-    const check = kind === "check" ? findCheck(configuration, resource) : undefined;
-    return parts.some(({ id, mustBePromoted }) => (check ? isNeededBy(check, id, mustBePromoted) : id === resource));
-  });
+  const all = nodeFaults(configuration, node);
+  if (all.length === 0) return [];
+  const ids = new Set(parts.flatMap(({ id }) => [id, ...checksAffecting(configuration, id).map((check) => check.id)]));
+  const related = [...ids].flatMap((id) => faultsOf(configuration, node, id));
+  return related
+    .sort((a, b) => all.indexOf(a) - all.indexOf(b))
+    .filter(({ kind, resource, effect }) => {
+      if (kind === "address-probe") return false;
+      if (effect !== "serves-nobody" && effect !== "serves-some") return false;
+      const check = kind === "check" ? findCheck(configuration, resource) : undefined;
+      return parts.some(({ id, mustBePromoted }) => (check ? isNeededBy(check, id, mustBePromoted) : id === resource));
+    });
 }
 
 /** Returns what the address probe has found about a service. The functions above, on which actions depend, omit that. */

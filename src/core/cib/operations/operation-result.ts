@@ -59,3 +59,8 @@ export function withoutDegraded(rc: ExitCode): ExitCode {
   if (rc === OcfRc.degraded) return OcfRc.ok;
   return rc === OcfRc.degradedPromoted ? OcfRc.promoted : rc;
 }
+
+/** Returns whether the operation has stopped the resource, or has found it stopped. */
+export function provesInactive({ outcome, operation, rc }: OperationRecord): boolean {
+  return outcome === "complete" && rc === (operation === "stop" ? OcfRc.ok : OcfRc.notRunning);
+}

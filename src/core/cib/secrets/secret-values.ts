@@ -9,7 +9,7 @@
  * same effect as changing any other parameter.
  */
 import type { ResourceId } from "../../model/names.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, memoizeRecent } from "../../model/records.js";
 import { allResources, type Configuration, type Values } from "../configuration.js";
 import { applyEdit } from "../editing/edits.js";
 import { definedNames, effectiveValues, possibleValues } from "../options/attribute-sets.js";
@@ -34,12 +34,18 @@ export interface SecretChange {
 type ConfigurationWithSecrets = Pick<Revision, "configuration" | "secrets">;
 
 /** Returns the configuration with the placeholders replaced by their values, for running agents. */
-export function withSecretValues({ configuration, secrets }: ConfigurationWithSecrets): Configuration {
-  if (!secrets) return configuration;
-  return mapParams(configuration, (owner, name, value) => {
-    return value === SECRET_PLACEHOLDER ? (lookUpSecret(secrets, owner, name) ?? value) : value;
-  });
+export function withSecretValues(revision: ConfigurationWithSecrets): Configuration {
+  return revision.secrets ? insertSecrets(revision) : revision.configuration;
 }
+
+/** Cached, because all that is derived from a configuration is cached by its identity. */
+const insertSecrets = memoizeRecent(
+  ({ configuration, secrets }: ConfigurationWithSecrets) => [configuration, secrets],
+  ({ configuration, secrets }) =>
+    mapParams(configuration, (owner, name, value) =>
+      value === SECRET_PLACEHOLDER ? (lookUpSecret(secrets, owner, name) ?? value) : value,
+    ),
+);
 
 /** The parameters that have a placeholder. `owner` is a resource, a template or an alert. */
 export function secretParameters(configuration: Configuration): { readonly owner: string; readonly name: string }[] {
