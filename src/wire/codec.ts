@@ -10,7 +10,7 @@
  * objects never reach the core.
  */
 import type { PublicText } from "../core/model/public-text.js";
-import { isObject } from "../core/model/records.js";
+import { isObject, memoize } from "../core/model/records.js";
 
 /** The message starts with the path of the invalid field, for example `refuse.view.node: `. */
 export class DecodeError extends Error {
@@ -142,11 +142,12 @@ export function dictionary<T>(codec: Codec<T>): Codec<Readonly<Record<string, T>
 
 /** An object with fixed fields, encoded as a message with fields of the same names. */
 export function record<T extends object>(fields: FieldCodecs<T>): Codec<T> {
-  const codecs = Object.entries(fields) as [string, Codec<unknown>][];
+  // Destructuring an array would create an iterator for each field of each message.
+  const codecs = Object.entries(fields).map(([field, codec]) => ({ field, codec: codec as Codec<unknown> }));
   return {
     toWire: (value) => {
       const wire: Record<string, unknown> = {};
-      for (const [field, codec] of codecs) {
+      for (const { field, codec } of codecs) {
         const encoded = encodeField(value as WireObject, field, codec);
         if (encoded !== undefined) wire[field] = encoded;
       }
@@ -156,12 +157,29 @@ export function record<T extends object>(fields: FieldCodecs<T>): Codec<T> {
       const source = expectType(wire, isObject, "a message");
       if (strictMode) rejectUnknownFields(source, fields);
       const value: Record<string, unknown> = {};
-      for (const [field, codec] of codecs) {
+      for (const { field, codec } of codecs) {
         const decoded = decodeField(source, field, codec);
         if (decoded !== undefined) value[field] = decoded;
       }
       return value as T;
     },
+  };
+}
+
+/** Returns a codec that converts each immutable value and each message only once. See shared-messages.ts. */
+export function shared<T extends object>(codec: Codec<T>): Codec<T> {
+  const messages = new WeakMap<T, unknown>();
+  const decode = memoize((wire: object) => {
+    const value = codec.fromWire(wire);
+    messages.set(value, wire);
+    return value;
+  });
+  return {
+    toWire: (value) => {
+      if (!messages.has(value)) messages.set(value, codec.toWire(value));
+      return messages.get(value);
+    },
+    fromWire: (wire) => decode(expectType(wire, isObject, "a message")),
   };
 }
 
@@ -203,6 +221,7 @@ export function union<T extends { readonly kind: string }>(variants: VariantCode
   const members = (Object.entries(variants) as [string, FieldCodecs<object>][]).map(([kind, fields]) => {
     return { kind, field: camelCase(kind), codec: record<object>(fields) };
   });
+  const byField = new Map(members.map((member) => [member.field, member]));
   const byKind = new Map(members.map((member) => [member.kind, member]));
   return {
     toWire: (value) => {
@@ -212,7 +231,7 @@ export function union<T extends { readonly kind: string }>(variants: VariantCode
     },
     fromWire: (wire) => {
       const source = expectType(wire, isObject, "a message");
-      const present = members.filter(({ field }) => Object.hasOwn(source, field) && source[field] != null);
+      const present = Object.keys(source).flatMap((field) => (source[field] != null && byField.get(field)) || []);
       const [member] = present;
       if (!member || present.length > 1) throw new DecodeError(member ? "more than one kind" : "unknown kind");
       return { kind: member.kind, ...decodeField(source, member.field, member.codec) } as unknown as T;

@@ -12,9 +12,11 @@ import { joinFrame, joinToken } from "./codecs/join.js";
 import { peerMessage } from "./codecs/peer.js";
 import { witnessFrame } from "./codecs/witness.js";
 import { clientFrame, peerFrame, serverFrame } from "./frames.js";
+import { shareMessages } from "./shared-messages.js";
 
 // Strict codecs need to see unknown fields in order to refuse them.
 protobuf.Reader.discardUnknown = false;
+for (const type of [quorate.OperationRecord, quorate.CheckResult, quorate.ProbeResult]) shareMessages(type);
 
 /** Two bytes can encode a message that takes hundreds in memory, so the size of a frame is no sufficient limit. */
 const MAX_CLIENT_FIELDS = 1_000_000;

@@ -44,6 +44,7 @@ import {
   optionalItems,
   publicText,
   record,
+  shared,
   text,
   union,
 } from "../codec.js";
@@ -55,30 +56,32 @@ type Live<T> = Omit<T, "imported">;
 
 export const operationOutcome = enumeration(enums.OperationOutcome, ["pending", "complete", "timed-out", "not-run"]);
 
-export const operationRecord: Codec<OperationRecord> = record<Live<OperationRecord>>({
-  resource: text,
-  agent: agentName,
-  operation: text,
-  interval: number,
-  callId: count,
-  outcome: operationOutcome,
-  rc: number,
-  expectedRc: number,
-  exitReason: text,
-  lastRcChange: number,
-  execMs: number,
-  queueMs: number,
-  digest: text,
-  restartDigest: optional(text),
-  restartNames: optional(nameList),
-  migrateSource: optional(text),
-  migrateTarget: optional(text),
-  notReady: optional(flag),
-  isAddressConflict: optional(flag),
-  expiredStartPeriodMs: optional(number),
-  neverStarted: optional(flag),
-  blocksOnFailure: optional(flag),
-});
+export const operationRecord: Codec<OperationRecord> = shared(
+  record<Live<OperationRecord>>({
+    resource: text,
+    agent: agentName,
+    operation: text,
+    interval: number,
+    callId: count,
+    outcome: operationOutcome,
+    rc: number,
+    expectedRc: number,
+    exitReason: text,
+    lastRcChange: number,
+    execMs: number,
+    queueMs: number,
+    digest: text,
+    restartDigest: optional(text),
+    restartNames: optional(nameList),
+    migrateSource: optional(text),
+    migrateTarget: optional(text),
+    notReady: optional(flag),
+    isAddressConflict: optional(flag),
+    expiredStartPeriodMs: optional(number),
+    neverStarted: optional(flag),
+    blocksOnFailure: optional(flag),
+  }),
+);
 
 export const readinessProblems = dictionary(
   record<ReadinessProblem>({
@@ -97,14 +100,16 @@ export const addressFindings = dictionary(
 );
 
 export const checkResults = dictionary(
-  record<CheckResult>({
-    state: enumeration(enums.CheckState, ["passing", "failing"]),
-    since: number,
-    reason: publicText,
-    output: optional(text),
-    attribute: optional(record<NonNullable<CheckResult["attribute"]>>({ name: text, value: number })),
-    evidence: optional(record<CheckEvidence>({ series: number, after: list(text) })),
-  }),
+  shared(
+    record<CheckResult>({
+      state: enumeration(enums.CheckState, ["passing", "failing"]),
+      since: number,
+      reason: publicText,
+      output: optional(text),
+      attribute: optional(record<NonNullable<CheckResult["attribute"]>>({ name: text, value: number })),
+      evidence: optional(record<CheckEvidence>({ series: number, after: list(text) })),
+    }),
+  ),
 );
 
 export const fileReport = record<FileReport>({
@@ -145,7 +150,7 @@ export const probeFailures = list(
 );
 
 export const probeResults = optionalItems(
-  dictionary(record<ProbeResult>({ ports: probedPorts, isProbed: flag, failures: probeFailures })),
+  dictionary(shared(record<ProbeResult>({ ports: probedPorts, isProbed: flag, failures: probeFailures }))),
 );
 
 export const nodeConditions = record<NodeConditions>({

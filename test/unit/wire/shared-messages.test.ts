@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { publicText } from "../../../src/core/model/public-text.js";
+import { peerMessageCodec } from "../../../src/wire/message-codecs.js";
+
+function transmit(since: number) {
+  const checks = { web: { state: "passing", since, reason: publicText`naïve` } } as const;
+  const message = {
+    kind: "conditions",
+    view: { epoch: 1, node: "a", incarnation: 1 },
+    problems: {},
+    addresses: {},
+    checks,
+    round: 0,
+  } as const;
+  const decoded = peerMessageCodec.decode(new Uint8Array(peerMessageCodec.encode(message)));
+  assert.ok(decoded.ok && decoded.value.kind === "conditions");
+  assert.deepEqual(decoded.value, message);
+  return decoded.value.checks.web;
+}
+
+test("a record that arrives again is the same object, and a changed one is not", () => {
+  const first = transmit(1);
+  assert.notEqual(transmit(2), first);
+  assert.equal(transmit(1), first);
+});
