@@ -7,18 +7,23 @@
 import type { Configuration } from "../cib/configuration.js";
 import { limitIssues } from "../cib/validation/limits.js";
 import { unlessThrown } from "../model/invariant.js";
+import { memoize, memoizeRecent } from "../model/records.js";
 import { type ClusterView, currentView } from "./current.js";
 import type { ScheduleInput } from "./input.js";
+import { resolve } from "./resolve/resolve.js";
 
-const withinLimits = new WeakSet<Configuration>();
+/** Counts for one node, so that adding a node cannot make an accepted configuration unusable. Nodes are not expanded. */
+const findIssues = memoize(
+  memoizeRecent(
+    ({ nodes: _nodes, ...expanded }: Configuration) => Object.values(expanded),
+    (configuration) => limitIssues({ ...configuration, nodes: {} }, 1),
+  ),
+);
 
 /** Throws a RangeError if the configuration exceeds a size limit. */
 export function assertWithinLimits({ configuration }: ScheduleInput): void {
-  if (withinLimits.has(configuration)) return;
-  // Counted for one node, so that adding a node cannot make an accepted configuration unusable.
-  const [issue] = limitIssues(configuration, 1);
+  const [issue] = findIssues(configuration);
   if (issue) throw new RangeError(issue.message);
-  withinLimits.add(configuration);
 }
 
 /** Throws if the configuration exceeds a limit or the scheduler fails. */
@@ -32,7 +37,15 @@ export function tryView(snapshot: ScheduleInput): ClusterView | undefined {
   return unlessThrown(() => checkedView(snapshot));
 }
 
+/** Returns the settings of `tryView`, without the cost of reading the status. */
+export function trySettings(input: ScheduleInput): ClusterView["settings"] | undefined {
+  return unlessThrown(() => {
+    assertWithinLimits(input);
+    return resolve(input);
+  });
+}
+
 /** The resources that availability mode lets both nodes run. */
 export function sharedResources(input: ScheduleInput) {
-  return tryView(input)?.settings.primitives.filter((each) => each.availability) ?? [];
+  return trySettings(input)?.primitives.filter((each) => each.availability) ?? [];
 }

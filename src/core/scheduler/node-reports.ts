@@ -38,8 +38,8 @@ export const nodeReports = memoize((input: ScheduleInput): ReadonlyMap<NodeName,
   for (const name of imported ? Object.keys(nodes) : sortedKeys(nodes)) {
     const { operations, ...node } = nodes[name] as NodeStatus;
     if (node.state === "unseen" && !node.imported) continue;
-    const keys = imported ? Object.keys(operations) : node.state === "fenced" ? [] : sortedKeys(operations);
-    const histories = groupByResource(keys.map((key) => toHistory(key, operations[key] as OperationRecord)));
+    const isForgotten = node.state === "fenced" && !imported;
+    const histories = isForgotten ? [] : (imported ? historiesInOrder : sortedHistories)(operations);
     // A node that is lost during its shutdown has not shut down cleanly, and holds no locks unless a CIB says so.
     const isLost = node.state === "lost";
     const { shutdown: _, ...withoutShutdown } = node.attributes;
@@ -51,6 +51,14 @@ export const nodeReports = memoize((input: ScheduleInput): ReadonlyMap<NodeName,
   }
   return reports;
 });
+
+function historiesInOrder(operations: NodeStatus["operations"], keys = Object.keys(operations)) {
+  return groupByResource(keys.map((key) => toHistory(key, operations[key] as OperationRecord)));
+}
+
+const sortedHistories = memoize((operations: NodeStatus["operations"]) =>
+  historiesInOrder(operations, sortedKeys(operations)),
+);
 
 function toHistory(id: string, record: OperationRecord): OperationHistory {
   return { id, status: executionStatus(record), changedAt: Math.floor(record.lastRcChange / 1000), ...record };

@@ -2,6 +2,7 @@
 import { parentPort } from "node:worker_threads";
 import { runSchedulerJob, type SchedulerJob, type SchedulerResult } from "../../core/planner/scheduler-job.js";
 import { optimizeIfBusy } from "../system/optimizer.js";
+import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { WARM_UP_JOBS } from "./warm-up.js";
 
 export type Reply = { readonly result: SchedulerResult } | { readonly error: unknown };
@@ -13,7 +14,9 @@ const WARM_UP_ROUNDS = 4;
 export function runSchedulerThread(): number {
   for (let round = 0; round < WARM_UP_ROUNDS; round++) for (const job of WARM_UP_JOBS) runSchedulerJob(job);
 
-  parentPort?.on("message", (job: SchedulerJob) => {
+  const jobs = new DeltaDecoder<SchedulerJob>();
+  parentPort?.on("message", (delta: Delta) => {
+    const job = jobs.decode(delta);
     try {
       optimizeIfBusy(job.input.configuration);
       parentPort?.postMessage({ result: runSchedulerJob(job) } satisfies Reply);

@@ -10,6 +10,7 @@ import { formatDuration } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { WorkerLogger } from "../log.js";
+import { DeltaEncoder } from "../workers/delta.js";
 import { MAX_HEAP_MIB } from "../workers/privileges.js";
 import type { Reply } from "./scheduler-thread.js";
 
@@ -30,6 +31,8 @@ export class SchedulerWorker {
   private worker: Worker | undefined;
   /** The first entry is running. */
   private readonly queue: { readonly job: SchedulerJob; readonly resolve: (result: SchedulerResult) => void }[] = [];
+  /** Unchanged parts keep their identity in the thread, which the scheduler's caches rely on. */
+  private jobs = new DeltaEncoder<SchedulerJob>();
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -59,7 +62,7 @@ export class SchedulerWorker {
     this.timer = setTimeout(() => this.abort(new Error(`timed out after ${formatDuration(timeoutMs)}`)), timeoutMs);
     try {
       this.worker ??= this.startWorker();
-      this.worker.postMessage(job);
+      this.worker.postMessage(this.jobs.encode(job));
     } catch (error) {
       this.abort(error);
     }
@@ -80,6 +83,7 @@ export class SchedulerWorker {
 
   private startWorker(): Worker {
     const { script, heapMiB } = this.settings;
+    this.jobs = new DeltaEncoder();
     const worker = new Worker(script, {
       argv: ["scheduler-thread"],
       resourceLimits: { maxOldGenerationSizeMb: heapMiB, maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },

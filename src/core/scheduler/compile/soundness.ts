@@ -10,7 +10,7 @@ import type { Configuration } from "../../cib/configuration.js";
 import { belongsToProxy } from "../../cib/health/backend-attributes.js";
 import { requiredBackends } from "../../cib/health/backend-states.js";
 import { isConfirmedDifference } from "../../cib/health/check-evidence.js";
-import { type ConfiguredCheck, listChecks } from "../../cib/health/checks.js";
+import { type ConfiguredCheck, checksAffecting } from "../../cib/health/checks.js";
 import { lacksAllServers, ratedBackends, servesNobody } from "../../cib/health/node-faults.js";
 import { at } from "../../model/collections.js";
 import type { ResourceId } from "../../model/names.js";
@@ -46,11 +46,11 @@ export function withSoundness(
   served: readonly ServedAddress[],
 ): readonly CompiledInstance[] {
   const { configuration } = context.input;
-  const checks = listChecks(configuration).filter(({ isCompared }) => isCompared);
   const proxiesOf = proxyFinder(context, served);
   return instances.map((instance) => {
     const { kind, resource } = instance.observed;
     if (kind !== "primitive" || !isAddressAgent(resource.agent)) return instance;
+    const checks = checksAffecting(configuration, resource.id).filter(({ isCompared }) => isCompared);
     const criteria = [
       ...checks.flatMap((check) => checkCriterion(configuration, check, resource.id) ?? []),
       ...proxiesOf(resource.id).map((proxy) => proxyCriterion(configuration, proxy)),

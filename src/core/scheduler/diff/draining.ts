@@ -4,6 +4,7 @@ import { implementsLease, isStateless } from "../../cib/agent-traits.js";
 import { findCheck, isNeededBy } from "../../cib/health/checks.js";
 import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { at } from "../../model/collections.js";
+import { memoize } from "../../model/records.js";
 import type { Model, Source } from "../compile/model.js";
 import type { Solution } from "../solve/problem.js";
 import { withFixed } from "./immovable.js";
@@ -70,12 +71,16 @@ function watchesDrain(model: Model, steps: Plan["steps"], [step]: readonly LifeC
     !isDependent(index) &&
     !isStateless(instanceAt(model, index).resource.agent) &&
     activityOn(instanceAt(model, index), step.node);
-  return relatedInstances(model).some(
-    (related) =>
-      related.some((index) => isAddress(index) && isDependent(index) && isDraining(index)) &&
-      !related.some(mayBeTested),
-  );
+  return check.dependents
+    .flatMap(({ resource }) => model.instancesOf(resource))
+    .filter((index) => isAddress(index) && isDependent(index) && isDraining(index))
+    .some((index) => !relatedByInstance(model).get(index)?.some(mayBeTested));
 }
+
+const relatedByInstance = memoize(
+  (model: Model) =>
+    new Map(relatedInstances(model).flatMap((related) => related.map((index) => [index, related] as const))),
+);
 
 /** An instance cannot migrate again before its old source has stopped. */
 function movesTooEarly(model: Model, steps: readonly LifeCycleStep[]): boolean {

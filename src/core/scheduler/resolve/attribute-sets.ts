@@ -1,6 +1,7 @@
 /** Evaluates the rules of attribute sets (Pacemaker Explained, "Using Rules to Define Options"). */
 import type { AttributeSet, Options, Values } from "../../cib/configuration.js";
 import { effectiveValues, NO_VALUES, override } from "../../cib/options/attribute-sets.js";
+import { memoize } from "../../model/records.js";
 import { leafConditions, type RuleContext, ruleHolds } from "./rules.js";
 import type { NodeSettings } from "./settings.js";
 
@@ -18,12 +19,14 @@ export function evaluateSets(sets: Options | undefined, context: RuleContext): V
  * `now` is in milliseconds since the epoch.
  */
 export function evaluatePerNode(layers: readonly Options[], now: number): ValuesOnNode {
-  const variesByNode = layers.some((sets) => sets.some(testsNodeAttribute));
-  const results: Values[] = [];
+  const evaluate: ValuesOnNode = (node) =>
+    layers.reduce((merged, sets) => override(merged, evaluateSets(sets, { now, node })), NO_VALUES);
+  // The function outlives a scheduler run, and the next run has new nodes with other attributes.
+  if (layers.some((sets) => sets.some(testsNodeAttribute))) return memoize(evaluate);
+  let shared: Values | undefined;
   return (node) => {
-    const slot = variesByNode ? node.index : 0;
-    results[slot] ??= layers.reduce((merged, sets) => override(merged, evaluateSets(sets, { now, node })), NO_VALUES);
-    return results[slot];
+    shared ??= evaluate(node);
+    return shared;
   };
 }
 

@@ -1,11 +1,12 @@
 /** The first stage of the scheduler: applies templates, inheritance, defaults and rules to the configuration. */
 import { choosesAvailability } from "../../fencing/availability-mode.js";
-import { hasWatchdog, type ScheduleInput } from "../input.js";
+import { memoizeRecent } from "../../model/records.js";
+import { clusterNodes, hasWatchdog, type ScheduleInput } from "../input.js";
 import { clusterOptions } from "./cluster-options.js";
 import { resolveNodes } from "./nodes.js";
 import { optionSplitter } from "./operations.js";
 import { type ClusterScope, resolveOrphan, resolveResource } from "./resources.js";
-import { nextRuleChange } from "./rule-changes.js";
+import { hasDateRules, nextRuleChange } from "./rule-changes.js";
 import { needsFencing, primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
 import { refuseRemote, refuseRemoteNodes } from "./unsupported.js";
 
@@ -14,7 +15,7 @@ export function resolve(input: ScheduleInput): Settings {
   const { configuration, now } = input;
   const options = clusterOptions(configuration, now);
   const nodes = resolveNodes(input, options);
-  const { scope, resources, primitives } = resolveResources({
+  const { scope, resources, primitives } = resolveResourcesOnce({
     input,
     options,
     templates: new Map(configuration.templates?.map((template) => [template.id, template])),
@@ -46,6 +47,14 @@ export function resolve(input: ScheduleInput): Settings {
     orphan: (id, agent) => resolveOrphan(id, agent, scope),
   };
 }
+
+/** A fault or a standby changes none of these, so the runs of a failover reuse the resources and their digests. */
+const resolveResourcesOnce = memoizeRecent(({ input, isAvailabilityMode }: ClusterScope) => {
+  const { configuration, leases, now } = input;
+  const { resources, templates, properties, rscDefaults, opDefaults } = configuration;
+  const cluster = [clusterNodes(input).length, hasWatchdog(input), leases !== undefined, isAvailabilityMode];
+  return [resources, templates, properties, rscDefaults, opDefaults, hasDateRules(configuration) && now, ...cluster];
+}, resolveResources);
 
 /**
  * Unfencing changes the default of `requires`, and running without a device that of `on-fail`, but only the resolved

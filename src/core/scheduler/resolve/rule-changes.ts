@@ -28,6 +28,11 @@ export function nextRuleChange(configuration: Configuration, now: number): numbe
   return Number.isFinite(next) ? next : undefined;
 }
 
+/** Returns whether any rule depends on the time. */
+export function hasDateRules(configuration: Configuration): boolean {
+  return dateConditions(configuration).length > 0;
+}
+
 const dateConditions = memoize((configuration: Configuration) => {
   const { properties, rscDefaults, opDefaults, nodes, templates = [], constraints } = configuration;
   const setLists = [

@@ -48,7 +48,10 @@ for (const [name, fault, error] of [
   test(`a thread that ${name} fails one job and is replaced`, async (t) => {
     t.mock.timers.enable({ apis: ["setTimeout"] });
     const source = `import { parentPort } from "node:worker_threads";
-      parentPort.on("message", ({ input }) => {
+      import { DeltaDecoder } from "${new URL("../../../../src/daemon/workers/delta.js", import.meta.url)}";
+      const jobs = new DeltaDecoder();
+      parentPort.on("message", (delta) => {
+        const { input } = jobs.decode(delta);
         if (input.configuration.resources.length === 1) { ${fault} }
         parentPort.postMessage({ result: { kind: "move-checked" } });
       });`;
