@@ -2,7 +2,7 @@
 import { constants, existsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import type { ClientRequest, IncomingMessage } from "node:http";
-import type { Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import type { ConnectionOptions, SecureContext, TLSSocket } from "node:tls";
 import { unbracketedHost, urlPort } from "../../core/cib/health/check-settings.js";
 import type { AttemptLimit } from "./attempt-limit.js";
@@ -62,8 +62,11 @@ async function readCertificates(path: string): Promise<Buffer> {
  * limits the time, and must end `limit` in every case, which closes the connection.
  */
 export async function httpGet(options: HttpRequest, limit: AttemptLimit): Promise<HttpReply> {
-  const { url, address = unbracketedHost(url), headers, tls, connection } = options;
-  const client = await (url.protocol === "https:" ? import("node:https") : import("node:http"));
+  const { url, address = unbracketedHost(url), headers, tls } = options;
+  const isSecure = url.protocol === "https:";
+  const client = await loadClient(isSecure);
+  // Connecting first saves an agent, and after a refusal the request too. TLS needs an agent to choose the server name.
+  const connection = options.connection ?? (isSecure ? undefined : await openConnection(address, urlPort(url), limit));
   const request = client.request({
     ...tls,
     host: address,
@@ -75,9 +78,29 @@ export async function httpGet(options: HttpRequest, limit: AttemptLimit): Promis
     // Shell scripts answer with bare line feeds. Leniency is a risk only where messages are forwarded.
     insecureHTTPParser: true,
   });
-  const reply = sendAndReceive(request, options);
+  const reply = sendAndReceive(request, { ...options, ...(connection && { connection }) });
   limit.onEnd(() => request.destroy());
   return reply;
+}
+
+/** Resolves with an established TCP connection, which closes when `limit` ends. */
+export function openConnection(address: string, port: number, limit: AttemptLimit): Promise<Socket> {
+  return new Promise((resolve, reject) => {
+    const socket = connect(port, address, () => resolve(socket)).on("error", reject);
+    limit.onEnd(() => socket.destroy(socket.connecting ? new Error("the attempt has ended") : undefined));
+  });
+}
+
+const clients: { http?: Promise<typeof import("node:http")>; https?: Promise<typeof import("node:https")> } = {};
+
+/** Most processes need neither module. In a bundle, each `import()` copies all exports, so the result is kept. */
+function loadClient(isSecure: boolean) {
+  if (isSecure) {
+    clients.https ??= import("node:https");
+    return clients.https;
+  }
+  clients.http ??= import("node:http");
+  return clients.http;
 }
 
 function authorization({ username, password }: URL): Record<string, string> {

@@ -10,7 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { Environment } from "../../agents/builtin/agent.js";
 import { createProbe, progressFile, readProgress, writeProgress } from "../../agents/builtin/checks/check-agent.js";
-import { ListenerWatch } from "../../agents/builtin/checks/listener-watch.js";
+import { type PortWatch, watchPort } from "../../agents/builtin/checks/listener-watch.js";
 import { type Probe, runAttempt } from "../../agents/builtin/checks/probe.js";
 import { needsConfirmation, withEvidence } from "../../core/cib/health/check-evidence.js";
 import {
@@ -26,6 +26,7 @@ import type { Millis } from "../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
+import { optimizeForChecks } from "../system/optimizer.js";
 
 /** A start waits this long for the first result, so that a hung check delays no transition. */
 const FIRST_RESULT_MS: Millis = 1000;
@@ -127,6 +128,7 @@ export class HealthChecks {
       this.waiting.get(id)?.();
     };
     this.loops.set(run.resource, new CheckLoop(run, progress, { ...this.host, report }));
+    optimizeForChecks(this.loops.size);
   }
 }
 
@@ -158,7 +160,7 @@ class CheckLoop {
   /** The outcome of the latest attempt that has counted. */
   hasPassed: boolean | undefined;
   private readonly probe: Probe;
-  private readonly listeners: ListenerWatch | undefined;
+  private readonly listeners: PortWatch | undefined;
   private readonly marker: AttemptMarker;
   private phase: "waiting" | "attempting" | "outdated" | "closed" = "waiting";
   private timer: NodeJS.Timeout | undefined;
@@ -173,7 +175,7 @@ class CheckLoop {
     this.marker = new AttemptMarker(host, run.resource);
     this.probe = probeFor(run, host, () => this.handleEvent());
     const port = failsOnRefusal(run.settings) ? checkedPort(run.settings.target) : undefined;
-    this.listeners = port && new ListenerWatch(port, () => this.handleEvent());
+    this.listeners = port && watchPort(port, () => this.handleEvent());
     this.report();
     // The first attempt with these settings reports its reason at once.
     if (this.reported) this.reported = { ...this.reported, at: Number.NEGATIVE_INFINITY };

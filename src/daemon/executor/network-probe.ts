@@ -1,9 +1,12 @@
 /** Runs the probes of `two-node-mode=availability`: pings the gateway, and resolves addresses with ARP or NDP. */
-import { Network } from "../../agents/builtin/vip/network.js";
+
+import { batched } from "../../agents/builtin/batch.js";
+import { probeTogether } from "../../agents/builtin/vip/addresses.js";
+import { type Network, readNetwork } from "../../agents/builtin/vip/network.js";
+import type { Millis } from "../../core/model/duration.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import type { NetworkProbe, NetworkProbeResult } from "../../core/protocol/host-io.js";
 import { addressBytes, addressText } from "../../linux/inet.js";
-import { probeNeighbours } from "../../linux/neighbour.js";
 import type { Link } from "../../linux/netlink/links.js";
 import type { Neighbour } from "../../linux/netlink/neighbours.js";
 import { ping } from "../../linux/ping.js";
@@ -14,7 +17,7 @@ export class NetworkProber {
 
   /** Rejects if the kernel cannot be asked. */
   async probe(probe: NetworkProbe): Promise<NetworkProbeResult> {
-    const network = new Network();
+    const network = await readNetwork();
     const addresses = kernelSpelling(probe.addresses);
     const linkOf = (address: string) => (probe.nic ? network.link(probe.nic) : network.localNetwork(address)?.link);
     if (probe.kind === "gateway") {
@@ -23,7 +26,7 @@ export class NetworkProber {
         probe.gateways.length > 0
           ? kernelSpelling(probe.gateways).map((address) => ({ address, index }))
           : addresses.flatMap((address) => this.gateways(network, address, linkOf(address), probe.nic));
-      const answers = await Promise.all(distinct(gateways).map((each) => ping(each.address, each.index, probe.waitMs)));
+      const answers = await Promise.all(gateways.map((each) => pingOnce(each, probe.waitMs)));
       return { carrierChanges, ...(answers.length > 0 && { responded: answers.includes(true) }) };
     }
     const peer = kernelSpelling(probe.peer);
@@ -31,7 +34,7 @@ export class NetworkProber {
       const link = linkOf(own);
       return link ? [own, ...peer].map((address) => ({ address, index: link.index })) : [];
     });
-    const answered = new Set((await probeNeighbours(distinct(targets), probe.waitMs)).map(({ address }) => address));
+    const answered = new Set((await probeTogether(targets, probe.waitMs)).map(({ address }) => address));
     const hasAnswered = (address: string) => answered.has(address);
     return { responded: addresses.some(hasAnswered), peerResponded: peer.some(hasAnswered) };
   }
@@ -50,10 +53,17 @@ export class NetworkProber {
   }
 }
 
-function kernelSpelling(words: readonly string[]): string[] {
-  return words.filter(parseIpAddress).map((word) => addressText(addressBytes(word)));
+const pingsOfBatch = batched(() => new Map<string, Promise<boolean>>());
+
+/** The addresses of one network share a ping, because a router limits its replies. */
+async function pingOnce({ address, index }: Neighbour, waitMs: Millis): Promise<boolean> {
+  const pings = await pingsOfBatch(undefined);
+  const key = `${index} ${address} ${waitMs}`;
+  const answer = pings.get(key) ?? ping(address, index, waitMs);
+  pings.set(key, answer);
+  return answer;
 }
 
-function distinct(neighbours: readonly Neighbour[]): Neighbour[] {
-  return [...new Map(neighbours.map((each) => [`${each.index} ${each.address}`, each])).values()];
+function kernelSpelling(words: readonly string[]): string[] {
+  return words.filter(parseIpAddress).map((word) => addressText(addressBytes(word)));
 }

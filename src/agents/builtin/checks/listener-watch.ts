@@ -16,7 +16,34 @@ const PAUSE_FACTOR = 20;
 /** When to search again for the holders of the same sockets, if none was found. */
 const RETRY_MS: Millis = 60_000;
 
-export class ListenerWatch {
+export interface PortWatch {
+  /** See `ListenerWatch.refresh`. */
+  refresh(): Promise<void>;
+  close(): void;
+}
+
+const watches = new Map<string, { readonly watch: ListenerWatch; readonly subscribers: Set<() => void> }>();
+
+/** Returns a subscription to the watch on a port. All checks of one server share it, and so one search through /proc. */
+export function watchPort(port: CheckPort, onExit: () => void): PortWatch {
+  const key = `${port.protocol} ${port.host} ${port.port}`;
+  const subscribers = watches.get(key)?.subscribers ?? new Set<() => void>();
+  const notify = () => {
+    for (const subscriber of subscribers) subscriber();
+  };
+  const watch = watches.get(key)?.watch ?? new ListenerWatch(port, notify);
+  watches.set(key, { watch, subscribers: subscribers.add(onExit) });
+  return {
+    refresh: () => watch.refresh(),
+    close() {
+      if (!subscribers.delete(onExit) || subscribers.size > 0) return;
+      watches.delete(key);
+      watch.close();
+    },
+  };
+}
+
+class ListenerWatch {
   private readonly lookUp: ReturnType<typeof addressesOf>;
   private readonly closing = new AbortController();
   private watched: readonly { readonly holder: SocketHolder; readonly cancel: () => void }[] = [];

@@ -1,7 +1,6 @@
 /** The checks that ask over the network. Each attempt makes a new connection, as a new client would. */
 import { promises as dns, type LookupAddress } from "node:dns";
-import { once } from "node:events";
-import { connect, isIP } from "node:net";
+import { isIP } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
 import { unbracketedHost, urlPort } from "../../../core/cib/health/check-settings.js";
@@ -10,7 +9,7 @@ import { publicText } from "../../../core/model/public-text.js";
 import { linkIndex } from "../../../linux/netlink/links.js";
 import { ping } from "../../../linux/ping.js";
 import type { AttemptLimit } from "../attempt-limit.js";
-import { type HttpReply, httpGet, loadAuthorities } from "../http-client.js";
+import { type HttpReply, httpGet, loadAuthorities, openConnection } from "../http-client.js";
 import { listenerGuard, WrongListener } from "./listeners.js";
 import { CUT_OFF, failed, type Probe, type ProbeContext, passed, refreshed, type Target } from "./probe.js";
 
@@ -49,10 +48,7 @@ export function tcpProbe({ host, port, user }: Target<"tcp">, context: ProbeCont
   const guard = listenerGuard(user, "tcp", context);
   const ask = async (address: string, limit: AttemptLimit) => {
     const confirmServer = await guard(address, port);
-    // A reset that follows the connection does not matter.
-    const socket = connect(port, address).on("error", () => undefined);
-    limit.onEnd(() => socket.destroy());
-    await once(socket, "connect");
+    await openConnection(address, port, limit);
     confirmServer();
     return passed(publicText`connected`);
   };

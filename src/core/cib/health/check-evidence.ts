@@ -6,7 +6,7 @@
  */
 import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
-import type { ClusterStatus } from "../status.js";
+import type { ClusterStatus, NodeStatus } from "../status.js";
 import type { CheckProgress, CheckResult } from "./check-results.js";
 import type { PeerSeries } from "./check-settings.js";
 
@@ -19,12 +19,26 @@ function seriesId(node: NodeName, series: number): string {
   return `${node} ${series}`;
 }
 
-export function peerSeries({ nodes }: ClusterStatus, self: NodeName, check: ResourceId): PeerSeries {
+/**
+ * Returns the series of the other members that this node must answer with an attempt. A failure needs no answer where no
+ * dependent of the check runs, so a server that dies costs attempts only for the addresses that must move.
+ */
+export function peerSeries(
+  { nodes }: ClusterStatus,
+  self: NodeName,
+  id: ResourceId,
+  runsDependent: (node: NodeStatus) => boolean,
+): PeerSeries {
   const peers = { passing: [] as string[], failing: [] as string[] };
+  const answered = getOwn(nodes[self]?.conditions?.checks, id)?.evidence?.after;
   for (const node of sortedKeys(nodes)) {
-    if (node === self || nodes[node]?.state !== "member") continue;
-    const result = getOwn(nodes[node].conditions?.checks, check);
-    if (result?.evidence) peers[result.state].push(seriesId(node, result.evidence.series));
+    const status = nodes[node];
+    if (node === self || status?.state !== "member") continue;
+    const result = getOwn(status.conditions?.checks, id);
+    if (!result?.evidence) continue;
+    const series = seriesId(node, result.evidence.series);
+    const matters = result.state === "passing" || runsDependent(status);
+    if (matters || answered?.includes(series)) peers[result.state].push(series);
   }
   return peers;
 }

@@ -1,12 +1,13 @@
 /** The DC's side of health checks: stores a member's results, together with the node attributes that follow from them. */
 
+import type { Values } from "../../cib/configuration.js";
 import { type CheckResult, type CheckResults, checkAttributes } from "../../cib/health/check-results.js";
 import { listChecks } from "../../cib/health/checks.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
-import { getOwn, pick } from "../../model/records.js";
+import { getOwn, memoizeRecent, pick } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
 import { newestRevision } from "../context/queries.js";
 import { cancelDampening, dampenChange } from "../controller/attribute-dampening.js";
@@ -17,11 +18,22 @@ import type { StepContext } from "./state.js";
 
 /** Whether the node's status has these results and their attributes. */
 export function showsCheckResults(status: NodeStatus | undefined, checks: CheckResults): boolean {
-  return (
-    deepEqual(status?.conditions?.checks ?? {}, checks) &&
-    Object.entries(checkAttributes(checks)).every(([name, value]) => getOwn(status?.attributes, name) === value)
-  );
+  return matchesStatus({ checks, stored: status?.conditions?.checks, attributes: status?.attributes });
 }
+
+interface Comparison {
+  readonly checks: CheckResults;
+  readonly stored: CheckResults | undefined;
+  readonly attributes: Values | undefined;
+}
+
+/** Every step asks, but few change the answer. */
+const matchesStatus = memoizeRecent(
+  ({ checks, stored, attributes }: Comparison) => [checks, stored, attributes],
+  ({ checks, stored = {}, attributes }) =>
+    deepEqual(stored, checks) &&
+    Object.entries(checkAttributes(checks)).every(([name, value]) => getOwn(attributes, name) === value),
+);
 
 export function storeCheckResults(context: StepContext, node: NodeName, checks: CheckResults): void {
   const status = context.state.status.nodes[node];
@@ -53,10 +65,10 @@ function dampenAttributes(context: StepContext, node: NodeName, status: NodeStat
   const before = checkAttributes(status.conditions?.checks ?? {});
   const remove = Object.keys(before).filter((name) => !Object.hasOwn(wanted, name));
   cancelDampening(context, { node, set: {}, remove });
-  const configured = listChecks(newestRevision(context.state).configuration);
+  const dampened = listChecks(newestRevision(context.state).configuration).filter(({ dampenMs }) => dampenMs > 0);
   const immediate = Object.entries(wanted).flatMap(([name, value]) => {
     const current = getOwn(status.attributes, name);
-    const delayMs = configured.find(({ attribute }) => attribute === name)?.dampenMs ?? 0;
+    const delayMs = dampened.find(({ attribute }) => attribute === name)?.dampenMs ?? 0;
     if (delayMs === 0 || current === undefined) return current === value ? [] : name;
     dampenChange(context, { node, set: { [name]: value }, remove: [] }, delayMs);
     return [];

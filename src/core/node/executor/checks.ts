@@ -11,12 +11,16 @@ import { peerSeries } from "../../cib/health/check-evidence.js";
 import type { CheckResult, CheckResults } from "../../cib/health/check-results.js";
 import { type CheckRun, checkAgentType, parseCheck } from "../../cib/health/check-settings.js";
 import { type ConfiguredCheck, findCheck, listChecks } from "../../cib/health/checks.js";
+import { provesInactive } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { isSecretName } from "../../cib/secrets/passwords.js";
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
+import { lastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
+import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
+import { groupBy } from "../../model/collections.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
-import { getOwn } from "../../model/records.js";
+import { areIdentical, getOwn, memoize } from "../../model/records.js";
 import { newestRevision } from "../context/queries.js";
 import { logCheckResult } from "./local-log.js";
 import { checkFailure } from "./monitor-tolerance.js";
@@ -26,22 +30,45 @@ import type { NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 const ENDS_SERVICE: readonly string[] = ["stop", "migrate_to"];
+const STARTS_OR_ENDS: readonly string[] = ["start", ...ENDS_SERVICE];
+
+/** This node's operations that start or end a resource, and its active resources, by the id of the primitive. */
+type LocalSpecs = Readonly<Record<"running" | "active", ReadonlyMap<ResourceId, readonly OperationSpec[]>>>;
+
+const byPrimitive = (specs: readonly OperationSpec[]) => groupBy(specs, ({ resource }) => primitiveId(resource));
 
 /** Starts, changes and ends the host's checks. Called after every step. */
 export function updateChecks(context: StepContext): void {
   const { execution, unreported, checks } = context.state.executor;
   const revision = newestRevision(context.state);
   const { status } = context.state;
-  const needsPeers = listChecks(revision.configuration).some(({ isCompared }) => isCompared);
-  const inputs = [revision, execution.active, execution.calls, unreported.specs, ...(needsPeers ? [status.nodes] : [])];
-  if (inputs.every((input, index) => input === checks.inputs[index])) return;
-  const runs = runsOfDeletedChecks(context.state);
+  const running = Object.values(execution.calls).flatMap(({ spec }) =>
+    STARTS_OR_ENDS.includes(spec.operation) ? spec : [],
+  );
+  const inputs = [
+    revision,
+    execution.active,
+    unreported.specs,
+    ...Object.values(status.nodes).map(evidenceOf),
+    ...running,
+  ];
+  if (areIdentical(inputs, checks.inputs)) return;
+  const onlyUnreported = Object.values(unreported.specs).filter(({ resource }) => !getOwn(execution.active, resource));
+  const specs: LocalSpecs = {
+    running: byPrimitive(running),
+    active: byPrimitive([...Object.values(execution.active), ...onlyUnreported]),
+  };
+  const runs = runsOfDeletedChecks(context.state, specs);
   for (const check of listChecks(revision.configuration)) {
-    const spec = runningSpec(context.state, check);
+    const spec = runningSpec(specs, check);
     const run = spec && checkRun(context.state, check, spec.params);
-    if (run) runs[check.id] = check.isCompared ? { ...run, peers: peerSeries(status, context.self, check.id) } : run;
+    if (!run) continue;
+    const runsDependent = (node: NodeStatus) => check.dependents.some(({ resource }) => mayServe(node, resource));
+    runs[check.id] = check.isCompared
+      ? { ...run, peers: peerSeries(status, context.self, check.id, runsDependent) }
+      : run;
   }
-  for (const resource of Object.keys({ ...checks.runs, ...runs })) {
+  for (const resource of new Set([...Object.keys(checks.runs), ...Object.keys(runs)])) {
     const run = getOwn(runs, resource);
     if (deepEqual(run, getOwn(checks.runs, resource))) continue;
     context.emit({ kind: "set-check", resource, run, resumes: checks.inputs.length === 0 });
@@ -54,13 +81,37 @@ export function updateChecks(context: StepContext): void {
   setExecutorState(context, { checks: { inputs, runs, results, expiredStartPeriods } });
 }
 
+/** Returns the part of a node's status that `peerSeries` depends on. */
+function evidenceOf(node: NodeStatus): object | undefined {
+  const results = node.state === "member" ? node.conditions?.checks : undefined;
+  return results && failures(results).length > 0 ? node : results;
+}
+
+const failures = memoize((results: CheckResults) => Object.values(results).filter(({ state }) => state === "failing"));
+
+/** An address may depend on a check through another resource, so every drain counts. */
+const drainsIn = memoize((attributes: Values) =>
+  Object.keys(attributes).filter((name) => name.startsWith(HELD_CONNECTIONS_ATTRIBUTE)),
+);
+
+/** Returns false only if the records prove that the resource is stopped on the node, and the node drains nothing. */
+function mayServe({ operations, attributes }: NodeStatus, resource: ResourceId): boolean {
+  let latest: OperationRecord | undefined;
+  for (const operation of ["monitor", "start", "migrate_from", "stop"]) {
+    const record = operations[operationKey(resource, operation, 0)];
+    if (record && record.callId >= (latest?.callId ?? 0)) latest = record;
+  }
+  const hasFailed = (operations[lastFailureKey(resource)]?.callId ?? -1) >= (latest?.callId ?? 0);
+  return !latest || hasFailed || !provesInactive(latest) || drainsIn(attributes).length > 0;
+}
+
 /**
  * A deleted check agent keeps its result until it is stopped. This node has a revision before the DC commits it, and until
  * then the old rules would take the missing attribute for a failure.
  */
-function runsOfDeletedChecks(state: NodeState): Record<ResourceId, CheckRun> {
+function runsOfDeletedChecks(state: NodeState, specs: LocalSpecs): Record<ResourceId, CheckRun> {
   const { configuration } = newestRevision(state);
-  const isActive = (id: ResourceId) => (["check", "ping"] as const).some((owner) => runningSpec(state, { id, owner }));
+  const isActive = (id: ResourceId) => (["check", "ping"] as const).some((owner) => runningSpec(specs, { id, owner }));
   return Object.fromEntries(
     Object.entries(state.executor.checks.runs)
       .filter(([id]) => !findCheck(configuration, id) && isActive(id))
@@ -73,13 +124,12 @@ function runsOfDeletedChecks(state: NodeState): Record<ResourceId, CheckRun> {
  * start, which waits for the first result. Any other resource counts from the end of its start until a stop begins.
  */
 function runningSpec(
-  { executor }: NodeState,
+  specs: LocalSpecs,
   { id, owner }: Pick<ConfiguredCheck, "id" | "owner">,
 ): OperationSpec | undefined {
-  const isOwn = ({ resource, agent }: OperationSpec) =>
-    primitiveId(resource) === id && (checkAgentType(agent) ?? "resource") === owner;
-  const running = Object.values(executor.execution.calls).flatMap(({ spec }) => (isOwn(spec) ? [spec] : []));
-  const active = Object.values({ ...executor.unreported.specs, ...executor.execution.active }).find(isOwn);
+  const isOwn = ({ agent }: OperationSpec) => (checkAgentType(agent) ?? "resource") === owner;
+  const running = specs.running.get(id)?.filter(isOwn) ?? [];
+  const active = specs.active.get(id)?.find(isOwn);
   const start = running.find(({ operation }) => operation === "start");
   if (owner !== "resource") return start ?? active;
   const isEnding = [...running, active].some((spec) => spec && ENDS_SERVICE.includes(spec.operation));
@@ -115,14 +165,30 @@ export function findCheckRun(state: NodeState, id: ResourceId): CheckRun | undef
 
 /** Undefined if the settings are invalid. `params` are those of the resource, with the values of its secrets. */
 function checkRun(state: NodeState, check: ConfiguredCheck, params: Values): CheckRun | undefined {
+  const stored = getOwn(newestRevision(state).secrets, check.id);
+  let parsed = parsedRuns.get(params);
+  if (parsed?.check !== check || parsed.stored !== stored) {
+    parsed = { check, stored, run: parseRun(check, params, stored) };
+    parsedRuns.set(params, parsed);
+  }
+  const { run } = parsed;
+  return run && { ...run, settings: withStartPeriod(state, check, run.settings) };
+}
+
+/** The last result of `parseRun` for each set of parameters. Every step of a failover needs those of all checks. */
+const parsedRuns = new WeakMap<
+  Values,
+  { check: ConfiguredCheck; stored: Values | undefined; run: CheckRun | undefined }
+>();
+
+/** `stored` has the secrets of the resource. */
+function parseRun(check: ConfiguredCheck, params: Values, stored: Values = {}): CheckRun | undefined {
   const { id: resource, owner, isPaused } = check;
   const parsed = parseCheck(owner, resource, owner === "resource" ? check.params : params, check.monitorMs);
   if (!parsed.ok) return undefined;
-  const stored = getOwn(newestRevision(state).secrets, resource) ?? {};
   const own = Object.entries(params).filter(([name]) => !name.startsWith("CRM_meta_"));
   const secrets = own.flatMap(([name, value]) => (isSecretName(name) || Object.hasOwn(stored, name) ? value : []));
-  const settings = withStartPeriod(state, check, parsed.settings);
-  return { resource, settings, params: Object.fromEntries(own), secrets, isPaused };
+  return { resource, settings: parsed.settings, params: Object.fromEntries(own), secrets, isPaused };
 }
 
 export function handleCheckChanged(context: StepContext, resource: ResourceId, result: CheckResult): void {
@@ -142,6 +208,7 @@ export function handleCheckChanged(context: StepContext, resource: ResourceId, r
 
 /** The results to report. A check that an earlier daemon started keeps its `stored` result until it has a new one. */
 export function ownCheckResults({ executor: { checks } }: NodeState, stored: CheckResults): CheckResults {
+  if (Object.keys(checks.results).length === Object.keys(checks.runs).length) return checks.results;
   const inherited = Object.entries(stored).filter(([id]) => getOwn(checks.runs, id) && !getOwn(checks.results, id));
   return inherited.length === 0 ? checks.results : { ...checks.results, ...Object.fromEntries(inherited) };
 }

@@ -26,7 +26,12 @@ test("a difference counts once each node has confirmed it, even with clocks that
     });
     const before = progress[node] ?? { startedAt: 0 };
     const after = applyAttempt(before, { hasPassed, reason: publicText`test` }, --clock, parsed.settings);
-    progress[node] = withEvidence(before, after, clock, peerSeries({ ...idleStatus([]), nodes }, node, "app"));
+    progress[node] = withEvidence(
+      before,
+      after,
+      clock,
+      peerSeries({ ...idleStatus([]), nodes }, node, "app", () => true),
+    );
     return isConfirmedDifference(resultOf("holder"), resultOf("standby"));
   };
   attempt("standby", true);
