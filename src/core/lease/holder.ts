@@ -14,6 +14,7 @@
  */
 import type { Millis } from "../model/duration.js";
 import type { ResourceId } from "../model/names.js";
+import { withEntry, withoutKey } from "../model/records.js";
 import type { Step } from "../model/step.js";
 import type { Timing } from "../model/timing.js";
 import { sameViewId, type ViewId } from "../model/view-id.js";
@@ -151,10 +152,14 @@ function forEach(
   update: (state: HolderState, resource: ResourceId, env: HolderEnvironment) => HolderStep,
   env: HolderEnvironment,
 ): HolderStep {
-  return resources.reduce((before, resource) => {
-    const { state, effects } = update(before.state, resource, env);
-    return result(state, ...before.effects, ...effects);
-  }, first);
+  let { state } = first;
+  const effects = [...first.effects];
+  for (const resource of resources) {
+    const step = update(state, resource, env);
+    state = step.state;
+    effects.push(...step.effects);
+  }
+  return { state, effects };
 }
 
 // --- The gate and the claim ---
@@ -396,9 +401,8 @@ function hostEffect({ shared }: HolderState, wanted: Omit<LeaseEffect, "kind">):
 
 /** Without `address`, removes the entry. */
 function withAddress(state: HolderState, resource: ResourceId, address?: AddressState): HolderState {
-  if (address) return { ...state, addresses: { ...state.addresses, [resource]: address } };
-  const { [resource]: _removed, ...addresses } = state.addresses;
-  return { ...state, addresses };
+  if (address) return { ...state, addresses: withEntry(state.addresses, resource, address) };
+  return { ...state, addresses: withoutKey(state.addresses, resource) };
 }
 
 function withLease(
@@ -408,8 +412,12 @@ function withLease(
   gateUntil: Millis,
   env: HolderEnvironment,
 ): HolderState {
-  const otherEnds = heldLeases(state).flatMap(([other, { endsAt }]) => (other === resource ? [] : endsAt));
-  const closedAt = Math.max(gateUntil, ...otherEnds) + GATE_MARGIN_MS;
+  let openUntil = gateUntil;
+  for (const other in state.addresses) {
+    const address = state.addresses[other];
+    if (other !== resource && isLease(address)) openUntil = Math.max(openUntil, address.endsAt);
+  }
+  const closedAt = openUntil + GATE_MARGIN_MS;
   const silentAt = Math.max(closedAt, Math.min(state.silentAt, settledAt(env)));
   return { ...withAddress(state, resource, lease), silentAt };
 }

@@ -111,7 +111,7 @@ export function onlyRenewed(before: HolderState, after: HolderState, now: Millis
   const isRunning = (address: AddressState | undefined) => address?.kind === "held" && address.endsAt > now;
   return (
     before.gate === after.gate &&
-    Object.keys({ ...before.addresses, ...after.addresses }).every((resource) => {
+    [...Object.keys(before.addresses), ...Object.keys(after.addresses)].every((resource) => {
       const was = addressState(before, resource);
       const is = addressState(after, resource);
       return was === is || (isRunning(was) && isRunning(is));

@@ -12,7 +12,8 @@ import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { type InterfaceAddress, removeAddress, setAddress } from "../../linux/netlink/addresses.js";
-import { NETLINK_ROUTE, NetlinkSocket, throwFirst } from "../../linux/netlink/socket.js";
+import type { Message } from "../../linux/netlink/message.js";
+import { NETLINK_ROUTE, NetlinkSocket } from "../../linux/netlink/socket.js";
 
 /** The part of the lease's margin that a renewal may spend waiting for its turn. */
 const TOLERATED_DELAY_MS: Millis = 30;
@@ -22,11 +23,20 @@ export interface LifetimesHost {
   readonly warn: (message: string) => void;
 }
 
+interface Change {
+  readonly resource: ResourceId;
+  readonly addresses: readonly InterfaceAddress[];
+  readonly seconds: number;
+  readonly requestedAt: Millis;
+}
+
 export class AddressLifetimes {
   private socket: NetlinkSocket | undefined;
   private readonly addresses = new Map<ResourceId, readonly InterfaceAddress[]>();
   /** All requests are serialized on this promise, which never rejects. */
   private queue: Promise<void> = Promise.resolve();
+  /** The changes for the next call to the kernel, which is already in `queue`. */
+  private readonly waiting: Change[] = [];
   private lastProblem: string | undefined;
 
   constructor(private readonly host: LifetimesHost) {}
@@ -43,10 +53,8 @@ export class AddressLifetimes {
     const addresses = this.addresses.get(resource);
     if (!addresses) return;
     if (seconds === 0) this.addresses.delete(resource);
-    const requestedAt = this.host.now();
-    this.queue = this.queue
-      .then(() => (seconds === 0 ? this.remove(addresses) : this.renew(addresses, seconds, requestedAt)))
-      .catch((error) => this.warn(`cannot set the lifetime of the addresses of ${resource}: ${errorSummary(error)}`));
+    this.waiting.push({ resource, addresses, seconds, requestedAt: this.host.now() });
+    if (this.waiting.length === 1) this.queue = this.queue.then(() => this.execute(this.waiting.splice(0)));
   }
 
   async close(): Promise<void> {
@@ -56,30 +64,38 @@ export class AddressLifetimes {
     this.socket = undefined;
   }
 
-  private async renew(addresses: readonly InterfaceAddress[], seconds: number, requestedAt: Millis): Promise<void> {
-    const lateMs = Math.max(0, this.host.now() - requestedAt - TOLERATED_DELAY_MS);
-    const lifetimeSeconds = seconds - Math.ceil(lateMs / 1000);
-    if (lifetimeSeconds <= 0) return;
-    // When a permanent IPv6 address gets a lifetime, Linux 6.18 marks its route as expired. A second request repairs that.
-    const routeOwners = addresses.filter(({ address, isRouteShared }) => isIPv6(address) && !isRouteShared);
-    const requests = [...addresses, ...routeOwners].map((each) => setAddress(each, { lifetimeSeconds }));
-    throwFirst(await this.open().requestInThread(requests));
-    this.lastProblem = undefined;
+  /** The kernel executes each request by itself, so an error affects only its own address. Never rejects. */
+  private async execute(changes: readonly Change[]): Promise<void> {
+    const requests = changes.flatMap((change) => this.requestsFor(change).map((message) => ({ ...change, message })));
+    if (requests.length === 0) return;
+    let errors: readonly (NodeJS.ErrnoException | undefined)[];
+    try {
+      errors = await this.open().requestInThread(requests.map(({ message }) => message));
+    } catch (error) {
+      errors = [error as Error];
+    }
+    const [problem] = requests.flatMap(({ resource, seconds }, index) => {
+      const error = errors[index];
+      const hasExpiredAlready = seconds === 0 && error?.code === "EADDRNOTAVAIL";
+      if (!error || hasExpiredAlready) return [];
+      return `cannot set the lifetime of the addresses of ${resource}: ${errorSummary(error)}`;
+    });
+    if (problem !== undefined && problem !== this.lastProblem) this.host.warn(problem);
+    this.lastProblem = problem;
   }
 
-  /** The addresses may have expired already. */
-  private async remove(addresses: readonly InterfaceAddress[]): Promise<void> {
-    const errors = await this.open().requestInThread(addresses.map(removeAddress));
-    throwFirst(errors.filter((error) => error?.code !== "EADDRNOTAVAIL"));
+  private requestsFor({ addresses, seconds, requestedAt }: Change): Message[] {
+    if (seconds === 0) return addresses.map(removeAddress);
+    const lateMs = Math.max(0, this.host.now() - requestedAt - TOLERATED_DELAY_MS);
+    const lifetimeSeconds = seconds - Math.ceil(lateMs / 1000);
+    if (lifetimeSeconds <= 0) return [];
+    // When a permanent IPv6 address gets a lifetime, Linux 6.18 marks its route as expired. A second request repairs that.
+    const routeOwners = addresses.filter(({ address, isRouteShared }) => isIPv6(address) && !isRouteShared);
+    return [...addresses, ...routeOwners].map((each) => setAddress(each, { lifetimeSeconds }));
   }
 
   private open(): NetlinkSocket {
     this.socket ??= NetlinkSocket.open(NETLINK_ROUTE);
     return this.socket;
-  }
-
-  private warn(problem: string): void {
-    if (problem !== this.lastProblem) this.host.warn(problem);
-    this.lastProblem = problem;
   }
 }

@@ -1,6 +1,7 @@
 /** Tracks what the lease gate should contain, what it does contain, and when it must next be updated. No I/O. */
 import { isIP, SocketAddress } from "node:net";
 import { removedAfterMs } from "../../core/lease/timing.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 
@@ -24,16 +25,17 @@ export interface Placement {
 
 export class GatedAddresses {
   private readonly placements = new Map<ResourceId, readonly Placement[]>();
-  /** The keys of each resource, derived from `placements`. */
-  private keys: ReadonlyMap<ResourceId, readonly string[]> = new Map();
+  /** The keys of each resource, derived from `placements` when they are needed. */
+  private keys: ReadonlyMap<ResourceId, readonly string[]> | undefined;
   private readonly leases = new Map<ResourceId, GateLease & { readonly releaseAt?: Millis }>();
 
   /** Ignores words that are not IP addresses, which the agent refuses. */
   setAddresses(resource: ResourceId, placements: readonly Placement[]): void {
     const valid = placements.filter(({ address }) => isIP(address) !== 0 && !address.includes("%")).map(canonical);
+    if (deepEqual(valid, this.placements.get(resource) ?? [])) return;
     if (valid.length > 0) this.placements.set(resource, valid);
     else this.placements.delete(resource);
-    this.keys = assignKeys(this.placements);
+    this.keys = undefined;
   }
 
   /** Applies a `lease` effect. */
@@ -57,6 +59,7 @@ export class GatedAddresses {
   }
 
   wanted(now: Millis): GateContents {
+    this.keys ??= assignKeys(this.placements);
     const contents = new Map<string, GateLease>();
     for (const [resource, lease] of this.leases) {
       if (lease.releaseAt !== undefined && lease.releaseAt <= now) this.leases.delete(resource);

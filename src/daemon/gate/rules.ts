@@ -4,6 +4,7 @@
  * unless the element itself names one.
  */
 import { GATE_SCOPES, GATE_TABLE, type GateScope, gateKey, gateSet } from "../../agents/builtin/vip/gate.js";
+import { groupBy } from "../../core/model/collections.js";
 import type { Millis } from "../../core/model/duration.js";
 import { AF_INET, familyOf } from "../../linux/inet.js";
 import { type Message, uint32 } from "../../linux/netlink/message.js";
@@ -122,12 +123,11 @@ export function updateCommands(
   released: readonly string[],
   nonce: number,
 ): readonly Message[] {
+  const byScope = groupBy(gated, ({ address }) => scopeOf(address));
   const commands = GATE_SCOPES.flatMap((scope) => {
-    const present = gated.flatMap((each) =>
-      isInScope(each.address, scope) ? { ...each, ...keyOf(each.address) } : [],
-    );
+    const present = (byScope.get(scope) ?? []).map((each) => ({ ...each, key: keyOf(each.address).key }));
     const kept = present.map(({ key }) => ({ key }));
-    const gone = released.filter((address) => isInScope(address, scope)).map(keyOf);
+    const gone = released.filter((address) => scopeOf(address) === scope).map(keyOf);
     const all = [...kept, ...gone];
     if (all.length === 0) return [];
     const guardedFor = present.flatMap(({ key, guardedMs }) => expiring(key, guardedMs));
@@ -146,9 +146,9 @@ export function updateCommands(
   return [...commands, ...deleteElements(...NONCES, [{ key: uint32(nonce) }])];
 }
 
-function isInScope(element: string, { family, hasNic }: GateScope): boolean {
+function scopeOf(element: string): GateScope | undefined {
   const [address = "", nic] = element.split("%");
-  return familyOf(address) === family && hasNic === (nic !== undefined);
+  return GATE_SCOPES.find(({ family, hasNic }) => familyOf(address) === family && hasNic === (nic !== undefined));
 }
 
 function keyOf(element: string): SetElement {

@@ -172,12 +172,28 @@ export function deleteElements(table: Table, set: string, elements: readonly Set
 }
 
 function elementCommands(type: Command, flags: number, table: Table, set: string, elements: readonly SetElement[]) {
-  const commands: Message[] = [];
+  return encodeLists(elements).map(
+    (list): Message => ({ type: messageType(type), flags, payload: encodeElements(table, set, list) }),
+  );
+}
+
+/** One update of the lease gate has the same elements in up to twelve commands, and must beat its nonce. */
+const encodedLists = new WeakMap<readonly SetElement[], readonly Buffer[]>();
+
+/** Returns the content of ELEMENT_LIST.elements for each message. */
+function encodeLists(elements: readonly SetElement[]): readonly Buffer[] {
+  const cached = encodedLists.get(elements);
+  if (cached) return cached;
+  const lists: Buffer[] = [];
   for (let start = 0; start < elements.length; start += ELEMENTS_PER_MESSAGE) {
-    const payload = encodeElements(table, set, elements.slice(start, start + ELEMENTS_PER_MESSAGE));
-    commands.push({ type: messageType(type), flags, payload });
+    const part = elements.slice(start, start + ELEMENTS_PER_MESSAGE);
+    const list = Buffer.allocUnsafe(part.reduce((sum, each) => sum + attributeBytes(elementBytes(each)), 0)).fill(0);
+    const writer = new AttributeWriter(list, 0);
+    for (const element of part) writeElement(writer, element);
+    lists.push(list);
   }
-  return commands;
+  encodedLists.set(elements, lists);
+  return lists;
 }
 
 /**
@@ -193,16 +209,15 @@ function elementCommands(type: Command, flags: number, table: Table, set: string
  *           DATA_VALUE
  *         ELEMENT.timeout      optional
  */
-function encodeElements({ family, name }: Table, set: string, elements: readonly SetElement[]): Buffer {
+function encodeElements({ family, name }: Table, set: string, list: Buffer): Buffer {
   const namesBytes = attributeBytes(textBytes(name)) + attributeBytes(textBytes(set));
-  const listBytes = elements.reduce((sum, element) => sum + attributeBytes(elementBytes(element)), 0);
-  const payload = Buffer.allocUnsafe(HEADER_BYTES + namesBytes + attributeBytes(listBytes)).fill(0);
+  const payload = Buffer.allocUnsafe(HEADER_BYTES + namesBytes + attributeBytes(list.length)).fill(0);
   payload.writeUInt8(FAMILIES[family]);
   const writer = new AttributeWriter(payload, HEADER_BYTES);
   writer.writeText(TABLE.name, name);
   writer.writeText(ELEMENT_LIST.set, set);
-  writer.beginNested(ELEMENT_LIST.elements, listBytes);
-  for (const element of elements) writeElement(writer, element);
+  writer.beginNested(ELEMENT_LIST.elements, list.length);
+  payload.set(list, payload.length - list.length);
   return payload;
 }
 

@@ -22,7 +22,7 @@ import type { Call } from "../executor/state.js";
 import { failsClientsOf } from "../fitness/services.js";
 import { probeWaitMs, trackUse } from "./address-use.js";
 import { holding, peerStatus } from "./duplicate-addresses.js";
-import { answersReliably, GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
+import { answersReliably, GATEWAY_TIMEOUT_MS, isSteady, trackGateway } from "./gateway.js";
 import { addressLifetimeMs, renewLifetimes } from "./lifetimes.js";
 import { initialOffer, leavesAddressToPeer, stepOffer } from "./offer.js";
 import type { AddressWatch, NodeState, Offer, StepContext, TwoNodeState } from "./state.js";
@@ -34,6 +34,9 @@ export function updateTwoNode(context: StepContext): void {
   const { membership } = context.state;
   if (!twoNode) return;
   const view = actingView(membership);
+  const isRoundDue = Object.values(twoNode.addresses).some(
+    ({ gateway }) => isSteady(gateway) && gateway.due <= context.now.mono,
+  );
   for (const [resource, watch] of Object.entries(twoNode.addresses)) {
     if (view && (view.members.length === 1) !== (watch.usage !== undefined)) {
       const usage = watch.usage ? undefined : ({ use: "probing", streak: 0, due: context.now.mono } as const);
@@ -41,7 +44,7 @@ export function updateTwoNode(context: StepContext): void {
     }
     trackPeerLifetime(context, watch);
     updateOffer(context, resource);
-    startDueProbes(context, resource);
+    startDueProbes(context, resource, isRoundDue);
     announceIfSoleHolder(context, resource);
   }
   announceAfterHeal(context);
@@ -116,7 +119,8 @@ function mayPeerServe(context: StepContext): boolean {
   return absentPeer(context) !== undefined && Object.keys(state.nodeIds).some(isAvailable);
 }
 
-function startDueProbes(context: StepContext, resource: ResourceId): void {
+/** With `isRoundDue`, a steady gateway is pinged early, so that all addresses share their pings from then on. */
+function startDueProbes(context: StepContext, resource: ResourceId, isRoundDue: boolean): void {
   const watch = context.state.availability.twoNode?.addresses[resource];
   if (!watch) return;
   const { target, gateway, usage } = watch;
@@ -125,7 +129,7 @@ function startDueProbes(context: StepContext, resource: ResourceId): void {
     context.emit({ kind: "probe-network", correlationId, probe });
     return { due: Infinity, running: { correlationId, since: context.now.mono } };
   };
-  if (gateway.due <= context.now.mono) {
+  if (gateway.due <= context.now.mono || (isRoundDue && isSteady(gateway))) {
     const started = start({ kind: "gateway", ...target, waitMs: GATEWAY_TIMEOUT_MS });
     updateWatch(context, resource, { gateway: { ...gateway, ...started } });
   }
@@ -249,7 +253,7 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
     hadGateway: hadGateway && usage.use !== "yielding",
   });
   // The other holder has gone, and the neighbours may still use its MAC address.
-  if (isHeld && !isAnswered && !isLossy && watch.usage.streak > 0) context.emit({ kind: "network-healed" });
+  if (isHeld && !isAnswered && !isLossy && watch.usage.streak > 0) announceAddresses(context);
   if (usage.use === watch.usage.use || watch.offer?.kind === "accepting") return;
   const isTakenEarly = usage.use === "free" && isAnswered;
   const text = `${resource}: ${isTakenEarly ? "the peer's daemon is dead, so its address is expiring" : USE_TEXTS[usage.use]}`;
@@ -287,7 +291,7 @@ function announceIfSoleHolder(context: StepContext, resource: ResourceId): void 
   updateWatch(context, resource, { announced });
   // With the peer in the view, the start or the heal has just announced the address.
   const mustAnnounce = watch.announced ? announced === "reachable" : watch.usage !== undefined;
-  if (mustAnnounce) context.emit({ kind: "network-healed" });
+  if (mustAnnounce) announceAddresses(context);
 }
 
 /** Replaces the announcement of peers/reconnect.ts, which would also come from the node that is about to stop. */
@@ -297,7 +301,12 @@ function announceAfterHeal(context: StepContext): void {
   const phase = healPhase(context, Object.keys(twoNode.addresses));
   if (phase === twoNode.phase) return;
   setTwoNode(context, { ...twoNode, phase });
-  if (phase === "peer-stopping" || phase === "single") context.emit({ kind: "network-healed" });
+  if (phase === "peer-stopping" || phase === "single") announceAddresses(context);
+}
+
+/** One effect announces all addresses of the node. */
+function announceAddresses(context: StepContext): void {
+  if (!context.effects.some(({ kind }) => kind === "network-healed")) context.emit({ kind: "network-healed" });
 }
 
 function healPhase({ state, self }: StepContext, resources: readonly ResourceId[]): TwoNodeState["phase"] {
@@ -312,23 +321,30 @@ function updateWatch(context: StepContext, resource: ResourceId, changes: Partia
   const { twoNode } = context.state.availability;
   const watch = twoNode?.addresses[resource];
   if (!twoNode || !watch) return;
-  setTwoNode(context, { ...twoNode, addresses: { ...twoNode.addresses, [resource]: { ...watch, ...changes } } });
+  const changed = { ...watch, ...changes };
+  const next = { ...twoNode, addresses: { ...twoNode.addresses, [resource]: changed } };
+  if (deepEqual(findingsOf(changed, next), findingsOf(watch, next))) setAvailabilityState(context, { twoNode: next });
+  else setTwoNode(context, next);
 }
 
 function setTwoNode(context: StepContext, twoNode: TwoNodeState | undefined): void {
   const entries = Object.entries(twoNode?.addresses ?? {}).flatMap(([resource, watch]) => {
-    const { gateway, usage, offer, reconnectedAt } = watch;
-    const use = leavesAddressToPeer(offer) ? "yielding" : usage?.use;
-    const found: AddressFindings = {
-      ...(gateway.state && { gateway: gateway.state }),
-      ...(use && use !== "probing" && { use }),
-      ...(reconnectedAt !== undefined && (usage || twoNode?.phase !== "single") && { isReconnected: true }),
-    };
+    const found = findingsOf(watch, twoNode);
     return Object.keys(found).length > 0 ? [[resource, found] as const] : [];
   });
   const findings = Object.fromEntries(entries);
   const isSame = deepEqual(findings, context.state.availability.findings);
   setAvailabilityState(context, isSame ? { twoNode } : { twoNode, findings });
+}
+
+function findingsOf(watch: AddressWatch, twoNode: TwoNodeState | undefined): AddressFindings {
+  const { gateway, usage, offer, reconnectedAt } = watch;
+  const use = leavesAddressToPeer(offer) ? "yielding" : usage?.use;
+  return {
+    ...(gateway.state && { gateway: gateway.state }),
+    ...(use && use !== "probing" && { use }),
+    ...(reconnectedAt !== undefined && (usage || twoNode?.phase !== "single") && { isReconnected: true }),
+  };
 }
 
 /** Whether both nodes may hold an address. It is then announced only once it is known which of them keeps it. */

@@ -17,6 +17,11 @@ export function answersReliably({ streak }: GatewayTracker): boolean {
   return streak >= SUCCESSES_TO_RELIABLE;
 }
 
+/** Returns whether no ping is running, and the recent ones have all succeeded or found no gateway. */
+export function isSteady(gateway: GatewayTracker): boolean {
+  return !gateway.running && (gateway.streak === 0 || answersReliably(gateway));
+}
+
 /** `responded` is undefined if there is no gateway. `startedAt` is the monotonic time at which the ping began. */
 export function trackGateway(
   { streak: previous }: GatewayTracker,

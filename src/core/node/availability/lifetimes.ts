@@ -7,13 +7,13 @@
  * Never: an address is renewed after its lifetime has ended, because a renewal would add it again.
  */
 
-import { addsAddress } from "../../cib/addresses/address-operations.js";
 import { implementsLease } from "../../cib/agent-traits.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
+import { resourcesBeingAdded } from "../executor/active-resources.js";
 import { forgetResources } from "../executor/operations.js";
 import { longestRestartGraceMs } from "../fencer/restart-grace.js";
 import type { Lifetime, NodeState, StepContext } from "./state.js";
@@ -34,22 +34,21 @@ export function renewLifetimes(context: StepContext): void {
   const held = Object.values(executor.execution.active)
     .filter(({ agent }) => implementsLease(agent))
     .map(({ resource }) => resource);
+  // All addresses are renewed with the first that is due, in one call to the kernel.
+  const isDue = held.some((resource) => isRenewalDue(getOwn(availability.lifetimes, resource), context.now.mono));
   const entries = [...new Set([...held, ...Object.keys(availability.lifetimes)])].flatMap((resource) => {
     // An agent that adds the address makes it permanent, and the host learns of it only afterwards.
-    if (leases.holder.leased.includes(resource) || isBeingAdded(context.state, resource)) return [];
+    if (leases.holder.leased.includes(resource) || resourcesBeingAdded(executor.execution.calls).has(resource))
+      return [];
     const current = getOwn(availability.lifetimes, resource);
     if (current && hasExpired(current, context.now.mono)) return [[resource, current] as const];
-    return held.includes(resource) ? [[resource, renew(context, resource, current)] as const] : [];
+    return held.includes(resource) ? [[resource, renew(context, resource, current, isDue)] as const] : [];
   });
   const lifetimes = Object.fromEntries(entries);
   if (!deepEqual(lifetimes, availability.lifetimes)) setAvailabilityState(context, { lifetimes });
 }
 
-function isBeingAdded({ executor }: NodeState, resource: ResourceId): boolean {
-  return Object.values(executor.execution.calls).some(({ spec }) => spec.resource === resource && addsAddress(spec));
-}
-
-function renew(context: StepContext, resource: ResourceId, current: Lifetime | undefined): Lifetime {
+function renew(context: StepContext, resource: ResourceId, current: Lifetime | undefined, isDue: boolean): Lifetime {
   const { state, now, self } = context;
   const watch = getOwn(state.availability.twoNode?.addresses, resource);
   if (!watch || (watch.usage && watch.isPeerPresent === false)) {
@@ -58,9 +57,13 @@ function renew(context: StepContext, resource: ResourceId, current: Lifetime | u
   }
   const seconds = Math.ceil((addressLifetimeMs(state) + (state.status.nodes[self]?.restartTimeoutMs ?? 0)) / 1000);
   const isCurrent = current?.kind === "limited" && current.seconds === seconds;
-  if (isCurrent && now.mono < current.renewedAt + RENEWAL_INTERVAL_MS) return current;
+  if (isCurrent && !isDue) return current;
   context.emit({ kind: "lease", resource, seconds });
   return { kind: "limited", seconds, renewedAt: now.mono };
+}
+
+function isRenewalDue(lifetime: Lifetime | undefined, now: number): boolean {
+  return lifetime?.kind === "limited" && now >= lifetime.renewedAt + RENEWAL_INTERVAL_MS && !hasExpired(lifetime, now);
 }
 
 function hasExpired(lifetime: Lifetime, now: number): boolean {

@@ -29,7 +29,7 @@ import { assertNever } from "../../model/invariant.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
-import { tryView } from "../../scheduler/checked-view.js";
+import { trySettings } from "../../scheduler/checked-view.js";
 import type { PrimitiveSettings } from "../../scheduler/resolve/settings.js";
 import { isInMaintenance, newestRevision } from "../context/queries.js";
 import { repairAddress } from "../executor/address-repair.js";
@@ -97,8 +97,8 @@ export function holdsUnmanagedAddress({ state, self, now }: StepContext): boolea
   if (isInMaintenance(state, self)) return true;
   const { status, nodeIds } = state;
   const { configuration } = newestRevision(state);
-  const view = tryView({ configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall });
-  return view?.settings.primitives.some(({ id, managed }) => !managed && held.includes(id)) ?? false;
+  const settings = trySettings({ configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall });
+  return settings?.primitives.some(({ id, managed }) => !managed && held.includes(id)) ?? false;
 }
 
 /** The members whose gate does not work, for the status. */
@@ -145,9 +145,9 @@ function findLeasedResources(
   const beginning = new Set<ResourceId>();
   for (const configuration of pending ? [pending.configuration, current] : [current]) {
     if (!configuration.resources.flatMap(primitivesOf).some(({ agent }) => implementsLease(agent))) continue;
-    const view = tryView({ configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall });
-    if (!view) return undefined;
-    for (const each of view.settings.primitives) {
+    const settings = trySettings({ configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall });
+    if (!settings) return undefined;
+    for (const each of settings.primitives) {
       if (each.requires === "lease") byId.set(each.id, each);
       else if (byId.has(each.id)) beginning.add(each.id);
     }

@@ -1,15 +1,17 @@
 /** Answers the questions that the state machine of leased addresses (lease/holder.ts) asks about this node. */
 
-import { addsAddress } from "../../cib/addresses/address-operations.js";
-import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
+import { provesInactive } from "../../cib/operations/operation-result.js";
+import type { ClusterStatus, NodeStatus, OperationRecord } from "../../cib/status.js";
 import { acknowledgedByQuorum } from "../../lease/acks.js";
 import type { HolderEnvironment } from "../../lease/holder.js";
 import { actingView } from "../../membership/membership.js";
+import { groupBy } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, memoize } from "../../model/records.js";
 import { hasQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
+import { resourcesBeingAdded } from "../executor/active-resources.js";
 import { isRemoved } from "../peers/removal.js";
 import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
 import { mayExtendClaim } from "./extension.js";
@@ -31,15 +33,23 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
     isQuorate: isQuorate(state),
     awaitsOtherLeases: status.leases?.expired === false,
     mayExtendClaim: () => mayExtendClaim(state),
-    acknowledgedByQuorum: () => newestQuorumAck(context),
-    acknowledgedByView: () => (view ? membershipLeaseStart(context, view) : Number.NEGATIVE_INFINITY),
-    quorateUntil: () => quorateUntil(context),
+    acknowledgedByQuorum: once(() => newestQuorumAck(context)),
+    acknowledgedByView: once(() => (view ? membershipLeaseStart(context, view) : Number.NEGATIVE_INFINITY)),
+    quorateUntil: once(() => quorateUntil(context)),
     isActive: (resource) => getOwn(active, resource) !== undefined,
-    isBeingAdded: (resource) =>
-      Object.values(calls).some(({ spec }) => spec.resource === resource && addsAddress(spec)),
+    isBeingAdded: (resource) => resourcesBeingAdded(calls).has(resource),
     wasFoundInactive: (resource) => recordsOf(status, self, resource).some(provesInactive),
     mayBeActiveElsewhere: (resource) =>
       Object.keys(status.nodes).some((node) => node !== self && mayBeActiveOn(status, node, resource)),
+  };
+}
+
+/** Each address asks for the same times. */
+function once(compute: () => number): () => number {
+  let time: number | undefined;
+  return () => {
+    time ??= compute();
+    return time;
   };
 }
 
@@ -60,15 +70,15 @@ function newestQuorumAck({ state, self, now }: StepContext): number {
 
 function mayBeActiveOn(status: ClusterStatus, node: NodeName, resource: ResourceId): boolean {
   if (status.nodes[node]?.state !== "member" && status.leases?.expired) return false;
-  const records = recordsOf(status, node, resource).sort((a, b) => a.callId - b.callId);
+  const records = recordsOf(status, node, resource).toSorted((a, b) => a.callId - b.callId);
   const latest = records.at(-1);
   return latest !== undefined && !provesInactive(latest) && latest.rc !== OcfRc.notInstalled;
 }
 
-function recordsOf(status: ClusterStatus, node: NodeName, resource: ResourceId): OperationRecord[] {
-  return Object.values(status.nodes[node]?.operations ?? {}).filter((record) => record.resource === resource);
+function recordsOf(status: ClusterStatus, node: NodeName, resource: ResourceId): readonly OperationRecord[] {
+  return recordsByResource(status.nodes[node]?.operations ?? {}).get(resource) ?? [];
 }
 
-function provesInactive({ outcome, operation, rc }: OperationRecord): boolean {
-  return outcome === "complete" && rc === (operation === "stop" ? OcfRc.ok : OcfRc.notRunning);
-}
+const recordsByResource = memoize((operations: NodeStatus["operations"]) =>
+  groupBy(Object.values(operations), ({ resource }) => resource),
+);
