@@ -24,12 +24,16 @@ export function updatePlan(context: StepContext): void {
   const attributes = state.status.nodes[self]?.attributes;
   const isCurrent = previous?.revision === revision && previous.attributes === attributes;
   if (previous && ((isCurrent && now.wall < previous.expiresAt) || now.mono < previous.keepUntil)) return;
+  const keepUntil = now.mono + Math.max(0, revision.configuration.resources.length - BURST) * PLAN_SPACING_MS;
+  if (previous?.revision === revision && !previous.isPostponed && keepUntil > now.mono) {
+    setReadinessState(context, { plan: { ...previous, keepUntil, isPostponed: true } });
+    return;
+  }
   const configuredMs = clusterProperty(revision.configuration, "readiness-check-interval");
   const reusable = previous && hasSameTargets(context, previous) ? previous : undefined;
   const { targets, expiresAt } = configuredMs > 0 ? (reusable ?? computePlan(context)) : NOTHING_TO_TEST;
   const ids = configuredMs > 0 ? [WHOLE_NODE, ...Object.keys(targets)] : [];
   const intervalMs = Math.max(configuredMs, (ids.length - BURST) * TEST_SPACING_MS);
-  const keepUntil = now.mono + Math.max(0, revision.configuration.resources.length - BURST) * PLAN_SPACING_MS;
   const plan = { targets, expiresAt, revision, attributes, intervalMs, keepUntil };
   setReadinessState(context, { plan });
   const tests = ids.map((id, index) => {

@@ -36,20 +36,27 @@ type Tests = Readonly<Record<ResourceId, ReadinessTest>>;
 
 /** Replaces all tests, and updates what is derived from them. */
 export function setTests(context: StepContext, tests: Tests): void {
-  const entries = Object.entries(tests);
-  const waiting = entries.filter(([, { running }]) => running === undefined);
-  const isFull = entries.length - waiting.length >= MAX_CONCURRENT_TESTS;
-  const due = isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due));
-  setReadinessState(context, { tests, due });
+  setSchedule(context, tests);
   const { impairment, plan } = context.state.readiness;
   const problems = Object.fromEntries(
-    entries.flatMap(([id, { problem: found }]) => {
+    Object.entries(tests).flatMap(([id, { problem: found }]) => {
       const agent = getOwn(plan?.targets, id)?.spec.agent;
       const problem = impairment && agent && isAddressAgent(agent) && !preventsStart(found) ? impairment : found;
       return problem ? [[id, problem]] : [];
     }),
   );
   if (!deepEqual(problems, context.state.readiness.problems)) setReadinessState(context, { problems });
+}
+
+/** Like `setTests`, if no problem has changed. */
+function setSchedule(context: StepContext, tests: Tests): void {
+  let due = Infinity;
+  let runningCount = 0;
+  for (const test of Object.values(tests)) {
+    if (test.running === undefined) due = Math.min(due, test.due);
+    else runningCount++;
+  }
+  setReadinessState(context, { tests, due: runningCount >= MAX_CONCURRENT_TESTS ? Infinity : due });
 }
 
 export function trackImpairment(context: StepContext): void {
@@ -83,7 +90,12 @@ export function getTest({ state }: StepContext, resource: ResourceId): Readiness
 
 export function updateTest(context: StepContext, resource: ResourceId, changes: Partial<ReadinessTest>): void {
   const test = getTest(context, resource);
-  if (test) setTests(context, { ...context.state.readiness.tests, [resource]: { ...test, ...changes } });
+  if (!test) return;
+  const changed = { ...test, ...changes };
+  if (deepEqual(changed, test)) return;
+  const tests = { ...context.state.readiness.tests, [resource]: changed };
+  if (changed.problem === test.problem) setSchedule(context, tests);
+  else setTests(context, tests);
 }
 
 /** Brings the selected tests forward to `due`. One that is running is repeated, because its result may be stale. */
@@ -92,16 +104,20 @@ export function retest(
   due: number,
   isSelected: (resource: ResourceId, test: ReadinessTest, index: number) => boolean,
 ): void {
-  const entries = Object.entries(context.state.readiness.tests).map(([id, test], index) => {
-    return [id, due < test.due && isSelected(id, test, index) ? { ...test, due } : test];
+  const { tests } = context.state.readiness;
+  const hastened: Record<ResourceId, ReadinessTest> = {};
+  Object.keys(tests).forEach((id, index) => {
+    const test = tests[id] as ReadinessTest;
+    if (due < test.due && isSelected(id, test, index)) hastened[id] = { ...test, due };
   });
-  setTests(context, Object.fromEntries(entries));
+  if (Object.keys(hastened).length > 0) setSchedule(context, { ...tests, ...hastened });
 }
 
-export function handleNetworkChange(context: StepContext): void {
+/** A move leaves the networks as they are. It must not make each node test all other addresses. */
+export function handleNetworkChange(context: StepContext, hasSameNetworks = false): void {
   retest(context, context.now.mono + NETWORK_SETTLE_MS, (resource, { problem }) => {
     const target = context.state.readiness.plan?.targets[resource];
-    return target !== undefined && (problem !== undefined || isAddressAgent(target.spec.agent));
+    return target !== undefined && (problem !== undefined || (!hasSameNetworks && isAddressAgent(target.spec.agent)));
   });
 }
 

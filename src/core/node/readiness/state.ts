@@ -52,6 +52,8 @@ export interface TestPlan extends ReadinessPlan {
   readonly intervalMs: Millis;
   /** Planning takes time in a large cluster, so its rate is limited. */
   readonly keepUntil: number;
+  /** `keepUntil` was prolonged, because attributes change at the beginning of a failover, while clients wait. */
+  readonly isPostponed?: true;
 }
 
 export interface ReadinessTest {

@@ -15,7 +15,7 @@ export const READINESS = {
   initialState: () => INITIAL_READINESS_STATE,
   initialDcState: () => INITIAL_READINESS_DC_STATE,
   inputs: {
-    "network-changed": handleNetworkChange,
+    "network-changed": (context, { hasSameNetworks }) => handleNetworkChange(context, hasSameNetworks),
     "readiness-checked": (context, { correlationId, result }) => handleTestResult(context, correlationId, result),
     "process-exited": dropDiscardedFailures,
     "operation-finished": (context, { correlationId, result }) => finishOperation(context, correlationId, result),
