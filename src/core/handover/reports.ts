@@ -1,8 +1,9 @@
 /**
- * The flags that nodes exchange during a drain, through a node attribute. Each change costs a journal entry and a
- * scheduler run, so the flags describe states and contain no packet counts.
+ * The flags that nodes exchange during a drain, through a node attribute. Each change costs a journal entry,
+ * so the flags describe states and contain no packet counts.
  */
 import type { ResourceId } from "../model/names.js";
+import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "./settings.js";
 import type { Address, DrainId } from "./state.js";
 
 /** The old holder has connections, and wants round `round` of the path verification. */
@@ -21,6 +22,16 @@ export const FAILED_FLAG = "failed";
 
 /** The name of the node attribute that holds a node's flags for an address, separated by commas. */
 export const reportAttribute = (resource: ResourceId) => `handover.${resource}`;
+
+/**
+ * Returns whether a change of a node attribute only reports how a drain proceeds. The scheduler needs to know that a drain
+ * has begun or ended, and that `FAILED_FLAG` was overwritten.
+ */
+export function isDrainProgress(name: string, before: string | undefined, after: string | undefined): boolean {
+  if (name.startsWith(reportAttribute(""))) return !before?.split(",").includes(FAILED_FLAG);
+  if (name.startsWith(HELD_CONNECTIONS_ATTRIBUTE)) return before !== undefined && after !== undefined;
+  return name.startsWith(DRAIN_DEADLINE_ATTRIBUTE);
+}
 
 export function reportedRound(flags: readonly string[], id: DrainId): number | undefined {
   const flag = flags.find((each) => each.startsWith(`hold:${id}:`));

@@ -12,6 +12,7 @@ import type { SystemError } from "../../../linux/libc.js";
 import { probeNeighbours } from "../../../linux/neighbour.js";
 import { removeAddress, setAddress } from "../../../linux/netlink/addresses.js";
 import { LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
+import type { Neighbour } from "../../../linux/netlink/neighbours.js";
 import { routes } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
 import { ensureSetting, readSetting } from "../../../linux/sysctl.js";
@@ -86,22 +87,29 @@ const readWatchFiles = batched((directories: readonly string[]) => {
 });
 
 /** Starts one probe for each length of wait. */
-const startProbes = batched((requests: readonly { wanted: readonly Assignment[]; waitMs: Millis }[]) => {
+const startProbes = batched((requests: readonly { wanted: readonly Neighbour[]; waitMs: Millis }[]) => {
   const probes = [...groupBy(requests, ({ waitMs }) => waitMs)].map(([waitMs, group]) => {
     const targets = group.flatMap(({ wanted }) => wanted);
-    return [waitMs, probeNeighbours(targets, waitMs)] as const;
+    return [waitMs, probeNeighbours(distinct(targets), waitMs)] as const;
   });
   return new Map(probes);
 });
 
+function distinct(neighbours: readonly Neighbour[]): Neighbour[] {
+  return [...new Map(neighbours.map((each) => [`${each.index} ${each.address}`, each])).values()];
+}
+
+/** Resolves with the neighbours that answer within `waitMs`. The probes that begin together share their sockets. */
+export async function probeTogether(wanted: readonly Neighbour[], waitMs: Millis) {
+  const probes = await startProbes({ wanted, waitMs });
+  const answers = (await probes.get(waitMs)) ?? [];
+  return answers.filter(({ index, address }) => wanted.some((own) => own.index === index && own.address === address));
+}
+
 /** Fails if another host answers for one of the addresses within `waitMs`. */
 export async function requireNoConflict(wanted: readonly Assignment[], waitMs: Millis, signal: AbortSignal) {
   if (waitMs <= 0 || wanted.length === 0) return;
-  const probe = startProbes({ wanted, waitMs }).then((probes) => probes.get(waitMs) ?? []);
-  const answers = await unlessAborted(probe, signal);
-  const conflict = answers.find(({ index, address }) =>
-    wanted.some((own) => own.index === index && own.address === address),
-  );
+  const [conflict] = await unlessAborted(probeTogether(wanted, waitMs), signal);
   if (!conflict) return;
   const { address, hardwareAddress } = conflict;
   const reason = `${address} is in use by another host, ${hardwareAddress}: remove the address from that host, or set conflict_wait=0 if it is a router with proxy ARP`;

@@ -1,6 +1,7 @@
 /** Requests that set transient node attributes. */
 
 import { isPrivateAttribute } from "../../cib/private-attributes.js";
+import { isDrainProgress } from "../../handover/reports.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
@@ -47,7 +48,7 @@ export function setAttributes(
     message: "",
     isOwnAttribute: client.node === node,
   });
-  if (!changedNames.every(isPrivateAttribute))
+  if (!changedNames.every((name) => isPrivateAttribute(name) || isDrainProgress(name, current[name], set[name])))
     requestRevalidation(context, cause("attributes", [node], `attributes changed on ${node}`));
   return undefined;
 }

@@ -14,7 +14,7 @@ import { unlessThrown } from "../../../../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../../../../core/model/names.js";
 import type { DrainFiles } from "./files.js";
 
-/** Each change of a connection count runs the scheduler. */
+/** Each change of a connection count goes to all nodes and into the journal. */
 const COUNT_INTERVAL_MS: Millis = 5000;
 
 /** The cluster's transient node attributes. Neither method rejects. */

@@ -5,11 +5,12 @@
  * Never: two run at once. The process inherits a lock from the one that starts it.
  */
 import { spawn } from "node:child_process";
-import { closeSync } from "node:fs";
+import { closeSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { POLL_INTERVAL_MS } from "../../../../core/handover/drain.js";
 import type { Millis } from "../../../../core/model/duration.js";
+import { unlessThrown } from "../../../../core/model/invariant.js";
 import { tryLockFile } from "../../../../linux/file-lock.js";
 import { processStartTime } from "../../../../linux/process-start-time.js";
 import { PACKAGE_ROOT } from "../../../agent-files.js";
@@ -33,6 +34,11 @@ const pidFile = (directory: string) => join(directory, "vip-drain.pid");
 export function findDrainProcess(directory: string): number | undefined {
   const [pid, startTime] = readIfPresent(pidFile(directory)).trim().split(" ");
   return startTime !== undefined && processStartTime(Number(pid)) === startTime ? Number(pid) : undefined;
+}
+
+/** Returns a value that changes with each poll of the process. */
+export function readPollStamp(directory: string): number {
+  return statSync(lockFile(directory)).mtimeMs;
 }
 
 /** Starts the process, unless it is running. Throws if that fails. */
@@ -84,6 +90,7 @@ async function pollUntilFinished(files: DrainFiles, store: AttributeStore): Prom
   const attributes = new DrainAttributes(store, files);
   for (let failures = 0; ; await delay(POLL_INTERVAL_MS)) {
     try {
+      unlessThrown(() => utimesSync(lockFile(files.directory), new Date(), new Date()));
       supervisor.refresh();
       const reading = await store.read();
       await supervisor.poll((resource) => receivedFlags(reading, resource));

@@ -32,6 +32,7 @@ export class HandoverHost {
     public state: HandoverState,
     private readonly environment: Environment,
     private readonly call?: AgentCall,
+    private readonly signal = call?.signal,
   ) {
     this.self = environment.OCF_RESKEY_CRM_meta_on_node || hostname();
     this.offerFile = environment.QUORATE_HANDOVER_DATA ?? "";
@@ -91,7 +92,7 @@ export class HandoverHost {
   }
 
   private async loadRules(rules: readonly string[]): Promise<void> {
-    if (rules.length > 0) await runNft(rules.join("\n"), this.environment, this.call?.signal);
+    if (rules.length > 0) await runNft(rules.join("\n"), this.environment, this.signal);
   }
 }
 

@@ -8,16 +8,22 @@ import type { Millis } from "../../../../core/model/duration.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import { type AgentCall, type Environment, waitUntil } from "../../agent.js";
 import { readSettings } from "../settings.js";
-import { findDrainProcess, killDrainProcess, startDrainProcess } from "./drain-process.js";
+import { findDrainProcess, killDrainProcess, readPollStamp, startDrainProcess } from "./drain-process.js";
 import { DrainFiles, type HandoverLock } from "./files.js";
 import { DrainSupervisor } from "./supervisor.js";
 
 /** Leaves the processor to the rest of the move, for which clients are waiting. */
 const FIRST_CHECK_MS: Millis = 500;
+/** The usual time between two waves of a large move. */
+const WAVE_MS: Millis = 1000;
+/** Far less than the other side waits for a report (core/handover/drain.ts). */
+const MAX_POSTPONEMENT_MS: Millis = 5000;
 /** Limits the cost of a process that keeps crashing. */
 const MIN_RESTART_MS: Millis = 3000;
 /** A drain process that keeps a resource locked for longer is frozen, or waits for an `nft` that hangs. */
 const LOCK_WAIT_MS: Millis = 500;
+/** More than the two requests of a poll may take, and less than the other side waits for a report. */
+const FROZEN_CHECKS = 22;
 
 const instances = new Map<string, NodeDrains>();
 
@@ -37,6 +43,10 @@ export class NodeDrains {
   private timer: NodeJS.Timeout | undefined;
   /** Exists while no drain process is needed. */
   private supervisor: DrainSupervisor | undefined;
+  private firstMoveAt: Millis = Number.NEGATIVE_INFINITY;
+  private lastPoll = { stamp: 0, checks: 0 };
+  /** Ends the `nft` of a poll in this process. */
+  private polls = new AbortController();
   private nextStartAt: Millis = 0;
   /** The number of running actions that could not get their lock. Nothing may poll meanwhile. */
   private unlockedActions = 0;
@@ -50,7 +60,8 @@ export class NodeDrains {
   async whileLocked(call: AgentCall, action: () => Promise<void>): Promise<void> {
     // Only a migration begins a handover.
     if (!call.action.startsWith("migrate_") && !this.hasHandover(call)) return action();
-    const lock = await this.waitForLock(call).catch(() => undefined);
+    this.postponeStart();
+    const lock = await this.acquireLock(call).catch(() => undefined);
     const isUnlocked = lock === undefined;
     if (isUnlocked) this.unlockedActions++;
     try {
@@ -96,6 +107,13 @@ export class NodeDrains {
     });
   }
 
+  /** Many addresses move in waves, and starting the process would take the processor from the later ones. */
+  private postponeStart(): void {
+    const now = performance.now();
+    if (!this.timer) this.firstMoveAt = now;
+    else this.nextStartAt = Math.max(this.nextStartAt, Math.min(now + WAVE_MS, this.firstMoveAt + MAX_POSTPONEMENT_MS));
+  }
+
   private hasHandover({ instance }: AgentCall): boolean {
     return existsSync(this.files.path(instance, "handover"));
   }
@@ -108,6 +126,15 @@ export class NodeDrains {
     return this.files.list("handover-reported").length > 0;
   }
 
+  private async acquireLock(call: AgentCall): Promise<HandoverLock | undefined> {
+    const lock = await this.waitForLock(call);
+    if (lock || findDrainProcess(this.files.directory)) return lock;
+    this.polls.abort();
+    this.polls = new AbortController();
+    this.supervisor = undefined;
+    return this.waitForLock(call);
+  }
+
   private async waitForLock(call: AgentCall): Promise<HandoverLock | undefined> {
     let lock: HandoverLock | undefined;
     await waitUntil(call, LOCK_WAIT_MS, () => {
@@ -115,6 +142,15 @@ export class NodeDrains {
       return lock !== undefined;
     });
     return lock;
+  }
+
+  /** Counts checks instead of time, so that a pause of the whole machine is not blamed on the process. */
+  private async killIfFrozen(): Promise<void> {
+    const stamp = readPollStamp(this.files.directory);
+    this.lastPoll = { stamp, checks: stamp === this.lastPoll.stamp ? this.lastPoll.checks + 1 : 0 };
+    if (this.lastPoll.checks < FROZEN_CHECKS) return;
+    this.lastPoll = { stamp, checks: 0 };
+    await killDrainProcess(this.files.directory);
   }
 
   private scheduleCheck(delayMs: Millis): NodeJS.Timeout {
@@ -131,9 +167,9 @@ export class NodeDrains {
     if (findDrainProcess(this.files.directory)) {
       // An agent that runs as a program need not stay for the drain.
       nextCheck.unref();
-      return;
+      return this.killIfFrozen();
     }
-    this.supervisor ??= new DrainSupervisor(this.files, this.environment);
+    this.supervisor ??= new DrainSupervisor(this.files, this.environment, this.polls.signal);
     this.supervisor.refresh();
     if (!this.supervisor.isDraining && !this.hasReports()) return this.supervisor.poll(() => ({ reports: [] }));
     this.supervisor = undefined;

@@ -25,6 +25,7 @@ export class DrainSupervisor {
   constructor(
     private readonly files: DrainFiles,
     private readonly environment: Environment,
+    private readonly signal?: AbortSignal,
   ) {}
 
   /** Reads the states that have changed. Call it before each poll, and before the flags for that poll are read. */
@@ -32,7 +33,7 @@ export class DrainSupervisor {
     const saved = new Set(this.files.list("handover"));
     for (const resource of saved)
       if (!this.handovers.has(resource))
-        this.handovers.set(resource, new SupervisedHandover(resource, this.files, this.environment));
+        this.handovers.set(resource, new SupervisedHandover(resource, this.files, this.environment, this.signal));
     for (const [resource, handover] of this.handovers) {
       if (!saved.has(resource) || unlessThrown(() => handover.refresh()) === "finished")
         this.handovers.delete(resource);
@@ -80,9 +81,10 @@ class SupervisedHandover {
     readonly resource: ResourceId,
     private readonly files: DrainFiles,
     environment: Environment,
+    signal: AbortSignal | undefined,
   ) {
     this.stateFile = files.path(resource, "handover");
-    this.host = new HandoverHost(this.stateFile, IDLE, environment);
+    this.host = new HandoverHost(this.stateFile, IDLE, environment, undefined, signal);
   }
 
   /** Removes the state file once the other side has had time to read the last report. */
