@@ -7,6 +7,8 @@
  * An abort does not cancel actions in flight, because they cannot be undone. The next graph is computed from their
  * results.
  */
+
+import { implementsLease, isRoutedAddress } from "../cib/agent-traits.js";
 import { startDelayMs } from "../cib/options/first-run.js";
 import { type Action, describeAction, type ResourceAction, type TransitionGraph } from "../scheduler/graph.js";
 import { GraphProgress } from "./progress.js";
@@ -42,7 +44,24 @@ export function readyActions(transition: Transition, isDelayed?: (action: Action
   const eligible =
     transition.aborted === undefined ? ready : ready.filter(({ kind, urgent }) => urgent || kind === "pseudo");
   const { batchLimit, migrationLimit } = transition.graph;
-  return batchLimit === undefined && migrationLimit === undefined ? eligible : withinLimits(transition, eligible);
+  const paced = withinHandoverLimit(transition, eligible);
+  return batchLimit === undefined && migrationLimit === undefined ? paced : withinLimits(transition, paced);
+}
+
+/** New connections wait between the two halves of a handover, for longer the more addresses move at once. */
+export const MAX_CONCURRENT_HANDOVERS = 16;
+
+/** Holds back the handovers that have not begun. Their addresses are still served, so the wait costs clients nothing. */
+function withinHandoverLimit(transition: Transition, ready: readonly Action[]): readonly Action[] {
+  const waiting = ready.filter((action) => isHandover(action) && action.operation === "migrate_to");
+  if (waiting.length === 0) return ready;
+  const begun = [...runningActions(transition), ...ready].filter(isHandover).length - waiting.length;
+  const held = new Set(waiting.slice(Math.max(0, MAX_CONCURRENT_HANDOVERS - begun)));
+  return ready.filter((action) => !held.has(action));
+}
+
+function isHandover(action: Action): action is ResourceAction {
+  return isMigration(action) && implementsLease(action.agent) && !isRoutedAddress(action.agent);
 }
 
 /** Applies `batch-limit` and `migration-limit`. Actions over a limit stay ready for a later call. */

@@ -6,13 +6,14 @@ import { isFailedOperation, isProbe, isRecordedInStatus } from "../../cib/operat
 import { lastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { Millis } from "../../model/duration.js";
-import type { NodeName, ResourceId } from "../../model/names.js";
+import { type NodeName, primitiveId } from "../../model/names.js";
+import { withoutKey } from "../../model/records.js";
 import { cause, storedText, type TraceFields } from "../../model/trace.js";
-import { tryView } from "../../scheduler/checked-view.js";
+import { trySettings } from "../../scheduler/checked-view.js";
 import { countFailure } from "../../transition/fail-counts.js";
 import { reprobeAndReplicate } from "../executor/interrupted-migrations.js";
 import { journalResult } from "../journal/dc-events.js";
-import { changeStatus } from "../replication/broadcast.js";
+import { broadcastResult } from "../replication/broadcast.js";
 import { abortTransition, completeAction } from "./abort.js";
 import { recordFailureForBackoff } from "./backoff.js";
 import { callKey } from "./call-key.js";
@@ -35,15 +36,13 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   const status = context.state.status.nodes[node];
   const key = operationKey(record.resource, record.operation, record.interval);
   const { configuration } = context.dc.replication.revision;
-  const failureTimeoutMs = isFailedOperation(record) ? getFailureTimeout(context, record.resource) : 0;
+  const failureTimeoutMs = isFailedOperation(record) ? getFailureTimeout(context, record) : 0;
   const failures = failureChanges(configuration, node, status, record, failureTimeoutMs, context.now.wall);
   // A failed probe has no fail count, so it expires by its own timestamp, which must use the DC's clock.
   const stored =
     isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: context.now.wall } : record;
   const outdated = [...clearOutdatedMonitors(node, status, record), ...endRetries(context.state.status, record)];
-  changeStatus(context, [{ kind: "operation", node, key, record: stored }, ...failures, ...outdated], {
-    kind: "nothing",
-  });
+  broadcastResult(context, [{ kind: "operation", node, key, record: stored }, ...failures, ...outdated]);
 
   const failed = isFailedOperation(record);
   // A probe that finds the resource running, or a degraded result, is not a failure but is still unexpected.
@@ -54,7 +53,7 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   context.trace(level, "operation.result", resultFields(node, record), text);
   const outcome = record.outcome === "complete" ? `rc=${record.rc}` : record.outcome;
   const resultCause = cause(record.operation, [`${record.resource}@${node}`, outcome], text);
-  const { [callKey(node, record.callId, record)]: actionId, ...calls } = context.dc.controller.calls;
+  const actionId = takeActionId(context, node, record);
   journalResult(context, node, record, actionId !== undefined, unexpected);
   const isFromEarlierView = record.callId <= (context.dc.reports[node]?.highestCallId ?? 0);
   if (actionId === undefined || isFromEarlierView) {
@@ -68,7 +67,6 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
     if (unexpected || !transitionContinues) abortTransition(context, resultCause);
     return;
   }
-  setControllerState(context, { calls });
   if (failed) recordFailureForBackoff(context, node, record);
   completeAction(context, actionId, !failed || isProbe(record));
   if (unexpected) abortTransition(context, resultCause);
@@ -93,10 +91,19 @@ function clearOutdatedMonitors(
   return keys.length > 0 ? [{ kind: "clear-operations", node, keys }] : [];
 }
 
+/** Returns the id of the running action that has this result, and forgets its call. Undefined if there is none. */
+function takeActionId(context: StepContext, node: NodeName, record: OperationRecord): number | undefined {
+  const { calls } = context.dc.controller;
+  const key = callKey(node, record.callId, record);
+  if (calls[key] !== undefined) setControllerState(context, { calls: withoutKey(calls, key) });
+  return calls[key];
+}
+
 /** Returns the resource's failure-timeout; 0 means that failures count until they are cleaned up. */
-function getFailureTimeout(context: StepContext, id: ResourceId): Millis {
-  const instances = tryView(currentSchedulerInput(context))?.observation.instances;
-  return instances?.find(({ historyId }) => historyId === id)?.resource.failureTimeout ?? 0;
+function getFailureTimeout(context: StepContext, { resource: id, agent }: OperationRecord): Millis {
+  const settings = trySettings(currentSchedulerInput(context));
+  const configured = settings?.resourcesById.get(primitiveId(id));
+  return (configured?.kind === "primitive" ? configured : settings?.orphan(id, agent))?.failureTimeout ?? 0;
 }
 
 /** A failed notification is logged but does not block the action that it announces. */
@@ -108,7 +115,7 @@ function handleNotifyResult(context: StepContext, node: NodeName, record: Operat
     resultFields(node, record),
     `notify ${record.resource} on ${node}: ${describeResult(record)}`,
   );
-  const { [callKey(node, record.callId, record)]: actionId, ...calls } = context.dc.controller.calls;
+  const actionId = takeActionId(context, node, record);
   if (failed) journalResult(context, node, record, actionId !== undefined, true);
   if (actionId === undefined) {
     completeInFlightAction(
@@ -118,7 +125,6 @@ function handleNotifyResult(context: StepContext, node: NodeName, record: Operat
     );
     return;
   }
-  setControllerState(context, { calls });
   completeAction(context, actionId, true);
 }
 

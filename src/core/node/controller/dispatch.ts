@@ -9,6 +9,7 @@ import { migrationEndpoints } from "../../cib/operations/operation-result.js";
 import { lastFailureKey, type OperationRecord, operationKey } from "../../cib/status.js";
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { invariant } from "../../model/invariant.js";
+import { withEntry } from "../../model/records.js";
 import { type Action, type ClearAction, describeAction, type ResourceAction } from "../../scheduler/graph.js";
 import { recordsToClear } from "../../transition/clear-history.js";
 import { actionStarted, readyActions, type Transition } from "../../transition/transition.js";
@@ -159,7 +160,7 @@ function allocateCallId(context: StepContext, action: ResourceAction): number {
   const callId = context.dc.controller.nextCallId ?? firstCallId(context);
   setControllerState(context, {
     nextCallId: callId + 1,
-    calls: { ...context.dc.controller.calls, [callKey(action.node, callId, action)]: action.id },
+    calls: withEntry(context.dc.controller.calls, callKey(action.node, callId, action), action.id),
   });
   return callId;
 }

@@ -17,12 +17,12 @@ import { isSameAgent } from "../../cib/configuration.js";
 import { isRecordedInStatus } from "../../cib/operations/operation-result.js";
 import { operationKey } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, withoutKey } from "../../model/records.js";
 import { type Cause, traceCause } from "../../model/trace.js";
 import type { Action, ResourceAction } from "../../scheduler/graph.js";
 import { runningActions, type Transition } from "../../transition/transition.js";
 import { callKey } from "./call-key.js";
-import type { DcState, InFlightActions, StepContext } from "./state.js";
+import type { DcState, StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** How long an aborted transition waits for its running operations. */
@@ -72,7 +72,7 @@ export function adoptInFlightAction(context: StepContext, action: ResourceAction
   }
   setControllerState(context, {
     calls: { ...context.dc.controller.calls, [key]: action.id },
-    inFlightActions: withoutCall(context.dc.controller.inFlightActions, key),
+    inFlightActions: withoutKey(context.dc.controller.inFlightActions, key),
   });
   return true;
 }
@@ -138,13 +138,8 @@ export function completeInFlightAction(context: StepContext, key: string, result
   const finished = getOwn(inFlightActions, key);
   if (!finished) return false;
   setControllerState(context, {
-    inFlightActions: withoutCall(inFlightActions, key),
+    inFlightActions: withoutKey(inFlightActions, key),
     lastInFlightResult: transition && traceCause(context, result),
   });
   return transition !== undefined && !wouldRepeat(transition, finished);
-}
-
-function withoutCall(actions: InFlightActions, key: string): InFlightActions {
-  const { [key]: _ended, ...others } = actions;
-  return others;
 }

@@ -27,6 +27,8 @@ export interface ControllerDcSlice {
   readonly startDelays: Readonly<Record<string, number>>;
   /** Consecutive scheduler runs that have failed. */
   readonly schedulerFailures: number;
+  /** Consecutive scheduler runs whose input had changed when they ended. */
+  readonly discardedRuns: number;
   /** The warnings of the last scheduler run, so that each is logged once. */
   readonly warnings: readonly string[];
   /** Why the scheduler must run again; undefined if it need not. */
@@ -65,6 +67,7 @@ export function initialControllerDcState(now: Now): ControllerDcSlice {
     backoff: NO_BACKOFF,
     startDelays: {},
     schedulerFailures: 0,
+    discardedRuns: 0,
     warnings: [],
     rescheduleReason: undefined,
     schedulerRun: undefined,
@@ -102,7 +105,7 @@ interface Revalidation {
   readonly stale: boolean;
 }
 
-export type InFlightActions = Readonly<Record<string, ResourceAction>>;
+type InFlightActions = Readonly<Record<string, ResourceAction>>;
 
 /** Undefined means that the attribute is deleted. */
 export type DampenedValue = string | undefined;

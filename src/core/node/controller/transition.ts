@@ -50,7 +50,7 @@ import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flig
 import { abortIfOnlyFencing, unfinishedRequests, waitsOnlyForFencing } from "./pending-fencing.js";
 import { abortIfScoreIsMissing } from "./promotion-scores.js";
 import { publishRetries } from "./retries.js";
-import { cancelRevalidation, handleRevalidationResult, startRevalidation } from "./revalidation.js";
+import { cancelRevalidation, handleRevalidationResult, mayStartOutdated, startRevalidation } from "./revalidation.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import { pruneStartDelays, startDelayDeadline } from "./start-delay.js";
 import type { DcState, SchedulerRequest, StepContext } from "./state.js";
@@ -144,11 +144,17 @@ function startSchedulerRun(context: StepContext, reason: string): void {
 export function handleTransitionPlan(context: StepContext, correlationId: number, plan: TransitionPlan): boolean {
   endFailedDrains(context, plan.failedDrains);
   if (handleRevalidationResult(context, correlationId, plan)) return false;
-  const { schedulerRun, rescheduleReason, lastSchedulerInput } = context.dc.controller;
+  const { schedulerRun, discardedRuns, lastSchedulerInput } = context.dc.controller;
   if (schedulerRun?.correlationId !== correlationId) return false;
-  setControllerState(context, { schedulerRun: undefined, schedulerFailures: 0 });
+  if (!mayStartOutdated(plan)) cancelRevalidation(context);
+  const isOutdated = context.dc.controller.rescheduleReason !== undefined;
+  setControllerState(context, {
+    schedulerRun: undefined,
+    schedulerFailures: 0,
+    discardedRuns: isOutdated ? discardedRuns + 1 : 0,
+  });
   reportSchedulerError(context, plan.error);
-  if (rescheduleReason !== undefined || reprobeResumedFailures(context, plan)) return false;
+  if (isOutdated || reprobeResumedFailures(context, plan)) return false;
   const waitMs = lastSchedulerInput ? remainingDeadtimeMs(context, lastSchedulerInput) : 0;
   publishStartupWait(context, waitMs);
   if (waitMs <= 0) publishAddressHolders(context, plan.addressHolders);
