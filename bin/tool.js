@@ -3,5 +3,5 @@ const [, , name, ...args] = process.argv;
 const { runCommand, runDaemonProcess } = require("./command.js");
 // The heap keeps the limit with which it was created, but the flag would make V8 reject the code cache.
 if (name === "executor-worker") require("node:v8").setFlagsFromString("--max-old-space-size=0");
-if (name.endsWith("-worker")) runDaemonProcess(name, args);
+if (name.endsWith("-worker") || name === "vip-drain") runDaemonProcess(name, args);
 else runCommand(name, args);

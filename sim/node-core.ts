@@ -13,6 +13,8 @@ export interface NodeCore<State> {
   create(settings: NodeSettings, disk: DiskState, now: Now): Step<State, NodeEffect>;
   step(state: State, input: NodeInput, now: Now): Step<State, NodeEffect>;
   nextDeadline(state: State): number;
+  /** If set, a daemon collects inputs for this long and handles them in batches (core/node/batches.ts). */
+  readonly batchMs?: Millis;
   /** The token in force, if the core can change the one that it started with. */
   tokenMs?(state: State): Millis;
   /** The state with the replicated status, which the scheduler uses. */

@@ -7,9 +7,14 @@ import { Violation } from "./violation.js";
 /** The check doubles the cost of a seed, so the fuzzer applies it to one in so many. */
 const CHECKED_SEED_INTERVAL = 4;
 
+/** Simulated inputs never arrive at the same instant, so in one seed of so many the daemons wait to form batches. */
+const BATCHING_SEED_INTERVAL = 3;
+const BATCH_MS = 5;
+
 /** The production core, as the fuzzer runs it for this seed. */
 export function productionCoreFor(seed: number): NodeCore<NodeState> {
-  return seed % CHECKED_SEED_INTERVAL === 0 ? checkingSkippedHooks(productionCore) : productionCore;
+  const core = seed % BATCHING_SEED_INTERVAL === 0 ? { ...productionCore, batchMs: BATCH_MS } : productionCore;
+  return seed % CHECKED_SEED_INTERVAL === 0 ? checkingSkippedHooks(core) : core;
 }
 
 /** Returns a core that repeats each step of a node at rest with every hook, and throws if the results differ. */

@@ -5,6 +5,7 @@
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { Now, Step } from "../../src/core/model/step.js";
+import { isBatchable } from "../../src/core/node/node.js";
 import type { NodeEffect, NodeInput, NodeSettings } from "../../src/core/protocol/host-io.js";
 import { Violation } from "../checks/violation.js";
 import { Daemon, type Machine } from "./machine.js";
@@ -40,6 +41,9 @@ export class DaemonLoop<State> {
     else if (daemon.lagMs > 0 || daemon.hasBacklog) {
       daemon.buffer(input);
       this.#processBacklog(daemon);
+    } else if (this.world.core.batchMs !== undefined && isBatchable(input)) {
+      daemon.buffer(input);
+      this.#processBacklog(daemon, this.world.core.batchMs);
     } else this.#process(daemon, input);
   }
 
@@ -76,13 +80,13 @@ export class DaemonLoop<State> {
     else this.deliver(daemon, { kind: "time" });
   }
 
-  #processBacklog(daemon: Daemon<State>): void {
+  #processBacklog(daemon: Daemon<State>, delayMs = daemon.lagMs): void {
     if (daemon.isProcessing) return;
     daemon.isProcessing = true;
-    this.world.queue.after(daemon.lagMs, () => {
+    this.world.queue.after(delayMs, () => {
       daemon.isProcessing = false;
       if (daemon.lifecycle !== "running" || daemon.frozen) return;
-      const input = daemon.takeNext();
+      const input = daemon.takeNext(this.world.core.batchMs !== undefined);
       if (input) this.#process(daemon, input);
       if (daemon.hasBacklog) this.#processBacklog(daemon);
     });

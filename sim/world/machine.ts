@@ -11,6 +11,7 @@ import type { AttemptResult } from "../../src/core/client/retry.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { Now } from "../../src/core/model/step.js";
+import { takeInput } from "../../src/core/node/node.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
 import { type EventQueue, roundToTick } from "../event-queue.js";
 import type { Clock } from "./clock.js";
@@ -95,12 +96,12 @@ export class Daemon<State> implements Endpoint {
   }
 
   /** A due timer comes before other inputs. */
-  takeNext(): NodeInput | undefined {
+  takeNext(formsBatches: boolean): NodeInput | undefined {
     if (this.timerDue) {
       this.timerDue = false;
       return { kind: "time" };
     }
-    const input = this.#waiting.shift();
+    const input = formsBatches ? takeInput(this.#waiting) : this.#waiting.shift();
     if (input?.kind === "heartbeat") this.#bufferedHeartbeats--;
     return input;
   }

@@ -9,10 +9,12 @@
 import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import type { AddressRepair } from "../core/cib/membership/address-repair.js";
+import { inputWithSecrets } from "../core/client/scheduler-input.js";
 import { memberNames } from "../core/membership/view.js";
 import type { NodeName } from "../core/model/names.js";
 import type { Request } from "../core/protocol/client-api.js";
 import type { NodeFileReport, NodeSettings } from "../core/protocol/host-io.js";
+import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { KeyFile, type LinkKeys, toLinkKeys } from "./config/cluster-key.js";
 import { COROSYNC_DIRECTORY, CorosyncConfFile, replacesPacemaker } from "./config/corosync-conf-file.js";
@@ -37,6 +39,7 @@ import { runPreflight } from "./links/preflight.js";
 import type { ListenerHost } from "./links/psk-listener.js";
 import type { Logger } from "./log.js";
 import { clock, type EffectHandlers, Loop } from "./loop.js";
+import { type RehearsalHost, SchedulerRehearsal } from "./scheduler/rehearsal.js";
 import { readAddressRepair } from "./store/address-repair-file.js";
 import { StoreProxy } from "./store/store-proxy.js";
 import { readBootId } from "./system/boot-id.js";
@@ -48,6 +51,7 @@ import { ServiceNotifier } from "./system/service-notifier.js";
 import { WatchdogDevice } from "./system/watchdog-device.js";
 import { WitnessClient } from "./witness/client.js";
 import { witnessKey } from "./witness/tls.js";
+import { shareStructure } from "./workers/delta.js";
 import { prestartWorker, watchWorkerFailures } from "./workers/worker-process.js";
 
 export interface DaemonSettings {
@@ -179,11 +183,13 @@ export class Daemon {
     this.closers.unshift(
       watchWorkerFailures((worker, reason) => loop.input({ kind: "worker-failed", worker, reason })),
     );
+    const rehearsal = this.openRehearsal(loop, store);
     const onChange = () => {
       const { revisions, membership } = loop.cluster();
       const newest = revisions.at(-1);
       const tokenMs = newest?.timing?.tokenMs ?? config.tokenMs;
       if (newest) optimizeIfBusy(newest.configuration, Object.keys(membership.nodes).length, tokenMs);
+      if (newest) rehearsal.update(newest.configuration);
       ipc.changed();
       file.onChange();
       notifier.reportSoon(() => loop.state());
@@ -192,6 +198,17 @@ export class Daemon {
     loop.run({ effects: this.effectHandlers(loop, components, onChange), fatal: this.callbacks.onFatal });
     // Ready means that commands work. Waiting for quorum would hold up the boot of the first node.
     notifier.report(loop.state());
+  }
+
+  private openRehearsal(loop: Loop, store: StoreProxy): SchedulerRehearsal {
+    const host: RehearsalHost = {
+      input() {
+        const state = loop.state();
+        return state.dc === state.self ? undefined : inputWithSecrets(state, Date.now());
+      },
+      run: (input) => void store.runScheduler({ kind: "decide", input }),
+    };
+    return this.register(new SchedulerRehearsal(host));
   }
 
   private watchFile(loop: Loop): NodeFile {
@@ -289,7 +306,12 @@ export class Daemon {
         { ...common, tokenMs, mode, joinServer },
         this.logger,
         (from, senderIncarnation, message) =>
-          loop.input({ kind: "message", from, incarnation: senderIncarnation, message }),
+          loop.input({
+            kind: "message",
+            from,
+            incarnation: senderIncarnation,
+            message: withSharedConfiguration(message, loop),
+          }),
         (peer, closedIncarnation) => loop.input({ kind: "connection-closed", peer, incarnation: closedIncarnation }),
       ),
     );
@@ -306,7 +328,7 @@ export class Daemon {
     );
     const carriers = new CarrierWatch(self, nodes, {
       carriersChanged: (linksWithoutCarrier) => loop.input({ kind: "carrier", linksWithoutCarrier }),
-      networkChanged: () => loop.input({ kind: "network-changed" }),
+      networkChanged: (hasSameNetworks) => loop.input({ kind: "network-changed", hasSameNetworks }),
       warn: (message) => this.logger.warn(message),
     });
     return { messages, heartbeats, carriers: this.register(carriers) };
@@ -403,4 +425,12 @@ export class Daemon {
     this.loop?.stop();
     for (const close of this.closers.splice(0)) await close();
   }
+}
+
+/** Returns the message with the objects of the current configuration where they are equal, which keeps the core's caches. */
+function withSharedConfiguration(message: PeerMessage, loop: Loop): PeerMessage {
+  if (message.kind !== "write-revision") return message;
+  const current = loop.cluster().revisions.at(-1)?.configuration;
+  const configuration = shareStructure(current, message.revision.configuration);
+  return { ...message, revision: { ...message.revision, configuration } };
 }

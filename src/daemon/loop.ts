@@ -4,7 +4,16 @@ import type { ComparedCluster } from "../core/joining/file-drift.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { Now, Step } from "../core/model/step.js";
 import { timerDelay } from "../core/model/timer-delay.js";
-import { clusterState, createNode, type NodeState, newestRevision, nextDeadline, stepNode } from "../core/node/node.js";
+import {
+  clusterState,
+  createNode,
+  isBatchable,
+  type NodeState,
+  newestRevision,
+  nextDeadline,
+  stepNode,
+  takeInput,
+} from "../core/node/node.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../core/protocol/host-io.js";
 import { SteadyClock } from "./system/steady-clock.js";
@@ -51,10 +60,11 @@ export class Loop {
     this.drain();
   }
 
-  /** Inputs are handled in order, except that heartbeats and the timer overtake the others. */
+  /** Inputs are handled in order, except that heartbeats and the timer overtake the others. Results wait for the end of this turn. */
   input(input: NodeInput): void {
     (input.kind === "heartbeat" || input.kind === "time" ? this.urgentInputs : this.normalInputs).push(input);
-    this.drain();
+    if (isBatchable(input)) this.drainSoon();
+    else this.drain();
   }
 
   state(): ClusterState {
@@ -100,13 +110,17 @@ export class Loop {
     if (this.normalInputs.length === 0) return undefined;
     if (!isSliceUsedUp()) {
       startSlice();
-      return this.normalInputs.shift();
+      return takeInput(this.normalInputs);
     }
+    this.drainSoon();
+    return undefined;
+  }
+
+  private drainSoon(): void {
     this.continuation ??= setImmediate(() => {
       this.continuation = undefined;
       this.drain();
     });
-    return undefined;
   }
 
   private step(host: EffectHost, compute: () => Step<NodeState, NodeEffect>): void {

@@ -36,6 +36,7 @@ import { hooks, initialNodeState, type NodeState, type StepContext } from "./sub
 import { driveMembership, leaveView, updateExclusions } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 
+export { isBatchable, takeInput } from "./batches.js";
 export { newestRevision } from "./context/queries.js";
 export { clusterState } from "./snapshot.js";
 export type { NodeState } from "./subsystems.js";

@@ -20,6 +20,9 @@ const ROUTING = {
     time(context) {
       if (context.state.dc) expireWrites(context);
     },
+    batch(context, { inputs }): void {
+      for (const input of inputs) handleInput(context, input);
+    },
     message: (context, { from, incarnation, message }) => handleMessage(context, { node: from, incarnation }, message),
     persisted(context, { correlationId, error, isInDoubt = false }) {
       const purpose = context.finishWrite(correlationId);

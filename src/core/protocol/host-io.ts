@@ -48,6 +48,8 @@ import type { Traffic } from "./traffic.js";
 export type NodeInput =
   /** The timer has expired. Hosts may deliver this early or late. */
   | { readonly kind: "time" }
+  /** Inputs that were waiting together, chosen by `takeInput` (node/batches.ts). A host need not form batches. */
+  | { readonly kind: "batch"; readonly inputs: readonly NodeInput[] }
   /** An authenticated heartbeat from a configured peer. */
   | {
       readonly kind: "heartbeat";
@@ -67,8 +69,11 @@ export type NodeInput =
    * Delivered whenever the set changes. The set is initially empty.
    */
   | { readonly kind: "carrier"; readonly linksWithoutCarrier: readonly number[] }
-  /** An interface or its addresses have changed, whether or not the cluster's links use it. */
-  | { readonly kind: "network-changed" }
+  /**
+   * An interface or its addresses have changed, whether or not the cluster's links use it. With `hasSameNetworks`, only
+   * addresses have come or gone, and each interface is in the same networks as before.
+   */
+  | { readonly kind: "network-changed"; readonly hasSameNetworks?: boolean }
   /** A worker process of the daemon has died or hung. `reason` begins with its name. */
   | { readonly kind: "worker-failed"; readonly worker: Name; readonly reason: string }
   | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }

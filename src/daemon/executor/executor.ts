@@ -150,6 +150,7 @@ export class Executor {
   private readonly systemd = new SystemdExecutor();
   private readonly runDirectory: string;
   private readonly drains: NodeDrains;
+  private isPrepared = false;
   /** For each busy resource, the completion of its last queued operation. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
 
@@ -335,7 +336,13 @@ export class Executor {
     return environment.ok ? environment.variables : {};
   }
 
+  /** Runs once for all operations that begin together. */
   private prepareDirectories(): void {
+    if (this.isPrepared) return;
+    this.isPrepared = true;
+    setImmediate(() => {
+      this.isPrepared = false;
+    });
     const { temporary, watch, handoverData, persistent } = this.directories;
     this.bestEffort("share the agents' state with Pacemaker", () => shareAgentState(temporary));
     this.bestEffort("create the agents' directories", () => {

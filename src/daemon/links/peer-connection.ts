@@ -199,6 +199,12 @@ export class PeerConnection {
   }
 
   private write(message: PeerFrame): void {
-    if (!this.closed) this.socket.write(frame(peerFrameCodec.encode(message)));
+    if (this.closed) return;
+    // The messages of one step share a TLS record, so the peer reads them together and can handle them in one step.
+    if (this.socket.writableCorked === 0) {
+      this.socket.cork();
+      process.nextTick(() => this.socket.uncork());
+    }
+    this.socket.write(frame(peerFrameCodec.encode(message)));
   }
 }

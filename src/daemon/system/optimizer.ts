@@ -1,6 +1,6 @@
-/** Turns on V8's optimizing compilers, which bin/v8-flags.js has turned off, in a process that needs them. */
+/** Undoes the savings of bin/v8-flags.js in a process that needs speed more than memory. */
 import { setFlagsFromString } from "node:v8";
-import { type Configuration, isLarge } from "../../core/cib/configuration.js";
+import { type Configuration, countPrimitives, isLarge } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 
 /** With more nodes, the heartbeats need so much CPU that it outweighs the memory. */
@@ -10,15 +10,41 @@ const MAX_UNOPTIMIZED_NODES = 10;
  * to 200 ms. That would end a lease under a shorter token timeout.
  */
 const MIN_TOKEN_MS: Millis = 1000;
+/** The compilers save a third of the CPU time of an HTTP check. */
+const MAX_UNOPTIMIZED_CHECKS = 20;
 
-let isEnabled = false;
+/** Up to this size, compiling costs more than it saves, because the code gets hot only during a failover. */
+const MAX_UNOPTIMIZED_PRIMITIVES = 500;
 
-/** Applies to all threads, until the process exits. Only the process that sends heartbeats passes its nodes and token. */
+const appliedFlags = new Set<string>();
+
+/** Only the process that sends heartbeats passes its nodes and token. */
 export function optimizeIfBusy(configuration: Configuration, nodeCount = 0, tokenMs: Millis = 0): void {
+  if (isLarge(configuration)) letHeapGrow();
   const hasManyHeartbeats = nodeCount > MAX_UNOPTIMIZED_NODES && tokenMs >= MIN_TOKEN_MS;
-  if (isEnabled || !(hasManyHeartbeats || isLarge(configuration))) return;
-  isEnabled = true;
-  setFlagsFromString("--opt");
+  if (hasManyHeartbeats || countPrimitives(configuration) > MAX_UNOPTIMIZED_PRIMITIVES) enableCompilers();
+}
+
+/** For the executor, whose idle time goes to the attempts of its health checks. */
+export function optimizeForChecks(checkCount: number): void {
+  if (checkCount <= MAX_UNOPTIMIZED_CHECKS) return;
+  letHeapGrow();
+  enableCompilers();
+}
+
+/** A tight heap would need a full collection every few seconds. */
+function letHeapGrow(): void {
+  setFlag("--no-optimize-for-size");
+}
+
+function enableCompilers(): void {
+  setFlag("--opt");
   // Earlier versions do not use this compiler by default.
-  if (Number.parseInt(process.versions.node, 10) >= 24) setFlagsFromString("--maglev");
+  if (Number.parseInt(process.versions.node, 10) >= 24) setFlag("--maglev");
+}
+
+/** Applies to all threads, until the process exits. */
+function setFlag(flag: string): void {
+  if (!appliedFlags.has(flag)) setFlagsFromString(flag);
+  appliedFlags.add(flag);
 }

@@ -1,9 +1,12 @@
-/** Typed calls between two processes. Calls and results arrive in order and are copied by structured clone. */
+/**
+ * Typed calls between two processes. Calls and results arrive in order. The messages of one turn of the event loop are copied by
+ * structured clone at its end and travel together, so their arguments must not be modified.
+ */
 
 /** A child process, or `process` in the child. */
 interface Port {
-  on(event: "message", listener: (message: Message) => void): unknown;
-  send?(message: Message, callback: () => void): unknown;
+  on(event: "message", listener: (messages: readonly Message[]) => void): unknown;
+  send?(messages: readonly Message[], callback: () => void): unknown;
 }
 
 type Arguments<F> = F extends (...args: infer A) => unknown ? A : never;
@@ -17,6 +20,7 @@ type Message =
 /** `Remote` is the interface that the other process serves. */
 export class Channel<Remote> {
   private readonly pending = new Map<number, { resolve(value: unknown): void; reject(error: Error): void }>();
+  private unsent: Message[] = [];
   private lastId = 0;
 
   /** `served` holds the functions that the other process may call. */
@@ -26,12 +30,13 @@ export class Channel<Remote> {
   ) {
     // Node.js emits all messages of one read before it runs any promise callback, so a notification would overtake the
     // result before it. With one callback per message, the caller has seen a result before the next message is handled.
-    port.on("message", (message: Message) =>
-      setImmediate(() => {
-        this.receive(message);
-        this.onMessage?.();
-      }),
-    );
+    port.on("message", (messages) => {
+      for (const message of messages)
+        setImmediate(() => {
+          this.receive(message);
+          this.onMessage?.();
+        });
+    });
   }
 
   /** Rejects with an Error that has the name, message, code and stack of the original, but not its class. */
@@ -85,7 +90,13 @@ export class Channel<Remote> {
   }
 
   private post(message: Message): void {
+    if (this.unsent.push(message) === 1) setImmediate(() => this.flush());
+  }
+
+  private flush(): void {
+    const messages = this.unsent;
+    this.unsent = [];
     // Sending fails only if the other process is gone, which is reported by its exit.
-    this.port.send?.(message, () => undefined);
+    this.port.send?.(messages, () => undefined);
   }
 }

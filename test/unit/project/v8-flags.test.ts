@@ -40,7 +40,7 @@ function isOptimized(cluster: Parameters<typeof optimizingProgram>[0]): boolean 
 }
 
 test("only a large configuration or many nodes turn the optimizing compiler on", () => {
-  const clusters = [{ primitives: 99, nodes: 10 }, { primitives: 100 }, { nodes: 11 }];
+  const clusters = [{ primitives: 500, nodes: 10 }, { primitives: 501 }, { nodes: 11 }];
   assert.deepEqual(clusters.map(isOptimized), [false, true, true]);
 });
 

@@ -139,6 +139,21 @@ export class Context<State extends SharedState = SharedState> {
     }
   }
 
+  /** Returns the last message of this step if it went to this node too, and has not been handled here yet. */
+  lastUnhandledMessage(): PeerMessage | undefined {
+    const own = this.inbox.at(-1);
+    return this.effects.findLast((effect) => effect.kind === "send")?.message === own ? own : undefined;
+  }
+
+  /** Replaces the message that `lastUnhandledMessage` has returned, for all its recipients. */
+  replaceLastMessage(message: PeerMessage): void {
+    const index = this.effects.findLastIndex(({ kind }) => kind === "send");
+    const effect = this.effects[index];
+    invariant(effect?.kind === "send" && effect.message === this.inbox.at(-1), "the message must be unhandled");
+    this.effects[index] = { ...effect, message };
+    this.inbox[this.inbox.length - 1] = message;
+  }
+
   persist(record: DiskRecord, purpose: WritePurpose): void {
     const correlationId = this.allocateCorrelationId();
     this.setWritePurpose(correlationId, purpose);

@@ -5,13 +5,14 @@
  * configuration but not stopped (deleted-resources.ts).
  */
 
+import { addsAddress } from "../../cib/addresses/address-operations.js";
 import { isProbe } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, memoize, withoutKey } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import type { StepContext } from "./state.js";
+import type { ExecutionState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 export const STARTS: readonly string[] = ["start", "migrate_from"];
@@ -48,11 +49,18 @@ export function trackActiveResource(context: StepContext, spec: OperationSpec, {
 /** Without `spec`, the resource no longer counts as active. */
 export function setActive(context: StepContext, resource: ResourceId, spec: OperationSpec | undefined): void {
   const { execution, unreported } = context.state.executor;
-  const { [resource]: _before, ...others } = execution.active;
-  const { [resource]: _reported, ...specs } = unreported.specs;
+  const active = withoutKey(execution.active, resource);
+  if (spec) active[resource] = spec;
+  const specs = withoutKey(unreported.specs, resource);
   setExecutorState(context, {
-    execution: { ...execution, active: spec ? { ...others, [resource]: spec } : others },
+    execution: { ...execution, active },
     unreported: { ...unreported, specs },
   });
   context.emit({ kind: "record-active", resource, spec });
 }
+
+/** Returns the resources whose addresses a running operation adds. */
+export const resourcesBeingAdded = memoize(
+  (calls: ExecutionState["calls"]) =>
+    new Set(Object.values(calls).flatMap(({ spec }) => (addsAddress(spec) ? spec.resource : []))),
+);

@@ -18,11 +18,12 @@ import { operationKey } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, memoizeRecent, withoutKey } from "../../model/records.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { type InstanceView, instanceViews } from "../../scheduler/current.js";
+import type { ScheduleInput } from "../../scheduler/input.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import { trackActiveResource } from "./active-resources.js";
@@ -72,8 +73,9 @@ export function repairAddress(context: StepContext, resource: ResourceId, descri
 /** Returns false if the finished operation was not a repair. */
 export function handleRepairResult(context: StepContext, correlationId: number, result: OperationResult): boolean {
   const { execution } = context.state.executor;
-  const { [correlationId]: call, ...calls } = execution.calls;
+  const call = execution.calls[correlationId];
   if (!call?.repair) return false;
+  const calls = withoutKey(execution.calls, String(correlationId));
   setExecutorState(context, { execution: { ...execution, calls } });
   // A monitor that ran before the repair may have found the resource stopped. Its lease must not end with that.
   trackActiveResource(context, call.spec, result);
@@ -171,11 +173,14 @@ function hasFailed(context: StepContext, resource: ResourceId): boolean {
   });
 }
 
+/** A restart of the network removes all addresses at once, and their repairs are decided in one step. */
+const viewOfStep = memoizeRecent((input: ScheduleInput) => Object.values(input), tryView);
+
 /** Asks the scheduler, so that there is only one definition of "managed". */
 function findLocalInstance(context: StepContext, resource: ResourceId): InstanceView | undefined {
   const { status, nodeIds } = context.state;
   const { configuration } = newestRevision(context.state);
-  const view = tryView({ configuration, status, nodeIds, quorate: isQuorate(context.state), now: context.now.wall });
+  const view = viewOfStep({ configuration, status, nodeIds, quorate: isQuorate(context.state), now: context.now.wall });
   return view?.resources
     .flatMap(instanceViews)
     .find(({ historyId, on }) => historyId === resource && on.some(({ node }) => node === context.self));

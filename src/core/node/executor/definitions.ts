@@ -15,7 +15,7 @@ import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, withoutKey } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { computeDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
@@ -45,8 +45,9 @@ export function definitionOf(state: NodeState, resource: ResourceId): Definition
 
 /** Without `definition`, forgets the resource. */
 export function setDefinition(context: StepContext, resource: ResourceId, definition: Definition | undefined): void {
-  const { [resource]: _before, ...others } = context.state.executor.definitions;
-  setExecutorState(context, { definitions: definition ? { ...others, [resource]: definition } : others });
+  const definitions = withoutKey(context.state.executor.definitions, resource);
+  if (definition) definitions[resource] = definition;
+  setExecutorState(context, { definitions });
 }
 
 /** Call it with the result of every operation, before `trackActiveResource`. */

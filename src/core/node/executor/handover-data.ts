@@ -56,6 +56,7 @@ export function sendHandoverParts(context: StepContext): void {
   const outgoing: HandoverTransfer[] = [];
   let room = PART_LENGTH;
   for (const transfer of peers.length > 0 ? handoverData.outgoing : []) {
+    if (hasLeft(context, transfer.resource)) continue;
     if (room <= 0) {
       outgoing.push(transfer);
       continue;
@@ -68,6 +69,11 @@ export function sendHandoverParts(context: StepContext): void {
     room -= end - offset;
   }
   update(context, { outgoing, nextPartAt: context.now.mono + PAUSE_PER_PEER_MS * peers.length });
+}
+
+/** The data of a resource that no longer runs here could replace the offer of its current holder. */
+function hasLeft({ state: { executor } }: StepContext, resource: ResourceId): boolean {
+  return Object.hasOwn(executor.definitions, resource) && !Object.hasOwn(executor.execution.active, resource);
 }
 
 /** Collects the parts of another node's data. The previous copy stays in use until all have arrived. */

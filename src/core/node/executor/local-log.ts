@@ -3,7 +3,7 @@
 import { addsAddress } from "../../cib/addresses/address-operations.js";
 import { isAddressAgent } from "../../cib/agent-traits.js";
 import type { CheckResult } from "../../cib/health/check-results.js";
-import { findCheck, isNeededBy, listChecks } from "../../cib/health/checks.js";
+import { checksAffecting, findCheck, isNeededBy } from "../../cib/health/checks.js";
 import { isDegraded, isFailedOperation } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { OperationRecord } from "../../cib/status.js";
@@ -77,7 +77,7 @@ function describeLocalFault(state: NodeState, address: ResourceId): string | und
   if (state.fenced) return "the node was fenced";
   if (state.stopping) return undefined;
   if (currentQuorum(state)?.quorate === false) return "the node has no quorum";
-  const failing = listChecks(newestRevision(state).configuration).find(
+  const failing = checksAffecting(newestRevision(state).configuration, address).find(
     (check) =>
       getOwn(state.executor.checks.results, check.id)?.state === "failing" && isNeededBy(check, address, false),
   );

@@ -11,7 +11,7 @@ import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import { tryView } from "../../scheduler/checked-view.js";
+import { trySettings } from "../../scheduler/checked-view.js";
 import { isRestorable } from "../../scheduler/compile/lost-addresses.js";
 import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
 import { ACTIVE_CODES } from "./active-resources.js";
@@ -32,7 +32,7 @@ const NEVER_LOST: LostAddress = { isTakenDown: false, lostAt: -Infinity, delayMs
 export function isAddressInMaintenance({ state, self, now }: StepContext, resource: ResourceId): boolean {
   const { status, nodeIds } = state;
   const { configuration } = newestRevision(state);
-  const settings = tryView({ configuration, status, nodeIds, quorate: true, now: now.wall })?.settings;
+  const settings = trySettings({ configuration, status, nodeIds, quorate: true, now: now.wall });
   const primitive = settings?.primitives.find(({ id }) => id === primitiveId(resource));
   if (!settings || !primitive || !isRestorable(settings, primitive)) return false;
   return !primitive.managed || isInMaintenance(state, self);

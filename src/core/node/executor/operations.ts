@@ -20,7 +20,7 @@ import { addressState } from "../../lease/state.js";
 import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, withEntry, withoutValues } from "../../model/records.js";
 import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
@@ -139,10 +139,11 @@ function stopMonitors(context: StepContext, resource: ResourceId): void {
 }
 
 function discardMonitorResults(context: StepContext, resource: ResourceId): void {
-  const calls = Object.entries(context.state.executor.execution.calls).filter(
-    ([, { spec }]) => spec.interval === 0 || spec.resource !== resource,
+  const { calls } = context.state.executor.execution;
+  setCalls(
+    context,
+    withoutValues(calls, ({ spec }) => spec.interval > 0 && spec.resource === resource),
   );
-  setCalls(context, Object.fromEntries(calls));
 }
 
 /** Cancels a recurring operation. `interval` is in milliseconds. */
@@ -441,16 +442,12 @@ export function executionDeadline({ recurring }: ExecutionState): number {
 }
 
 function dropRecurring(context: StepContext, predicate: (recurring: RecurringOperation) => boolean): void {
-  const kept = Object.entries(context.state.executor.execution.recurring).filter(
-    ([, recurring]) => !predicate(recurring),
-  );
-  setExecutorState(context, {
-    execution: { ...context.state.executor.execution, recurring: Object.fromEntries(kept) },
-  });
+  const { execution } = context.state.executor;
+  setExecutorState(context, { execution: { ...execution, recurring: withoutValues(execution.recurring, predicate) } });
 }
 
 function setRecurring(context: StepContext, key: string, recurring: RecurringOperation): void {
-  const monitors = { ...context.state.executor.execution.recurring, [key]: recurring };
+  const monitors = withEntry(context.state.executor.execution.recurring, key, recurring);
   setExecutorState(context, { execution: { ...context.state.executor.execution, recurring: monitors } });
 }
 

@@ -1,6 +1,6 @@
 /** Looks up a resource in this node's revisions. Rules are not evaluated. */
 
-import { type Primitive, primitivesOf, type Values } from "../../cib/configuration.js";
+import { type Configuration, type Primitive, primitivesOf, type Values } from "../../cib/configuration.js";
 import { definedNames, primitiveValues } from "../../cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../cib/options/operation-attributes.js";
 import type { Revision } from "../../cib/revisions/revision.js";
@@ -14,19 +14,19 @@ import type { NodeState } from "./state.js";
 const RECENT_REVISIONS = 3;
 
 const primitivesById = memoize(
-  ({ configuration }: Revision) =>
+  (configuration: Configuration) =>
     new Map(configuration.resources.flatMap(primitivesOf).map((primitive) => [primitive.id, primitive])),
 );
 
 export function findPrimitive(revision: Revision, resource: ResourceId): Primitive | undefined {
-  return primitivesById(revision).get(primitiveId(resource));
+  return primitivesById(revision.configuration).get(primitiveId(resource));
 }
 
 /** Returns the parameters, with their secrets, of an operation that has just been dispatched with this digest. */
 export function findParameters({ revisions }: NodeState, resource: ResourceId, digest: string): Values | undefined {
   for (const revision of revisions.slice(-RECENT_REVISIONS).reverse()) {
     const configuration = withSecretValues(revision);
-    const primitive = findPrimitive({ ...revision, configuration }, resource);
+    const primitive = primitivesById(configuration).get(primitiveId(resource));
     const params = primitive && primitiveValues(primitive, configuration).params;
     if (params && computeDigest(params) === digest) return params;
   }

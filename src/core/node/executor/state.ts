@@ -62,7 +62,7 @@ export interface LostAddress {
 
 export interface HealthChecks {
   /** The objects from which `runs` was computed. Empty before the first step. */
-  readonly inputs: readonly object[];
+  readonly inputs: readonly unknown[];
   /** The checks that the host runs, by the id of the primitive. */
   readonly runs: Readonly<Record<ResourceId, CheckRun>>;
   readonly results: CheckResults;

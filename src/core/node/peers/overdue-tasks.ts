@@ -51,10 +51,14 @@ export interface ProgressInputs {
 
 /** Records the agent runs that this step has started or finished. */
 export function trackAgentRuns(context: StepContext, input: NodeInput): void {
-  const finished = input.kind === "operation-finished" || input.kind === "fence-agent-finished";
-  if (!finished && !context.effects.some(({ kind }) => kind === "run-operation" || kind === "run-fence-agent")) return;
+  const finished = finishedRuns(input);
+  if (
+    finished.length === 0 &&
+    !context.effects.some(({ kind }) => kind === "run-operation" || kind === "run-fence-agent")
+  )
+    return;
   const runs = { ...context.state.peers.progress.runs };
-  if (finished) delete runs[input.correlationId];
+  for (const correlationId of finished) delete runs[correlationId];
   const queueMs = AGENT_QUEUE_MS * (Object.keys(runs).length + context.effects.length);
   for (const effect of context.effects) {
     if (effect.kind === "run-fence-agent") {
@@ -69,6 +73,11 @@ export function trackAgentRuns(context: StepContext, input: NodeInput): void {
     }
   }
   updateProgress(context, { runs });
+}
+
+function finishedRuns(input: NodeInput): readonly number[] {
+  if (input.kind === "batch") return input.inputs.flatMap(finishedRuns);
+  return input.kind === "operation-finished" || input.kind === "fence-agent-finished" ? [input.correlationId] : [];
 }
 
 /** Restarts the clock of the resource's running operation. */

@@ -7,12 +7,24 @@ import type { ProbePlan } from "../../address-probe/plan.js";
 import { resultOf, type Tracker } from "../../address-probe/tracker.js";
 import type { ProbeFailure } from "../../cib/health/probe-results.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
+import type { JournalEntry } from "../../journal/entry.js";
 import type { EventOf } from "../../journal/event.js";
 import { describeProbeEvent } from "../../journal/serving-text.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { ResourceId } from "../../model/names.js";
+import { memoize } from "../../model/records.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import type { StepContext } from "./state.js";
+
+/** Returns the few entries that concern the probe, which each service searches in each round. The newest has age 1. */
+const probeEntries = memoize((entries: readonly JournalEntry[]) => {
+  const found: { readonly event: JournalEntry["event"]; readonly age: number }[] = [];
+  entries.forEach(({ event }, index) => {
+    if (event.kind === "probed-ports" || event.kind === "address-probe" || (event.kind === "revision" && event.deleted))
+      found.push({ event, age: entries.length - index });
+  });
+  return found;
+});
 
 /** Returns the last record of the ports that have answered, unless the service has been deleted since. */
 export function recordedPorts(
@@ -21,7 +33,7 @@ export function recordedPorts(
   maxAge = KEPT_ENTRIES,
 ): EventOf<"probed-ports"> | undefined {
   const { entries, notes } = state.journal;
-  const last = [...entries.slice(-maxAge), ...notes].findLast(({ event }) => {
+  const last = [...probeEntries(entries).filter(({ age }) => age <= maxAge), ...notes].findLast(({ event }) => {
     if (event.kind === "probed-ports") return event.service === plan.service;
     return (
       event.kind === "revision" &&
@@ -70,7 +82,7 @@ function record(context: StepContext, event: EventOf<"address-probe">): void {
 /** Includes the events that are still on their way to the DC. */
 function lastEvent({ state, entries: unsent }: StepContext, service: ResourceId): EventOf<"address-probe"> | undefined {
   const { entries, notes } = state.journal;
-  const last = [...entries, ...unsent, ...notes].findLast(
+  const last = [...probeEntries(entries), ...unsent, ...notes].findLast(
     ({ event }) => event.kind === "address-probe" && event.service === service,
   )?.event;
   return last?.kind === "address-probe" ? last : undefined;

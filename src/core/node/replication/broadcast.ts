@@ -73,6 +73,15 @@ export function changeStatus(context: StepContext, changes: readonly StatusChang
   replicate(context, memberNames(context.dc.view), { kind: "change-status", changes }, continuation);
 }
 
+/** Like `changeStatus` without a continuation, but the results that follow each other in one step share a broadcast. */
+export function broadcastResult(context: StepContext, changes: readonly StatusChange[]): void {
+  const last = context.lastUnhandledMessage();
+  if (last?.kind === "change-status" && [...last.changes, ...changes].every(({ kind }) => kind === "operation")) {
+    applyStatusChanges(context, changes);
+    context.replaceLastMessage({ ...last, changes: [...last.changes, ...changes] });
+  } else changeStatus(context, changes, { kind: "nothing" });
+}
+
 /** Records an acknowledgement. After the last one, returns the continuation and the first error ("" if none). */
 export function recordAcknowledgement(
   context: StepContext,

@@ -55,7 +55,8 @@ export function updatePeriods(context: StepContext): void {
   const isSameConfiguration = revision.configuration === before.revision?.configuration;
   const services = isSameConfiguration ? before.services : (measuredServices(context) ?? before.services);
   setServingState(context, { revision, ownStatus, answering, services });
-  for (const { id } of before.services) if (!services.some((service) => service.id === id)) retire(context, id);
+  if (!isSameConfiguration)
+    for (const { id } of before.services) if (!services.some((service) => service.id === id)) retire(context, id);
   if (!ownStatus) return;
   alertOnBackends(context, ownStatus);
   const records = latestRecords(ownStatus);

@@ -15,8 +15,19 @@ test("a notification does not overtake the result that was sent before it", asyn
     void (async () => order.push(await channel.call("pull")))();
   });
   // Node.js emits all messages of one read before it runs any promise callback.
-  port.emit("message", { kind: "result", id: 1, value: "state" });
-  port.emit("message", { kind: "call", method: "changed", args: [] });
+  port.emit("message", [
+    { kind: "result", id: 1, value: "state" },
+    { kind: "call", method: "changed", args: [] },
+  ]);
   await notified;
   assert.deepEqual(order, ["state", "changed"]);
+});
+
+test("the calls of one turn travel together", async () => {
+  const sizes: number[] = [];
+  const send = (messages: readonly unknown[]) => sizes.push(messages.length);
+  const channel = new Channel<{ changed(): void }>(Object.assign(new EventEmitter(), { send }), {});
+  for (let count = 0; count < 30; count++) channel.notify("changed");
+  await new Promise(setImmediate);
+  assert.deepEqual(sizes, [30]);
 });
