@@ -10,7 +10,7 @@ import {
   parseCheck,
   passwordOrigin,
 } from "../cib/health/check-settings.js";
-import { isNeededBy, listChecks } from "../cib/health/checks.js";
+import { checksAffecting, isNeededBy } from "../cib/health/checks.js";
 import { CLIENT_PORTS, formatClientPort, MAX_CLIENT_PORTS, parseClientPorts } from "../cib/health/client-ports.js";
 import { includesPort, type ProbedPort } from "../cib/health/probe-results.js";
 import { primitiveValues } from "../cib/options/attribute-sets.js";
@@ -113,7 +113,7 @@ function probedAddresses(configuration: Configuration, primitive: Primitive): Pr
 function readChecks(configuration: Configuration, { parts }: Service) {
   const checks: PortCheck[] = [];
   const units: ProbedServer[] = [];
-  for (const check of listChecks(configuration)) {
+  for (const check of new Set(parts.flatMap(({ id }) => checksAffecting(configuration, id)))) {
     if (check.passesOn === "one" || !parts.some((part) => isNeededBy(check, part.id, part.mustBePromoted))) continue;
     const parsed = parseCheck(check.owner, check.id, check.params, check.monitorMs);
     if (!parsed.ok) continue;

@@ -7,6 +7,7 @@
 
 import { sum } from "../../model/collections.js";
 import { patternSize } from "../../model/pattern.js";
+import { memoize } from "../../model/records.js";
 import { type Configuration, type Constraint, primitivesOf, type Resource, type Values } from "../configuration.js";
 import { effectiveValues, possibleValues } from "../options/attribute-sets.js";
 import { type Issue, Issues, quoteInput } from "./issue.js";
@@ -82,7 +83,10 @@ function estimateXmlIdBytes(value: unknown, prefix: number): number {
 
 /** Why `value` is too large or too deep, as a sentence about `subject`; undefined if it is neither. */
 export function sizeError(subject: string, value: object): string | undefined {
-  const bytes = estimateBytes(value);
+  return describeSize(subject, estimateBytes(value));
+}
+
+function describeSize(subject: string, bytes: number): string | undefined {
   if (bytes === Number.POSITIVE_INFINITY) return `${subject} is nested too deeply: use at most 16 levels of rules`;
   return bytes > LIMITS.bytes ? `${subject} is larger than the limit of ${LIMITS.bytes / MIB} MiB` : undefined;
 }
@@ -90,7 +94,10 @@ export function sizeError(subject: string, value: object): string | undefined {
 /** The limits that a configuration exceeds. It is unsafe to validate or schedule one that exceeds any. */
 export function limitIssues(configuration: Configuration, nodeCount: number): readonly Issue[] {
   const issues = new Issues();
-  const tooLarge = sizeError("the configuration", configuration);
+  const { resources, constraints } = configuration;
+  const objects = [...resources, ...constraints];
+  const rest = { ...configuration, resources: [], constraints: [] };
+  const tooLarge = describeSize("the configuration", estimateBytes(rest) + totalOf(objects, "bytes"));
   if (tooLarge) {
     issues.keyError([], tooLarge);
     return issues.list;
@@ -99,10 +106,28 @@ export function limitIssues(configuration: Configuration, nodeCount: number): re
     if (actual > limit) issues.keyError(path, `too many ${subject}: ${actual}, and the limit is ${limit}`);
   };
   checkResources(check, configuration, nodeCount);
-  if (issues.list.length === 0)
-    check([], "bytes in the ids of the CIB's XML elements", estimateXmlIdBytes(configuration, 0), LIMITS.xmlIdBytes);
+  if (issues.list.length === 0) {
+    const idBytes = estimateXmlIdBytes(rest, 0) + totalOf(objects, "xmlIdBytes");
+    check([], "bytes in the ids of the CIB's XML elements", idBytes, LIMITS.xmlIdBytes);
+  }
   checkConstraints(check, configuration);
   return issues.list;
+}
+
+/** The depth of a resource or constraint in its configuration. */
+const OBJECT_DEPTH = 2;
+
+/** Cached, because a change keeps nearly all objects, and heartbeats wait while it is validated. */
+const measure = memoize((object: Resource | Constraint) => {
+  const bytes = estimateBytes(object, OBJECT_DEPTH);
+  return { bytes, xmlIdBytes: bytes > LIMITS.bytes ? bytes : estimateXmlIdBytes(object, "resources".length) };
+});
+
+/** Stops counting above the limit. */
+function totalOf(objects: readonly (Resource | Constraint)[], size: "bytes" | "xmlIdBytes"): number {
+  let total = 0;
+  for (const object of objects) if (total <= LIMITS[size]) total += measure(object)[size];
+  return total;
 }
 
 /** Reports an error if `actual` exceeds `limit`. `subject` completes the phrase "too many ...". */
@@ -122,7 +147,7 @@ function checkResources(check: LimitCheck, configuration: Configuration, nodeCou
     check(path, `instances of ${resource.id} (clone-max)`, count, LIMITS.cloneInstances);
     const inherited = defaultBytes + parentBytes(resource);
     for (const primitive of primitivesOf(resource)) {
-      const bytes = estimateBytes(primitive) + inherited + (templateBytes.get(primitive.template ?? "") ?? 0);
+      const bytes = measure(primitive).bytes + inherited + (templateBytes.get(primitive.template ?? "") ?? 0);
       check(path, `bytes in the definition of ${primitive.id}`, bytes, LIMITS.resourceBytes);
       check(path, `operations in ${primitive.id}`, primitive.operations.length, LIMITS.operations);
       instances += count;

@@ -1,4 +1,6 @@
 /** Validates meta-attributes. Any object may have any of them, as in Pacemaker, but some apply to only one kind. */
+
+import { memoize } from "../../model/records.js";
 import type { Resource, Values } from "../configuration.js";
 import { findOption, type OptionSpec } from "../options/option.js";
 import { CLONE_META, GROUP_META, PRIMITIVE_META, RESOURCE_META } from "../options/registry.js";
@@ -14,9 +16,12 @@ const META_BY_KIND: Readonly<Record<Resource["kind"], readonly OptionSpec[]>> = 
 
 const ALL_META = [...RESOURCE_META, ...Object.values(META_BY_KIND).flat()];
 
+/** Cached, because `findOption` builds an index for each table. */
+const withCommonMeta = memoize((specs: readonly OptionSpec[]) => [...RESOURCE_META, ...specs]);
+
 /** Clone options are the only kind-specific options that are inherited from `rsc_defaults`. */
 export function checkMeta(issues: Issues, path: Path, owner: Resource["kind"] | "rsc_defaults", values: Values): void {
-  const table = [...RESOURCE_META, ...META_BY_KIND[owner === "rsc_defaults" ? "clone" : owner]];
+  const table = withCommonMeta(META_BY_KIND[owner === "rsc_defaults" ? "clone" : owner]);
   for (const [name, value] of Object.entries(values)) {
     const itemPath = [...path, name];
     const kinds = Object.entries(META_BY_KIND).flatMap(([kind, specs]) => (findOption(specs, name) ? [kind] : []));

@@ -1,5 +1,6 @@
 /** Validates that the parameter `strict` of a check agrees with the rules that read the check. */
 
+import { memoize } from "../../model/records.js";
 import { isAddressAgent, isRoutedAddress } from "../agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf } from "../configuration.js";
 import { type ConfiguredCheck, findCheck } from "../health/checks.js";
@@ -29,9 +30,16 @@ export function checkStrictness(issues: Issues, path: Path, configuration: Confi
   if (primitive.params.some(({ rule, values }) => rule && values.strict !== undefined))
     issues.error(path, `parameter strict of ${check.id} cannot depend on a rule: set it without one`);
   if (check.strict === undefined) return;
-  const addresses = configuration.resources.flatMap(primitivesOf).filter(({ agent }) => isAddressAgent(agent));
-  for (const address of addresses) checkRules(issues, check, address);
+  for (const id of new Set(check.dependents.map(({ resource }) => resource))) {
+    const address = addressesById(configuration.resources).get(id);
+    if (address) checkRules(issues, check, address);
+  }
 }
+
+const addressesById = memoize((resources: Configuration["resources"]) => {
+  const addresses = resources.flatMap(primitivesOf).filter(({ agent }) => isAddressAgent(agent));
+  return new Map(addresses.map((address) => [address.id, address]));
+});
 
 function checkRules(issues: Issues, { id, attribute, strict, dependents }: ConfiguredCheck, address: Primitive): void {
   const ruleOf = (kind: (typeof dependents)[number]["kind"]) =>
