@@ -27,18 +27,27 @@ export class NftablesSession {
     this.lastCall = call;
     return new Promise((resolve) => {
       let timer: NodeJS.Timeout;
+      let expiry: NodeJS.Immediate | undefined;
+      const expire = () => {
+        this.failure = `the kernel did not answer within ${timeoutMs} ms`;
+        resolve(this.failure);
+        this.onTimeout?.(this.failure);
+      };
       const arm = () => {
         const armedAt = performance.now();
         timer = setTimeout(() => {
           // A timer that fires late shows that the daemon was stalled, so the kernel may not have had its time either.
           if (performance.now() - armedAt > 1.25 * timeoutMs) return arm();
-          this.failure = `the kernel did not answer within ${timeoutMs} ms`;
-          resolve(this.failure);
-          this.onTimeout?.(this.failure);
+          // After a long step of the core, timers run before an answer that has arrived meanwhile.
+          expiry = setImmediate(expire);
         }, timeoutMs);
       };
       arm();
-      void call.then(resolve).then(() => clearTimeout(timer));
+      void call.then((error) => {
+        clearTimeout(timer);
+        clearImmediate(expiry);
+        resolve(error);
+      });
     });
   }
 
