@@ -21,7 +21,7 @@ import { Announcer } from "./announcer.js";
 import { tickleUnforwardedClients } from "./handover/local-clients.js";
 import { acceptAddresses, releaseAddresses, silenceLoopback } from "./handover/moves.js";
 import { type NodeDrains, nodeDrains } from "./handover/node-drains.js";
-import { RECORDER, recordAllConnections, resetRecordedClients } from "./handover/recorded-connections.js";
+import { RECORDER, resetRecordedClients } from "./handover/recorded-connections.js";
 import { abortLocalClients } from "./handover/sockets.js";
 import { type Assignment, Network, type PresentAddress, readNetwork } from "./network.js";
 import { checkReadiness } from "./readiness.js";
@@ -150,7 +150,7 @@ export class VipAgent implements BuiltInAgent {
     remove(call, present);
     // After a migration the addresses have gone already, and their connections continue.
     if (present.length > 0) {
-      await recordAllConnections(call, settings.addresses);
+      await RECORDER.recordAll(call, settings.addresses);
       // The next holder waits for the result of this stop.
       void abortLocalClients(present.map(({ address }) => address)).catch(() => undefined);
     }
@@ -164,7 +164,7 @@ export class VipAgent implements BuiltInAgent {
     await call.endWatch();
     await this.stop(call, settings);
     // A release that failed halfway may have removed the addresses before the stop.
-    await recordAllConnections(call, settings.addresses);
+    await RECORDER.recordAll(call, settings.addresses);
   }
 
   private async monitor(call: AgentCall, settings: VipSettings): Promise<void> {

@@ -57,7 +57,7 @@ function limitPerUser(sockets: readonly TcpSocket[]): TcpSocket[] {
   });
 }
 
-export interface Usage {
+interface Usage {
   /**
    * The ports that a system account has bound to one of the addresses, or that have open or recently closed connections
    * from other hosts. The next holder waits for them, so nothing counts that a local user can do alone.
@@ -99,9 +99,12 @@ const listUsedPorts = batched(async (requests: Requests) => {
   return used;
 });
 
-/** Returns the connections for an offer. Call it after the addresses have been removed: the listing begins later. */
-export async function listConnections(addresses: readonly Address[], usage: Usage): Promise<Connection[]> {
-  if (usage.openConnections <= MAX_SHARED_CONNECTIONS) {
+/**
+ * Returns the open connections of the addresses. Call it after they have been removed: the listing begins later.
+ * `expectedCount` only decides whether the listing is shared.
+ */
+export async function listConnections(addresses: readonly Address[], expectedCount: number): Promise<Connection[]> {
+  if (expectedCount <= MAX_SHARED_CONNECTIONS) {
     const byAddress = await listSharedConnections(addresses);
     return addresses.flatMap((address) => byAddress.get(address) ?? []);
   }

@@ -37,7 +37,7 @@ export async function releaseAddresses(call: AgentCall, settings: VipSettings): 
     const [described, usage] = await Promise.all([describeMove(host, settings, placements), measureUsage(addresses)]);
     const move = { ...described, busyListeners: usage.busyListeners };
     if (reportFallback(call, await host.execute(release(host.state, move, now())))) return false;
-    const connections = await listConnections(addresses, usage);
+    const connections = await listConnections(addresses, usage.openConnections);
     reportFallback(call, await host.execute(offer(host.state, move, connections, now())));
     return host.state.holds.length > 0;
   });

@@ -14,10 +14,11 @@ import { DrainSupervisor } from "./supervisor.js";
 
 /** Leaves the processor to the rest of the move, for which clients are waiting. */
 const FIRST_CHECK_MS: Millis = 500;
-/** The usual time between two waves of a large move. */
-const WAVE_MS: Millis = 1000;
+/** The pause between two waves of a large move grows with their size. */
+const PAUSE_PER_HANDOVER_MS: Millis = 200;
+const MAX_PAUSE_MS: Millis = 2000;
 /** Far less than the other side waits for a report (core/handover/drain.ts). */
-const MAX_POSTPONEMENT_MS: Millis = 5000;
+const MAX_POSTPONEMENT_MS: Millis = 10_000;
 /** Limits the cost of a process that keeps crashing. */
 const MIN_RESTART_MS: Millis = 3000;
 /** A drain process that keeps a resource locked for longer is frozen, or waits for an `nft` that hangs. */
@@ -44,6 +45,8 @@ export class NodeDrains {
   /** Exists while no drain process is needed. */
   private supervisor: DrainSupervisor | undefined;
   private firstMoveAt: Millis = Number.NEGATIVE_INFINITY;
+  private lastActionAt: Millis = Number.NEGATIVE_INFINITY;
+  private runningActions = 0;
   private lastPoll = { stamp: 0, checks: 0 };
   /** Ends the `nft` of a poll in this process. */
   private polls = new AbortController();
@@ -60,7 +63,8 @@ export class NodeDrains {
   async whileLocked(call: AgentCall, action: () => Promise<void>): Promise<void> {
     // Only a migration begins a handover.
     if (!call.action.startsWith("migrate_") && !this.hasHandover(call)) return action();
-    this.postponeStart();
+    if (!this.timer) this.firstMoveAt = performance.now();
+    this.runningActions++;
     const lock = await this.acquireLock(call).catch(() => undefined);
     const isUnlocked = lock === undefined;
     if (isUnlocked) this.unlockedActions++;
@@ -77,6 +81,8 @@ export class NodeDrains {
       this.resume(call);
       lock?.release();
       if (isUnlocked) this.unlockedActions--;
+      this.runningActions--;
+      this.lastActionAt = performance.now();
     }
   }
 
@@ -108,10 +114,11 @@ export class NodeDrains {
   }
 
   /** Many addresses move in waves, and starting the process would take the processor from the later ones. */
-  private postponeStart(): void {
+  private expectsMoreMoves(): boolean {
     const now = performance.now();
-    if (!this.timer) this.firstMoveAt = now;
-    else this.nextStartAt = Math.max(this.nextStartAt, Math.min(now + WAVE_MS, this.firstMoveAt + MAX_POSTPONEMENT_MS));
+    if (now >= this.firstMoveAt + MAX_POSTPONEMENT_MS) return false;
+    const pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_PER_HANDOVER_MS * this.files.list("handover").length);
+    return this.runningActions > 0 || now < this.lastActionAt + pauseMs;
   }
 
   private hasHandover({ instance }: AgentCall): boolean {
@@ -173,7 +180,7 @@ export class NodeDrains {
     this.supervisor.refresh();
     if (!this.supervisor.isDraining && !this.hasReports()) return this.supervisor.poll(() => ({ reports: [] }));
     this.supervisor = undefined;
-    if (performance.now() < this.nextStartAt) return;
+    if (performance.now() < this.nextStartAt || this.expectsMoreMoves()) return;
     this.nextStartAt = performance.now() + MIN_RESTART_MS;
     startDrainProcess(this.files.directory, this.environment);
   }

@@ -8,13 +8,13 @@ import { rmSync, writeFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { MAX_OFFERED_CONNECTIONS } from "../../../../core/handover/offer.js";
 import type { Address, Connection } from "../../../../core/handover/state.js";
-import { append } from "../../../../core/model/collections.js";
+import { append, sum } from "../../../../core/model/collections.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { errorSummary } from "../../../../core/model/invariant.js";
 import { type AgentCall, readIfPresent } from "../../agent.js";
-import { batched } from "../../batch.js";
 import { Network } from "../network.js";
-import { scanConnections, scanConnectionsInThread } from "./connection-scan.js";
+import { scanConnectionsInThread } from "./connection-scan.js";
+import { listConnections } from "./move-listings.js";
 import { tickleClients } from "./tickles.js";
 
 const INTERVAL_MS: Millis = 10_000;
@@ -42,6 +42,8 @@ interface Recording {
 export class ConnectionRecorder {
   private readonly recordings = new Map<object, Recording>();
   private seen = new Set<Connection>();
+  /** The number of connections that each address had in the last round. */
+  private counts = new Map<Address, number>();
   private isScheduled = false;
 
   /** Includes the addresses in each round, until `forget` is called with the same `agent`. */
@@ -74,6 +76,24 @@ export class ConnectionRecorder {
     }
   }
 
+  /**
+   * Records the connections of any age, for a stop. Never rejects, because the addresses work without this data.
+   *
+   * Call after the addresses have been removed, so that the list is complete. This node must not reset the clients
+   * itself: they would reconnect before the next holder answers, and then wait a second to repeat their SYN.
+   */
+  async recordAll(call: AgentCall, addresses: readonly Address[]): Promise<void> {
+    if (!call.environment.QUORATE_HANDOVER_DATA) return;
+    try {
+      const expectedCount = sum(addresses.map((address) => this.counts.get(address) ?? 0));
+      const connections = await listConnections(addresses, expectedCount);
+      const lines = toLines(connections.slice(0, MAX_OFFERED_CONNECTIONS));
+      if (!call.signal.aborted) write(call, lines && `${FINAL_HEADING}\n${lines}`);
+    } catch (error) {
+      call.log(`cannot record the connections: ${errorSummary(error)}`);
+    }
+  }
+
   /** An unmanaged address can leave without a stop. This node's empty list would then replace that of its holder. */
   private forgetAbsent(): void {
     const present = new Set(new Network().addresses.map(({ address }) => address));
@@ -83,12 +103,15 @@ export class ConnectionRecorder {
 
   private async listLasting(addresses: readonly Address[]): Promise<ConnectionsByAddress> {
     const seen = new Set<Connection>();
+    const counts = new Map<Address, number>();
     const lasting: ConnectionsByAddress = new Map();
     await scanConnectionsInThread(addresses, (address, connection) => {
       seen.add(connection);
+      counts.set(address, (counts.get(address) ?? 0) + 1);
       if (this.seen.delete(connection)) append(lasting, address, connection);
     });
     this.seen = seen;
+    this.counts = counts;
     return shareLimit(lasting, MAX_OFFERED_CONNECTIONS);
   }
 
@@ -112,28 +135,6 @@ export class ConnectionRecorder {
 }
 
 export const RECORDER = new ConnectionRecorder();
-
-/**
- * Records the connections of any age. Never rejects, because the addresses work without this data.
- *
- * Call after the addresses have been removed, so that the list is complete. This node must not reset the clients
- * itself: they would reconnect before the next holder answers, and then wait a second to repeat their SYN.
- */
-export async function recordAllConnections(call: AgentCall, addresses: readonly Address[]): Promise<void> {
-  if (!call.environment.QUORATE_HANDOVER_DATA) return;
-  try {
-    const lines = linesOf(await listForStops(addresses), addresses);
-    write(call, lines && `${FINAL_HEADING}\n${lines}`);
-  } catch (error) {
-    call.log(`cannot record the connections: ${errorSummary(error)}`);
-  }
-}
-
-const listForStops = batched((requests: readonly (readonly Address[])[]) => {
-  const connections: ConnectionsByAddress = new Map();
-  scanConnections(requests.flat(), (address, connection) => append(connections, address, connection));
-  return shareLimit(connections, MAX_OFFERED_CONNECTIONS);
-});
 
 /** Resets the connections that the previous holder has recorded, in the background. Never throws. */
 export function resetRecordedClients(call: AgentCall): void {
@@ -160,8 +161,11 @@ function shareLimit(connections: ConnectionsByAddress, limit: number): Connectio
 }
 
 function linesOf(connections: ConnectionsByAddress, addresses: readonly Address[]): string {
-  const lists = addresses.map((address) => connections.get(address) ?? []);
-  return lists.map((list) => (list.length > 0 ? `${list.join("\n")}\n` : "")).join("");
+  return addresses.map((address) => toLines(connections.get(address) ?? [])).join("");
+}
+
+function toLines(connections: readonly Connection[]): string {
+  return connections.length > 0 ? `${connections.join("\n")}\n` : "";
 }
 
 /** Splitting a long list at once would delay the starts of other addresses. */

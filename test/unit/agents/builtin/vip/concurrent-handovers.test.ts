@@ -1,6 +1,7 @@
 /** Resources share `nft` and the polls of their drains, and one that hangs or fails does not affect the others. */
 import assert from "node:assert/strict";
-import { existsSync, writeFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { existsSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
@@ -8,9 +9,11 @@ import { readIfPresent } from "../../../../../src/agents/builtin/agent.js";
 import { DrainFiles, readState } from "../../../../../src/agents/builtin/vip/handover/files.js";
 import { now } from "../../../../../src/agents/builtin/vip/handover/host.js";
 import { runNft } from "../../../../../src/agents/builtin/vip/handover/nft.js";
+import { NodeDrains } from "../../../../../src/agents/builtin/vip/handover/node-drains.js";
 import { DrainSupervisor } from "../../../../../src/agents/builtin/vip/handover/supervisor.js";
 import { VipAgent } from "../../../../../src/agents/builtin/vip/vip-agent.js";
 import { type HandoverState, IDLE } from "../../../../../src/core/handover/state.js";
+import { processStartTime } from "../../../../../src/linux/process-start-time.js";
 import { temporaryDirectory } from "../../../daemon/temporary-directory.js";
 import { agentCall } from "../agent-call.js";
 import { fakeKernel } from "./fake-kernel.js";
@@ -33,6 +36,7 @@ function setUp(context: TestContext) {
   const files = new DrainFiles(directory);
   return {
     files,
+    environment,
     supervisor: new DrainSupervisor(files, environment),
     load: (script: string, signal?: AbortSignal) => runNft(script, environment, signal),
     loaded: () => readIfPresent(join(directory, "nft.log")),
@@ -99,6 +103,43 @@ test("a poll drops its decision if an action has run since it read the state", a
   action?.release();
   await supervisor.poll(noFlags);
   assert.deepEqual(stateOf("web"), EXPIRED);
+});
+
+test("an action ends a poll of its own process that hangs, and gets the lock", async (context) => {
+  fakeKernel(context, ["198.18.0.100/24 q-front"]);
+  const { files, environment, save, untilHanging } = setUp(context);
+  const call = agentCall("migrate_to", { ip: "198.18.0.100" });
+  const forward = { id: "hang", address: "198.18.0.100", nic: "q-front", nextHop: "198.18.0.1", connections: [] };
+  save(call.instance, { ...IDLE, forwards: [{ ...forward, deadline: now() + 600_000 }] });
+  context.mock.getter(DrainSupervisor.prototype, "isDraining", () => false);
+  const drains = new NodeDrains(files, environment);
+  drains.resumeAll();
+  await untilHanging();
+  await drains.whileLocked(call, async () => rmSync(files.path(call.instance, "handover")));
+  const lock = files.tryLock(call.instance);
+  assert.equal(lock?.generation, 2);
+  lock.release();
+  drains.close();
+});
+
+test("a drain process is killed only after it has stopped polling", async (context) => {
+  const { files, environment, save } = setUp(context);
+  const child = spawn("sleep", ["60"], { detached: true, stdio: "ignore" });
+  context.after(() => child.kill());
+  const lockFile = join(files.directory, "vip-drain.lock");
+  writeFileSync(lockFile, "");
+  writeFileSync(join(files.directory, "vip-drain.pid"), `${child.pid} ${processStartTime(child.pid ?? 0)}\n`);
+  save("web", EXPIRED);
+  const kill = context.mock.method(process, "kill", () => true);
+  context.mock.timers.enable({ apis: ["setTimeout"] });
+  new NodeDrains(files, environment).resumeAll();
+  for (let second = 1; second <= 30; second++) {
+    utimesSync(lockFile, second, second);
+    context.mock.timers.tick(1000);
+  }
+  assert.equal(kill.mock.callCount(), 0);
+  for (let second = 1; second <= 30; second++) context.mock.timers.tick(1000);
+  assert.deepEqual(kill.mock.calls[0]?.arguments, [-Number(child.pid), "SIGKILL"]);
 });
 
 test("the address of another resource is no next hop", async (context) => {

@@ -2,10 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { AgentCall, readIfPresent } from "../../../../../src/agents/builtin/agent.js";
-import {
-  ConnectionRecorder,
-  recordAllConnections,
-} from "../../../../../src/agents/builtin/vip/handover/recorded-connections.js";
+import { ConnectionRecorder } from "../../../../../src/agents/builtin/vip/handover/recorded-connections.js";
 import { AF_INET } from "../../../../../src/linux/inet.js";
 import { type Dump, NETLINK_SOCK_DIAG, NetlinkSocket, sharedSocket } from "../../../../../src/linux/netlink/socket.js";
 import { temporaryDirectory } from "../../../daemon/temporary-directory.js";
@@ -65,15 +62,24 @@ test("a round lists once for a hundred services, and records the connections tha
 });
 
 test("stops that fall together share one listing", async (context) => {
-  const { kernel, services, recorded } = setUp(context, Array(30).fill(3));
-  await Promise.all(services.map(({ call, addresses }) => recordAllConnections(call, addresses)));
+  const { kernel, recorder, services, recorded } = setUp(context, Array(30).fill(3));
+  await Promise.all(services.map(({ call, addresses }) => recorder.recordAll(call, addresses)));
   assert.deepEqual(recorded(), Array(30).fill(3));
   assert.equal(kernel.listings, 1);
 });
 
+test("the stop of a busy address delays no other", async (context) => {
+  const { recorder, services, recorded } = setUp(context, [2000, 3]);
+  await recorder.runRound();
+  context.mock.method(NetlinkSocket, "openInThread", () => new Promise(() => undefined));
+  const [, quiet] = services.map(({ call, addresses }) => recorder.recordAll(call, addresses));
+  await quiet;
+  assert.deepEqual(recorded(), [0, 3]);
+});
+
 test("the first round keeps the list of the previous daemon", async (context) => {
   const { recorder, services, recorded } = setUp(context, [3]);
-  for (const { call, addresses } of services) await recordAllConnections(call, addresses);
+  for (const { call, addresses } of services) await recorder.recordAll(call, addresses);
   await recorder.runRound();
   assert.deepEqual(recorded(), [3]);
 });

@@ -41,3 +41,13 @@ test("a difference counts once each node has confirmed it, even with clocks that
   assert.equal(attempt("standby", true), false, "the holder may have recovered too");
   assert.equal(attempt("holder", false), true);
 });
+
+test("an answer to a failure stays after the address has left, so that the result is not published again", () => {
+  const member = (state: "passing" | "failing", after: string[]) => {
+    const checks: CheckResults = { app: { state, since: 0, reason: publicText`test`, evidence: { series: 1, after } } };
+    return { ...NEW_NODE_STATUS, state: "member" as const, conditions: { ...NO_CONDITIONS, checks } };
+  };
+  const nodes = { a: member("failing", []), b: member("passing", ["a 1"]), c: member("passing", []) };
+  const failuresFor = (node: string) => peerSeries({ ...idleStatus([]), nodes }, node, "app", () => false).failing;
+  assert.deepEqual([failuresFor("b"), failuresFor("c")], [["a 1"], []]);
+});
