@@ -13,6 +13,8 @@ const FLAGS = [
   // The young generation would grow to 128 MiB in a busy process, and stay that large.
   "--semi-space-growth-factor=1",
   "--optimize-for-size",
+  // A parallel minor collection waits for its slowest helper, which on a busy machine costs more than it saves.
+  "--no-parallel-scavenge",
   // V8 would discard the code of a failover as unused, and compile it again while clients wait.
   "--no-flush-bytecode",
 ];

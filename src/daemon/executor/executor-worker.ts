@@ -5,10 +5,12 @@ import { DAEMON_UNIT } from "../../agents/systemd/job-order.js";
 import { SystemdScopes, setScopeMover } from "../../agents/systemd/scopes.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
 import type { AlertResult } from "../../core/alerts/failures.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import { closeDescriptorsOnExec } from "../../linux/process.js";
 import { unitOf } from "../../linux/programs.js";
+import { raiseThreadPriority } from "../../linux/scheduling.js";
 import { tryPorts } from "../address-probe/attempts.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
@@ -33,9 +35,14 @@ export type ExecutorEvents = Required<Omit<ExecutorCallbacks, "warn">> & {
   readonly alertFinished: (result: AlertResult) => void;
 };
 
+/** Clients wait for this thread during a move, so it goes before the other workers and the compiler's threads. */
+const NICE = -10;
+
 export function runExecutorWorker(): void {
   // A file that was open in the shell that started the daemon must not reach other users' programs.
   closeDescriptorsOnExec();
+  // The main process warns if the capability is missing.
+  unlessThrown(() => raiseThreadPriority(NICE));
   let executor: Executor;
   let tools: ToolProcess | undefined;
   let scopes: SystemdScopes | undefined;

@@ -5,7 +5,6 @@
  * exist now get the policy, so this must be called before any worker starts.
  */
 import { access } from "node:fs";
-import { setFlagsFromString } from "node:v8";
 import { errorSummary } from "../../core/model/invariant.js";
 import { lockProgramInMemory } from "../../linux/process.js";
 import { setRealtimePolicy } from "../../linux/scheduling.js";
@@ -21,8 +20,6 @@ const POOL_THREADS = 8;
 
 /** Returns a warning if the policy cannot be set, for example without root or CAP_SYS_NICE. */
 export function setRealtimePriority(): string | undefined {
-  // A parallel minor collection waits for its slowest helper, which on a busy machine costs more than it saves.
-  setFlagsFromString("--no-parallel-scavenge");
   startThreadPool();
   try {
     setRealtimePolicy(PRIORITY);

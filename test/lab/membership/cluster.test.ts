@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
+import { getPriority } from "node:os";
 import { test } from "node:test";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
@@ -81,6 +82,16 @@ await inLab(import.meta.url, () => {
       SCHED_RR,
       SCHED_OTHER,
     ]);
+  });
+
+  test("the executor has a raised priority, which its resources do not inherit", { skip: noRealTime }, async () => {
+    const processes = cluster.node(await servingNode()).machine.processes();
+    const niceValue = (program: RegExp) =>
+      getPriority(processes.find(({ command }) => program.test(command))?.pid ?? assert.fail(`${program} runs`));
+    // A daemon that was started with another priority keeps it.
+    const inherited = niceValue(/ipc-worker/);
+    assert.equal(niceValue(/executor-worker/), inherited === 0 ? -10 : inherited);
+    assert.equal(niceValue(/^\S+ \S*web-server\.js /), inherited);
   });
 
   test("the daemon's real-time threads have one priority, so none can starve another", {
