@@ -1,5 +1,3 @@
-/** `vip-drain DIRECTORY`: the drain process of the vip agent, with its connection to the local daemon. */
-import { setFlagsFromString } from "node:v8";
 import type { AttributeReading, AttributeStore } from "../../agents/builtin/vip/handover/attributes.js";
 import { runDrainProcess } from "../../agents/builtin/vip/handover/drain-process.js";
 import { ClusterClient } from "../../client/cluster-client.js";
@@ -11,8 +9,6 @@ import type { Request, Response } from "../../core/protocol/client-api.js";
 const TIMEOUT_MS: Millis = 10_000;
 
 export async function vipDrain([directory = ""]: readonly string[]): Promise<number> {
-  // Each poll decodes the state of the cluster, and V8 would keep growing its young generation for that garbage.
-  setFlagsFromString("--semi-space-growth-factor=1");
   const store = new DaemonAttributes();
   await runDrainProcess(directory, store).finally(() => store.close());
   return 0;
@@ -29,11 +25,13 @@ class DaemonAttributes implements AttributeStore {
     if (response?.kind !== "state" || response.state.dc === undefined) return { kind: "unavailable" };
     const { self, status } = response.state;
     const { [self]: own, ...others } = status.nodes;
+    // A lost node keeps its attributes, but forwards nothing.
+    const present = Object.values(others).filter(({ state, awaited }) => state !== "lost" || awaited !== undefined);
     return {
       kind: "read",
       self,
       own: own?.attributes ?? {},
-      others: Object.values(others).map((node) => node.attributes),
+      others: present.map((node) => node.attributes),
     };
   }
 

@@ -20,6 +20,7 @@ import { INFINITY } from "../../model/score.js";
 import type { Model } from "../compile/model.js";
 import { hasBetterBackend } from "../compile/soundness.js";
 import type { ServiceFault } from "../graph.js";
+import type { ObservedInstance } from "../observe/observation.js";
 import { activityOn, findSteps, instanceAt } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
 
@@ -74,9 +75,23 @@ export function failedDrains(model: Model, { steps }: Plan): Drain[] {
     };
     return model.settings.nodes
       .filter(({ attributes }) => attributes[HELD_CONNECTIONS_ATTRIBUTE + resource.id] !== undefined)
-      .filter(({ index: node }) => hasFailed(node) || (isRecovering && obstructs(node)))
+      .filter(
+        ({ index: node }) =>
+          hasFailed(node) || (isRecovering && obstructs(node)) || delaysTakeover(model, instance, node),
+      )
       .map(({ name }) => ({ resource: resource.id, node: name }));
   });
+}
+
+/**
+ * Returns whether the address has lost its holder, and the node could take over but for a proxy whose stop waits for the
+ * drain. Nothing forwards the connections any more, so they cannot finish.
+ */
+function delaysTakeover({ input, observation, served }: Model, address: ObservedInstance, node: number): boolean {
+  const hasHolder = address.active.some((activity) => !at(observation.nodes, activity.node).unclean);
+  if (hasHolder || address.migration || !input.quorate || !at(observation.nodes, node).available) return false;
+  const servers = served.flatMap((each) => (each.address === address ? each.servers : []));
+  return servers.some((server) => activityOn(server, node)?.pending === "stop");
 }
 
 /** Whether the check fails open, and no node is confirmed to be better. Clients would gain nothing by reconnecting. */
