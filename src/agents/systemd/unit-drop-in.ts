@@ -1,6 +1,7 @@
 /** Runtime drop-ins for the units that the cluster manages (systemd.unit(5)). Stopping a unit removes them. */
 import { mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { Millis } from "../../core/model/duration.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { runtimeUnitDirectory } from "./unit-name.js";
 
@@ -27,6 +28,18 @@ Before=quorate-resources.target
 `,
 };
 
+/** Returns the drop-in that gives a server this long to finish the connections of a drain. */
+export function drainTimeout(timeoutMs: Millis): DropIn {
+  return {
+    // The last name wins, and `systemctl edit` writes override.conf.
+    name: "zz-quorate-drain.conf",
+    content: `# The server is finishing the connections of an address that has moved away (quorated).
+[Service]
+TimeoutStopSec=${Math.ceil(timeoutMs / 1000)}
+`,
+  };
+}
+
 export function hasDropIn(unit: string, dropIn: DropIn): boolean {
   return readIfExists(dropInPath(unit, dropIn)) === dropIn.content;
 }
@@ -41,7 +54,7 @@ export function addDropIn(unit: string, dropIn: DropIn): void {
 
 /** Returns whether there were any. Throws file system errors. */
 export function removeDropIns(unit: string): boolean {
-  const files = [NO_RESTART, SHUTDOWN_ORDER].map((dropIn) => dropInPath(unit, dropIn));
+  const files = [NO_RESTART, SHUTDOWN_ORDER, drainTimeout(0)].map((dropIn) => dropInPath(unit, dropIn));
   if (files.every((file) => readIfExists(file) === undefined)) return false;
   for (const file of files) rmSync(file, { force: true });
   // The directory may contain other drop-ins.

@@ -29,7 +29,7 @@ import {
 } from "../processes.js";
 import { runProgram, SAFE_FILE, safeFile } from "../programs.js";
 import { listDrainedAddresses } from "../vip/handover/routes.js";
-import { listSockets } from "../vip/handover/sockets.js";
+import { remoteSocketQuery } from "../vip/handover/sockets.js";
 import { statFile } from "./files.js";
 import { errorIn, programNames, type Server, trySaveState } from "./server.js";
 
@@ -319,9 +319,11 @@ export class Shutdown {
   async flushSockets(): Promise<void> {
     const { call } = this.server;
     if (!this.hasFinishedRequests) return;
-    await waitWhileDraining(call, this.drainDeadline, areSocketsFlushed).catch((error) => {
-      call.log(`cannot wait for the last responses: ${errorSummary(error)}`);
-    });
+    await waitWhileDraining(call, this.drainDeadline, (addresses) => this.areSocketsFlushed(addresses)).catch(
+      (error) => {
+        call.log(`cannot wait for the last responses: ${errorSummary(error)}`);
+      },
+    );
   }
 
   /** Ends the processes that are left. */
@@ -343,6 +345,7 @@ export class Shutdown {
     const deadline = Math.min(this.drainDeadline, performance.now() + GRACEFUL_STOP_MS);
     const hasEnded = async () => (await this.state()) !== "running";
     await waitUntil(call, SIGNAL_HANDLER_MS, async () => handlesSignal(this.main.pid, kind.stopSignal) || hasEnded());
+    trySaveState(call, "stopping", identify(this.main));
     while (performance.now() < deadline && !(await hasEnded())) {
       this.signalIfAlive(kind.stopSignal);
       await waitUntil(call, Math.min(STOP_SIGNAL_INTERVAL_MS, deadline - performance.now()), hasEnded);
@@ -359,11 +362,22 @@ export class Shutdown {
       throw failure(`${name} has survived SIGKILL: inspect it with 'ps -eo pid,pgid,stat,wchan,args'`);
   }
 
+  /** The sockets of other services do not count, unless this server's ports are unknown. */
+  private areSocketsFlushed(addresses: readonly string[]): boolean {
+    const ports = this.listenerPorts();
+    const query = remoteSocketQuery(addresses, FLUSHING_STATES);
+    return listTcpSockets(ports.length > 0 ? { ...query, ports } : query).length === 0;
+  }
+
+  private listenerPorts() {
+    return this.server.kind.listeners(this.configuration).map((listener) => listener.ports);
+  }
+
   /** Closing the listeners is the first step of a graceful stop. */
   private ignoresStop(): boolean {
     const { kind } = this.server;
     if (kind.delaysStop?.(this.configuration)) return false;
-    const ports = kind.listeners(this.configuration).map((listener) => listener.ports);
+    const ports = this.listenerPorts();
     const rootListeners = listTcpSockets({ states: ["listening"], ports, maxPerUser: 0 });
     if (rootListeners.length === 0) return false;
     const survivors = this.survivors();
@@ -400,9 +414,12 @@ export class Shutdown {
   }
 }
 
-function areSocketsFlushed(addresses: readonly string[]): boolean {
-  return listSockets(addresses, FLUSHING_STATES).connections.length === 0;
+/** Returns whether a stop has asked this process to exit. The stop ends with the daemon, but the process may drain for minutes. */
+export function wasAskedToStop({ call }: Server, main: ServerProcess): boolean {
+  return call.loadState("stopping") === identify(main);
 }
+
+const identify = ({ pid, startTicks }: ServerProcess) => `${pid} ${startTicks}`;
 
 /** Waits until `isDone`, the deadline, or the end of this node's last drain. */
 async function waitWhileDraining(

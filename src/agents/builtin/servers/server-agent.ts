@@ -28,7 +28,7 @@ import {
   reloadConfiguration,
   seesFiles,
 } from "./configuration.js";
-import { isRecovery, listWorkers } from "./control.js";
+import { isRecovery, listWorkers, wasAskedToStop } from "./control.js";
 import { DIRECT_RUNNER } from "./direct-runner.js";
 import { advisory, canAccess } from "./files.js";
 import { outlastsStop } from "./found-units.js";
@@ -157,6 +157,7 @@ export class ServerAgent implements BuiltInAgent {
       });
     kind.close?.();
     await runner.stop(server, configuration);
+    call.tryTo("forget the stop", () => call.clearState("stopping"));
     call.publishAttributes({});
   }
 
@@ -200,6 +201,11 @@ export class ServerAgent implements BuiltInAgent {
       if (!main) throw new AgentFailure(OcfRc.notRunning, isRecurring(server) ? "the main process has exited" : "");
       await this.watch(server, main);
       refuseSuspended(main);
+      if (wasAskedToStop(server, main)) {
+        // After a probe, the cluster repeats a stop that it still wants, and the drain continues.
+        if (call.isProbe) return;
+        throw failure(`${main.name} accepts no connections, because a stop was interrupted`);
+      }
       if (call.isProbe) await this.adopt(server, main);
       else if (server.unit) await advisory(call, "look for a reload", this.configuration.followLoad(server, main));
       await this.check(inspect(server, main, await this.configuration.activeText(server), level));

@@ -8,7 +8,7 @@ import { OcfRc } from "../../../core/model/ocf.js";
 import { ServiceStop, type StopResult } from "../../systemd/service-stop.js";
 import { BusFailure } from "../../systemd/systemd-bus.js";
 import { TimeLimit } from "../../systemd/time-limit.js";
-import { addDropIn, hasDropIn, removeDropIns, SHUTDOWN_ORDER } from "../../systemd/unit-drop-in.js";
+import { addDropIn, drainTimeout, hasDropIn, removeDropIns, SHUTDOWN_ORDER } from "../../systemd/unit-drop-in.js";
 import { whyUnstoppable } from "../../systemd/unit-hazards.js";
 import { startEnabledTriggers, UnitGraph } from "../../systemd/unit-parts.js";
 import type { SystemdUnits, UnitSummary } from "../../systemd/units.js";
@@ -48,6 +48,8 @@ const EXIT_NOTICE_MS: Millis = 1000;
 const RELEASE_MS: Millis = 10_000;
 /** The part of the timeout that a wait for a drain leaves, so that the stop cannot time out. */
 const STOP_RESERVE_MS: Millis = 5000;
+/** Most stops end within this time, and are spared a daemon-reload. */
+const QUICK_STOP_MS: Millis = 1000;
 const RUNNING = ["active", "reloading", "refreshing"];
 const STOPPED = ["inactive", "failed"];
 /** The substates of a unit whose server has exited, and that only runs ExecStopPost= (systemd.service(5)). */
@@ -167,7 +169,9 @@ export class UnitRunner implements ServerRunner {
     if (!findSavedMain(server)) await this.awaitRestart(call, call.remainingMs / 2);
     const main = await this.findMain(server);
     const shutdown = main && new Shutdown(server, main, configuration);
+    const timer = setTimeout(() => this.extendStopTimeout(call).catch(report), QUICK_STOP_MS);
     await shutdown?.finishRequests();
+    clearTimeout(timer);
     const job = this.runJob(call, (limit) => new ServiceStop(this.systemd, [], limit).run(name)).catch(report);
     await (shutdown ? shutdown.terminate() : killOrphans(server));
     const result = await job;
@@ -186,6 +190,14 @@ export class UnitRunner implements ServerRunner {
     if (isPackageRemoval(call)) await this.finishDrain(server, configuration).catch(report);
     forgetServer(call);
     call.setExitReason(`${this.unit.name} keeps running, as it did before the cluster adopted it`);
+  }
+
+  /** HAProxy tells systemd that it is stopping, and would be killed after the unit's TimeoutStopSec (sd_notify(3)). */
+  private async extendStopTimeout(call: AgentCall): Promise<void> {
+    const { name } = this.unit;
+    if (listDrainedAddresses().length === 0 || (await this.summary(call)).active !== "deactivating") return;
+    addDropIn(name, drainTimeout(call.remainingMs));
+    await askSystemd(call, (deadline) => this.systemd.reloadIfNeeded(name, deadline));
   }
 
   /** A purge would cut the connections of a drain. A reload makes the server close each one after its current request. */

@@ -58,7 +58,12 @@ export const EVERYDAY_CASES: Cases = {
     await pair.crm("--wait resource cleanup");
   },
 
-  "a standby keeps a long connection, and then stops the unit": (pair, holder) => drainAndReturn(pair, holder),
+  async "a standby keeps a long connection beyond TimeoutStopSec, and then stops the unit"(pair, holder) {
+    await pair.withDropIn(holder, "TimeoutStopSec=5", async () => {
+      await drainAndReturn(pair, holder);
+      assert.match(await holder.sh(`systemctl show --property TimeoutStopUSec ${pair.unit}`), /=5s$/m);
+    });
+  },
 };
 
 export const OCCASIONAL_CASES: Cases = {
@@ -102,6 +107,18 @@ export const OCCASIONAL_CASES: Cases = {
       await pair.waitUntilHealthy();
     });
     assert.deepEqual(await pair.mainPids(), pids);
+  },
+
+  async "a draining proxy is restarted if the daemon dies after the standby has ended"(pair, holder) {
+    const interruptStop = async () => {
+      await pair.crm(`node standby ${holder.name}`);
+      await pair.expectOutput(holder, "ss -Hltn sport = 80 | wc -l", /^0/);
+      await pair.crm(`node online ${holder.name}`);
+      await holder.sh("systemctl kill --kill-whom=main --signal=KILL quorated");
+      await pair.expectOutput(holder, "ss -Hltn sport = 80 | wc -l", /^[1-9]/);
+    };
+    await assert.rejects(pair.withLongConnection(interruptStop), /the long connection was closed/);
+    await pair.crm("--wait resource cleanup");
   },
 
   async "a reboot of the holder fails no request, and the unit starts only once"(pair, holder) {

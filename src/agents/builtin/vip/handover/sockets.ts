@@ -24,10 +24,10 @@ export interface Sockets {
   readonly connecting: readonly Address[];
 }
 
-export function listSockets(addresses: readonly Address[], states: readonly TcpState[] = OPEN_STATES): Sockets {
+export function listSockets(addresses: readonly Address[]): Sockets {
   const connections: Connection[] = [];
   const connecting: Address[] = [];
-  for (const { state, local, peer } of socketsOn(addresses, states)) {
+  for (const { state, local, peer } of socketsOn(addresses, OPEN_STATES)) {
     if (state !== "syn-sent") connections.push(formatConnection(local, peer));
     else connecting.push(local.address);
   }
