@@ -2,7 +2,7 @@
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { buildStatusModel } from "../../status/model.js";
-import { type Drain, describeDrain, listDrains } from "../../status/resources/drains.js";
+import { type Drain, listDrains, summarizeDrains } from "../../status/resources/drains.js";
 import type { SessionServices } from "./session-services.js";
 
 /** The drains on nodes where a stop is running, and so may be waiting for them. */
@@ -16,16 +16,18 @@ export function awaitedDrains(state: ClusterState): Drain[] {
 
 /** Returns a function that prints each change of these drains. Call it with every state. */
 export function drainReporter(session: Pick<SessionServices, "info">): (state: ClusterState) => void {
-  const printed = new Map<string, string>();
+  let printed: readonly string[] = [];
+  const advised = new Set<string>();
   return (state) => {
-    for (const drain of awaitedDrains(state)) {
-      const key = `${drain.node} ${drain.address}`;
-      const text = describeDrain(drain);
-      if (printed.get(key) !== text) session.info(text);
-      if (!printed.has(key))
-        session.info(`to close them sooner, run: crm resource param ${drain.address} set drain_timeout SECONDS`);
-      printed.set(key, text);
-    }
+    const drains = awaitedDrains(state);
+    const lines = summarizeDrains(drains);
+    for (const line of lines) if (!printed.includes(line)) session.info(line);
+    printed = lines;
+    const [first, ...others] = drains.map(({ address }) => address).filter((address) => !advised.has(address));
+    if (!first) return;
+    const subject = others.length > 0 ? "RESOURCE" : first;
+    session.info(`to close them sooner, run: crm resource param ${subject} set drain_timeout SECONDS`);
+    for (const { address } of drains) advised.add(address);
   };
 }
 

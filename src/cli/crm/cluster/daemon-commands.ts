@@ -17,7 +17,7 @@ import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { bundledRuntime } from "../../common/installation.js";
 import { splitLines } from "../../common/output.js";
-import { followShutdown } from "../../operations/drain-progress.js";
+import { drainReporter, followShutdown } from "../../operations/drain-progress.js";
 import { stateWithFreshReadiness } from "../../operations/readiness.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth, type LocalHealth } from "./health.js";
@@ -148,6 +148,8 @@ async function restart({ session }: Invocation, service: Service): Promise<void>
   if (before) {
     await requireSafeRestart(session, before);
     session.info("announcing the restart to the cluster");
+    // The DC grants the restart only after the running stops, which wait for their drains.
+    drainReporter(session)(before);
   }
   await exitDaemonForRestart();
   await service.start((message) => session.info(message));

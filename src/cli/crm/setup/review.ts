@@ -80,8 +80,11 @@ function waitUntilSettled(
   });
 }
 
-/** Also counts what a verdict ignores: first monitors, which report the backends, and stops, even of deleted resources. */
-function describeOwnActivity(state: ClusterState, ids: readonly ResourceId[]): string | undefined {
+/**
+ * Returns the cluster's activity while it concerns these resources, or else undefined. Also counts what a verdict ignores:
+ * first monitors, which report the backends, and stops, even of deleted resources.
+ */
+export function describeOwnActivity(state: ClusterState, ids: readonly ResourceId[]): string | undefined {
   const activity = describeActivity(state);
   if (!activity) return undefined;
   const run = runScheduler(inputWithSecrets(state, Date.now()));

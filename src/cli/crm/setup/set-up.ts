@@ -15,7 +15,7 @@ import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { makeChange } from "../../operations/changes/change.js";
 import { describeChanges } from "../../operations/changes/plan-text.js";
-import { waitUntilIdle } from "../../operations/changes/wait.js";
+import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireValid } from "../../operations/configuration-issues.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { requireNode, requireSetup } from "../../operations/object-names.js";
@@ -25,7 +25,7 @@ import { recordUnitListener, withListenerUsers } from "./listener-users.js";
 import { describeSetupMode } from "./mode.js";
 import { readOptions } from "./options.js";
 import { reportResult } from "./result.js";
-import { reviewSetups } from "./review.js";
+import { describeOwnActivity, reviewSetups } from "./review.js";
 import { Steps, section } from "./steps.js";
 
 const CONFIRMATION = { question: "Do you want to apply this plan", hasShownChanges: true, requiresPassingChecks: true };
@@ -91,7 +91,7 @@ export async function remove(call: Invocation): Promise<number> {
   const steps = await approve(call, state, configuration, ids);
   if (paths.length > 0) await steps.request({ kind: "unregister-files", paths, comment: call.line });
   await steps.configure((latest) => removeSetup(latest, name));
-  await waitUntilIdle(session);
+  await waitUntilQuiet(session, (latest) => describeOwnActivity(latest, ids));
   session.print([`Removed ${name}.`]);
   return ExitCode.ok;
 }
