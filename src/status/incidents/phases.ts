@@ -98,7 +98,11 @@ export function timedActions(group: EntryGroup): TimedAction[] {
       const instance = actions[onTarget.find(isAnswered) ?? onTarget[0] ?? -1]?.resource;
       // A later transition can dispatch an operation again, or replace it. A replaced one reports no result.
       const last = onTarget.findLast(isAnswered) ?? Number.POSITIVE_INFINITY;
-      const ended = onTarget.filter((index) => index <= last && at(actions, index).resource === instance);
+      // Each transition numbers the instances of an anonymous clone anew, and their results have no number.
+      const isAnonymous = primitiveId(event.resource) === event.resource;
+      const ended = onTarget.filter(
+        (index) => index <= last && (isAnonymous || at(actions, index).resource === instance),
+      );
       for (const index of ended) {
         const state = !isAnswered(index) ? "interrupted" : isFailedOperation(event) ? "failed" : "done";
         if (at(actions, index).state === "running" || isAnswered(index))

@@ -1,6 +1,7 @@
 /** The verdict of the overview: the assessment of the services in two sentences, and the problems. */
 
 import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
+import { groupBy } from "../../core/model/collections.js";
 import { fullText } from "../../core/scheduler/explain/context.js";
 import { explainState } from "../../core/scheduler/explain/explain.js";
 import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
@@ -48,10 +49,17 @@ function serviceVerdict(
   if (known.length > 0) {
     const addresses = new Map(rows.map(({ id, address }) => [id, address]));
     const label = (id: string) => (addresses.get(id) ? `${id} (${addresses.get(id)})` : id);
-    const faults = known.flatMap((each) => each.faults);
+    // The check of one service does not explain the outage of another.
+    const hasFailingCheck = ({ faults }: Assessment[number]) => faults.some(({ kind }) => kind === "check");
+    const causes = [...groupBy(known, hasFailingCheck).values()].map((group) =>
+      describeFaults(
+        group.flatMap((each) => each.faults),
+        label,
+      ),
+    );
     const isTotal = essential.every((each) => each.kind !== "main" || each.state === "down" || each.nodes.length === 0);
     const outage = isTotal ? "Down" : "Partly down";
-    const text = `${known.every((each) => each.state === "starting") ? "Starting" : outage}: ${describeFaults(faults, label)}`;
+    const text = `${known.every((each) => each.state === "starting") ? "Starting" : outage}: ${causes.filter(Boolean).join("; ")}`;
     return { state: isTotal ? "down" : "degraded", tone: "bad", text };
   }
   const running = services.filter(({ state }) => state === "up" || state === "not monitored");

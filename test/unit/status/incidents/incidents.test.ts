@@ -4,7 +4,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JournalEntry } from "../../../../src/core/journal/entry.js";
+import type { EntryGroup } from "../../../../src/status/incidents/incident.js";
 import { findIncidents, type Incident } from "../../../../src/status/incidents/incidents.js";
+import { timedActions } from "../../../../src/status/incidents/phases.js";
 import { worldAfter } from "../../core/node/simulated-cluster.js";
 
 const FENCE = "primitive fence-all stonith:fence_sim";
@@ -127,6 +129,20 @@ test("a move is a planned change, and a command that moves nothing is no inciden
 test("the operations of clone instances end", () => {
   const [incident] = incidentsAfter([FENCE, ...PROXIES], "crm node standby gamma", "run until=idle");
   assert.deepEqual(timeline(incident), ["0-1 Stop proxy on gamma: done"]);
+});
+
+test("a start ends even if the next transition has renumbered its instance", () => {
+  const start = { operation: "start", interval: 0, node: "alpha" };
+  const events = [
+    ...["proxy:2", "proxy:0"].map((resource) => ({ kind: "ordered", actions: [{ ...start, resource }] })),
+    { kind: "operation", ...start, resource: "proxy", outcome: "complete", rc: 0, expectedRc: 0 },
+  ];
+  const entries = events.map((event, time) => ({ id: { view: { epoch: 1, node: "alpha" } }, time, event }));
+  const actions = timedActions({ entries } as unknown as EntryGroup);
+  assert.deepEqual(
+    actions.map(({ state }) => state),
+    ["done", "done"],
+  );
 });
 
 test("a rollout has a phase for validation and for each node, and names the step that failed", () => {

@@ -14,10 +14,11 @@ import { parseSetup } from "../../../../src/formats/setups/options.js";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
 import { statusJson } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
+import { buildOverview } from "../../../../src/status/overview/overview.js";
 import { plainText } from "../../../../src/status/text/lines.js";
 import { serviceLines } from "../../../../src/status/text/service-lines.js";
 import { applyState, newLiveModel } from "../../../../src/tui/model.js";
-import { clusterState, member, NOW, running, stopped } from "../cluster-states.js";
+import { clusterState, member, NOW, running, stopped, VIP } from "../cluster-states.js";
 
 const NAMES = [..."abcdefgh"];
 const CONFIGURATION = NAMES.map((name, index) =>
@@ -95,4 +96,11 @@ test("resources in maintenance share a line", () => {
   const resources = CONFIGURATION.resources.map((each) => ({ ...each, meta: optionsOf({ maintenance: "true" }) }));
   const text = linesWith(/is in maintenance/, cluster({}, {}, { ...CONFIGURATION, resources })).join("\n");
   assert.match(text, /^.*; likewise .* and 13 more$/);
+});
+
+test("the check of one service is not given as the cause of another's outage", () => {
+  const configuration = { ...CONFIGURATION, resources: [{ ...VIP, id: "other" }, ...CONFIGURATION.resources] };
+  const state = cluster({ lb1: "g", lb2: "g", lb3: "g" });
+  const model = buildStatusModel({ ...state, revision: { ...state.revision, configuration } }, NOW);
+  assert.match(buildOverview(model).verdict.service.text, /other.* not running; check g-check fails/);
 });
