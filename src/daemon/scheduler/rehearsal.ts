@@ -6,6 +6,7 @@
  */
 import type { Configuration } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
+import { areIdentical } from "../../core/model/records.js";
 import type { ScheduleInput } from "../../core/scheduler/input.js";
 
 /** Keeps the run out of the transition that follows a change. */
@@ -18,14 +19,16 @@ export interface RehearsalHost {
 }
 
 export class SchedulerRehearsal {
-  private configuration: Configuration | undefined;
+  private parts: readonly unknown[] = [];
   private timer: NodeJS.Timeout | undefined;
 
   constructor(private readonly host: RehearsalHost) {}
 
-  update(configuration: Configuration): void {
-    if (configuration === this.configuration) return;
-    this.configuration = configuration;
+  /** A standby changes only the nodes. It leaves the scheduler's caches valid, and its moves need the processor. */
+  update({ nodes: _nodes, ...rest }: Configuration): void {
+    const parts = Object.values(rest);
+    if (areIdentical(parts, this.parts)) return;
+    this.parts = parts;
     clearTimeout(this.timer);
     this.timer = setTimeout(() => {
       const input = this.host.input();
