@@ -71,7 +71,7 @@ export class Keepalived implements Stack {
 
   /** keepalived cannot move to a given node: the one with the next priority takes over. */
   async move(from: Machine): Promise<void> {
-    from.signalByPidFile("/run/keepalived.pid", "SIGTERM");
+    from.signalByName("keepalived", "SIGTERM");
   }
 
   killDaemon(machine: Machine): void {
