@@ -56,7 +56,10 @@ function withinHandoverLimit(transition: Transition, ready: readonly Action[]): 
   const waiting = ready.filter((action) => isHandover(action) && action.operation === "migrate_to");
   if (waiting.length === 0) return ready;
   const begun = [...runningActions(transition), ...ready].filter(isHandover).length - waiting.length;
-  const held = new Set(waiting.slice(Math.max(0, MAX_CONCURRENT_HANDOVERS - begun)));
+  // Filling each free place at once would split the waves into ever smaller ones, and only a wave shares its work.
+  const room = MAX_CONCURRENT_HANDOVERS - begun;
+  const beginsWave = room > begun || room >= waiting.length;
+  const held = new Set(waiting.slice(beginsWave ? room : 0));
   return ready.filter((action) => !held.has(action));
 }
 

@@ -60,6 +60,15 @@ test("a standby moves the addresses in waves, whose results share broadcasts", (
   assert.ok(broadcasts.length < 40, `${broadcasts.length} broadcasts for 80 operations`);
 });
 
+test("handovers that end one by one do not split the next wave, and a slow one does not hold it back", () => {
+  const delays = numbers(16).map(
+    (index) => `op-slow vip${index} migrate_from takes=${index === 0 ? 9000 : 50 * index}ms`,
+  );
+  const configuration = numbers(25).flatMap((index) => address(index, "b"));
+  const steps = stepsOf("a b c", configuration, [...delays, "attribute b standby on", "run for=3s"]);
+  assert.deepEqual(steps.map((effects) => countRuns(effects, "migrate_to")).filter(Boolean), [16, 9]);
+});
+
 test("peers confirm only the failures of the checks whose addresses must move", () => {
   const faults = ["health alive0 fails b", "health alive1 fails b", "run for=5s"];
   const effects = stepsOf("a b c", [...checkedAddress(0, "b"), ...checkedAddress(1, "c")], faults).flat();

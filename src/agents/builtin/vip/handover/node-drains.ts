@@ -17,8 +17,8 @@ const FIRST_CHECK_MS: Millis = 500;
 /** The pause between two waves of a large move grows with their size. */
 const PAUSE_PER_HANDOVER_MS: Millis = 200;
 const MAX_PAUSE_MS: Millis = 2000;
-/** Far less than the other side waits for a report (core/handover/drain.ts). */
-const MAX_POSTPONEMENT_MS: Millis = 10_000;
+/** Half of the time that the other side waits for a report (core/handover/drain.ts). */
+const MAX_POSTPONEMENT_MS: Millis = 15_000;
 /** Limits the cost of a process that keeps crashing. */
 const MIN_RESTART_MS: Millis = 3000;
 /** A drain process that keeps a resource locked for longer is frozen, or waits for an `nft` that hangs. */
