@@ -7,7 +7,7 @@ import type { Configuration } from "../cib/configuration.js";
 
 type PlainObject = Readonly<Record<string, unknown>>;
 
-/** The values of `model` that differ in `readBack`, by dotted path. Normally there are none. */
+/** Returns the values of `model` that differ in `readBack`, by dotted path. Normally there are none. */
 export function valuesLostInCib(model: Configuration, readBack: Configuration): ReadonlyMap<string, unknown> {
   const lostValues = new Map<string, unknown>();
   const { xmlNotes: _, ...effective } = model;
@@ -38,12 +38,15 @@ function collectDifferences(
   }
 }
 
-/** An absent list or record is the same as an empty one. */
+/** Returns whether the value is a list, a record or absent. An absent list or record is the same as an empty one. */
 function isContainer(value: unknown): value is PlainObject | undefined {
   return value === undefined || typeof value === "object";
 }
 
-/** A single set without a rule is read back without its id and score, and means the same. */
+/**
+ * Returns the values of a list that has a single set without a rule, and anything else unchanged. Such a set is read
+ * back without its id and score, and means the same.
+ */
 function normalize(fields: PlainObject): PlainObject {
   const isSingleSet = Array.isArray(fields) && fields.length === 1 && fields[0]?.values && !fields[0].rule;
   return isSingleSet ? fields[0].values : fields;

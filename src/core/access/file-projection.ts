@@ -9,7 +9,9 @@ import { mapValues, pick } from "../model/records.js";
 /** Filters text that can quote a validator, and so a file. */
 type OutputFilter = (text: string) => PublicText;
 
-/** `visible` is the configuration that the reader sees. */
+/**
+ * Returns the managed files as a restricted reader may see them. `visible` is the configuration that the reader sees.
+ */
 export function projectFiles(files: ManagedFiles, visible: Configuration, output: OutputFilter): Public<ManagedFiles> {
   const ids = new Set(allResources(visible).map(({ id }) => id));
   const results = files.results.map((result) => ({

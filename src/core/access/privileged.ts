@@ -119,7 +119,10 @@ function settingsAt(chain: Chain, attributeAccess: AttributeAccess): readonly Se
   return [{ name: `${name} of ${describeOwner(chain.slice(0, -2))}`, content, chain, delegable }];
 }
 
-/** The access needed to change the option at the end of `chain`. An unknown one is privileged, because agents receive it. */
+/**
+ * Returns the access needed to change the option at the end of `chain`. An unknown one is privileged, because agents
+ * receive it.
+ */
 function optionAccess(chain: Chain): OptionSpec["delegable"] {
   const [owner, set, pair] = chain.slice(-3);
   const lookUp = (table: readonly OptionSpec[]) => findOption(table, pair?.attributes.name ?? "")?.delegable;
@@ -139,7 +142,7 @@ function describeOwner(chain: Chain): string {
   return tag === "crm_config" ? "the cluster" : (attributes.id ?? tag);
 }
 
-/** Whether an element is privileged as a whole. */
+/** Returns whether an element is privileged as a whole. */
 function isPrivilegedElement(element: CibElement): boolean {
   const { tag, attributes } = element;
   const { id = "", rsc } = attributes;
@@ -151,7 +154,10 @@ function isPrivilegedElement(element: CibElement): boolean {
   return (tag === "rsc_location" && rsc === undefined) || limitsProbes(element) || readsResource(element);
 }
 
-/** Whoever can change the path, a variable or a recipient of an alert can act as its user. */
+/**
+ * Returns whether the alert runs as a user other than the default. Anyone who can change the path, a variable or a
+ * recipient of an alert can act as its user.
+ */
 function namesUser(alert: CibElement): boolean {
   return alert.children
     .filter(({ tag }) => tag === "meta_attributes")
@@ -159,12 +165,18 @@ function namesUser(alert: CibElement): boolean {
     .some(({ attributes }) => attributes.name === "user" && attributes.value !== ALERT_USER);
 }
 
-/** The cluster does not notice a resource that is active where it does not probe. */
+/**
+ * Returns whether a location constraint turns off probes on some nodes. The cluster does not notice a resource that is
+ * active where it does not probe.
+ */
 function limitsProbes({ attributes }: CibElement): boolean {
   return (attributes["resource-discovery"] ?? "always") !== "always";
 }
 
-/** The placement shows the result of a comparison, so a user who controls one side can read the other. */
+/**
+ * Returns whether a rule in the element compares with a parameter or meta-attribute of a resource. The placement shows
+ * the result of a comparison, so a user who controls one side can read the other.
+ */
 function readsResource({ attributes, children }: CibElement): boolean {
   return (attributes["value-source"] ?? "literal") !== "literal" || children.some(readsResource);
 }
@@ -176,7 +188,10 @@ type AttributeAccess = (name: string, lifetime?: "transient") => OptionSpec["del
 /** Fencing and shutdown requests, promotion scores, and the cluster's own records. Health only repels resources. */
 const RESERVED_ATTRIBUTE = /^(terminate$|shutdown$|master-|#(?!health))/;
 
-/** Administrators invent most node attributes, so these are delegable unless the cluster gives them a meaning. */
+/**
+ * Returns a function that gives the access needed to change a node attribute. Administrators invent most node
+ * attributes, so these are delegable unless the cluster gives them a meaning.
+ */
 function nodeAttributeAccess(chains: readonly Chain[]): AttributeAccess {
   const tests = chains.filter((chain) => testedAttributes(chain).length > 0);
   const switches = [...new Set(tests.filter(isSwitch).flatMap(testedAttributes))].map(attributePattern);
@@ -189,7 +204,7 @@ function nodeAttributeAccess(chains: readonly Chain[]): AttributeAccess {
   };
 }
 
-/** Whether a test of a node attribute in this element does more than steer the placement. */
+/** Returns whether a test of a node attribute in this element does more than steer the placement. */
 function isSwitch(chain: Chain): boolean {
   const location = chain.find(({ tag }) => tag === "rsc_location");
   if (location) return limitsProbes(location) || readsResource(location);
@@ -221,7 +236,10 @@ function testedAttributes(chain: Chain): readonly string[] {
   return [...names, tag === "expression" ? attributes.attribute : undefined].flatMap((name) => name ?? []);
 }
 
-/** `%0` to `%9` stand for parts of a resource's id. Matches anything between the first and the last of them. */
+/**
+ * Returns a predicate for the attribute names that `tested` may stand for. `%0` to `%9` stand for parts of a resource's
+ * id. Matches anything between the first and the last of them.
+ */
 function attributePattern(tested: string): (name: string) => boolean {
   const [prefix = "", ...rest] = tested.split(/%\d/);
   const suffix = rest.at(-1);
@@ -234,12 +252,15 @@ function allChains(chain: Chain): readonly Chain[] {
   return [chain, ...(chain.at(-1)?.children ?? []).flatMap((child) => allChains([...chain, child]))];
 }
 
-/** The id of the innermost resource or template on the path. */
+/** Returns the id of the innermost resource or template on the path. */
 function resourceOf(chain: Chain): string | undefined {
   return chain.findLast(({ tag }) => ["primitive", "group", "clone", "template"].includes(tag))?.attributes.id;
 }
 
-/** Generated ids depend on an element's position. Only the id of a `resource_ref` has a meaning. */
+/**
+ * Returns the element and its descendants without ids. Generated ids depend on an element's position. Only the id of a
+ * `resource_ref` has a meaning.
+ */
 function withoutIds({ tag, attributes, children }: CibElement): CibElement {
   const { id: _, ...others } = attributes;
   return { tag, attributes: tag === "resource_ref" ? attributes : others, children: children.map(withoutIds) };

@@ -87,7 +87,10 @@ export function projectResponse(response: Response, projection: Projection): Res
   }
 }
 
-/** The same names of servers are public in their states. */
+/**
+ * Returns the traffic figures, without the servers whose names are not of the form `BACKEND/SERVER`. Names of that form
+ * are already public in the server states.
+ */
 function projectTraffic({ current, history, servers }: Traffic): Public<Traffic> {
   return { current, history, servers: servers.filter(({ name }) => isServerName(name)) };
 }
@@ -119,7 +122,10 @@ export function projectState(state: ClusterState, projection: Projection): Publi
   };
 }
 
-/** Keeps the public version too, because quorate-web projects again what the daemon has projected. */
+/**
+ * Returns the message of a fault as the reader may see it. Keeps the public version too, because quorate-web projects
+ * again what the daemon has projected.
+ */
 function projectMessage(fault: Omit<FaultReport, "node">, { output }: Projection): Public<Omit<FaultReport, "node">> {
   return { ...pick(fault, "publicMessage"), message: output(fault.message, fault.publicMessage) };
 }
@@ -191,7 +197,10 @@ function projectNode(node: NodeStatus, configuration: Configuration, projection:
   };
 }
 
-/** Conditions affect placement and health, so every reader needs them. Only their reasons are an agent's output. */
+/**
+ * Returns a node's conditions as the reader may see them. Conditions affect placement and health, so every reader needs
+ * them. Only their reasons are an agent's output.
+ */
 function projectConditions(conditions: NodeConditions, projection: Projection): Public<NodeConditions> {
   const { output } = projection;
   const projectProblem = (problem: ReadinessProblem) => ({
@@ -258,7 +267,10 @@ function projectSummaryLine(line: SummaryLine, { output }: Projection): Public<S
   };
 }
 
-/** The names in a refused request have not been validated, so they can be anything that the client sent. */
+/**
+ * Returns the summary of a command as the reader may see it. The names in a refused request have not been validated, so
+ * they can be anything that the client sent.
+ */
 function projectCommand(command: CommandSummary, isRefused: boolean, projection: Projection): Public<CommandSummary> {
   const filter = (name: Name): Name => (isRefused ? projection.value(name) : name);
   return {

@@ -44,7 +44,10 @@ function keepOnly(names: readonly string[]): ValueFilter {
   return (values) => assumePublic(Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name))));
 }
 
-/** Keeps every name, because it can matter that a value is set, but shows only the public values. */
+/**
+ * Returns a filter that masks all values except the public ones. It keeps every name, because it can matter that a
+ * value is set.
+ */
 function obscureUnless(isPublic: (name: string, value: string) => boolean): ValueFilter {
   return (values) =>
     mapValues(values, (value, name) =>
@@ -54,7 +57,10 @@ function obscureUnless(isPublic: (name: string, value: string) => boolean): Valu
 
 const properties = keepOnly(propertyNames());
 const meta = keepOnly([...RESOURCE_META, ...GROUP_META, ...CLONE_META].map(({ name }) => name));
-/** Every reader may know that a resource has a check, but its target can contain a password. */
+/**
+ * Returns the public meta-attributes of a resource. Every reader may know that a resource has a check, but its target
+ * can contain a password.
+ */
 const resourceMeta: ValueFilter = (values) => ({
   ...meta(values),
   ...keepOnly([CLIENT_PORTS])(values),
@@ -89,7 +95,7 @@ export const publicConfiguration = memoize((configuration: Configuration): Publi
   };
 });
 
-/** The filter for permanent and transient node attributes. */
+/** Returns the filter for permanent and transient node attributes. */
 export const publicAttributes = memoize((configuration: Configuration): ValueFilter => {
   const levelAttributes = configuration.fencingTopology.map(({ targetAttribute }) => targetAttribute?.name);
   const checkAttributes = listChecks(configuration).flatMap(({ isCompared, attribute }) =>

@@ -48,14 +48,16 @@ export function reportProjection(state: ClusterState, history: readonly Revision
   };
 }
 
-/** The cluster's own attributes, in which it stores the output of checks and validators. */
+/**
+ * Returns whether the attribute is one of the cluster's own, in which it stores the output of checks and validators.
+ */
 function isOutputAttribute(name: string): boolean {
   return name.startsWith("#") && !isPrivateAttribute(name);
 }
 
 /**
- * The parts of a command line or URL, because a program may quote only one. Short words of letters are left out:
- * masking `start` or `failed` would garble the logs.
+ * Returns the parts of a command line or URL, because a program may quote only one. Short words of letters are left
+ * out: masking `start` or `failed` would garble the logs.
  */
 function tokens(value: string): readonly string[] {
   return value.split(/[\s"'=:;,@&?]+/).filter((token) => !/^[A-Za-z][a-z]{0,7}\.?$/.test(token));

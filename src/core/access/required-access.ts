@@ -79,7 +79,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
 /** Differs from every stored value, so that the permission is required whatever the current value is. */
 const IMPOSSIBLE_VALUE = "\0";
 
-/** The access that some requests need in addition to `requiredAccess`. */
+/** Returns the access that some requests need in addition to `requiredAccess`. */
 export function additionalAccess(request: NonEditRequest): RequiredAccess {
   switch (request.kind) {
     case "change-secret":

@@ -20,7 +20,7 @@ function isAclEnabled(configuration: Configuration): boolean {
   return clusterProperty(configuration, "enable-acl");
 }
 
-/** The permissions of all of a user's roles. Undefined if the user is unrestricted. */
+/** Returns the permissions of all of a user's roles. Undefined if the user is unrestricted. */
 export function userPermissions(user: string, configuration: Configuration): readonly Permission[] | undefined {
   if (UNRESTRICTED_USERS.includes(user) || !isAclEnabled(configuration)) return undefined;
   const { aclTargets = [], aclRoles = [] } = configuration;
@@ -49,7 +49,7 @@ function childScope(
   return { chain, access: PRECEDENCE.find((kind) => matchingKinds.includes(kind)) ?? access };
 }
 
-/** The access to the element at a path of tags, such as `"cib", "status"`. */
+/** Returns the access to the element at a path of tags, such as `"cib", "status"`. */
 export function accessAt(permissions: readonly Permission[], ...tags: readonly string[]): PermissionKind {
   const elements = tags.map((tag): CibElement => ({ tag, attributes: {}, children: [] }));
   return elements.reduce((scope, element) => childScope(permissions, scope, element), ROOT_SCOPE).access;
@@ -145,7 +145,7 @@ function bindToLocations(permission: Permission, before: CibElement, after: CibE
   }));
 }
 
-/** Whether `write location:RSC` would cover this location constraint of RSC in a change of `cib`. */
+/** Returns whether `write location:RSC` would cover this location constraint of RSC in a change of `cib`. */
 export function isCoveredByLocation({ tag, attributes: { id = "" } }: CibElement, cib: CibElement): boolean {
   const step = { deep: true, tag, conditions: [{ name: "id", value: id }] };
   return isCliConstraintId(id) || selectedChains([step], [], cib).length === 0;
@@ -161,7 +161,7 @@ function stepTo({ tag, attributes: { id } }: CibElement): XPath[number] {
   return { deep: false, tag, conditions: id === undefined ? [] : [{ name: "id", value: id }] };
 }
 
-/** Whether `write ref:ID` would cover this element in a change of `cib`. */
+/** Returns whether `write ref:ID` would cover this element in a change of `cib`. */
 export function isCoveredById(chain: readonly CibElement[], cib: CibElement): boolean {
   const step = chain.map(stepTo).at(-1);
   const refPermission: Permission = { kind: "write", xpath: step ? [{ ...step, deep: true, tag: "*" }] : [] };
@@ -212,8 +212,8 @@ function isShallowEqual(before: CibElement, after: CibElement): boolean {
 }
 
 /**
- * Whether an element is only a container, which may be created and deleted by a user who may write its contents. That
- * includes a node's entry, which the configuration has only while the node has attributes.
+ * Returns whether an element is only a container, which may be created and deleted by a user who may write its
+ * contents. That includes a node's entry, which the configuration has only while the node has attributes.
  */
 function isPureContainer(element: CibElement | undefined): boolean {
   return (

@@ -73,7 +73,10 @@ export function obscureAlerts(configuration: Configuration): Configuration {
   return alerts ? { ...configuration, alerts } : configuration;
 }
 
-/** Agents quote their parameters when they fail, and the exit reason goes into the status, the journal and the log. */
+/**
+ * Returns the result with the credentials in its exit reason masked. Agents quote their parameters when they fail, and
+ * the exit reason goes into the status, the journal and the log.
+ */
 export function maskExitReason<T extends { readonly exitReason: string }>(result: T, revision: Revision): T {
   return result.exitReason === "" ? result : { ...result, exitReason: credentialMask(revision)(result.exitReason) };
 }

@@ -109,7 +109,10 @@ function probedAddresses(configuration: Configuration, primitive: Primitive): Pr
   }));
 }
 
-/** Omits a primary check, because it asks the database's manager, which clients do not use. */
+/**
+ * Returns the checks of ports that a service needs, and the systemd units that its checks watch. Omits a primary check,
+ * because it asks the database's manager, which clients do not use.
+ */
 function readChecks(configuration: Configuration, { parts }: Service) {
   const checks: PortCheck[] = [];
   const units: ProbedServer[] = [];
@@ -126,7 +129,10 @@ function readChecks(configuration: Configuration, { parts }: Service) {
   return { checks, units };
 }
 
-/** A TCP check would leave an aborted connection in the server's log. A password, or a token in a query, must not leave its node. */
+/**
+ * Returns whether the address probe may repeat this health check from another node. A TCP check would leave an aborted
+ * connection in the server's log. A password, or a token in a query, must not leave its node.
+ */
 function isRepeatable({ target, intervalMs }: CheckSettings): boolean {
   if (target.kind !== "http") return target.kind === "dns";
   const mayHaveSecret = passwordOrigin({ target: target.url }) !== undefined || new URL(target.url).search !== "";

@@ -18,7 +18,7 @@ export interface ProbedServer {
 export interface InspectionRequest {
   readonly service: ResourceId;
   readonly addresses: readonly Name[];
-  /** Those of `addresses` for which no other host may answer. */
+  /** The subset of `addresses` for which no other host may answer. */
   readonly exclusive: readonly Name[];
   readonly servers: readonly ProbedServer[];
   /** The ports whose listeners are wanted. */

@@ -1,5 +1,5 @@
 /**
- * What the holder knows about one service after some rounds of the address probe.
+ * The holder's knowledge of one service after some rounds of the address probe.
  *
  * Never: a failure that was seen once is reported; a port that has never answered is expected to, unless it is stated.
  */
@@ -90,7 +90,7 @@ export function nextInspection(tracker: Tracker, hasProber: boolean): Inspection
   return inspectionRequest(plan, expectedPorts(plan, learned), hasProber && isSearching(tracker));
 }
 
-/** The search pauses while a port fails. */
+/** Returns whether the probe should search for ports in this round. The search pauses while a port fails. */
 function isSearching({ search, remote }: Tracker): boolean {
   if (remote.length > 0) return false;
   return search.kind === "unanswered" ? search.wait === 0 : search.kind !== "ended";
@@ -114,7 +114,10 @@ export function withInspection(before: Tracker, inspection: Inspection, now: num
   return { ...tracker, streaks, local: confirm(local, failures) };
 }
 
-/** The other ports stay expected, so that a change during an outage does not end its alarm. */
+/**
+ * Returns the tracker without the ports that are no longer candidates, and with its search restarted. The other ports
+ * stay expected, so that a change during an outage does not end its alarm.
+ */
 function withoutFormerPorts(tracker: Tracker, inspection: Inspection): Tracker {
   const candidates = candidatePorts(tracker.plan, inspection);
   const learned = tracker.learned.filter((port) => includesPort(candidates, port));
@@ -154,14 +157,17 @@ export function withoutProber(tracker: Tracker): Tracker {
 export function resultOf({ plan, learned, local, remote, untriedRounds }: Tracker): ProbeResult {
   const ports = expectedPorts(plan, learned);
   const confirmed = remote.filter(({ isConfirmed }) => isConfirmed);
-  // What the holder sees is the likely cause of a confirmed failure, so it need not wait for another round.
+  // A local failure is the likely cause of a confirmed failure, so it need not wait for another round.
   const failures = [...local.filter(({ isConfirmed }) => isConfirmed || confirmed.length > 0), ...confirmed]
     .map(({ failure }) => failure)
     .sort((a, b) => PROBE_CAUSES.indexOf(a.cause) - PROBE_CAUSES.indexOf(b.cause));
   return { ports, isProbed: ports.length > 0 && untriedRounds < MAX_UNTRIED_ROUNDS, failures };
 }
 
-/** A failure keeps its first wording while its cause stays, because each change raises an alert. */
+/**
+ * Returns a sighting for each failure, which is confirmed if `earlier` has it too. A failure keeps its first wording
+ * while its cause stays, because each change raises an alert.
+ */
 function confirm(earlier: readonly Sighting[], failures: readonly ProbeFailure[]): Sighting[] {
   return failures.map((failure) => {
     const first = earlier.find(

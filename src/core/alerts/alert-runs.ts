@@ -89,12 +89,18 @@ export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: 
   );
 }
 
-/** The runs of `crm alert test`, whatever the alerts select. A test is a node event, because agents ignore unknown kinds. */
+/**
+ * Returns the runs of `crm alert test`, whatever the alerts select. A test is a node event, because agents ignore
+ * unknown kinds.
+ */
 export function testAlertRuns(alerts: readonly Alert[], node: NodeName, context: AlertContext): readonly AlertRun[] {
   return buildRuns(alerts, { kind: "node", node, desc: "sending a test alert" }, TEST_TOPIC, context);
 }
 
-/** An alert without recipients has one whose value is empty. */
+/**
+ * Returns the enabled recipients of an alert, each with its position (from 1) and its effective meta-attributes. An
+ * alert without recipients has one whose value is empty.
+ */
 export function enabledRecipients(alert: Alert) {
   return (alert.recipients.length > 0 ? alert.recipients : [NO_RECIPIENT])
     .map((recipient, index) => ({ alert, recipient, position: index + 1, meta: { ...alert.meta, ...recipient.meta } }))
@@ -134,7 +140,7 @@ export function alertVariables(fields: Values): Values {
   return Object.fromEntries([...withPrefix("CRM_alert_"), ...withPrefix("CRM_notify_")]);
 }
 
-/** A one-line summary of the event. */
+/** Returns a one-line summary of the event. */
 export function describeEvent(event: AlertEvent): string {
   const { node = "", desc = "", task, rsc } = eventFields(event);
   switch (event.kind) {

@@ -39,7 +39,10 @@ export function applyAlertResult(health: AlertHealth, { alert, recipient, topic,
   return { ...health, [alert]: [...others, failure] };
 }
 
-/** At most one failure for each enabled alert. What an earlier daemon has `stored` holds until `health` knows better. */
+/**
+ * Returns at most one failure for each enabled alert. The failures that an earlier daemon has `stored` apply until
+ * `health` has an entry for the alert.
+ */
 export function currentAlertFailures(
   alerts: readonly Alert[],
   health: AlertHealth,

@@ -88,7 +88,11 @@ function lostListeners(before: Sample, after: Sample): Loss[] {
     }));
 }
 
-/** It takes two edits to remove a backend that is in use, so a removal is deliberate. So is the keyword `disabled`. */
+/**
+ * Returns a loss for each backend that has lost its usable servers, or has only backup servers left. A removed or
+ * `disabled` backend counts only if the proxy has no usable one left. Both are deliberate: it takes two edits to remove
+ * a backend that is in use.
+ */
 function lostBackends(before: Sample, after: Sample): Loss[] {
   return [...groupBy(before.backends, ({ resource }) => resource)].flatMap(([resource, earlier]): Loss[] => {
     const later = after.backends.filter((each) => each.resource === resource);
@@ -142,7 +146,10 @@ export function worseReplies(before: Survey, after: Survey): Loss[] {
   });
 }
 
-/** A proxy that names its sites may reject the bare address. A name that is gone is retired, unless a new one may be its misspelling. */
+/**
+ * Returns whether the request was for a site that the new configuration is not meant to serve. A proxy that names its
+ * sites may reject the bare address. A name that is gone is retired, unless a new one may be its misspelling.
+ */
 function isNoSite({ host, grade }: SurveyedReply, before: Survey, after: Survey): boolean {
   if (host === undefined) return grade === "rejected" && after.hosts.length > 0;
   return !after.hosts.includes(host) && after.hosts.every((each) => before.hosts.includes(each));
@@ -167,7 +174,10 @@ function findFrontend(frontends: Survey["frontends"], { resource, frontend }: Fr
   return frontends.find((each) => each.resource === resource && each.frontend === frontend);
 }
 
-/** Only real clients know all paths that matter. If the frontend had too few, the return to the old files shows what is normal. */
+/**
+ * Returns a loss if the frontend's share of errors has risen too much, or else undefined. Only real clients know all
+ * paths that matter. If the frontend had too few requests before, the return to the old files shows what is normal.
+ */
 function risenErrors(before: Sample, later: FrontendReplies): Loss | undefined {
   const { resource, frontend, total } = later;
   const earlier = findFrontend(before.frontends, later);

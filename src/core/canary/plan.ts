@@ -67,7 +67,10 @@ export function planCanary(cluster: Cluster, node: NodeName, resources: readonly
   };
 }
 
-/** Only a node that serves reports a result of the address probe. Without one, this node stands for all. */
+/**
+ * Returns whether the service serves no client. Only a node that serves reports a result of the address probe. Without
+ * one, this node stands for all.
+ */
 function isDown({ configuration, status }: Cluster, { id, parts }: Service, node: NodeName): boolean {
   const results = probeResultsOf(status, id);
   if (results.length > 0) return results.every(isUnreachable);
@@ -92,7 +95,10 @@ function addressesWithPorts(configuration: Configuration, primitive: Primitive):
   }));
 }
 
-/** Omits the checks of the network, which no file of a server can break. */
+/**
+ * Returns the checks that the parts of a service need, with their settings. Omits the checks of the network, which no
+ * file of a server can break.
+ */
 function findChecks(configuration: Configuration, parts: Service["parts"]) {
   return listChecks(configuration).flatMap((check) => {
     if (!parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted))) return [];
@@ -102,7 +108,10 @@ function findChecks(configuration: Configuration, parts: Service["parts"]) {
   });
 }
 
-/** A generous timeout counts only in part, because it would slow down every rollout. */
+/**
+ * Returns the time to allow for a check to change its result. A generous timeout counts only in part, because it would
+ * slow down every rollout.
+ */
 function delayOf({ rise, fall, intervalMs, timeoutMs }: CheckSettings): Millis {
   const attemptMs = Math.max(intervalMs, Math.min(timeoutMs, ATTEMPT_TIMEOUT_MS));
   return intervalMs + Math.max(rise, fall) * attemptMs;

@@ -24,7 +24,10 @@ export type Change =
   /** A change that the scheduler does not see. `description` is an imperative phrase: `delete the shadow CIB test`. */
   | { readonly kind: "local"; readonly description: string };
 
-/** A change that the cluster would refuse leaves the state as it is. `now` is in milliseconds since 1970. */
+/**
+ * Returns the predicted cluster state after a change. A change that the cluster would refuse leaves the state as it is.
+ * `now` is in milliseconds since 1970.
+ */
 export function applyChange(state: ClusterState, change: Change, now: number): ClusterState {
   const { revision, status } = state;
   const editStatus = (edit: (editor: StatusEditor) => void) => {
@@ -127,7 +130,7 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
   }
 }
 
-/** Whether `part` is the resource `whole`, or shares a primitive with it. */
+/** Returns whether `part` is the resource `whole`, or shares a primitive with it. */
 export function isPartOf({ revision }: ClusterState, part: ResourceId, whole: ResourceId): boolean {
   const resources = allResources(revision.configuration);
   const primitives = (name: ResourceId) => resources.filter(({ id }) => id === name).flatMap(primitivesOf);
@@ -176,7 +179,7 @@ function withMembershipEdits(state: ClusterState, edits: readonly MembershipEdit
   );
 }
 
-/** The operation records of a resource on a node. An absent name means all of them. */
+/** Returns the operation records of a resource on a node. An absent name means all of them. */
 function selectRecords(state: ClusterState, scope: { readonly resource?: ResourceId; readonly node?: NodeName }) {
   const selected = allResources(state.revision.configuration).find(({ id }) => id === scope.resource);
   const ids = selected ? primitivesOf(selected).map(({ id }) => id) : [primitiveId(scope.resource ?? "")];

@@ -8,7 +8,7 @@ import type { ClusterState } from "../protocol/client-api.js";
 import { withAssumedResults } from "../services/assumed-results.js";
 import type { TrialFailure } from "../services/forecast.js";
 
-/** The state in which `checks` pass on every member, except for the `failures`. */
+/** Returns the state in which `checks` pass on every member, except for the `failures`. */
 export function withCheckResults(
   state: ClusterState,
   checks: readonly ConfiguredCheck[],
@@ -25,7 +25,7 @@ export function withCheckResults(
   });
 }
 
-/** The result that the check reaches if all attempts end alike. */
+/** Returns the result that the check reaches if all attempts end alike, or undefined if its settings are invalid. */
 function resultOf({ owner, id, params }: ConfiguredCheck, hasPassed: boolean): CheckResult | undefined {
   const parsed = parseCheck(owner, id, params);
   if (!parsed.ok) return undefined;

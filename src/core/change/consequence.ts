@@ -111,7 +111,7 @@ export type Severity = "harmless" | "requested" | "harmful" | "dangerous";
 
 export type Impact = readonly (Consequence & { readonly severity: Severity })[];
 
-/** One sentence for each consequence. Resources with the same fate share one. */
+/** Returns one sentence for each consequence. Resources with the same fate share one. */
 export function describeImpact(impact: readonly Consequence[]): string[] {
   const groups = groupBy(impact, (each) => describe(each, ""));
   return [...groups.values()].map((group) => {

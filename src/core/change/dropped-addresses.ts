@@ -6,7 +6,10 @@ import type { ClusterView } from "../scheduler/current.js";
 import { locations } from "../services/forecast.js";
 import type { Consequence } from "./consequence.js";
 
-/** The deletion of a whole service is reported as a stop instead, and the change of another agent as a restart. */
+/**
+ * Returns a consequence for each running address resource that gives up addresses while its service continues. The
+ * deletion of a whole service is reported as a stop instead, and the change of another agent as a restart.
+ */
 export function droppedAddresses(current: ClusterView, before: Configuration, after: Configuration): Consequence[] {
   const remaining = addressResources(after);
   const kept = new Set(remaining.flatMap(addressesOf));
@@ -23,8 +26,8 @@ export function droppedAddresses(current: ClusterView, before: Configuration, af
 }
 
 /**
- * The served addresses that a set-up takes from another resource. The scheduler orders the release before the claim only
- * if the one resource is deleted and the other is new, as when a set-up is renamed.
+ * Returns the served addresses that a set-up takes from another resource. The scheduler orders the release before the
+ * claim only if the one resource is deleted and the other is new, as when a set-up is renamed.
  */
 export function reassignedAddresses(current: ClusterView, before: Configuration, after: Configuration): Consequence[] {
   const remaining = addressResources(after);

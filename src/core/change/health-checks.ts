@@ -13,7 +13,10 @@ import { locateService } from "../services/service-location.js";
 import type { Impact } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
 
-/** The new top-level checks on which existing resources will depend. Those would stop until the checks have a result. */
+/**
+ * Returns the new top-level checks on which existing resources will depend. Those would stop until the checks have a
+ * result.
+ */
 export function checksToStartFirst(before: Configuration, after: Configuration): Resource[] {
   const existing = new Set([...allResources(before), ...(before.templates ?? [])].map(({ id }) => id));
   const isAwaited = (id: ResourceId) => findCheck(after, id)?.dependents.some(({ resource }) => existing.has(resource));
@@ -64,7 +67,7 @@ export function failingChecks(
   });
 }
 
-/** The present failures of an unchanged check on which another resource is going to depend. */
+/** Returns the present failures of an unchanged check on which another resource is going to depend. */
 function adoptedFailures(check: ConfiguredCheck, { input, settings }: ClusterView): TrialFailure[] {
   const old = findCheck(input.configuration, check.id);
   if (!old || !deepEqual(old.params, check.params)) return [];

@@ -38,7 +38,9 @@ const CHANGES = [...INTERRUPTIONS, "start", "promote"];
 /** Limits the time spent on lowering single scores. Every result is valid, whether or not the limit is reached. */
 const MAX_FORECASTS = 400;
 
-/** The transient attributes of a node that still mean something after the takeover, such as promotion scores. */
+/**
+ * Returns the transient attributes of a node that still mean something after the takeover, such as promotion scores.
+ */
 export function lastingAttributes({ attributes }: NodeStatus): Values {
   const isInternal = (name: string) => /^(#(?!health)|(shutdown|terminate|probe_complete)$)/.test(name);
   return Object.fromEntries(
@@ -47,8 +49,8 @@ export function lastingAttributes({ attributes }: NodeStatus): Values {
 }
 
 /**
- * The cluster in a saved CIB as Quorate finds it: with the results of probes instead of a history, and without failures.
- * `now` is in milliseconds since 1970.
+ * Returns the cluster in a saved CIB as Quorate finds it: with the results of probes instead of a history, and without
+ * failures. `now` is in milliseconds since 1970.
  */
 export function stateAfterProbes(saved: ClusterState, now: number): ClusterState {
   const { observation } = currentView(inputWithSecrets(saved, now));
@@ -148,7 +150,7 @@ export function keepPlacement(
   return withPins(configuration, pins);
 }
 
-/** A preference for the node on which the action would interrupt the resource. */
+/** Returns a preference for the node on which the action would interrupt the resource. */
 function preferences({ settings }: ClusterView, { resource: id, node, operation }: PlacementChange): Pin[] {
   const primitive = settings.resourcesById.get(primitiveId(id));
   if (primitive?.kind !== "primitive") return [];
@@ -156,7 +158,7 @@ function preferences({ settings }: ClusterView, { resource: id, node, operation 
   return [{ kind: "location", resource, node, score: INFINITY, ...(operation === "demote" && { role: "Promoted" }) }];
 }
 
-/** Prevents a start or promotion for which a running resource would have to make room. */
+/** Returns the pins that prevent a start or promotion for which a running resource would have to make room. */
 function restraints(view: ClusterView, { resource: id, node, operation }: PlacementChange): Pin[] {
   const primitive = view.settings.resourcesById.get(primitiveId(id));
   if (primitive?.kind !== "primitive" || INTERRUPTIONS.includes(operation)) return [];

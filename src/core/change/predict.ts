@@ -27,8 +27,8 @@ import { deferredStops, serviceChanges, unmanagedPrimitives, withReasons } from 
 import { isActiveInSetup, redefinedChecks, redefinedPrimitives } from "./trials.js";
 
 /**
- * `failures` are those of the trials (trials.ts), and `now` is in milliseconds since 1970. Throws
- * if the scheduler cannot read the configuration before or after the changes.
+ * Returns the predicted consequences of the changes. `failures` are those of the trials (trials.ts), and `now` is in
+ * milliseconds since 1970. Throws if the scheduler cannot read the configuration before or after the changes.
  */
 export function predictImpact(
   state: ClusterState,
@@ -102,13 +102,13 @@ export function applyChanges(state: ClusterState, changes: readonly Change[], no
   return changes.reduce((each, change) => applyChange(each, change, now), state);
 }
 
-/** The cleanups that the DC makes by itself when the change ends some maintenance. */
+/** Returns the cleanups that the DC makes by itself when the change ends some maintenance. */
 function cleanups(before: ClusterView, after: ClusterView): Change[] {
   const resumed = resumedFailures(repairableFailures(before), repairableFailures(after));
   return resumed.map(({ resource, node }) => ({ kind: "cleanup", resource, node }));
 }
 
-/** Whether a service leaves its place, even if only for a moment. */
+/** Returns whether a service leaves its place, even if only for a moment. */
 export function isInterruption(
   consequence: Consequence,
 ): consequence is Consequence & { readonly resource: ResourceId } {
@@ -120,7 +120,10 @@ function serviceOf(id: ResourceId, { resourcesById }: Settings): ResourceId {
   return primitive?.kind === "primitive" ? (primitive.clone ?? primitive.group ?? primitive).id : id;
 }
 
-/** The nodes checked the earlier definitions of these resources, so their results no longer apply. */
+/**
+ * Returns the state without the readiness problems of `resources`. The nodes checked the earlier definitions of these
+ * resources, so their results no longer apply.
+ */
 function withoutProblems(state: ClusterState, resources: readonly ResourceId[]): ClusterState {
   const nodes = mapValues(state.status.nodes, (node) => {
     if (!node.conditions) return node;
@@ -158,7 +161,7 @@ function severityOf(consequence: Consequence, changes: readonly Change[], state:
   }
 }
 
-/** Whether the change names the resource, or the node that the resource leaves. */
+/** Returns whether the change names the resource, or the node that the resource leaves. */
 function asksForMove(
   change: Change,
   { resource, from }: Extract<Consequence, { kind: "move" }>,

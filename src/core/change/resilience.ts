@@ -15,7 +15,10 @@ interface Holding {
   readonly node: NodeName;
 }
 
-/** `baseline` is the forecast without the change. It is called only if needed. */
+/**
+ * Returns a consequence for each resource that the change leaves without protection against running twice. `baseline`
+ * is the forecast without the change. It is called only if needed.
+ */
 export function lostProtection(future: Forecast, baseline: () => Forecast): Consequence[] {
   const protection = ({ view }: Forecast, { primitive, node }: Holding) => protectionOf(view, primitive, node);
   return holdings(future).flatMap((holding) => {
@@ -63,18 +66,23 @@ export function lostService(
   });
 }
 
-/** The service runs, but only on nodes where a check fails or no server is up. A failing address probe predicts nothing. */
+/**
+ * Returns whether the service runs, but only on nodes where a check fails or no server is up. A failing address probe
+ * predicts nothing.
+ */
 function isUnsound({ state, nodes, faults }: ServiceAssessment): boolean {
   return state === "down" && nodes.length === 0 && !faults.some(isAbsence);
 }
 
-/** The loss of the node that provides the service, if the service would not survive it. */
+/** Returns the loss of the node that provides the service, if the service would not survive it. */
 function fatalLoss({ nodes, losses }: ServiceAssessment) {
   const loss = losses.find(({ node }) => nodes.includes(node));
   return loss?.outcome === "fails" ? loss : undefined;
 }
 
-/** The services that depend on one node: primitives outside clones, and the only promoted instance of a clone. */
+/**
+ * Returns the services that depend on one node: primitives outside clones, and the only promoted instance of a clone.
+ */
 function holdings({ view }: Forecast): Holding[] {
   const placed = locations(view);
   return view.settings.primitives.flatMap((primitive) => {

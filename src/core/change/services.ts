@@ -16,7 +16,7 @@ import type { Consequence, ServiceChange } from "./consequence.js";
 const LEASE_ENDS =
   "a leased address ends with its daemon, even if it is not managed; move it first, or use `crm cluster restart`";
 
-/** The fate of each primitive, from `current` to the end of the forecast. */
+/** Returns the fate of each primitive, from `current` to the end of the forecast. */
 export function serviceChanges(current: ClusterView, future: Forecast): Consequence[] {
   const before = locations(current);
   const after = locations(future.view);
@@ -53,7 +53,7 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
   ];
 }
 
-/** The deleted resources that keep running only because of maintenance. */
+/** Returns the deleted resources that keep running only because of maintenance. */
 export function deferredStops({ settings, observation: { instances, nodes } }: ClusterView) {
   return instances.flatMap(({ resource, active }) => {
     if (!resource.orphan || !settings.options["stop-orphan-resources"]) return [];
@@ -106,8 +106,9 @@ function primitiveChanges(
 }
 
 /**
- * Sessions survive a live migration. For an address, the source must also drain them (docs/internals/handover.md), which
- * a server prevents if it stops there at once. A helper, such as a check, has no sessions.
+ * Returns whether the resource keeps its sessions when it moves. Sessions survive a live migration. For an address, the
+ * source must also drain them (docs/internals/handover.md), which a server prevents if it stops there at once. A
+ * helper, such as a check, has no sessions.
  */
 function keepsSessions(
   id: ResourceId,

@@ -60,7 +60,10 @@ function* standingSteps(history: readonly Revision[]): Generator<ConfigurationCh
   }
 }
 
-/** A command starts the new checks of a set-up in a revision of their own, before any rule reads them. */
+/**
+ * Returns whether the change only adds checks of a set-up on which nothing depends yet. A command starts the new checks
+ * of a set-up in a revision of their own, before any rule reads them.
+ */
 function isPreparation({ before, after }: ConfigurationChange): boolean {
   const unread = listSetups(after.configuration)
     .flatMap(({ checks }) => checks.map(({ id }) => id))

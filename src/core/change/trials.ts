@@ -112,14 +112,17 @@ export function failuresOf(results: readonly TrialResult[]): TrialFailure[] {
     .map(({ kind, resource, node, reason }) => ({ kind, resource, node, reason }));
 }
 
-/** The checks of `after` that are new, or have other settings. */
+/** Returns the checks of `after` that are new, or have other settings. */
 export function redefinedChecks(before: Configuration, after: Configuration): ConfiguredCheck[] {
   return listChecks(after).filter(
     ({ id, params, isTimer }) => !isTimer && !deepEqual(params, findCheck(before, id)?.params),
   );
 }
 
-/** The primitives that are new, or have another agent or other parameters. Overrides of backend servers do not count. */
+/**
+ * Returns the primitives that are new, or have another agent or other parameters. Overrides of backend servers do not
+ * count.
+ */
 export function redefinedPrimitives(before: Settings, after: Settings): ResourceId[] {
   const parameters = (primitive: PrimitiveSettings, settings: Settings) =>
     settings.nodes
@@ -135,7 +138,7 @@ export function redefinedPrimitives(before: Settings, after: Settings): Resource
   });
 }
 
-/** The units whose start or stop gets another timeout. Their checks compare it with the unit's own. */
+/** Returns the units whose start or stop gets another timeout. Their checks compare it with the unit's own. */
 function unitsWithNewTimeouts(before: Settings, after: Settings): ResourceId[] {
   const timeouts = (primitive: PrimitiveSettings) =>
     jobTimeoutVariables(primitive.agent, (job) => primitive.operation(job, 0).meta);
@@ -197,7 +200,10 @@ function eventualPlan(view: ClusterView, node: NodeName): ReadinessPlan {
   return eventualPlans(view).get(node) as ReadinessPlan;
 }
 
-/** A check may fail merely because something that the resource depends on has not started on the node. */
+/**
+ * Returns whether a failed readiness test of the resource would show a real problem. A test may fail merely because
+ * something that the resource depends on has not started on the node.
+ */
 function isConclusive({ targets }: ReadinessPlan, id: ResourceId, isActive: (id: ResourceId) => boolean): boolean {
   const { spec, dependencies } = targets[id] as ReadinessPlan["targets"][string];
   const reached = new Set(dependencies);
@@ -283,7 +289,10 @@ function checkTrials(redefined: readonly ConfiguredCheck[], current: ClusterView
     });
 }
 
-/** A failure proves nothing if the same change redefines what the check may test: a server, or an address that it names. */
+/**
+ * Returns the ids of the checks whose result the change itself may alter. A failure proves nothing if the same change
+ * redefines what the check may test: a server, or an address that it names.
+ */
 function checksThatMayDependOnChange(current: ClusterView, next: ClusterView): Set<ResourceId> {
   const redefined = new Set(redefinedPrimitives(current.settings, next.settings));
   const mayTest = ({ params }: ConfiguredCheck, part: ResourceId) => {
@@ -308,13 +317,13 @@ function attemptOf(check: ConfiguredCheck, spec: OperationSpec): OperationSpec |
   return { ...spec, agent: CHECK_AGENT, params: check.params };
 }
 
-/** Whether this primitive is a part of a set-up, and runs on some node. */
+/** Returns whether this primitive is a part of a set-up, and runs on some node. */
 export function isActiveInSetup(id: ResourceId, view: ClusterView): boolean {
   const isInSetup = view.settings.resourcesById.get(id)?.meta[SETUP_META] !== undefined;
   return isInSetup && (locations(view).get(id)?.active.length ?? 0) > 0;
 }
 
-/** The addresses that a primitive manages on any node, in canonical form. */
+/** Returns the addresses that a primitive manages on any node, in canonical form. */
 export function managedAddresses({ resourcesById, nodes }: Settings, id: ResourceId): string[] {
   const primitive = resourcesById.get(id);
   if (primitive?.kind !== "primitive" || !isAddressAgent(primitive.agent)) return [];

@@ -11,7 +11,10 @@ import { locations } from "../services/forecast.js";
 /** The values of `on-fail` with which an administrator asks that a failure is not simply tried again. */
 const LASTING_RESPONSES = ["block", "stop", "standby", "fence"];
 
-/** Whether the primitive has failed on this node in an operation with such an `on-fail`. `now` is wall-clock time in ms. */
+/**
+ * Returns whether the primitive has failed on this node in an operation whose `on-fail` is one of `LASTING_RESPONSES`.
+ * `now` is wall-clock time in ms.
+ */
 export function awaitsManualCleanup(state: ClusterState, resource: ResourceId, node: NodeName, now: number): boolean {
   const primitive = currentView(inputWithSecrets(state, now)).settings.primitives.find(({ id }) => id === resource);
   return Object.values(state.status.nodes[node]?.operations ?? {})
@@ -21,8 +24,8 @@ export function awaitsManualCleanup(state: ClusterState, resource: ResourceId, n
 }
 
 /**
- * Whether a cleanup of this primitive on this node can promote no instance except the one that was promoted `before` the
- * change (cib/promotion-guard.ts). `now` is wall-clock time in ms.
+ * Returns whether a cleanup of this primitive on this node can promote no instance except the one that was promoted
+ * `before` the change (cib/promotion-guard.ts). `now` is wall-clock time in ms.
  */
 export function mayCleanUpAfterUndo(before: ClusterState, resource: ResourceId, node: NodeName, now: number): boolean {
   const clones = guardedClones(before.revision.configuration, resource);

@@ -134,7 +134,7 @@ function adviseOnUsers({ parts }: Service, { status }: ClusterState, run: Schedu
   return advice ? `; ${advice}` : "";
 }
 
-/** Whether the service will move as soon as a standby is confirmed to be better. */
+/** Returns whether the service will move as soon as a standby is confirmed to be better. */
 function awaitsConfirmation({ parts }: Service, { model, observation }: SchedulerRun): boolean {
   const online = observation.nodes.filter(({ presence }) => presence === "online");
   return parts
@@ -168,7 +168,7 @@ export const unfinishedOperations = memoize(({ input, graph }: SchedulerRun) => 
   return [...running, ...graph.actions.filter((action) => action.kind === "resource")];
 });
 
-/** Whether a check has started on some member, but has no result there. An unmanaged one may never get any. */
+/** Returns whether a check has started on some member, but has no result there. An unmanaged one may never get any. */
 function lacksResult(run: SchedulerRun, check: ResourceId): boolean {
   const primitive = run.settings.resourcesById.get(check);
   if (primitive?.kind !== "primitive" || !primitive.managed) return false;
@@ -187,7 +187,7 @@ interface Failure {
   readonly mayBeDueToLoss: boolean;
 }
 
-/** The failures of operations, and of the resources' own checks, that `before` does not have. */
+/** Returns the failures of operations, and of the resources' own checks, that `before` does not have. */
 export function newFailures(before: ClusterState, after: ClusterState): Failure[] {
   const lost = lostNodes(before, after);
   return Object.entries(after.status.nodes).flatMap(([node, { conditions, operations }]) => {

@@ -150,7 +150,10 @@ export function includesAny({ id, parts }: Service, ids: readonly ResourceId[]):
   return ids.includes(id) || parts.some((part) => ids.includes(part.id));
 }
 
-/** A redefined check keeps its old result until it has failed `fall` times. */
+/**
+ * Returns how long a check needs to report a failure, or 0 if its settings are invalid. A redefined check keeps its old
+ * result until it has failed `fall` times.
+ */
 function timeToFail({ owner, id, params, monitorMs }: ConfiguredCheck): Millis {
   const parsed = parseCheck(owner, id, params, monitorMs);
   return parsed.ok ? parsed.settings.fall * parsed.settings.intervalMs + REPORT_MS : 0;

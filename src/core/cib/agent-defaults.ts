@@ -11,7 +11,10 @@ import type { AgentName, OperationConfig } from "./configuration.js";
 
 const DEFAULT_MONITOR: OperationConfig = { name: "monitor", interval: 2000, options: {} };
 
-/** The value of `requires` for a resource that neither sets nor inherits one. Undefined means that it needs fencing. */
+/**
+ * Returns the value of `requires` for a resource that neither sets nor inherits one. Undefined means that it needs
+ * fencing.
+ */
 export function defaultRequires(agent: AgentName): "lease" | "quorum" | undefined {
   return traitsOf(agent).requires;
 }

@@ -1,5 +1,5 @@
 /**
- * What the cluster knows about particular resource agents, with one row for each. Code that treats a kind of agent
+ * The traits of particular resource agents, with one row for each. Code that treats a kind of agent
  * specially asks this table, so that all of it agrees on which agents are of that kind.
  *
  * Never: an agent of another provider gets a lease or a weaker `requires` because it has the name of one of ours.
@@ -103,7 +103,7 @@ export const AGENT_TRAITS: ReadonlyMap<string, AgentTraits> = new Map<string, Ag
   ["service:nginx", { ...PROXY, validatedBy: "nginx" }],
 ]);
 
-/** An agent without a row is an application. */
+/** Returns the traits of an agent. An agent without a row is an application. */
 export const traitsOf = memoize((agent: AgentName): AgentTraits => findRow(agent) ?? APPLICATION);
 
 function findRow(agent: AgentName): AgentTraits | undefined {
@@ -120,23 +120,23 @@ export function isRoutedAddress(agent: AgentName): boolean {
   return traitsOf(agent).isRouted === true;
 }
 
-/** Only these agents can have `requires=lease`. */
+/** Returns whether the agent implements a lease. Only such agents can have `requires=lease`. */
 export function implementsLease(agent: AgentName): boolean {
   return traitsOf(agent).requires === "lease";
 }
 
-/** The full names of the agents that implement a lease. */
+/** Returns the full names of the agents that implement a lease. */
 export function leaseAgents(): string[] {
   return [...AGENT_TRAITS].filter(([, traits]) => traits.requires === "lease").map(([name]) => name);
 }
 
-/** Whether the agent serves the cluster and not its clients. */
+/** Returns whether the agent serves the cluster and not its clients. */
 export function isHelperAgent(agent: AgentName): boolean {
   const { role } = traitsOf(agent);
   return role === "observer" || role === "notifier";
 }
 
-/** Whether the agent is a helper that is known to hold nothing that fencing would protect. */
+/** Returns whether the agent is a helper that is known to hold nothing that fencing would protect. */
 export function isStateless(agent: AgentName): boolean {
   return isHelperAgent(agent) && traitsOf(agent).requires === "quorum";
 }
@@ -145,7 +145,10 @@ export function waitsForDrain(agent: AgentName): boolean {
   return traitsOf(agent).drain === "waits";
 }
 
-/** The class `service` means a systemd unit on each node that has no init script of that name. */
+/**
+ * Returns whether the agent may be a systemd unit. The class `service` means a systemd unit on each node that has no
+ * init script of that name.
+ */
 export function mayBeUnit(agent: AgentName): boolean {
   return agent.class === "systemd" || agent.class === "service";
 }

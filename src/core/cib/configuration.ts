@@ -390,7 +390,7 @@ export const EMPTY_CONFIGURATION: Configuration = {
   opDefaults: [],
 };
 
-/** The primitives in a resource, in start order. */
+/** Returns the primitives in a resource, in start order. */
 export function primitivesOf(resource: Resource): readonly Primitive[] {
   switch (resource.kind) {
     case "primitive":
@@ -402,7 +402,7 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
   }
 }
 
-/** All resources, including those in groups and clones. */
+/** Returns all resources, including those in groups and clones. */
 export function allResources(configuration: Configuration): readonly Resource[] {
   return withDescendants(configuration.resources);
 }
@@ -411,18 +411,18 @@ const withDescendants = memoize((resources: readonly Resource[]): readonly Resou
   resources.flatMap((resource) => [resource, ...descendantsOf(resource)]),
 );
 
-/** The members of a group, or the child of a clone. */
+/** Returns the members of a group, or the child of a clone. */
 export function childResources(resource: Resource): readonly Resource[] {
   if (resource.kind === "group") return resource.members;
   return resource.kind === "clone" ? [resource.child] : [];
 }
 
-/** The resources inside a group or clone, each parent before its children. */
+/** Returns the resources inside a group or clone, each parent before its children. */
 export function descendantsOf(resource: Resource): readonly Resource[] {
   return resource.kind === "clone" ? [resource.child, ...childResources(resource.child)] : childResources(resource);
 }
 
-/** Whether the speed of working on the configuration matters more than memory. */
+/** Returns whether the speed of working on the configuration matters more than memory. */
 export function isLarge(configuration: Configuration): boolean {
   return countPrimitives(configuration) >= 100;
 }
@@ -439,7 +439,10 @@ export function isSameAgent(a: AgentName, b: AgentName): boolean {
   return a.type === b.type && a.class === b.class && (a.class !== "ocf" || a.provider === b.provider);
 }
 
-/** As in Pacemaker, an `lsb` agent may be the absolute path of a script outside /etc/init.d. */
+/**
+ * Returns whether the agent is given as the path of an init script. As in Pacemaker, an `lsb` agent may be the absolute
+ * path of a script outside /etc/init.d.
+ */
 export function isInitScriptPath(agent: AgentName): boolean {
   return agent.class === "lsb" && agent.type.length <= 255 && /^(\/[A-Za-z0-9_][A-Za-z0-9_.+-]*)+$/.test(agent.type);
 }

@@ -1,5 +1,5 @@
 /**
- * What the status section of a CIB file says beyond Quorate's own status (status.ts). The XML reader converts the rest.
+ * The details of a CIB file's status beyond Quorate's own status (status.ts). The XML reader converts the rest.
  * A daemon never has these details, so they are neither replicated nor saved.
  */
 import type { NodeName } from "../model/names.js";

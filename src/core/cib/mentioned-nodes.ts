@@ -3,7 +3,10 @@ import { type NodeName, sortedNames } from "../model/names.js";
 import { allResources, type Condition, type Configuration } from "./configuration.js";
 import { parseHostMap, parseHosts } from "./options/host-map.js";
 
-/** The nodes that have settings, or that a constraint, location rule, fencing level or fence device names. Sorted. */
+/**
+ * Returns the nodes that have settings, or that a constraint, location rule, fencing level or fence device names.
+ * Sorted.
+ */
 export function mentionedNodes(configuration: Configuration): readonly NodeName[] {
   const { nodes, constraints, fencingTopology, templates = [] } = configuration;
   const fenceParams = [...allResources(configuration).filter((each) => each.kind === "primitive"), ...templates]

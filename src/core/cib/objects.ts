@@ -9,7 +9,9 @@ interface ConfigurationObject {
   readonly value: unknown;
 }
 
-/** Every part of the configuration except the XML notes. A group or clone holds only the ids of its children. */
+/**
+ * Returns every part of the configuration except the XML notes. A group or clone holds only the ids of its children.
+ */
 export function configurationObjects(configuration: Configuration): readonly ConfigurationObject[] {
   const { nodes, fencingTopology } = configuration;
   const byId = (section: string, list: readonly { readonly id: string }[] = []) =>
@@ -34,7 +36,7 @@ export function configurationObjects(configuration: Configuration): readonly Con
   return Object.values(sections).flat();
 }
 
-/** Omits what belongs to another object: children, and the agent of a template. */
+/** Returns a resource's fields without those of other objects: its children's definitions, and its template's agent. */
 function ownFields(resource: Resource): object {
   if (resource.kind === "group") return { ...resource, members: resource.members.map(({ id }) => id) };
   if (resource.kind === "clone") return { ...resource, child: resource.child.id };
@@ -42,8 +44,8 @@ function ownFields(resource: Resource): object {
 }
 
 /**
- * The paths of the objects that differ, or that only one configuration has.
- * Ignores what a format may omit: the order of objects, spellings, empty collections, and ids that only one side has.
+ * Returns the paths of the objects that differ, or that only one configuration has. Ignores what a format may omit: the
+ * order of objects, spellings, empty collections, and ids that only one side has.
  */
 export function differingObjects(original: Configuration, other: Configuration): readonly Path[] {
   const byPath = (configuration: Configuration) =>

@@ -93,7 +93,7 @@ export function describeOperatingState(configuration: Configuration): string[] {
     .map(describe);
 }
 
-/** The keys of the operating state in `FileRecord.declared`. They include the values. */
+/** Returns the keys of the operating state in `FileRecord.declared`. They include the values. */
 export function operatingStateKeys(configuration: Configuration): string[] {
   return settingsOf(configuration).map(keyOf);
 }
@@ -149,14 +149,17 @@ function describe({ kind, owner, name, value }: Setting): string {
   return name.startsWith("cli-prefer-") ? `the pin of ${owner} to ${value}` : `the ban of ${owner} from ${value}`;
 }
 
-/** Whether the setting is what a command such as `crm resource start` or `crm node online` leaves behind. */
+/** Returns whether the setting is what a command such as `crm resource start` or `crm node online` leaves behind. */
 function isNeutral({ kind, name, value }: Setting): boolean {
   if (kind === "constraint") return false;
   if (name === "target-role") return value.toLowerCase() === "started";
   return value === "" || parseBoolean(value) === (name === "is-managed");
 }
 
-/** A leftover such as `target-role=Started` must not override what the file now says about the resource's group. */
+/**
+ * Returns whether a neutral meta-attribute would hide a value that the resource newly inherits. A leftover such as
+ * `target-role=Started` must not override what the file now says about the resource's group.
+ */
 function hidesNewValue(setting: Setting, current: Configuration, wanted: Configuration): boolean {
   if (setting.kind !== "meta" || !isNeutral(setting)) return false;
   const before = inheritedValues(current, setting);

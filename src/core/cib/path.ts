@@ -10,7 +10,10 @@ export function formatPath(path: Path): string {
   return path.join(".");
 }
 
-/** The path of one of the sets at `path`. Plain options have no index, because the formats write them as bare values. */
+/**
+ * Returns the path of one of the sets at `path`. Plain options have no index, because the formats write them as bare
+ * values.
+ */
 export function setPath(path: Path, options: Options, index: number): Path {
   return isPlain(options) ? path : [...path, String(index)];
 }

@@ -28,7 +28,10 @@ const SERVER_FILES: Readonly<Record<string, readonly string[]>> = {
   lvs: ["/etc/keepalived/lvs.conf"],
 };
 
-/** Omits secrets, values that depend on a rule, and notify scripts, whose agent refuses an untrusted path itself. */
+/**
+ * Returns the absolute paths of the files whose author can act as root. Omits secrets, values that depend on a rule,
+ * and notify scripts, whose agent refuses an untrusted path itself.
+ */
 export const listPrivilegedPaths = memoize((configuration: Configuration): readonly PrivilegedPath[] =>
   [
     ...listChecks(configuration).flatMap(pathsOfCheck),

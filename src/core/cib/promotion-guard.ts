@@ -32,7 +32,7 @@ export function guardedClones(configuration: Configuration, primitive: ResourceI
   return clonesByPrimitive(configuration).get(primitive) ?? [];
 }
 
-/** Whether the rule covers the bans of this primitive. */
+/** Returns whether `failure-retry-promote` covers the bans of this primitive. */
 export function guardsPromotion(configuration: Configuration, primitive: ResourceId): boolean {
   return clonesByPrimitive(configuration).has(primitive);
 }
@@ -58,7 +58,10 @@ function isGuardedClone({ rscDefaults }: Configuration, resource: Resource): boo
   return readOption(CLONE_META, meta, "promotable") && !readOption(CLONE_META, meta, "failure-retry-promote");
 }
 
-/** For each primitive, those that it needs because of a group, a mandatory constraint or a health check. */
+/**
+ * Returns a map from each primitive to those that it needs because of a group, a mandatory constraint or a health
+ * check.
+ */
 function directPrerequisites(configuration: Configuration): ReadonlyMap<ResourceId, readonly ResourceId[]> {
   const inGroups = allResources(configuration).flatMap((resource) =>
     resource.kind === "group" ? adjacentPairs(resource.members.map(({ id }) => id)) : [],
@@ -104,7 +107,10 @@ function activates(action: OrderAction = "start"): boolean {
   return action === "start" || action === "promote";
 }
 
-/** Each set depends on the one before it, and so does each member of a sequential set. */
+/**
+ * Returns the pairs of prerequisite and dependent that resource sets imply. Each set depends on the one before it, and
+ * so does each member of a sequential set.
+ */
 function dependenciesInSets(sets: readonly ResourceSet[]): readonly Dependency[] {
   const within = sets.flatMap(({ members, sequential = true, ordering }) =>
     sequential ? adjacentPairs(ordering === "listed" ? members.toReversed() : members) : [],

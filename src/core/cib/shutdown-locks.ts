@@ -13,12 +13,12 @@ export function lockAttribute(resource: ResourceId): string {
   return PREFIX + resource;
 }
 
-/** The attributes that are locks. */
+/** Returns the attributes that are shutdown locks. */
 export function lockAttributes(attributes: Values): Values {
   return Object.fromEntries(Object.entries(attributes).filter(([name]) => name.startsWith(PREFIX)));
 }
 
-/** The resources that are locked to a node with these attributes, each with the time of its lock. */
+/** Returns the resources that are locked to a node with these attributes, each with the time of its lock. */
 export function lockedResources(attributes: Values): ReadonlyMap<ResourceId, number> {
   const locks = Object.entries(lockAttributes(attributes));
   return new Map(locks.map(([name, since]) => [name.slice(PREFIX.length), Number(since)]));

@@ -154,7 +154,7 @@ export type StatusChange =
   | { readonly kind: "ticket"; readonly name: string; readonly status?: TicketStatus }
   | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };
 
-/** The change that replaces some of a node's conditions. An optional one is removed by `undefined`. */
+/** Returns the change that replaces some of a node's conditions. An optional one is removed by `undefined`. */
 export function conditionsChange(
   status: ClusterStatus,
   node: NodeName,
@@ -177,7 +177,7 @@ export function conditionsChange(
   return { kind: "conditions", node, conditions };
 }
 
-/** The changes that remove these attributes and operation records from a node's status. */
+/** Returns the changes that remove these attributes and operation records from a node's status. */
 export function clearingChanges(node: NodeName, { attributes, operations }: RecordsToClear): readonly StatusChange[] {
   return [
     ...(attributes.length > 0 ? [{ kind: "attributes" as const, node, set: {}, remove: attributes }] : []),

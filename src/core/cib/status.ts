@@ -183,7 +183,7 @@ export type OneShotRequest =
     }
   | { readonly kind: "fence"; readonly node: NodeName; readonly action?: Exclude<FencingAction, "on"> };
 
-/** Pacemaker's key for an operation in a node's history, such as `vip_monitor_10000`. */
+/** Returns Pacemaker's key for an operation in a node's history, such as `vip_monitor_10000`. */
 export function operationKey(resource: ResourceId, operation: string, interval: Millis): string {
   return `${resource}_${operation}_${interval}`;
 }
@@ -196,12 +196,12 @@ export function isLastFailureKey(key: string): boolean {
   return key.endsWith("_last_failure_0");
 }
 
-/** Whether the node is known to run nothing. */
+/** Returns whether the node is known to run nothing. */
 export function isDown(node: NodeStatus | undefined): boolean {
   return node?.state === "fenced" || (node?.state === "left" && Object.keys(node.operations).length === 0);
 }
 
-/** The status of a cluster in which these nodes are members and nothing has run yet. */
+/** Returns the status of a cluster in which these nodes are members and nothing has run yet. */
 export function idleStatus(members: readonly NodeName[]): ClusterStatus {
   const member: NodeStatus = { ...NEW_NODE_STATUS, state: "member", wasQuorate: true };
   return { nodes: Object.fromEntries(members.map((name) => [name, member])), fencing: [], oneShotRequests: [] };

@@ -48,23 +48,32 @@ export type Tickets = Readonly<Record<string, TicketStatus>>;
 
 export const REVOKED_TICKET: TicketState = { granted: false, standby: false, attributes: {} };
 
-/** Uses `hasOwn` because the name is user input and could be `constructor`. */
+/**
+ * Returns the entry of a ticket, or undefined. Ignores inherited properties, because the name is user input and could
+ * be `constructor`.
+ */
 export function findTicket<T>(tickets: Readonly<Record<string, T>> | undefined, name: string): T | undefined {
   return getOwn(tickets, name);
 }
 
-/** During a switchover the resources stop as in standby, so that `loss-policy=fence` fences no node. */
+/**
+ * Returns the state of a ticket as the scheduler should see it. During a switchover the resources stop as in standby,
+ * so that `loss-policy=fence` fences no node.
+ */
 export function schedulingState({ arbitration, ...ticket }: TicketStatus): TicketState {
   return arbitration?.phase === "releasing" ? { ...ticket, standby: true } : ticket;
 }
 
-/** The state as the attributes of `<ticket_state>`. */
+/** Returns the state as the attributes of `<ticket_state>`. */
 export function ticketAttributes({ granted, standby, lastGranted, attributes }: TicketState): Values {
   const time = lastGranted !== undefined && { "last-granted": String(lastGranted) };
   return { granted: String(granted), standby: String(standby), ...time, ...attributes };
 }
 
-/** The inverse of `ticketAttributes`. A malformed value counts as unset. */
+/**
+ * Returns the state that the attributes of `<ticket_state>` describe, the inverse of `ticketAttributes`. A malformed
+ * value counts as unset.
+ */
 export function parseTicket({
   granted = "",
   standby = "",
@@ -100,13 +109,13 @@ export function applyTicketChange(before: TicketState | undefined, change: Ticke
   return parseTicket({ ...Object.fromEntries(kept), ...change.set });
 }
 
-/** The ids of the grants that a replica knows to be revoked. */
+/** Returns the ids of the grants that a replica knows to be revoked. */
 export function revokedGrants(tickets: Tickets = {}): readonly string[] {
   return Object.values(tickets).flatMap(({ granted, grantId }) => (granted || grantId === undefined ? [] : [grantId]));
 }
 
 /**
- * The tickets of a new view. Automatic tickets are left to the arbitration.
+ * Returns the tickets of a new view. Automatic tickets are left to the arbitration.
  *
  * Only the newest quorate replica can pass on a grant, but any member can pass on its
  * revocation, because a partition may revoke a ticket without quorum.

@@ -5,7 +5,10 @@ import { memberNames } from "../membership/view.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { votersOf } from "../quorum/quorum.js";
 
-/** A node is also a member of a view of its own, so only a revision of the cluster can confirm the join. */
+/**
+ * Returns whether this node has become a voting member of a quorate cluster with other nodes. A node is also a member
+ * of a view of its own, so only a revision of the cluster can confirm the join.
+ */
 export function hasJoined({ self, view, quorate, revision, membership, isJoining }: ClusterState): boolean {
   const isFinal = !isEmptyVersion(revision.version) && !revision.previousMembership && !isJoining;
   return isFinal && quorate && memberNames(view).length > 1 && votersOf(membership).includes(self);

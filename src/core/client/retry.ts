@@ -39,13 +39,16 @@ export type RetryStep =
   /** Send `nextAttempt(submission)` after RETRY_PAUSE_MS. */
   | { readonly kind: "retry"; readonly submission: Submission };
 
-/** The request to send. A write that the DC deduplicates gets the submission's id. */
+/** Returns the request to send. A write that the DC deduplicates gets the submission's id. */
 export function nextAttempt({ request, id, since, uncertainError }: Submission): Request {
   if (!["revision", "status"].includes(REQUEST_CLASSES[request.kind])) return request;
   return { ...request, attempt: uncertainError === undefined ? { id } : { id, retrySince: since } };
 }
 
-/** How long to wait for the response to one attempt. Undefined if the request runs an agent, which has a timeout. */
+/**
+ * Returns how long to wait for the response to one attempt. Undefined if the request runs an agent, which has a
+ * timeout.
+ */
 export function responseTimeout({ kind }: Request): Millis | undefined {
   return ["force-operation", "query-device", "reload"].includes(kind) ? undefined : RESPONSE_TIMEOUT_MS;
 }
@@ -73,7 +76,10 @@ function classifyFailure(request: Request, failure: AttemptFailure): RefusalCode
   return failure.kind === "no-answer" && !isRead ? "outcome-unknown" : "not-connected";
 }
 
-/** A missing daemon or quorum is reported at once, unless waiting for it could resolve an unknown outcome. */
+/**
+ * Returns whether the request may be sent again after this failure. A missing daemon or quorum is reported at once,
+ * unless waiting for it could resolve an unknown outcome.
+ */
 function mayRetry({ request, uncertainError }: Submission, failure: AttemptFailure, code: RefusalCode): boolean {
   const isTransient = code === "not-connected" || code === "try-again";
   if (uncertainError === undefined) return isTransient && failure.kind === "refused";

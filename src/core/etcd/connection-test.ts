@@ -20,7 +20,10 @@ export function testRequest(cluster: string): EtcdRequest {
   };
 }
 
-/** `results` has the result of `testRequest` for each endpoint. Returns undefined if the test passed. */
+/**
+ * Returns why the test of the etcd connection has failed, or undefined if it passed. `results` has the result of
+ * `testRequest` for each endpoint.
+ */
 export function findTestProblem(
   { options, isRegistered }: EtcdTest,
   cluster: string,

@@ -82,7 +82,7 @@ export type EtcdFailureCause =
   | "lease-not-found"
   | "other";
 
-/** A linearizable read. */
+/** Returns the request for a linearizable read of a key, or of all keys with that prefix. */
 export function readRequest(key: string, prefix = false): EtcdRequest {
   return { kind: "txn", compare: [], success: [{ kind: "get", key, ...(prefix && { prefix }) }], failure: [] };
 }

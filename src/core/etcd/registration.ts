@@ -59,7 +59,7 @@ function canRegister({ owner }: Registration, options: EtcdOptions): boolean {
   );
 }
 
-/** The request to send at `dueAt`. Its result goes to `recordRegistration`. */
+/** Returns the request to send at `dueAt`. Its result goes to `recordRegistration`. */
 export function registrationRequest(registration: Registration, cluster: string, options: EtcdOptions): EtcdRequest {
   const key = ownerKey(cluster);
   if (!canRegister(registration, options)) return readRequest(key);

@@ -230,7 +230,10 @@ function pollForward(forward: Forward, last: Progress, seen: Observation, now: M
   };
 }
 
-/** `reported` is undefined while this node's daemon is down, which says nothing about the other side. */
+/**
+ * Returns the last time at which the other side's report was not known to be missing. `reported` is undefined while
+ * this node's daemon is down, which says nothing about the other side.
+ */
 function lastReport({ reportedAt }: Progress, reported: boolean | undefined, now: Millis): Millis {
   return reported === false ? reportedAt : now;
 }

@@ -142,7 +142,10 @@ export function handleFailure(state: HandoverState, effect: Effect, reason: stri
   return { state: next, effects: [...holds.flatMap(abortHold), fallBack, { kind: "save", state: next }] };
 }
 
-/** The resets are sent first, while the node can still send from the address. */
+/**
+ * Returns the effects that reset the held connections and remove the hold. The resets are sent first, while the node
+ * can still send from the address.
+ */
 export function abortHold(hold: Hold): readonly Effect[] {
   return [
     { kind: "reset-connections", address: hold.address },

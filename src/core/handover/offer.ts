@@ -67,7 +67,7 @@ export function parseOffer(text: string): Offer | undefined {
   return { listeners, drains };
 }
 
-/** The ports that clients are using, according to an offer. */
+/** Returns the ports that clients are using, according to an offer. */
 export function busyPorts(text: string): number[] {
   return [...new Set(Array.from(text.matchAll(/^listen \S+ (\d+) busy$/gm), ([, port]) => Number(port)))];
 }

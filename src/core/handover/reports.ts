@@ -6,21 +6,23 @@ import type { ResourceId } from "../model/names.js";
 import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "./settings.js";
 import type { Address, DrainId } from "./state.js";
 
-/** The old holder has connections, and wants round `round` of the path verification. */
+/** Returns the flag that says that the old holder has connections, and wants round `round` of the path verification. */
 export const holdingFlag = (id: DrainId, round: number) => `hold:${id}:${round}`;
-/** The old holder has ended the drain. */
+/** Returns the flag that says that the old holder has ended the drain. */
 export const doneFlag = (id: DrainId) => `done:${id}`;
-/** The new holder forwards the connections. */
+/** Returns the flag that says that the new holder forwards the connections. */
 export const forwardingFlag = (id: DrainId) => `forward:${id}`;
-/** The new holder has forwarded packets since it learned of the round. */
+/** Returns the flag that says that the new holder has forwarded packets since it learned of the round. */
 export const sentFlag = (id: DrainId, round: number) => `sent:${id}:${round}`;
-/** The new holder has reset the client's connections, which the old holder cannot see. */
+/**
+ * Returns the flag that says that the new holder has reset the client's connections, which the old holder cannot see.
+ */
 export const resetFlag = (id: DrainId, client: Address) => `reset:${id}:${client}`;
 
 /** The DC adds this to the old holder's own flags to end its drains, because the service has failed. */
 export const FAILED_FLAG = "failed";
 
-/** The name of the node attribute that holds a node's flags for an address, separated by commas. */
+/** Returns the name of the node attribute that holds a node's flags for an address, separated by commas. */
 export const reportAttribute = (resource: ResourceId) => `handover.${resource}`;
 
 /**
@@ -45,7 +47,7 @@ export function fallbackMessage(reason: string): string {
   return `moved without connection handover (plain move): ${reason}`;
 }
 
-/** The journal comment for a change of node attributes: empty, unless it reports fallbacks. */
+/** Returns the journal comment for a change of node attributes: empty, unless it reports fallbacks. */
 export function fallbackComment(attributes: Readonly<Record<string, string>>): string {
   const fallbacks = Object.entries(attributes).filter(([name]) => name.startsWith(FALLBACK_ATTRIBUTE));
   return fallbacks.map(([, message]) => message).join("; ");

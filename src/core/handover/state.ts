@@ -101,7 +101,10 @@ export function clientOf(connection: Connection): Address {
   return connection.split(" ")[2] ?? "";
 }
 
-/** Connections from an address to itself never leave the node, so they need no forwarding. */
+/**
+ * Returns whether the client's address differs from the service's. Connections from an address to itself never leave
+ * the node, so they need no forwarding.
+ */
 export function isRemote(connection: Connection): boolean {
   return addressOf(connection) !== clientOf(connection);
 }

@@ -38,7 +38,7 @@ export function admitNode(membership: MembershipConfig, { node, addresses }: Joi
   return { kind: "refused", code: "already-exists", message };
 }
 
-/** The membership configuration with the joining node, from which that node starts its daemon. */
+/** Returns the membership configuration with the joining node, from which that node starts its daemon. */
 export function membershipAfterJoin(membership: MembershipConfig, joiner: JoiningNode): MembershipConfig {
   const admission = admitNode(membership, joiner);
   const edited = applyMembershipEdits(membership, admission.kind === "new" ? admission.edits : []);
@@ -57,14 +57,17 @@ export function undoAdmission(
   return [removal, { kind: "quorum", set, remove: [] }];
 }
 
-/** A third node turns off `two_node` and `wait_for_all`, so that two of three nodes can start after a power failure. */
+/**
+ * Returns the edit that turns off `two_node` and `wait_for_all`, or none if `two_node` is off. A third node needs it,
+ * so that two of three nodes can start after a power failure.
+ */
 function disableTwoNode({ quorum }: MembershipConfig): readonly MembershipEdit[] {
   return quorum.twoNode ? [{ kind: "quorum", set: { two_node: "false", wait_for_all: "false" }, remove: [] }] : [];
 }
 
 /**
- * The quorum options to set after the cluster has grown, if any. Call this only after the new node has joined: with
- * `two_node`, a first node whose peer never arrived could not restart alone. Watchdog fencing excludes `two_node`.
+ * Returns the quorum options to set after the cluster has grown, if any. Call this only after the new node has joined:
+ * with `two_node`, a first node whose peer never arrived could not restart alone. Watchdog fencing excludes `two_node`.
  */
 export function quorumForSize(membership: MembershipConfig, configuration: Configuration): Values | undefined {
   if (usesWatchdogFencing(configuration)) return undefined;
@@ -82,14 +85,16 @@ export const NEW_TOKEN_HINT = "create a new join token on a member with: crm clu
 const MAX_CLOCK_SKEW_MS: Millis = 60_000;
 
 /**
- * Also drops tokens created in the future: a clock that was wrong must not extend their lifetime.
- * `now` is in milliseconds since the epoch.
+ * Returns the join tokens that have not expired. Also drops tokens created in the future: a clock that was wrong must
+ * not extend their lifetime. `now` is in milliseconds since the epoch.
  */
 export function unexpiredTokens(tokens: readonly JoinTokenRecord[], now: number): readonly JoinTokenRecord[] {
   return tokens.filter(({ created, expires }) => created - MAX_CLOCK_SKEW_MS <= now && now < expires);
 }
 
-/** Whether the join token that a machine has redeemed is still valid. `now` is in milliseconds since the epoch. */
+/**
+ * Returns whether the join token that a machine has redeemed is still valid. `now` is in milliseconds since the epoch.
+ */
 export function isInvited({ tokens }: Credentials, node: NodeName, now: number): boolean {
   return unexpiredTokens(tokens, now).some(({ pending }) => pending.includes(node));
 }

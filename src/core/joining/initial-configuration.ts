@@ -14,7 +14,10 @@ const FAILURE_WINDOW = { "migration-threshold": "3", "failure-timeout": INITIAL_
 /** The properties in which a new cluster differs from Pacemaker's defaults. */
 export const NEW_CLUSTER_PROPERTIES = { "failure-retry-max-delay": "20s" } as const;
 
-/** `adminAddress` is an optional floating IP address at which the cluster can be reached. */
+/**
+ * Returns the configuration of a new cluster. `adminAddress` is an optional floating IP address at which the cluster
+ * can be reached.
+ */
 export function initialConfiguration(adminAddress: string | undefined): Configuration {
   const rscDefaults = { "resource-stickiness": "1", ...FAILURE_WINDOW };
   return {

@@ -34,7 +34,7 @@ export function mergeEntries(
   return merged.length > KEPT_ENTRIES ? merged.slice(-KEPT_ENTRIES) : merged;
 }
 
-/** The common case: the received entries are sorted and newer than all known ones. */
+/** Returns whether the received entries are sorted and newer than all known ones, which is the common case. */
 function isSortedAndNewer(replica: readonly JournalEntry[], received: readonly JournalEntry[]): boolean {
   let last = replica.at(-1)?.id;
   for (const { id } of received) {
@@ -51,7 +51,7 @@ function belongsInReplica(replica: readonly JournalEntry[], id: EntryId): boolea
   return position > 0 || replica.length < KEPT_ENTRIES;
 }
 
-/** Binary search for the index of the first entry that is not older than `id`. */
+/** Returns the index of the first entry that is not older than `id`, or the length if there is none. */
 function findPosition(entries: readonly JournalEntry[], id: EntryId): number {
   let low = 0;
   let high = entries.length;

@@ -131,7 +131,7 @@ export type JournalEvent =
       readonly isPassing: boolean;
       readonly since: number;
       readonly reason: PublicText;
-      /** What a failing command printed. */
+      /** The output of a failing command. */
       readonly output?: string;
       /** The check is meant to pass on one node only, so a failure that lasts is no fault. */
       readonly passesOnOne: boolean;

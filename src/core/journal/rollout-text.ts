@@ -3,7 +3,7 @@ import type { JournalEvent } from "./event.js";
 
 export type RolloutEvent = Extract<JournalEvent, { kind: "rollout" }>;
 
-/** One line for the journal, the log and the comment of a revision. */
+/** Returns one line for the journal, the log and the comment of a revision. */
 export function describeRolloutEvent({ step, paths, node, reason }: Omit<RolloutEvent, "kind" | "id">): string {
   const outcomes = {
     started: "started",

@@ -108,7 +108,10 @@ function updateState(state: LinksState, changes: Partial<LinksState>): LinksStat
   return Object.assign(copy, changes);
 }
 
-/** `mono` and `wall` are the current time in milliseconds (see `Now`). All links are down until a heartbeat arrives. */
+/**
+ * Returns the initial state of the links to all peers. `mono` and `wall` are the current time in milliseconds (see
+ * `Now`). All links are down until a heartbeat arrives.
+ */
 export function createLinks(self: NodeName, config: MembershipConfig, mono: number, wall: number): LinksState {
   const count = linkCount(config);
   const names = sortedKeys(config.nodes).filter((name) => name !== self);
@@ -209,7 +212,10 @@ export function handleLinkHeartbeat(
   return { state: updated.state, effects: [...recorded.effects, ...updated.effects], isNew: true };
 }
 
-/** Called when this node sends a heartbeat; may start a new round. `reachable` comes from membership. */
+/**
+ * Returns the state and effects after this node has sent a heartbeat, which may start a new round. `reachable` comes
+ * from membership.
+ */
 export function handleHeartbeatSent(
   state: LinksState,
   reachable: readonly Member[],

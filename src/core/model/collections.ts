@@ -1,7 +1,7 @@
 /** Helpers for arrays and maps. */
 import { InvariantViolation } from "./invariant.js";
 
-/** The element at an index that is known to be valid. */
+/** Returns the element at an index that is known to be valid. */
 export function at<T>(list: ArrayLike<T>, index: number): T {
   const element = list[index];
   if (element === undefined) throw new InvariantViolation("the index must be in range", { index, length: list.length });
@@ -15,7 +15,7 @@ export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   else lists.set(key, [value]);
 }
 
-/** Like `Map.groupBy`, which Node.js 20 lacks. */
+/** Returns the values grouped by key, like `Map.groupBy`, which Node.js 20 lacks. */
 export function groupBy<K, V>(values: Iterable<V>, keyOf: (value: V) => K): Map<K, V[]> {
   const groups = new Map<K, V[]>();
   for (const value of values) append(groups, keyOf(value), value);

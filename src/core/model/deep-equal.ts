@@ -1,4 +1,7 @@
-/** Structural equality of JSON-like data. The order of keys is ignored. A key with the value `undefined` is present. */
+/**
+ * Returns whether two JSON-like values are structurally equal. The order of keys is ignored. A key with the value
+ * `undefined` is present.
+ */
 export function deepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return Object.is(a, b);

@@ -22,7 +22,7 @@ const UNITS: Readonly<Record<string, number>> = {
 
 export const MAX_DURATION_DAYS = 10_000;
 
-/** Whether a duration is between 0 and `MAX_DURATION_DAYS`. False for NaN. */
+/** Returns whether a duration is between 0 and `MAX_DURATION_DAYS`. False for NaN. */
 export function isValidDuration(ms: number): boolean {
   return ms >= 0 && ms <= MAX_DURATION_DAYS * DAY;
 }
@@ -71,8 +71,8 @@ export function formatElapsed(ms: Millis): string {
 export const CLOCK_DRIFT_FACTOR = 1.19;
 
 /**
- * How long to wait for `durationMs` to pass on another machine's clock. The wait suffices on the fastest clock, so its
- * remainder can be passed to a third machine without a second allowance.
+ * Returns how long to wait for `durationMs` to pass on another machine's clock. The wait suffices on the fastest clock,
+ * so its remainder can be passed to a third machine without a second allowance.
  */
 export function withDrift(durationMs: Millis): Millis {
   return CLOCK_DRIFT_FACTOR * durationMs;

@@ -20,22 +20,24 @@ export function invariant(
   if (!condition) throw new InvariantViolation(rule, details);
 }
 
-/** For the `default` of an exhaustive switch over one of our own unions. */
+/**
+ * Always throws an `InvariantViolation`. Use it as the `default` of an exhaustive switch over one of our own unions.
+ */
 export function assertNever(value: never): never {
   throw new InvariantViolation("every case of a union must be handled", { value });
 }
 
-/** The first line of an exception's message, short enough for status and journal. */
+/** Returns the first line of an exception's message, short enough for status and journal. */
 export function errorSummary(error: unknown): string {
   return errorMessage(error).slice(0, 300).split("\n")[0] || "unknown error";
 }
 
-/** The whole message of an exception. */
+/** Returns the whole message of an exception. */
 export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The result of an operation, or undefined if it throws. For failures whose reason does not matter. */
+/** Returns the result of an operation, or undefined if it throws. For failures whose reason does not matter. */
 export function unlessThrown<T>(operation: () => T): T | undefined {
   try {
     return operation();

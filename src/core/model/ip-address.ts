@@ -15,21 +15,27 @@ export function parseIpAddress(text: string): IpAddress | undefined {
   return groups && { family: 6, canonical: formatIpv6(groups) };
 }
 
-/** `::` replaces the first of the longest runs of two or more zero groups. */
+/**
+ * Returns the text of an IPv6 address, given its 16-bit groups. `::` replaces the first of the longest runs of two or
+ * more zero groups.
+ */
 function formatIpv6(groups: readonly number[]): string {
   const text = groups.map((group) => group.toString(16)).join(":");
   const [longest] = (text.match(/\b0(:0)+\b/g) ?? []).sort((a, b) => b.length - a.length);
   return longest === undefined ? text : text.replace(new RegExp(`(^|:)${longest}(:|$)`), "::");
 }
 
-/** False for unspecified, multicast and broadcast addresses, which cannot be assigned to a host. */
+/** Returns whether the address can be assigned to a host. Unspecified, multicast and broadcast addresses cannot. */
 export function isHostAddress(address: IpAddress): boolean {
   if (address.family === 6) return address.canonical !== "::" && !/^ff[0-9a-f]{2}:/.test(address.canonical);
   const first = Number(address.canonical.split(".")[0]);
   return first > 0 && first < 224;
 }
 
-/** Leading zeros are refused: some programs read them as octal. */
+/**
+ * Returns whether the text is an IPv4 address in dotted decimal. Leading zeros are refused: some programs read them as
+ * octal.
+ */
 function isIpv4(text: string): boolean {
   const parts = text.split(".");
   return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255);
@@ -46,7 +52,10 @@ function ipv6Groups(text: string): number[] | undefined {
   return missing >= 1 ? [...head, ...Array<number>(missing).fill(0), ...tail] : undefined;
 }
 
-/** The groups between colons; at the end of an address the last one may be dotted decimal, which counts as two. */
+/**
+ * Returns the groups between colons, or undefined if one is malformed. At the end of an address the last one may be
+ * dotted decimal, which counts as two.
+ */
 function hexGroups(text: string, atEnd: boolean): number[] | undefined {
   if (text === "") return [];
   const groups: number[] = [];
@@ -64,7 +73,9 @@ function dottedGroups(text: string): [number, number] {
   return [a * 256 + b, c * 256 + d];
 }
 
-/** The form in which two spellings of an address are equal. Text that is not an address is returned unchanged. */
+/**
+ * Returns the form in which two spellings of an address are equal. Text that is not an address is returned unchanged.
+ */
 export function canonicalAddress(text: string): string {
   return parseIpAddress(text)?.canonical ?? text;
 }

@@ -29,7 +29,10 @@ export function parseTime(text: string): number | undefined {
   return date + clock + (parts.sign === "-" ? offset : -offset);
 }
 
-/** A nonexistent date overflows into another one, so each result is checked by converting it back. */
+/**
+ * Returns midnight UTC of a calendar, ordinal or week date in milliseconds since 1970, or undefined if there is no such
+ * date. A nonexistent date overflows into another one, so each result is checked by converting it back.
+ */
 function parseDate({ year, month, day, ordinal, week, weekday = "1" }: MatchGroups): number | undefined {
   if (week !== undefined) {
     // January 4 is always in week 1.
@@ -42,13 +45,19 @@ function parseDate({ year, month, day, ordinal, week, weekday = "1" }: MatchGrou
   return years === Number(year) && (month === undefined || months === Number(month)) ? time : undefined;
 }
 
-/** Allows a leap second, and 24:00:00 for the end of the day. */
+/**
+ * Returns the time of day in milliseconds, or undefined if it is out of range. Allows a leap second, and 24:00:00 for
+ * the end of the day.
+ */
 function parseClock({ hour = "0", minute = "0", second = "0" }: MatchGroups): number | undefined {
   const time = Number(hour) * HOUR + Number(minute) * MINUTE + Number(second) * SECOND;
   return Number(minute) < 60 && Number(second) <= 60 && time <= DAY ? time : undefined;
 }
 
-/** Avoids `Date.UTC`, which maps the years 0 to 99 into the 20th century. */
+/**
+ * Returns midnight UTC of a date, in milliseconds since 1970. Avoids `Date.UTC`, which maps the years 0 to 99 into the
+ * 20th century.
+ */
 function midnightUtc(year: number, month: number, day: number): number {
   return new Date(0).setUTCFullYear(year, month - 1, day);
 }
@@ -57,7 +66,7 @@ function dayOfYear(date: Date): number {
   return Math.floor((date.getTime() - midnightUtc(date.getUTCFullYear(), 1, 1)) / DAY) + 1;
 }
 
-/** The components of a time, named and numbered as in Pacemaker Explained, "Date Specifications". */
+/** Returns the components of a time, named and numbered as in Pacemaker Explained, "Date Specifications". */
 export function calendarFields(time: number) {
   const date = new Date(time);
   const weekday = date.getUTCDay() || 7;
@@ -81,7 +90,7 @@ export function calendarFields(time: number) {
 const KNOWN_NEW_MOON = Date.UTC(2000, 0, 6, 18, 14);
 const SYNODIC_MONTH = 29.530589 * DAY;
 
-/** The mean phase at noon of that day, from 0 (new moon) through 4 (full moon) to 7. */
+/** Returns the mean phase at noon of that day, from 0 (new moon) through 4 (full moon) to 7. */
 function moonPhase(time: number): number {
   const noon = Math.floor(time / DAY) * DAY + 12 * HOUR;
   const cycles = (noon - KNOWN_NEW_MOON) / SYNODIC_MONTH;
@@ -114,7 +123,7 @@ export function parseIsoDuration(text: string): CalendarDuration | undefined {
   return groups && calendarDuration(Object.fromEntries(DURATION_FIELDS.map((name, index) => [name, groups[index]])));
 }
 
-/** The length in milliseconds of a duration without its years and months, whose lengths vary. */
+/** Returns the length in milliseconds of a duration without its years and months, whose lengths vary. */
 export function fixedLengthMs({ weeks, days, hours, minutes, seconds }: CalendarDuration): number {
   return weeks * WEEK + days * DAY + hours * HOUR + minutes * MINUTE + seconds * SECOND;
 }

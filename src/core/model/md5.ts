@@ -17,7 +17,10 @@ interface Workspace {
 const SHORT_TEXT_LENGTH = 1024;
 const SHARED_WORKSPACE = workspaceFor(SHORT_TEXT_LENGTH);
 
-/** A UTF-16 code unit takes at most 3 bytes, and the padding at most 72. */
+/**
+ * Returns a buffer that can hold a text of this length as padded UTF-8. A UTF-16 code unit takes at most 3 bytes, and
+ * the padding at most 72.
+ */
 function workspaceFor(length: number): Workspace {
   const bytes = new Uint8Array(3 * length + 72);
   return { bytes, view: new DataView(bytes.buffer) };

@@ -8,7 +8,7 @@ export type ResourceId = Name;
  */
 export type Name = string & { readonly isName?: true };
 
-/** The id of a primitive, given that of a clone instance (`db:1`) or its own. */
+/** Returns the id of a primitive, given that of a clone instance (`db:1`) or its own. */
 export function primitiveId(instance: ResourceId): ResourceId {
   return instance.includes(":") ? instance.replace(/:\d+$/, "") : instance;
 }
@@ -21,12 +21,15 @@ export function sortedNames<T extends string>(names: Iterable<T>): T[] {
   return [...names].sort();
 }
 
-/** A record's keys in sorted order. Use this wherever a result could depend on the order of iteration. */
+/** Returns a record's keys in sorted order. Use this wherever a result could depend on the order of iteration. */
 export function sortedKeys<T>(record: Readonly<Record<string, T>>): string[] {
   return Object.keys(record).sort();
 }
 
-/** Node names appear in file names, logs and command lines. An all-digit name would be mistaken for a node id. */
+/**
+ * Returns whether the text is a valid node name. Node names appear in file names, logs and command lines. An all-digit
+ * name would be mistaken for a node id.
+ */
 export function isNodeName(text: string): boolean {
   return /^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/.test(text) && !/^\d+$/.test(text) && !(text in {});
 }

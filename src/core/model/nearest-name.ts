@@ -19,13 +19,13 @@ export function nearestName(word: string, candidates: Iterable<string>): string 
   return nearest;
 }
 
-/** ` (did you mean "NAME"?)` for the closest candidate, or `otherwise` if none is close enough. */
+/** Returns ` (did you mean "NAME"?)` for the closest candidate, or `otherwise` if none is close enough. */
 export function suggestName(word: string, candidates: Iterable<string>, otherwise = ""): string {
   const name = nearestName(word, candidates);
   return name === undefined ? otherwise : ` (did you mean "${name}"?)`;
 }
 
-/** The restricted Damerau-Levenshtein distance, with three rows of its table at a time. */
+/** Returns the restricted Damerau-Levenshtein distance. Keeps only three rows of its table at a time. */
 function editDistance(from: string, to: string): number {
   let twoRowsBack: number[] = [];
   let previousRow = Array.from({ length: to.length + 1 }, (_, column) => column);

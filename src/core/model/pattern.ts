@@ -11,19 +11,19 @@ const MAX_PATTERN_SIZE = 2000;
 
 export interface Pattern {
   readonly source: string;
-  /** Whether the pattern matches anywhere in `text`. */
+  /** Returns whether the pattern matches anywhere in `text`. */
   test(text: string): boolean;
-  /** The first match followed by its groups, or null. */
+  /** Returns the first match followed by its groups, or null. */
   exec(text: string): readonly (string | undefined)[] | null;
 }
 
-/** Undefined if the pattern is invalid; `patternError` gives the reason. */
+/** Returns the compiled pattern, or undefined if it is invalid; `patternError` gives the reason. */
 export function compilePattern(source: string): Pattern | undefined {
   const result = compile(source);
   return typeof result === "string" ? undefined : result;
 }
 
-/** Why a pattern cannot be used, or undefined if it can. */
+/** Returns why a pattern cannot be used, or undefined if it can. */
 export function patternError(source: string): string | undefined {
   const result = compile(source);
   return typeof result === "string" ? result : undefined;
@@ -43,7 +43,9 @@ function compile(source: string): Pattern | string {
 /** A counted repetition, quoted text, an escape, a bracket expression, or a single character. */
 const TOKEN = /\{(\d+)(?:,(\d*))?\}|\\Q.*?(?:\\E|$)|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]])*\]?|./gs;
 
-/** The length of a pattern with counted repetitions written out: `(ab){100}` is about 300. Does not compile it. */
+/**
+ * Returns the length of a pattern with counted repetitions written out: `(ab){100}` is about 300. Does not compile it.
+ */
 export function patternSize(source: string): number {
   if (source.length > MAX_PATTERN_SIZE) return source.length;
   const groupStarts: number[] = [];

@@ -20,14 +20,20 @@ type PublicString<T extends string> = "isName" extends keyof T
     ? PublicText
     : T;
 
-/** For the filters of core/access, which have decided that their reader may see the value. */
+/**
+ * Returns the value unchanged, typed as public. This is for the filters of core/access, which have decided that their
+ * reader may see the value.
+ */
 export function assumePublic<T>(value: T): Public<T> {
   return value as Public<T>;
 }
 
 type Part = string | number | undefined;
 
-/** A template tag that accepts only public parts: `publicText`${node} is in standby``. */
+/**
+ * Returns the interpolated text, typed as public. This template tag accepts only public parts: `publicText`${node} is
+ * in standby``.
+ */
 export function publicText<const T extends readonly Part[]>(
   literals: TemplateStringsArray,
   ...parts: T & Public<T>

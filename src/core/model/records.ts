@@ -1,6 +1,6 @@
 /** Helpers for immutable records. */
 
-/** A copy with these fields only. Fields that are absent stay absent. */
+/** Returns a copy with these fields only. Fields that are absent stay absent. */
 export function pick<T extends object, K extends keyof T>(record: T, ...keys: readonly K[]): Pick<T, K> {
   const picked = {} as Pick<T, K>;
   for (const key of keys) if (record[key] !== undefined) picked[key] = record[key];
@@ -86,12 +86,14 @@ export function withoutValues<T>(record: Readonly<Record<string, T>>, isSelected
   return result;
 }
 
-/** Ignores inherited properties, for keys that users choose. */
+/**
+ * Returns the record's own value for the key, or undefined. Ignores inherited properties, for keys that users choose.
+ */
 export function getOwn<T>(record: Readonly<Record<string, T>> | undefined, key: string): T | undefined {
   return record && Object.hasOwn(record, key) ? record[key] : undefined;
 }
 
-/** Any object, including an array. */
+/** Returns whether the value is an object, which includes arrays but not null. */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null;
 }

@@ -11,7 +11,10 @@ const WRAPPER = /^(env|exec|nice|ionice|nohup|setsid|stdbuf|time|timeout)$/;
 const SHELL = /^(ba|da|k|z)?sh$/;
 const INTERPRETER = /^(\.|source|node|java|(perl|php|python|ruby)[\d.]*)$/;
 
-/** The absolute paths of the programs, and of the scripts that interpreters get. `directory` is the working directory. */
+/**
+ * Returns the absolute paths of the programs, and of the scripts that interpreters get. `directory` is the working
+ * directory.
+ */
 export function programsOf(command: string, directory?: string): string[] {
   const paths: string[] = [];
   let current = directory;
@@ -22,7 +25,7 @@ export function programsOf(command: string, directory?: string): string[] {
   return paths;
 }
 
-/** The words of each command, without quotes and redirections. */
+/** Returns the words of each command, without quotes and redirections. */
 function simpleCommands(command: string): string[][] {
   const commands: string[][] = [[]];
   let previous = "";
@@ -56,7 +59,7 @@ function scriptsOf(program: string, args: readonly string[], directory: string |
   return INTERPRETER.test(program) && !isInlineCode ? resolve(operand, directory) : [];
 }
 
-/** Empty if the path is unknown. */
+/** Returns the absolute path that `word` names as a list of one, or an empty list if the path is unknown. */
 function resolve(word: string | undefined, directory: string | undefined): string[] {
   if (!word || /^[$~]/.test(word)) return [];
   if (word.startsWith("/")) return [word];

@@ -10,7 +10,7 @@ export const MAX_TOKEN_MS: Millis = 60_000;
 /** Completes the phrase "must be ...". */
 export const TIMING_SYNTAX = `${Object.keys(TIMING_PROFILES).join(", ")}, or a duration from ${formatDuration(MIN_TOKEN_MS)} to ${formatDuration(MAX_TOKEN_MS)}`;
 
-/** The token for a profile name or a duration. Undefined if the text is neither, or out of range. */
+/** Returns the token timeout for a profile name or a duration. Undefined if the text is neither, or out of range. */
 export function parseTiming(text: string): Millis | undefined {
   const tokenMs = Object.entries(TIMING_PROFILES).find(([name]) => name === text)?.[1] ?? parseDuration(text);
   return tokenMs !== undefined && tokenMs >= MIN_TOKEN_MS && tokenMs <= MAX_TOKEN_MS ? tokenMs : undefined;
@@ -31,8 +31,8 @@ export function steadyTiming(tokenMs: Millis): Timing {
 }
 
 /**
- * The next step towards `targetMs`, or undefined if it is reached: widen the range, move the token, narrow the range.
- * The token of each step lies within the range of the steps before and after it.
+ * Returns the next step towards `targetMs`, or undefined if it is reached: widen the range, move the token, narrow the
+ * range. The token of each step lies within the range of the steps before and after it.
  */
 export function nextTiming(current: Timing, targetMs: Millis): Timing | undefined {
   const { minMs, tokenMs, maxMs } = current;
@@ -42,7 +42,7 @@ export function nextTiming(current: Timing, targetMs: Millis): Timing | undefine
   return minMs === maxMs ? undefined : steadyTiming(targetMs);
 }
 
-/** `1s`, or `1s (150ms to 1s)` during a change. */
+/** Returns the token timeout as text: `1s`, or `1s (150ms to 1s)` during a change. */
 export function formatTiming({ minMs, tokenMs, maxMs }: Timing): string {
   const range = minMs === maxMs ? "" : ` (${formatDuration(minMs)} to ${formatDuration(maxMs)})`;
   return formatDuration(tokenMs) + range;

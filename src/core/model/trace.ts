@@ -83,7 +83,7 @@ export function traceCause(tracer: Tracer, cause: Cause): string {
   return cause.text;
 }
 
-/** The effect with which a state machine reports an event. */
+/** Returns the effect with which a state machine reports an event. */
 export function trace(
   level: TraceLevel,
   name: TraceName,

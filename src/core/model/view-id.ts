@@ -21,7 +21,7 @@ export function sameViewId(a: ViewId | undefined, b: ViewId | undefined): boolea
   return a === b || (a !== undefined && b !== undefined && compareViewIds(a, b) === 0);
 }
 
-/** A string that is unique to the view. */
+/** Returns a string that is unique to the view. */
 export function viewKey(id: ViewId): string {
   return `${formatViewId(id)}#${id.incarnation}`;
 }

@@ -27,7 +27,10 @@ export interface AppliedGraph {
   readonly abortedBy: { readonly action: ResourceAction; readonly rc: ExitCode } | undefined;
 }
 
-/** As in the DC, an unexpected result aborts the transition, and only urgent actions still run after that. */
+/**
+ * Returns the scheduler input after a simulated run of the graph, the executed actions, and the result that aborted it,
+ * if any. As in the DC, an unexpected result aborts the transition, and only urgent actions still run after that.
+ */
 export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options: ApplyOptions = {}): AppliedGraph {
   const status = new StatusEditor(input);
   const progress = GraphProgress.of(graph.actions);

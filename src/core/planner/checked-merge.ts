@@ -19,7 +19,10 @@ import { schedule } from "../scheduler/schedule.js";
 const MAX_TRIALS = 32;
 const MAX_SCHEDULED_PRIMITIVES = 400;
 
-/** `input` describes the preferred side alone. Unless that side `isServing`, the merge only has to be valid. */
+/**
+ * Returns a merge of two revisions that is valid and keeps the services of the preferred side running. `input`
+ * describes the preferred side alone. Unless that side `isServing`, the merge only has to be valid.
+ */
 export function mergeChecked(sides: MergeSides, input: ScheduleInput, isServing: boolean): MergedRevision {
   const both = [sides.preferred, sides.other];
   const nodes = [...new Set(both.flatMap(({ membership }) => Object.keys(membership?.nodes ?? input.nodeIds)))];

@@ -36,7 +36,10 @@ export type SchedulerResult =
 
 export type TransitionPlan = Omit<Schedule, "placements">;
 
-/** May throw. The daemon turns an exception into a `failed` result; in the simulator it fails the test. */
+/**
+ * Returns the result of a job: a decision, the verdict on a move, or a merged revision. May throw. The daemon turns an
+ * exception into a `failed` result; in the simulator it fails the test.
+ */
 export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
   assertWithinLimits(job.input);
   switch (job.kind) {

@@ -56,7 +56,7 @@ export class StatusEditor {
       for (const { callId } of Object.values(operations)) this.lastCallId = Math.max(this.lastCallId, callId);
   }
 
-  /** The input with all edits so far. */
+  /** Returns the input with all edits so far. */
   result(): ScheduleInput {
     const nodes = { ...this.input.status.nodes };
     for (const [name, { status, histories }] of this.edited)
@@ -65,8 +65,8 @@ export class StatusEditor {
   }
 
   /**
-   * A node that goes down loses its history and its transient attributes. Its shutdown locks remain, except that
-   * fencing removes them in a live cluster.
+   * Sets the membership state of a node. A node that goes down loses its history and its transient attributes. Its
+   * shutdown locks remain, except that fencing removes them in a live cluster.
    */
   setState(name: NodeName, state: Exclude<NodeState, "unseen">): void {
     const node = this.node(name);
@@ -81,7 +81,7 @@ export class StatusEditor {
     node.histories.clear();
   }
 
-  /** `since` is in seconds since the epoch; undefined removes the lock. */
+  /** Locks a resource to a node that shuts down. `since` is in seconds since the epoch; undefined removes the lock. */
   setShutdownLock(name: NodeName, resource: ResourceId, since: number | undefined): void {
     if (since === undefined) this.removeAttributes(name, [lockAttribute(resource)]);
     else this.setAttributes(name, { [lockAttribute(resource)]: String(since) });
@@ -137,7 +137,10 @@ export class StatusEditor {
     histories.set(resource, histories.get(resource)?.filter((entry) => !matches(entry)) ?? []);
   }
 
-  /** Begins with the records that the scheduler reads, so that an edit cannot revive obsolete ones. */
+  /**
+   * Returns the editable status of a node. It begins with the records that the scheduler reads, so that an edit cannot
+   * revive obsolete ones.
+   */
   private node(name: NodeName): EditedNode {
     let node = this.edited.get(name);
     if (!node) {
@@ -163,7 +166,7 @@ function withRecord(entries: readonly Entry[], record: OperationRecord): Entry[]
   return [...updated, [operationKey(resource, operation, interval), record]];
 }
 
-/** Whether the older record must leave the history when the newer one enters it. */
+/** Returns whether the older record must leave the history when the newer one enters it. */
 function supersedes(record: OperationRecord, old: OperationRecord): boolean {
   const { operation, interval } = record;
   if (old.operation === operation && old.interval === interval) return true;

@@ -54,8 +54,9 @@ export interface SealedAnnouncement {
 }
 
 /**
- * Whether `self`, which has no configuration and lists `nodes`, may adopt the node list of `sender`. An unlisted sender may
- * be a removed node. It is believed only if the list evidently dates from before `self` had any peers.
+ * Returns whether `self`, which has no configuration and lists `nodes`, may adopt the node list of `sender`. An
+ * unlisted sender may be a removed node. It is believed only if the list evidently dates from before `self` had any
+ * peers.
  */
 export function mayAdoptFrom({ nodes }: MembershipConfig, self: NodeName, sender: NodeName): boolean {
   return Object.hasOwn(nodes, sender) || !Object.hasOwn(nodes, self) || Object.keys(nodes).length === 1;

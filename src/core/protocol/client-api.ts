@@ -94,7 +94,7 @@ export const REQUEST_CLASSES: Readonly<
   "force-operation": "once",
 };
 
-/** The request to send instead of a write when `state` shows that there is nothing to change. */
+/** Returns the request to send instead of a write when `state` shows that there is nothing to change. */
 export function confirmationRequest({ revision, view, quorate }: ClusterState): Request {
   return { kind: "confirm-configuration", version: revision.version, epoch: quorate && view ? view.id.epoch : 0 };
 }

@@ -22,7 +22,7 @@ export interface Excerpt {
   /** A noun phrase, such as `the journal of named.service`. */
   readonly source: string;
   readonly lines: readonly string[];
-  /** Those of `lines` that are likely to name the cause, the most likely first. A short answer prefers them. */
+  /** The entries of `lines` that are likely to name the cause, the most likely first. A short answer prefers them. */
   readonly keyLines?: readonly string[];
   /** The command that shows more, on the same node. */
   readonly command: string;

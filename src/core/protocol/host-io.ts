@@ -395,7 +395,10 @@ export interface DiskState {
   readonly revisions: readonly Revision[];
   /** The newest journal entries, in order. */
   readonly journal?: readonly JournalEntry[];
-  /** What earlier daemons have recorded with `record-active` since the machine booted. From the run directory. */
+  /**
+   * The resources that earlier daemons have recorded with `record-active` since the machine booted. From the run
+   * directory.
+   */
   readonly activeResources?: readonly OperationSpec[];
 }
 
@@ -404,7 +407,10 @@ export interface OperationRun extends OperationSpec {
   readonly trace?: TraceSettings;
 }
 
-/** What a built-in agent can report about a failure besides its exit code. Decisions use this, not the exit reason. */
+/**
+ * The details that a built-in agent can report about a failure besides its exit code. Decisions use these, not the exit
+ * reason.
+ */
 export interface FailureDetails {
   /** See `OperationRecord.isAddressConflict`. */
   readonly isAddressConflict?: boolean;
@@ -485,7 +491,7 @@ export type KeyFileFault = "missing" | "unreadable" | "malformed" | "exposed" | 
 export type KeyFileContent = { readonly kind: "key"; readonly key: ClusterKey } | { readonly kind: KeyFileFault };
 
 /**
- * What becomes of the systemd unit of a deleted proxy.
+ * The treatment of the systemd unit of a deleted proxy.
  * - `restore`: it is started if the cluster found it running.
  * - `pass-on`: that waits until `successor`, which may need its ports, is deleted too.
  * - `forget`: it stays as it is.

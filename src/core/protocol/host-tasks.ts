@@ -82,7 +82,7 @@ export interface HostReport {
   /** The configuration file of a keepalived that runs in a container on the node's network, as the node sees it. */
   readonly containerFile?: string | undefined;
   readonly programs: Readonly<Record<HostProgram, ProgramReport>>;
-  /** Those of `PACEMAKER_DEPENDENTS` that run. */
+  /** The entries of `PACEMAKER_DEPENDENTS` that are running. */
   readonly dependents: readonly (typeof PACEMAKER_DEPENDENTS)[number][];
 }
 

@@ -45,7 +45,7 @@ export function adaptMembership(
   return reasons.length > 0 ? { config: next, cause: joinCauses(reasons) } : undefined;
 }
 
-/** The configuration under which `survivors` have quorum, because all other nodes are confirmed as off. */
+/** Returns the configuration under which `survivors` have quorum, because all other nodes are confirmed as off. */
 export function withForcedQuorum(config: MembershipConfig, survivors: readonly NodeName[]): MembershipConfig {
   const confirmedOff = sortedKeys(config.nodes).filter((node) => !survivors.includes(node));
   return withAdjustments(config, nextVoters(config, survivors, false), nextTieBreaker(config, survivors), confirmedOff);
@@ -81,7 +81,7 @@ function votersReason(config: MembershipConfig, after: readonly NodeName[]): rea
   ];
 }
 
-/** The first node of `auto_tie_breaker_node` that is a member. If none is, the tie-breaker does not change. */
+/** Returns the first node of `auto_tie_breaker_node` that is a member. If none is, the tie-breaker does not change. */
 function nextTieBreaker(config: MembershipConfig, members: readonly NodeName[]): NodeName | undefined {
   const rule = config.quorum.autoTieBreaker;
   if (rule?.kind !== "nodes") return undefined;

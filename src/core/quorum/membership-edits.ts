@@ -99,7 +99,7 @@ function addNode(config: MembershipConfig, edit: Extract<MembershipEdit, { kind:
   );
 }
 
-/** One more than the highest id. Gaps are not reused, because old logs refer to nodes by id. */
+/** Returns one more than the highest id. Gaps are not reused, because old logs refer to nodes by id. */
 function nextId({ nodes }: MembershipConfig): number {
   return Math.max(0, ...Object.values(nodes).map((node) => node.id)) + 1;
 }

@@ -68,7 +68,7 @@ function checkExpectedVotes({ expectedVotes }: QuorumOptions, votes: readonly nu
   report("expected_votes", `expected_votes is ${expectedVotes}, but ${reason}`);
 }
 
-/** Whether the configuration would be valid with two_node. */
+/** Returns whether the configuration would be valid with two_node. */
 export function allowsTwoNode(config: MembershipConfig): boolean {
   return validateMembership({ ...config, quorum: { ...config.quorum, twoNode: true } }).length === 0;
 }

@@ -18,7 +18,7 @@ interface Mismatches {
 /** The other settings are known from earlier heartbeats, and do not show that a node is still running. */
 const SEPARATING_SETTINGS = ["key", "cluster", "protocol", "address", "node-list", "firewall"];
 
-/** Whether a mismatch on either side explains why `node` is absent. Its message then has the remedy. */
+/** Returns whether a mismatch on either side explains why `node` is absent. Its message then has the remedy. */
 export function isKeptApart({ self, mismatches = [] }: Mismatches, node: NodeName): boolean {
   return mismatches.some((each) => [node, self].includes(each.node) && SEPARATING_SETTINGS.includes(each.setting));
 }

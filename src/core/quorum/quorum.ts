@@ -61,15 +61,15 @@ export function evaluateQuorum(input: QuorumInput): QuorumResult {
   };
 }
 
-/** Like `evaluateQuorum`, without the cost of its explanation. */
+/** Returns whether the members have quorum, like `evaluateQuorum`, without the cost of its explanation. */
 export function hasQuorum(input: QuorumInput): boolean {
   const { config, previousConfig } = input;
   return countVotes(config, input).quorate && (!previousConfig || countVotes(previousConfig, input).quorate);
 }
 
 /**
- * The configuration under which votes are counted. It differs from the stored one only after forced quorum. Nothing
- * then waits for all nodes, and until the survivors have a majority of their own, only they vote.
+ * Returns the configuration under which votes are counted. It differs from the stored one only after forced quorum.
+ * Nothing then waits for all nodes, and until the survivors have a majority of their own, only they vote.
  */
 export function votingConfig(config: MembershipConfig): MembershipConfig {
   const confirmedOff = config.adjustments?.confirmedOff;
@@ -138,14 +138,16 @@ function votersNote(config: MembershipConfig): (Cause & { text: PublicText }) | 
   };
 }
 
-/** The expected votes, excluding the witness. Never less than the sum of the voters' votes. */
+/** Returns the expected votes, excluding the witness. Never less than the sum of the voters' votes. */
 export function expectedVotes(config: MembershipConfig): number {
   const { adjustments, quorum } = config;
   const votes = sumVotes(votersOf(config), config);
   return adjustments?.voters && quorum.lastManStanding ? votes : Math.max(quorum.expectedVotes ?? 0, votes);
 }
 
-/** True if both configurations make the same sets of nodes quorate, so that no joint reconfiguration is needed. */
+/**
+ * Returns true if both configurations make the same sets of nodes quorate, so that no joint reconfiguration is needed.
+ */
 export function haveSameQuorums(a: MembershipConfig, b: MembershipConfig): boolean {
   return JSON.stringify(quorumSignature(a)) === JSON.stringify(quorumSignature(b));
 }
@@ -166,18 +168,20 @@ function quorumSignature(config: MembershipConfig): unknown {
   ];
 }
 
-/** The nodes whose votes currently count. */
+/** Returns the nodes whose votes currently count. */
 export function votersOf({ nodes, adjustments }: MembershipConfig): readonly NodeName[] {
   return adjustments?.voters ?? Object.keys(nodes);
 }
 
-/** The nodes whose votes do not count, because they have not joined yet or last_man_standing has dropped them. */
+/**
+ * Returns the nodes whose votes do not count, because they have not joined yet or last_man_standing has dropped them.
+ */
 export function nonVotersOf({ nodes, adjustments }: MembershipConfig): readonly NodeName[] {
   const voters = adjustments?.voters;
   return voters ? sortedKeys(nodes).filter((node) => !voters.includes(node)) : [];
 }
 
-/** The total votes of `nodes`. Nodes that are not currently voters count as 0. */
+/** Returns the total votes of `nodes`. Nodes that are not currently voters count as 0. */
 export function sumVotes(
   nodes: readonly NodeName[],
   { nodes: configuredNodes, adjustments }: MembershipConfig,
@@ -192,8 +196,8 @@ export function majority(expectedVotes: number): number {
 }
 
 /**
- * The votes of the witness, which are added to the expected votes. With ffsplit it has one. With lms it has one less
- * than all nodes together, so that a single node with the witness is quorate.
+ * Returns the votes of the witness, which are added to the expected votes. With ffsplit it has one. With lms it has one
+ * less than all nodes together, so that a single node with the witness is quorate.
  */
 export function maxWitnessVotes(config: MembershipConfig): number {
   const { witness } = config.quorum;
@@ -201,7 +205,7 @@ export function maxWitnessVotes(config: MembershipConfig): number {
   return witness.algorithm === "ffsplit" ? 1 : Math.max(0, sumVotes(votersOf(config), config) - 1);
 }
 
-/** The node whose half is quorate in an even split; undefined without auto_tie_breaker. */
+/** Returns the node whose half is quorate in an even split; undefined without auto_tie_breaker. */
 export function tieBreakerOf(config: MembershipConfig): NodeName | undefined {
   const rule = config.quorum.autoTieBreaker;
   if (!rule) return undefined;
@@ -210,7 +214,7 @@ export function tieBreakerOf(config: MembershipConfig): NodeName | undefined {
   return isListed ? current : firstTieBreaker(rule, config);
 }
 
-/** The node that a tie-breaker rule selects before any adaptation (adaptation.ts). */
+/** Returns the node that a tie-breaker rule selects before any adaptation (adaptation.ts). */
 function firstTieBreaker(rule: TieBreaker, config: MembershipConfig): NodeName | undefined {
   const voters = votersOf(config);
   const byId = nodesById(config).filter((node) => voters.includes(node));

@@ -13,7 +13,7 @@ export interface Departure {
   readonly witnessVotes: number;
 }
 
-/** The remaining members that have an armed watchdog and would be without quorum. */
+/** Returns the remaining members that have an armed watchdog and would be without quorum. */
 export function strandedMembers({ members, leaving, status, config, witnessVotes }: Departure): readonly NodeName[] {
   const remaining = members.filter((node) => !leaving.includes(node));
   const armed = remaining.filter((node) => status.nodes[node]?.watchdogMs);

@@ -48,8 +48,9 @@ export interface AssessmentOptions {
 const MAX_SIMULATION_SIZE = 50_000;
 
 /**
- * `view` is the view of `state`. Runs the scheduler once for each node whose loss may matter, which is once for an address
- * in front of a clone. Does not throw if the scheduler does.
+ * Returns the state of each service and, if it is served, what the loss of each online node would do to it. `view` is
+ * the view of `state`. Runs the scheduler once for each node whose loss may matter, which is once for an address in
+ * front of a clone. Does not throw if the scheduler does.
  */
 export function assessServices(
   state: ClusterState,
@@ -71,7 +72,7 @@ export function assessServices(
   });
 }
 
-/** Whether some clients are not served, or this partition cannot tell. */
+/** Returns whether some clients are not served, or this partition cannot tell. */
 export function isImpaired({ state }: Pick<ServiceAssessment, "state">): boolean {
   return state !== "up" && state !== "not monitored" && state !== "passive";
 }
@@ -96,7 +97,10 @@ function assessState(service: Service, state: ClusterState, view: ClusterView): 
   return { ...explained, state: firstFault.kind === "unobserved" ? "unknown" : "down" };
 }
 
-/** These leave `nodes` as it is. The probe may be wrong, so a change that stops the service must still count as harmful. */
+/**
+ * Returns the faults that the address probe has found on `nodes`. Those nodes still count as serving: the probe may be
+ * wrong, so a change that stops the service must still count as harmful.
+ */
 function findProbeFaults(
   { id }: Service,
   nodes: readonly NodeName[],
@@ -124,7 +128,10 @@ function stateWithoutFaults(
   };
 }
 
-/** Maintenance suspends the monitors of a primitive, but not its own check. */
+/**
+ * Returns whether a monitor or a check would notice a failure of the primitive on this node. Maintenance suspends the
+ * monitors of a primitive, but not its own check.
+ */
 function isWatched(id: ResourceId, node: NodeName, { input, settings, observation }: ClusterView): boolean {
   const primitive = settings.resourcesById.get(id);
   if (primitive?.kind !== "primitive" || findCheck(input.configuration, id)) return true;
@@ -138,7 +145,7 @@ function lacksTicket({ parts }: Service, state: ClusterState, view: ClusterView)
   return parts.some(({ id, mustBePromoted }) => stopped.has(id) || (mustBePromoted && unpromoted.has(id)));
 }
 
-/** Why the parts that this partition lacks may run outside it. Undefined if nothing suggests that. */
+/** Returns why the parts that this partition lacks may run outside it. Undefined if nothing suggests that. */
 function whyItMayRunElsewhere(faults: readonly Fault[], state: ClusterState): string | undefined {
   const absent = faults.filter(isAbsence).map(({ resource }) => resource);
   if (absent.length === 0) return undefined;

@@ -88,7 +88,10 @@ function activityState(
   return mustBePromoted && !isPromoted ? "unpromoted" : "running";
 }
 
-/** `on-fail=ignore` prevents the recovery, but clients notice the failure for as long as the monitor does. */
+/**
+ * Returns whether the latest result of one of the instance's monitors on this node is a failure. `on-fail=ignore`
+ * prevents the recovery, but clients notice the failure for as long as the monitor does.
+ */
 function hasFailingMonitor(
   { input, observation }: ClusterView,
   { historyId, monitors }: ObservedInstance,

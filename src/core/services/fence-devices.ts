@@ -33,7 +33,10 @@ export function whyFencingFails(view: ClusterView, target: NodeName, observed = 
   return problems.includes(undefined) ? undefined : [...new Set(problems)].join(", and ");
 }
 
-/** A device that has failed counts as broken until it runs again. A node never fences itself, so the others must reach it. */
+/**
+ * Returns whether failures show that the device cannot fence `target`. A device that has failed counts as broken until
+ * it runs again. A node never fences itself, so the others must reach it.
+ */
 function hasFailed(view: ClusterView, id: ResourceId, target: NodeName): boolean {
   const instances = view.observation.instancesOf.get(id) ?? [];
   const online = view.observation.nodes.filter(({ presence }) => presence === "online");
@@ -64,7 +67,10 @@ function verdictOn({ input }: ClusterView, instance: ObservedInstance, { name, i
   return instance.active.some(({ node }) => node === index) ? "works" : "unknown";
 }
 
-/** A probe and a stop succeed whatever the state of the device. */
+/**
+ * Returns whether the operation's result shows if the fence device works. A probe and a stop succeed whatever the state
+ * of the device.
+ */
 function hasContactedDevice({ operation, interval, outcome, expectedRc }: OperationRecord): boolean {
   return outcome !== "pending" && expectedRc === OcfRc.ok && (operation === "start" || interval > 0);
 }

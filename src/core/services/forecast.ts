@@ -49,7 +49,10 @@ export interface Location {
 
 export const NOWHERE: Location = { active: [], serving: [] };
 
-/** A start fails where the node's own check or one of `checks` says so. Throws if the scheduler does. */
+/**
+ * Returns the predicted state once the cluster has settled, with the actions and failures on the way. A start fails
+ * where the node's own check or one of `checks` says so. Throws if the scheduler does.
+ */
 export function forecast(state: ClusterState, checks: readonly TrialFailure[], now: number): Forecast {
   const drained = settle(withoutBlocks(inputWithSecrets(state, now)), checks);
   const { nodes } = drained.input.status;
@@ -69,14 +72,14 @@ export function forecast(state: ClusterState, checks: readonly TrialFailure[], n
   };
 }
 
-/** The cluster after it has recovered from the loss of a node, assuming that fencing works. */
+/** Returns the cluster after it has recovered from the loss of a node, assuming that fencing works. */
 export function afterLoss(state: ClusterState, node: NodeName, checks: readonly TrialFailure[], now: number) {
   const input = applyNodeEvents(inputWithSecrets(state, now), state, { fail: [node] });
   const { view, failures } = settle(input, checks, "first-success");
   return { view, failures };
 }
 
-/** By primitive, including deleted ones. Fence devices serve no clients, and are left out. */
+/** Returns where each primitive runs, including deleted ones. Fence devices serve no clients, and are left out. */
 export function locations({ observation }: Pick<ClusterView, "observation">): ReadonlyMap<ResourceId, Location> {
   return observedLocations(observation);
 }
@@ -98,7 +101,10 @@ const observedLocations = memoize((observation: Observation): ReadonlyMap<Resour
   return result;
 });
 
-/** `first-success` ends after the first transition without a failure, which saves a scheduler run. */
+/**
+ * Returns the outcome of simulating transitions until nothing changes, or their limit is reached. `first-success` ends
+ * after the first transition without a failure, which saves a scheduler run.
+ */
 function settle(start: ScheduleInput, checks: readonly TrialFailure[], until: "idle" | "first-success" = "idle") {
   // Each failed start takes a further transition.
   const limit = Object.keys(start.nodeIds).length + 4;
@@ -123,7 +129,10 @@ function settle(start: ScheduleInput, checks: readonly TrialFailure[], until: "i
   return { input, view: currentView(input), runs, actions, failures };
 }
 
-/** A probe is not among these: it may be what a start is waiting for. */
+/**
+ * Returns whether the action is a pseudo-action or a recurring operation. A probe is not among these: it may be what a
+ * start is waiting for.
+ */
 function changesNothing(action: Action): boolean {
   return action.kind === "pseudo" || (action.kind === "resource" && action.interval > 0);
 }
@@ -141,7 +150,10 @@ function findFailure(
   return checks.find((check) => check.resource === resource && check.node === node);
 }
 
-/** The scheduler then tries a blocked node as a last resort. The outcome is the same, but the failure has a reason. */
+/**
+ * Returns the input with each `blocked` readiness problem reduced to `unready`. The scheduler then tries a blocked node
+ * as a last resort. The outcome is the same, but the failure has a reason.
+ */
 function withoutBlocks(input: ScheduleInput): ScheduleInput {
   const nodes = mapValues(input.status.nodes, (node) => {
     const { conditions = NO_CONDITIONS } = node;
@@ -153,7 +165,10 @@ function withoutBlocks(input: ScheduleInput): ScheduleInput {
   return withStatus(input, { nodes });
 }
 
-/** A resource that starts is expected to pass its own check. */
+/**
+ * Returns the input with a passing result for each resource's own check that has no result yet. A resource that starts
+ * is expected to pass its own check.
+ */
 function withPassingResources(input: ScheduleInput): ScheduleInput {
   const own = listChecks(input.configuration).filter(({ owner }) => owner === "resource");
   if (own.length === 0) return input;

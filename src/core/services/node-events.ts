@@ -12,7 +12,9 @@ export interface NodeEvents {
   readonly fail?: readonly NodeName[];
 }
 
-/** Whether the remaining nodes would have quorum. The witness is assumed to vote for them unless it is silent. */
+/**
+ * Returns whether the remaining nodes would have quorum. The witness is assumed to vote for them unless it is silent.
+ */
 export function hasQuorumAfter(state: ClusterState, { up = [], down = [], fail = [] }: NodeEvents): boolean {
   const { status, membership: config, witness, quorate } = state;
   // A CIB file does not contain the votes or the quorum options.

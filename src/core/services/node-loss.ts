@@ -65,7 +65,10 @@ interface LossContext extends LossInput {
 const UNMANAGED: LossOutcome = { outcome: "fails", reason: "it is not managed", unmanaged: true };
 const QUORUM_LOST: LossOutcome = { outcome: "fails", reason: "quorum would be lost" };
 
-/** A loss cannot matter if quorum remains, and the node runs only replicas that no other node depends on. */
+/**
+ * Returns whether the loss of the node could affect a service. A loss cannot matter if quorum remains, and the node
+ * runs only replicas that no other node depends on.
+ */
 export function lossMayMatter(
   lost: ObservedNode,
   served: readonly LocatedService[],
@@ -81,7 +84,7 @@ function isServedOnlyBy({ nodes }: LocatedService, { name }: ObservedNode): bool
   return nodes.every((node) => node === name);
 }
 
-/** Whether the instance runs on the node, and the instances on other nodes cannot stand in for it. */
+/** Returns whether the instance runs on the node, and the instances on other nodes cannot stand in for it. */
 function isNeededOn({ resource, active }: ObservedInstance, { index }: ObservedNode, view: ClusterView): boolean {
   const local = active.find(({ node }) => node === index);
   if (!local || isHelper(resource)) return false;
@@ -91,12 +94,15 @@ function isNeededOn({ resource, active }: ObservedInstance, { index }: ObservedN
   return elsewhere.length < Math.max(1, resource.clone.cloneMin);
 }
 
-/** The prediction for a loss that cannot matter. */
+/** Returns the prediction for a loss that cannot matter. */
 export function harmlessLoss({ nodes }: LocatedService, node: NodeName): NodeLoss {
   return { node, outcome: "survives", nodes: nodes.filter((each) => each !== node) };
 }
 
-/** The returned function simulates the loss when it first needs to. It does not throw if the scheduler does. */
+/**
+ * Returns a function that predicts what the loss of the node does to a service. That function simulates the loss when
+ * it first needs to. It does not throw if the scheduler does.
+ */
 export function lossPredictor(lost: ObservedNode, input: LossInput): (service: LocatedService) => NodeLoss {
   const context: LossContext = {
     ...input,
@@ -121,7 +127,10 @@ function primaryChecksOn({ index }: ObservedNode, view: ClusterView): Configured
   );
 }
 
-/** A failure that needs no simulation. */
+/**
+ * Returns the outcome of the loss if it is evident without a simulation that the service does not recover, or else
+ * undefined.
+ */
 function evidentFailure(service: LocatedService, context: LossContext): LossOutcome | undefined {
   const { view, lost, keepsQuorum, survivors } = context;
   if (isServedOnlyBy(service, lost)) {
@@ -138,7 +147,7 @@ function evidentFailure(service: LocatedService, context: LossContext): LossOutc
   return !keepsQuorum && usesWatchdogFencing(view.input.configuration) ? QUORUM_LOST : undefined;
 }
 
-/** The parts that another node would have to start or promote. */
+/** Returns the parts that another node would have to start or promote. */
 function movingPrimitives({ parts }: Service, lost: ObservedNode, view: ClusterView): PrimitiveSettings[] {
   return parts.flatMap(({ id, mustBePromoted }) => {
     const primitive = view.settings.resourcesById.get(id) as PrimitiveSettings;
@@ -158,7 +167,10 @@ function simulate({ state, view, checks, maySimulate, lost, primaryChecks }: Los
   }
 }
 
-/** Assumes that the services behind these checks fail over by themselves, so that other obstacles show. */
+/**
+ * Returns the state in which the other nodes have the lost node's results for `checks`. Assumes that the services
+ * behind these checks fail over by themselves, so that other obstacles show.
+ */
 function withPassingChecks(state: ClusterState, lost: NodeName, checks: readonly ConfiguredCheck[]): ClusterState {
   if (checks.length === 0) return state;
   const passing = state.status.nodes[lost]?.conditions?.checks ?? {};
@@ -199,14 +211,17 @@ function outcomeOfRecovery(service: LocatedService, recovery: Recovery, context:
   return { outcome: "survives", nodes };
 }
 
-/** An agent sets a promotion score only where it runs, so the scheduler cannot foresee the promotion of a new instance. */
+/**
+ * Returns whether the primitive runs on a node on which it did not run before. An agent sets a promotion score only
+ * where it runs, so the scheduler cannot foresee the promotion of a new instance.
+ */
 function hasNewInstance(id: ResourceId, before: ClusterView, after: ClusterView): boolean {
   const earlier = locations(before).get(id)?.active ?? [];
   const later = locations(after).get(id)?.active ?? [];
   return later.some((node) => !earlier.includes(node));
 }
 
-/** The likeliest reason why no survivor would provide the service. `faults` are those after the loss. */
+/** Returns the likeliest reason why no survivor would provide the service. `faults` are those after the loss. */
 function findObstacle(
   { parts }: Service,
   faults: readonly Fault[],

@@ -27,7 +27,7 @@ export function passiveResources(state: ClusterState, now: number): PassiveResou
   return passive;
 }
 
-/** The tickets that are revoked or in standby although a constraint names them. */
+/** Returns the tickets that are revoked or in standby although a constraint names them. */
 export function missingTicketNames({ revision, status }: ClusterState): string[] {
   const named = revision.configuration.constraints.flatMap((each) => (each.kind === "ticket" ? each.ticket : []));
   return named.filter((name) => {

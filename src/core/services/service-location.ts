@@ -19,7 +19,10 @@ interface NodeFaults {
   readonly faults: readonly Fault[];
 }
 
-/** Clients reach the nodes that run all parts, so only the faults of those nodes count. */
+/**
+ * Returns the nodes that provide the service, and its faults. Clients reach the nodes that run all parts, so only the
+ * faults of those nodes count.
+ */
 export function locateService(service: Service, view: ClusterView): ServiceLocation {
   const all = view.observation.nodes.map((node) => ({ node, faults: faultsOn(view, service.parts, node.index) }));
   const reached = all.filter(({ faults }) => !faults.some(isAbsence));
@@ -28,7 +31,7 @@ export function locateService(service: Service, view: ClusterView): ServiceLocat
   return { nodes: serving.map(({ node }) => node.name), faults: reached.flatMap(({ faults }) => faults) };
 }
 
-/** Why no node runs all parts of the service. */
+/** Returns why no node runs all parts of the service. */
 function explainAbsence({ parts }: Service, all: readonly NodeFaults[]): Fault[] {
   const missing = parts.flatMap(({ id }) => absenceEverywhere(id, all) ?? []);
   if (missing.length > 0) return [...missing, ...checksFailingEverywhere(all)];
@@ -41,14 +44,14 @@ function absenceOn({ faults }: NodeFaults, id: ResourceId): Fault | undefined {
   return faults.find((fault) => fault.resource === id && isAbsence(fault));
 }
 
-/** The most telling reason why the primitive runs on no node. Undefined if it runs on one. */
+/** Returns the most telling reason why the primitive runs on no node. Undefined if it runs on one. */
 function absenceEverywhere(id: ResourceId, all: readonly NodeFaults[]): Fault | undefined {
   const kinds = all.map((node) => absenceOn(node, id)?.kind);
   if (kinds.includes(undefined)) return undefined;
   return { kind: ABSENCES.find((kind) => kinds.includes(kind)) ?? "stopped", resource: id };
 }
 
-/** The failing checks, if every available node has one. */
+/** Returns the failing checks, if every available node has one. */
 function checksFailingEverywhere(all: readonly NodeFaults[]): Fault[] {
   const available = all.filter(({ node }) => node.available);
   const failing = available.map(({ faults }) => faults.filter(({ kind }) => kind === "check"));

@@ -48,12 +48,12 @@ const MAX_REQUEST_TIMEOUT_MS: Millis = 3000;
 
 type Records = NonNullable<Arbitration["records"]>;
 
-/** Short enough for several attempts within one lease. */
+/** Returns the timeout of a request to etcd, which is short enough for several attempts within one lease. */
 export function requestTimeoutMs(leaseMs: Millis): Millis {
   return Math.min(leaseMs / 4, MAX_REQUEST_TIMEOUT_MS);
 }
 
-/** Whether the site may run the dependent resources, or is still stopping them for a switchover. */
+/** Returns whether the site may run the dependent resources, or is still stopping them for a switchover. */
 export function isGranted({ tenure }: Arbitration): boolean {
   return tenure?.phase.kind === "holding" || tenure?.phase.kind === "releasing";
 }
@@ -68,7 +68,7 @@ export function suspend(state: Arbitration): Arbitration {
   return state.pending ? { ...state, pending: undefined } : state;
 }
 
-/** When `poll` has work to do. */
+/** Returns the time at which `poll` next has work to do, or Infinity while a request is pending. */
 export function pollDeadline({ pending, nextPollAt }: Arbitration): number {
   return pending ? Number.POSITIVE_INFINITY : nextPollAt;
 }
@@ -101,7 +101,10 @@ export function handleResult(before: Arbitration, result: EtcdResult, site: Site
   return handleRecords(state, pending, result, site, now);
 }
 
-/** The switchover command reports a failure once the records are a lease old, so its request must not act later. */
+/**
+ * Returns the state without the administrator's requests, unless its records are less than a lease old. The switchover
+ * command reports a failure once the records are a lease old, so its request must not act later.
+ */
 function expireRequests(state: Arbitration, { options }: Site, now: number): Arbitration {
   const isCurrent = state.records !== undefined && now < state.records.sentAt + options.leaseMs;
   return isCurrent ? state : { ...state, requested: undefined, forcedUntil: Number.NEGATIVE_INFINITY };
@@ -143,7 +146,10 @@ function remember(state: Arbitration, records: Records, site: Site): Arbitration
   };
 }
 
-/** No wait is long enough for a holder that cannot stop, so its record must outlive a deletion or a restored snapshot. */
+/**
+ * Returns the erased record of a blocked holder that must be restored, or undefined. No wait is long enough for a
+ * holder that cannot stop, so its record must outlive a deletion or a restored snapshot.
+ */
 function findErasedHolder({ records: previous, erasedHolder }: Arbitration, { holder, revision }: Records) {
   if (holder?.blocked !== undefined) return undefined;
   if (previous?.holder?.blocked === undefined || revision >= previous.revision) return erasedHolder;
@@ -158,7 +164,7 @@ function schedulePoll(state: Arbitration, records: Records, now: number): Arbitr
   return { ...state, nextPollAt: Math.min(state.nextPollAt, waitUntil, soon) };
 }
 
-/** The site to which some site has asked to move the current tenure. */
+/** Returns the site to which some site has asked to move the current tenure. */
 export function switchoverTarget({ tenure, records, requested }: Arbitration, now: number): string | undefined {
   if (tenure && "to" in tenure.phase) return tenure.phase.to;
   const own = requested && now < requested.until ? requested : undefined;
@@ -224,12 +230,15 @@ function nextPhase(
     : phase;
 }
 
-/** A site that reports running resources has broken its guarantee, so waiting for the time alone is not enough. */
+/**
+ * Returns another site that reports running resources, or undefined. Such a site has broken its guarantee, so waiting
+ * for the time alone is not enough.
+ */
 export function findActiveSite({ sites }: TicketRecords, self: string): LiveSite | undefined {
   return sites.find(({ name, record }) => name !== self && record.active);
 }
 
-/** The guarantee to record next. It grows at once, but shrinks only when nothing can rely on the old one. */
+/** Returns the guarantee to record next. It grows at once, but shrinks only when nothing can rely on the old one. */
 function nextGuarantee({ phase, excess }: Tenure, holder: HolderRecord, needed: Guarantee, site: Site, now: number) {
   const excessMs = excess ? now - excess.since : 0;
   // While it waits, the site's record must also cover the previous holder.
@@ -239,7 +248,7 @@ function nextGuarantee({ phase, excess }: Tenure, holder: HolderRecord, needed: 
 
 // --- Requests ---
 
-/** The most urgent request after a transaction has returned `records`. */
+/** Returns the step that sends the most urgent request, if any, after a transaction has returned `records`. */
 function nextRequest(
   state: Arbitration,
   records: Records,
@@ -295,12 +304,15 @@ function ownRecord(state: Arbitration, records: Records, needed: Guarantee, site
   };
 }
 
-/** Why the site does not want the ticket. */
+/** Returns why the site does not want the ticket, or undefined if it does. */
 export function findObstacle({ dependents, standby }: Site): string | undefined {
   return dependents.guarantee.blocked ?? (standby ? "the ticket is in standby" : dependents.obstacle);
 }
 
-/** The target repeats the request of another site. That proves to the holder that it is alive and watching. */
+/**
+ * Returns the switchover request that this site should publish, or undefined. The target repeats the request of another
+ * site. That proves to the holder that it is alive and watching.
+ */
 function ownSwitchover(state: Arbitration, records: Records, site: Site, now: number): Switchover | undefined {
   const { tenure, requested } = state;
   if (tenure && "to" in tenure.phase) return { nonce: tenure.nonce, to: tenure.phase.to };
@@ -375,7 +387,7 @@ function replaceHolder(
   return transaction(ticket, [{ key, target: "mod", revision }, ...guards], put);
 }
 
-/** A write that also returns all records, whether or not it succeeds. */
+/** Returns a write that also returns all records, whether or not it succeeds. */
 function transaction(ticket: string, compare: readonly EtcdCompare[], put: EtcdOperation): EtcdRequest {
   const get = { kind: "get", key: ticketPrefix(ticket), prefix: true } as const;
   return { kind: "txn", compare, success: [put, get], failure: [get] };

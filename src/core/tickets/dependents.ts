@@ -92,7 +92,10 @@ export function examineDependents(context: CompileContext, ticket: string, timin
   };
 }
 
-/** `affected` has the dependents, and the primitives that stop before them. */
+/**
+ * Returns the constraints on a ticket, the instances that depend on it, and their stop order. `affected` has the
+ * dependents, and the primitives that stop before them.
+ */
 function findDependents(context: CompileContext, ticket: string) {
   const constraints = context.input.configuration.constraints.flatMap((constraint) =>
     constraint.kind === "ticket" && constraint.ticket === ticket ? constraint : [],
@@ -105,7 +108,7 @@ function findDependents(context: CompileContext, ticket: string) {
   return { constraints, uses, order, affected };
 }
 
-/** The primitives that a colocation stops when the ticket is lost, but that no other site waits for. */
+/** Returns the primitives that a colocation stops when the ticket is lost, but that no other site waits for. */
 export function findUnprotected(context: CompileContext, ticket: string): readonly ResourceId[] {
   const { uses, affected } = findDependents(context, ticket);
   const onlyDemoted = new Set(uses.flatMap(({ instances, promotedOnly }) => (promotedOnly ? instances : [])));
@@ -138,7 +141,10 @@ function firstDefined<T>(items: readonly T[], find: (item: T) => string | undefi
 
 type Predecessors = ReadonlyMap<PrimitiveSettings, readonly PrimitiveSettings[]>;
 
-/** For each primitive, the primitives that must be demoted or stopped before it. */
+/**
+ * Returns a map from each primitive to those that must be demoted or stopped before it, and a problem for each
+ * primitive that would have to wait for a start or a promotion.
+ */
 function stopOrder(context: CompileContext): { before: Predecessors; problems: Map<PrimitiveSettings, string> } {
   const before = new Map<PrimitiveSettings, PrimitiveSettings[]>();
   const problems = new Map<PrimitiveSettings, string>();
@@ -165,7 +171,7 @@ function stopOrder(context: CompileContext): { before: Predecessors; problems: M
   return { before, problems };
 }
 
-/** The longest path through the stop order, or the sum of all stops if they may not run in parallel. */
+/** Returns the longest path through the stop order, or the sum of all stops if they may not run in parallel. */
 function stopChainMs(context: CompileContext, resources: readonly PrimitiveSettings[], before: Predecessors): Millis {
   const { settings, input } = context;
   const isSerialized =
@@ -197,7 +203,10 @@ function deactivationMs(resource: PrimitiveSettings): Millis {
   return sum(actions.map((action) => operationMs(resource, action) + notificationsMs));
 }
 
-/** A stop waits for the operation that is running, and for both halves of a migration. */
+/**
+ * Returns the longest time for which a running operation can delay a stop. A stop waits for the operation that is
+ * running, and for both halves of a migration.
+ */
 function inFlightOperationMs(resource: PrimitiveSettings): Millis {
   return longest([
     operationMs(resource, "start"),
@@ -216,7 +225,10 @@ function operationMs(resource: PrimitiveSettings, name: string): Millis {
   return timeout + (parseDuration(meta["start-delay"] ?? "0") ?? 0);
 }
 
-/** In a round of fencing, every device of a node's topology may time out. */
+/**
+ * Returns the longest time that fencing can take at this site. In a round of fencing, every device of a node's topology
+ * may time out.
+ */
 function fencingMs(
   { input, settings }: CompileContext,
   constraints: readonly TicketConstraint[],
@@ -301,7 +313,10 @@ function findFencingGap(context: CompileContext, instances: readonly ObservedIns
 
 // --- Whether they have stopped ---
 
-/** A failure leaves the role in doubt, except that of a start, or of a monitor of the unpromoted role. */
+/**
+ * Returns whether the instance is, or may be, promoted. A failure leaves the role in doubt, except that of a start, or
+ * of a monitor of the unpromoted role.
+ */
 function mayBePromoted({ role, failure }: Activity): boolean {
   if (role === "Promoted") return true;
   if (!failure) return false;
@@ -312,7 +327,10 @@ function mayBePromoted({ role, failure }: Activity): boolean {
   return involvesPromoted || (operation !== "start" && interval === 0);
 }
 
-/** For dependents that are not known to be active. */
+/**
+ * Returns `stopped` if the dependents are certainly stopped, or `unknown` while a probe is missing or a node is unclean
+ * or awaited. Call it only for dependents that are not known to be active.
+ */
 function confirmStopped(context: CompileContext, uses: ReturnType<typeof dependentsOf>): "unknown" | "stopped" {
   if (context.observation.nodes.some(({ unclean, presence }) => unclean || presence === "awaited")) return "unknown";
   const instances = uses.flatMap((use) => use.instances);

@@ -76,7 +76,7 @@ export function covers(recorded: Guarantee, needed: Guarantee): boolean {
   return recorded.waitMs >= needed.waitMs && (needed.blocked === undefined || recorded.blocked !== undefined);
 }
 
-/** The shortest guarantee that covers both. */
+/** Returns the shortest guarantee that covers both. */
 export function combineGuarantees(first: Guarantee, second: Guarantee): Guarantee {
   const blocked = first.blocked ?? second.blocked;
   return { waitMs: Math.max(first.waitMs, second.waitMs), ...(blocked !== undefined && { blocked }) };
@@ -86,7 +86,7 @@ export function findSite({ sites }: TicketRecords, name: string | undefined): Li
   return sites.find((site) => site.name === name);
 }
 
-/** Whether the site is alive, and has the ticket or would accept it. */
+/** Returns whether the site is alive, and has the ticket or would accept it. */
 export function isAvailable(site: LiveSite | undefined): site is LiveSite {
   return site !== undefined && site.record.obstacle === undefined;
 }

@@ -14,7 +14,9 @@ const DISPLAYED_PHASES: Readonly<Record<TenurePhase["kind"], string>> = {
   stopped: "releasing",
 };
 
-/** `outage` says why the site is not talking to etcd, if so. */
+/**
+ * Returns the arbitration of a ticket as the status shows it. `outage` says why the site is not talking to etcd, if so.
+ */
 export function describeArbitration(
   state: Arbitration,
   site: Site,

@@ -17,7 +17,7 @@ export function reserveGuarantee(state: Arbitration, guarantee: Guarantee, now: 
   return { ...state, reserved, nextPollAt: earlier && covers(earlier, guarantee) ? state.nextPollAt : now };
 }
 
-/** Whether any successor will honour `guarantee`. */
+/** Returns whether any successor will honour `guarantee`. */
 export function hasRecorded({ tenure, records }: Arbitration, guarantee: Guarantee): boolean {
   const holder = records?.holder;
   return tenure !== undefined && !tenure.unsettled && holder?.nonce === tenure.nonce && covers(holder, guarantee);

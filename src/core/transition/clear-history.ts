@@ -19,14 +19,14 @@ export function recordsToClear(
   return { attributes: [...resourceFailureAttributes(attributes, resource), ...locks], operations: keys };
 }
 
-/** The attributes that count failures of a resource, or of one instance if the id has a number (`ip:1`). */
+/** Returns the attributes that count failures of a resource, or of one instance if the id has a number (`ip:1`). */
 export function resourceFailureAttributes(attributes: NodeStatus["attributes"], id: ResourceId): readonly string[] {
   const resource = primitiveId(id);
   const names = failCountAttributes(attributes, (other) => other === resource);
   return resource === id ? names : names.filter((name) => name.split("#")[0]?.endsWith(id));
 }
 
-/** The names of the failure attributes of all matching resources, optionally limited to one operation. */
+/** Returns the names of the failure attributes of all matching resources, optionally limited to one operation. */
 export function failCountAttributes(
   attributes: NodeStatus["attributes"],
   matches: (resource: ResourceId) => boolean,

@@ -60,7 +60,7 @@ export class GraphProgress {
     return STATES[this.states[this.positionOf(id)] ?? WAITING] ?? "waiting";
   }
 
-  /** The positions of the ready actions, in graph order. */
+  /** Returns the positions of the ready actions, in graph order. */
   ready(): number[] {
     const readyPositions: number[] = [];
     for (let position = 0; position < this.states.length; position++)

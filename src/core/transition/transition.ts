@@ -34,7 +34,7 @@ export function beginTransition(id: number, graph: TransitionGraph): Transition 
   };
 }
 
-/** Actions that may start, in the order of the graph. Delayed actions do not count towards its limits. */
+/** Returns the actions that may start, in the order of the graph. Delayed actions do not count towards its limits. */
 export function readyActions(transition: Transition, isDelayed?: (action: Action) => boolean): readonly Action[] {
   if (transition.aborted !== undefined && !transition.hasUrgent) return [];
   const ready = transition.progress
@@ -51,7 +51,10 @@ export function readyActions(transition: Transition, isDelayed?: (action: Action
 /** New connections wait between the two halves of a handover, for longer the more addresses move at once. */
 export const MAX_CONCURRENT_HANDOVERS = 16;
 
-/** Holds back the handovers that have not begun. Their addresses are still served, so the wait costs clients nothing. */
+/**
+ * Returns the ready actions without the new handovers that must wait for the limit. Their addresses are still served,
+ * so the wait costs clients nothing.
+ */
 function withinHandoverLimit(transition: Transition, ready: readonly Action[]): readonly Action[] {
   const waiting = ready.filter((action) => isHandover(action) && action.operation === "migrate_to");
   if (waiting.length === 0) return ready;
@@ -101,7 +104,7 @@ export function markAborted(transition: Transition, reason: string): Transition 
   return transition.aborted === undefined ? { ...transition, aborted: reason } : transition;
 }
 
-/** Whether no action is in flight and none can start. */
+/** Returns whether no action is in flight and none can start. */
 export function isFinished(transition: Transition): boolean {
   return (
     !transition.progress.anyRunning &&
@@ -113,7 +116,7 @@ export function anyReady(transition: Transition): boolean {
   return readyActions(transition).length > 0;
 }
 
-/** Whether every action has succeeded. */
+/** Returns whether every action has succeeded. */
 export function isComplete(transition: Transition): boolean {
   return transition.progress.complete;
 }

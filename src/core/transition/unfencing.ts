@@ -2,7 +2,7 @@
 import type { Values } from "../cib/configuration.js";
 import type { FenceAction } from "../scheduler/graph.js";
 
-/** The transient attributes that record when, and with which devices, a node was unfenced. `now` is in ms. */
+/** Returns the transient attributes that record when, and with which devices, a node was unfenced. `now` is in ms. */
 export function unfencedAttributes({ digests }: FenceAction, now: number): Values {
   return {
     "#node-unfenced": String(Math.floor(now / 1000)),

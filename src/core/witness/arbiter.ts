@@ -137,7 +137,7 @@ export function stepArbiter(state: ArbiterState, input: ArbiterInput, now: Milli
   }
 }
 
-/** The view that currently holds a cluster's votes, for display. */
+/** Returns the view that currently holds a cluster's votes, for display. */
 export function leaseHolder(state: ArbiterState, cluster: string, now: Millis): View | undefined {
   const lease = state.clusters[cluster]?.leases.at(-1);
   return lease && lease.until > now ? lease.view : undefined;
@@ -225,7 +225,7 @@ function mayAcknowledge(state: ArbiterState, record: ClusterRecord, node: NodeNa
   return current ? memberNames(current.view).includes(node) : now >= startupWaitEnd(state);
 }
 
-/** Until then, a lease from the previous process may be valid. */
+/** Returns the time until which a lease from the previous process may be valid. */
 function startupWaitEnd({ startedAt, longestLeaseMs }: ArbiterState): Millis {
   return startedAt + withDrift(longestLeaseMs);
 }
@@ -241,7 +241,9 @@ function updateHolders({ state: { holders }, cluster, request: { view } }: Reque
   return view && !sameViewId(view.id, holders[cluster]) ? { ...holders, [cluster]: view.id } : holders;
 }
 
-/** The verdict for a view that must be formed again with a higher epoch than the last holder's, or undefined. */
+/**
+ * Returns the verdict for a view that must be formed again with a higher epoch than the last holder's, or undefined.
+ */
 export function findLowEpoch(
   { id }: View,
   holder: ViewId | undefined,
@@ -413,7 +415,7 @@ export function findRivalWait(
   return { cause: cause("awaiting-rival", [], text), until };
 }
 
-/** True if `older` can no longer act because one of its members has promised `newer`. */
+/** Returns true if `older` can no longer act because one of its members has promised `newer`. */
 export function isSuperseded(older: View, newer: View): boolean {
   return newer.id.epoch > older.id.epoch && commonMember(older, newer) !== undefined;
 }
@@ -448,13 +450,13 @@ function buildCriteria(
   return { algorithm, tieBreaker, nodeIds, nonVoters, seen: new Set(seen), late: new Set(late), fitness };
 }
 
-/** The other views that hold a lease or are requesting one. */
+/** Returns the other views that hold a lease or are requesting one. */
 function otherViews(record: ClusterRecord, view: View, now: Millis): readonly View[] {
   const live = requestingViews(record).filter(({ node }) => isAlive(record, node, now));
   return [...record.leases, ...live].map((each) => each.view).filter((other) => !sameViewId(other.id, view.id));
 }
 
-/** The requesting views that are disjoint from `view` and have not been superseded. */
+/** Returns the requesting views that are disjoint from `view` and have not been superseded. */
 function rivalViews(record: ClusterRecord, view: View, now: Millis): readonly View[] {
   const allViews = otherViews(record, view, now);
   const live = requestingViews(record).filter(({ node }) => isAlive(record, node, now));
@@ -464,7 +466,10 @@ function rivalViews(record: ClusterRecord, view: View, now: Millis): readonly Vi
     .filter((other) => !allViews.some((newer) => isSuperseded(other, newer)));
 }
 
-/** True if `rival` is preferred to `view`. Between partitions of equal size, the holder wins unless it is displaced. */
+/**
+ * Returns true if `rival` is preferred to `view`. Between partitions of equal size, the holder wins unless it is
+ * displaced.
+ */
 function isPreferred(record: ClusterRecord, rival: View, view: View, criteria: PartitionCriteria): boolean {
   const rivalMembers = memberNames(rival);
   const viewMembers = memberNames(view);
@@ -477,7 +482,7 @@ function isPreferred(record: ClusterRecord, rival: View, view: View, criteria: P
   return isBetter(rivalMembers, viewMembers, criteria);
 }
 
-/** True if live nodes outside `view`, some not yet in any requesting view, could form a preferred partition. */
+/** Returns true if live nodes outside `view`, some not yet in any requesting view, could form a preferred partition. */
 function hasPossibleRival(record: ClusterRecord, view: View, criteria: PartitionCriteria, now: Millis): boolean {
   const rivalMembers = new Set(rivalViews(record, view, now).flatMap(memberNames));
   const outside = [...criteria.seen].filter((node) => !memberNames(view).includes(node));

@@ -12,7 +12,10 @@ import type { RemainingClaim, WitnessRequest } from "./messages.js";
 /** When each node's claim ends, on the witness's clock. */
 export type Claims = Readonly<Record<NodeName, Millis>>;
 
-/** A claim replaces the previous one. If it is not acknowledged, it can only shorten that. */
+/**
+ * Returns the claims with the node's new claim in place of its previous one. A claim that is not acknowledged can only
+ * shorten the previous one.
+ */
 export function recordClaim(
   claims: Claims,
   node: NodeName,
@@ -25,8 +28,8 @@ export function recordClaim(
 }
 
 /**
- * The running claims of the nodes outside the request's view. If a node has made none since the witness started at
- * `startedAt`, the previous process may have acknowledged one.
+ * Returns the running claims of the nodes outside the request's view. If a node has made none since the witness started
+ * at `startedAt`, the previous process may have acknowledged one.
  */
 export function claimsOutsideView(
   claims: Claims,

@@ -89,7 +89,7 @@ export interface WitnessClientEnvironment {
   /** The view in which this node acts as the DC. */
   readonly view: View | undefined;
   readonly fitness?: Fitness | undefined;
-  /** This node's claim to leased addresses (lease/timing.ts), given the time. */
+  /** Returns this node's claim to leased addresses (lease/timing.ts), given the time. */
   readonly claimMs: (now: Millis) => Millis;
 }
 
@@ -113,14 +113,16 @@ const VERDICT_TIMEOUT_TOKENS = 1;
 /** The minimum gap between requests, even if the witness suggests an earlier retry. */
 const MIN_RETRY_MS: Millis = 5;
 
-/** The lease that a node requests. The witness refuses it if it exceeds `longest_lease`. */
+/** Returns the lease that a node requests. The witness refuses it if it exceeds `longest_lease`. */
 export function witnessLeaseMs(tokenMs: Millis): Millis {
   return Math.max(MIN_LEASE_MS, LEASE_TOKENS * tokenMs);
 }
 
 export const INITIAL_WITNESS_CLIENT: WitnessClientState = { number: 0, nextAt: Number.NEGATIVE_INFINITY };
 
-/** True if `view` holds an unexpired lease. With `change`, the witness must also have persisted that revision. */
+/**
+ * Returns true if `view` holds an unexpired lease. With `change`, the witness must also have persisted that revision.
+ */
 export function holdsVotes(
   { lease }: WitnessClientState,
   view: View | undefined,
@@ -135,7 +137,10 @@ function sameOptionalVersion(a: RevisionVersion | undefined, b: RevisionVersion 
   return a === b || (a !== undefined && b !== undefined && compareVersions(a, b) === 0);
 }
 
-/** True while a verdict on the view's votes is expected soon, so that decisions that depend on quorum should wait. */
+/**
+ * Returns true while a verdict on the view's votes is expected soon, so that decisions that depend on quorum should
+ * wait.
+ */
 export function awaitsVotes(state: WitnessClientState, env: WitnessClientEnvironment, now: Millis): boolean {
   const { witness, view, change, strict, tokenMs } = env;
   if (!view || holdsVotes(state, view, strict ? change : undefined, now)) return false;
@@ -144,7 +149,7 @@ export function awaitsVotes(state: WitnessClientState, env: WitnessClientEnviron
   return undecided && now < verdictDeadline(state, witness, tokenMs);
 }
 
-/** The monotonic time at which the client next needs a `tick` input, or Infinity. */
+/** Returns the monotonic time at which the client next needs a `tick` input, or Infinity. */
 export function witnessClientDeadline(
   state: WitnessClientState,
   { witness, tokenMs }: WitnessClientEnvironment,
@@ -160,7 +165,10 @@ export function witnessClientDeadline(
   );
 }
 
-/** etcd says `wait` for longer than a witness: for a rival, for its new record, and after a gap for a whole lease. */
+/**
+ * Returns the time until which the client waits for a verdict, or -Infinity if it has not asked for votes. etcd says
+ * `wait` for longer than a witness: for a rival, for its new record, and after a gap for a whole lease.
+ */
 function verdictDeadline(
   { voteRequest, lastVerdict }: WitnessClientState,
   witness: WitnessOptions | undefined,
@@ -222,7 +230,7 @@ function sameSubject(a: RequestSubject | undefined, b: RequestSubject | undefine
   return sameViewId(a?.view, b?.view) && sameOptionalVersion(a?.change, b?.change);
 }
 
-/** Only the outcome of the request in flight counts. */
+/** Returns the state and effects after an input. Only the outcome of the request in flight counts. */
 function handleInput(state: WitnessClientState, input: WitnessClientInput, context: StepContext): WitnessClientStep {
   const awaited = state.inFlight?.number;
   if (input.kind === "answered" && input.response.number === awaited)
@@ -258,7 +266,10 @@ function handleAnswer(state: WitnessClientState, response: WitnessResponse, cont
   return { state: { ...next, ...lease, ...lastVerdict }, effects: [...effects, ...denial, ...outranked] };
 }
 
-/** The lease runs from when the request was sent, and is never longer than requested. */
+/**
+ * Returns the lease that a response grants. The lease runs from when the request was sent, and is never longer than
+ * requested.
+ */
 function leaseFrom({ at, leaseMs, change }: InFlightRequest, view: ViewId, response: WitnessResponse, now: Millis) {
   const claimsLeftMs = Math.max(0, ...(response.otherClaims ?? []).map(({ leftMs }) => leftMs));
   const claims = claimsLeftMs > 0 ? { otherClaimsEndAt: now + claimsLeftMs } : {};

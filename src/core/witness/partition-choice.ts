@@ -30,7 +30,7 @@ export function isEligible(partition: Partition, { algorithm, nodeIds, nonVoters
   return algorithm === "lms" || 2 * countVoters(partition) >= countVoters(Object.keys(nodeIds));
 }
 
-/** True if `a` is preferred to `b`. The partitions must be disjoint. */
+/** Returns true if `a` is preferred to `b`. The partitions must be disjoint. */
 export function isBetter(a: Partition, b: Partition, criteria: PartitionCriteria): boolean {
   if (a.length !== b.length) return a.length > b.length;
   const countSeen = (partition: Partition) => partition.filter((node) => criteria.seen.has(node)).length;
@@ -45,7 +45,7 @@ export function isBetter(a: Partition, b: Partition, criteria: PartitionCriteria
   return winsTie(a, b, criteria);
 }
 
-/** True if `holder` is to lose the votes to a `rival` of the same size, because that can serve more. */
+/** Returns true if `holder` is to lose the votes to a `rival` of the same size, because that can serve more. */
 export function displacesHolder(rival: Partition, holder: Partition, criteria: PartitionCriteria): boolean {
   const ofRival = fitnessOf(rival, criteria);
   const ofHolder = fitnessOf(holder, criteria);
@@ -53,7 +53,10 @@ export function displacesHolder(rival: Partition, holder: Partition, criteria: P
   return ofRival.penalty < ofHolder.penalty && isBetter(rival, holder, criteria);
 }
 
-/** A partition can serve as well as its best member. Undefined if no member has reported its fitness. */
+/**
+ * Returns the combined fitness of a partition, or undefined if no member has reported its own. A partition can serve as
+ * well as its best member.
+ */
 function fitnessOf(partition: Partition, { fitness }: PartitionCriteria): Fitness | undefined {
   const reports = partition.flatMap((node) => fitness.get(node) ?? []);
   if (reports.length === 0) return undefined;

@@ -40,7 +40,7 @@ function parsePredicates(predicates: string): XPathStep["conditions"] {
   });
 }
 
-/** Whether the XPath selects the last element of `chain`, which is a path that starts at the root. */
+/** Returns whether the XPath selects the last element of `chain`, which is a path that starts at the root. */
 export function selects(xpath: XPath, chain: readonly CibElement[]): boolean {
   const lastStep = xpath.at(-1);
   const target = chain.at(-1);

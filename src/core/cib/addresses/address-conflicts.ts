@@ -27,7 +27,7 @@ export function findAddressConflicts(configuration: Configuration, { nodes, quor
   );
 }
 
-/** Includes the values that apply only under a rule. */
+/** Returns the addresses that a primitive may manage, including those that apply only under a rule. */
 function managedAddresses(primitive: Primitive, { templates }: Configuration): readonly string[] {
   const template = templates?.find(({ id }) => id === primitive.template);
   const { agent } = template ?? primitive;

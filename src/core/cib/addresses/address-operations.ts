@@ -10,12 +10,15 @@ export function changesAddresses({ operation, params }: OperationSpec): boolean 
   return operation === "reload-agent" && params[PREVIOUS_ADDRESSES] !== undefined;
 }
 
-/** Whether this operation of an address resource may add an address. */
+/** Returns whether this operation of an address resource may add an address. */
 export function addsAddress(spec: OperationSpec): boolean {
   return spec.operation === "start" || spec.operation === "migrate_from" || changesAddresses(spec);
 }
 
-/** The addresses that the node may have while the operation runs, or after it has failed. Invalid ones are left out. */
+/**
+ * Returns the addresses that the node may have while the operation runs, or after it has failed. Invalid ones are left
+ * out.
+ */
 export function possibleAddresses(spec: OperationSpec): string[] {
   const previous = changesAddresses(spec) ? spec.params[PREVIOUS_ADDRESSES] : "";
   return [...new Set(`${spec.params.ip ?? ""} ${previous}`.split(/[ ,]+/).filter(parseIpAddress))];

@@ -22,14 +22,14 @@ const LIST_SECTIONS = ["constraints", "templates", "tags", "alerts", "aclRoles",
 
 export type ListSection = (typeof LIST_SECTIONS)[number];
 
-/** What a file says. */
+/** The declarations of a file. */
 export interface DeclaredFile {
   readonly configuration: Configuration;
   /** The keys of the values that the parser has filled in. The file does not own them, so a command can change them. */
   readonly defaults?: readonly string[] | undefined;
 }
 
-/** The keys of everything in the configuration. */
+/** Returns the keys of everything in the configuration. */
 export function declarationKeys(configuration: Configuration): string[] {
   return [
     ...OPTION_SECTIONS.flatMap((section) => optionKeys(section, configuration[section])),
@@ -72,12 +72,15 @@ export function resourceKey({ id }: Resource): string {
   return `resources/${id}`;
 }
 
-/** A set with a rule is owned as a whole. */
+/** Returns the declaration key of an attribute set that has a rule. Such a set is owned as a whole. */
 export function ruleSetKey(owner: string, { id, values }: AttributeSet): string {
   return `${owner}/rules/${id || Object.keys(values).sort().join(",")}`;
 }
 
-/** Omits the interval, so that a monitor with another interval replaces the old one. */
+/**
+ * Returns the declaration key of an operation. Omits the interval, so that a monitor with another interval replaces the
+ * old one.
+ */
 export function operationKey(resource: string, { name, options }: OperationConfig): string {
   return `${resource}/operations/${name}:${options.role ?? ""}:${options.OCF_CHECK_LEVEL ?? ""}`;
 }

@@ -11,7 +11,7 @@ export interface Ownership {
   readonly previous: ReadonlySet<string>;
   /** The keys that other files declare. */
   readonly ofOtherFiles: ReadonlySet<string>;
-  /** What the new file has only by default. */
+  /** The keys that the new file has only by default. */
   readonly defaults: ReadonlySet<string>;
 }
 
@@ -52,7 +52,7 @@ function mergeValues({ previous, defaults }: Ownership, owner: string, wanted: V
   return { ...wanted, ...pick(current, ...kept) };
 }
 
-/** `owner` is the key of the options. */
+/** Returns the file's options (`wanted`) merged into the cluster's (`current`). `owner` is the key of the options. */
 export function mergeOptions(
   ownership: Ownership,
   owner: string,
@@ -79,7 +79,10 @@ function isEmpty({ values }: AttributeSet): boolean {
   return Object.keys(values).length === 0;
 }
 
-/** `resource` is the key of the primitive. */
+/**
+ * Returns the file's operations (`wanted`) merged into the cluster's (`current`). `resource` is the key of the
+ * primitive.
+ */
 export function mergeOperations(
   ownership: Ownership,
   resource: string,

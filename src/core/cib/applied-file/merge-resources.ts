@@ -38,7 +38,7 @@ export function mergeResources(ownership: Ownership, wanted: Configuration, curr
   const topLevel = byId(declared);
   const nested = byId(declared.flatMap(descendantsOf));
 
-  /** What takes the place of an existing resource: itself, its new definition, or the children that outlive it. */
+  /** Returns the successors of an existing resource: itself, its new definition, or the children that outlive it. */
   const successorsOf = (resource: Resource): Resource[] => {
     const children = childResources(resource).flatMap(successorsOf);
     const redefined = topLevel.get(resource.id);
@@ -51,7 +51,10 @@ export function mergeResources(ownership: Ownership, wanted: Configuration, curr
   return interleave(unwrapped, remaining, resourceKey);
 }
 
-/** A file declares the addresses or the checks of a set-up as one list, and drops a set-up as a whole. */
+/**
+ * Returns the resources of a stored set-up that the file replaces or drops. A file declares the addresses or the checks
+ * of a set-up as one list, and drops a set-up as a whole.
+ */
 function supersededParts(setup: StoredSetup, wanted: Configuration, isDropped: (part: Resource) => boolean) {
   const declared = findSetup(wanted, setup.name);
   if (!declared) return setup.resources.some(isDropped) ? setup.resources : [];
@@ -63,7 +66,10 @@ function byId(resources: readonly Resource[]): ReadonlyMap<string, Resource> {
   return new Map(resources.map((resource) => [resource.id, resource]));
 }
 
-/** A group or clone that cannot hold these children dissolves. */
+/**
+ * Returns the resource with these children, or nothing for a group or clone without any. A group or clone that cannot
+ * hold them is replaced by the children themselves.
+ */
 function withChildren(resource: Resource, children: Resource[]): Resource[] {
   if (resource.kind === "primitive") return [resource];
   const [child] = children;

@@ -1,7 +1,7 @@
 /**
  * The three-way merge of `crm configure apply`: the previous version of a file, its new version and the cluster.
  *
- * What the new file declares takes its value from there. What only its previous version declared is deleted.
+ * The new file sets the value of each item that it declares. Items that only its previous version had are deleted.
  * Everything else stays, unless it refers to something that is deleted.
  *
  * Never: a resource that another file declares is deleted.
@@ -21,14 +21,17 @@ import { mergeList, mergeOptions, type Ownership } from "./merge-options.js";
 import { mergeResources } from "./merge-resources.js";
 import { exclusiveKeys, type FileIdentity, keysOf } from "./record.js";
 
-/** The result has only the file's operating state; `keepOperatingState` adds the cluster's. The caller validates it. */
+/**
+ * Returns the cluster's configuration with the file merged into it. The result has only the file's operating state;
+ * `keepOperatingState` adds the cluster's. The caller validates it.
+ */
 export function mergeFile(cluster: Configuration, identity: FileIdentity, file: DeclaredFile): Configuration {
   return merge(cluster, exclusiveKeys(identity), keysOf(identity.others), file);
 }
 
 /**
- * Like `mergeFile`, but also deletes what commands have added. If there are other files, the options of their resources, of
- * the nodes and of the cluster stay, because their services may rely on those.
+ * Returns the same as `mergeFile`, but without the objects that commands have added. If there are other files, the
+ * options of their resources, of the nodes and of the cluster stay, because their services may rely on those.
  */
 export function pruneToFile(cluster: Configuration, identity: FileIdentity, file: DeclaredFile): Configuration {
   if (identity.others.length === 0) return file.configuration;

@@ -123,8 +123,9 @@ export function updateRecord(
 export type FileAge = "same" | "older" | "newer" | "unknown";
 
 /**
- * A file is older if a later one has replaced it, or if it has not been edited since another was applied. `modifiedAt` is
- * in milliseconds since 1970.
+ * Returns the age of the file relative to the applied one, or `unknown` if none has been applied. A file is older if a
+ * later one has replaced it, or if it has not been edited since another was applied. `modifiedAt` is in milliseconds
+ * since 1970.
  */
 export function ageOfFile(applied: FileRecord | undefined, file: DeclaredFile, modifiedAt: number): FileAge {
   if (!applied) return "unknown";
@@ -133,7 +134,7 @@ export function ageOfFile(applied: FileRecord | undefined, file: DeclaredFile, m
   return applied.digests.includes(digest) || modifiedAt < applied.time ? "older" : "newer";
 }
 
-/** Does not depend on comments, layout or the order of options. */
+/** Returns a digest of the file's declarations. It does not depend on comments, layout or the order of options. */
 function digestOf({ configuration, defaults = [] }: DeclaredFile): string {
   const sortKeys = (_key: string, value: unknown) =>
     isRecord(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;

@@ -14,7 +14,7 @@ export function isCliConstraintId(id: string): boolean {
   return /^cli-(prefer|ban|standby)-/.test(id);
 }
 
-/** Whether `id` is one that `move` or `ban` gives a constraint of this resource. */
+/** Returns whether `id` is one that `move` or `ban` gives a constraint of this resource. */
 export function isCliConstraintOf(id: string, resource: ResourceId): boolean {
   return [`cli-prefer-${resource}`, `cli-standby-${resource}`].includes(id) || id.startsWith(`cli-ban-${resource}-on-`);
 }

@@ -9,22 +9,22 @@ interface MemberSet<T> {
   readonly sequential?: boolean | undefined;
 }
 
-/** The members of an ordered set that the next set waits for. */
+/** Returns the members of an ordered set that the next set waits for. */
 export function lastInOrder<T>({ members, sequential }: MemberSet<T>): readonly T[] {
   return sequential ? members.slice(-1) : members;
 }
 
-/** The members of an ordered set that wait for the previous set. */
+/** Returns the members of an ordered set that wait for the previous set. */
 export function firstInOrder<T>({ members, sequential }: MemberSet<T>): readonly T[] {
   return sequential ? members.slice(0, 1) : members;
 }
 
-/** The members of a colocated set that depend on the next set. */
+/** Returns the members of a colocated set that depend on the next set. */
 export function dependentsIn<T>({ members, sequential }: MemberSet<T>): readonly T[] {
   return sequential === false ? members : members.slice(0, 1);
 }
 
-/** The members of a colocated set that the previous set depends on. */
+/** Returns the members of a colocated set that the previous set depends on. */
 export function primariesIn<T>({ members, sequential }: MemberSet<T>): readonly T[] {
   return sequential === false ? members : members.slice(-1);
 }

@@ -63,7 +63,7 @@ function diffEntries(before: LabelledValues, after: LabelledValues, display = di
   return lines;
 }
 
-/** A changed password is reported, but its value is not, even in a URL. */
+/** Returns the value as a diff shows it. A changed password is reported, but its value is not, even in a URL. */
 function displayValue(name: string, value: string): string {
   if (isSecretName(name.split(" ").at(-1) ?? "")) return OBSCURED;
   return obscureUrlPasswords(value);

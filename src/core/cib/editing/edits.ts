@@ -128,7 +128,10 @@ function editResource(configuration: Configuration, id: ResourceId, change: Reso
   return editSucceeded(isUnchanged ? configuration : after, "");
 }
 
-/** `capability` completes the error message "only a primitive ...". */
+/**
+ * Returns the result of applying `change` to a primitive, or a refusal if the id names no primitive. `capability`
+ * completes the error message "only a primitive ...".
+ */
 function editPrimitive(
   configuration: Configuration,
   edit: ValueChanges & { readonly resource: ResourceId },
@@ -143,7 +146,10 @@ function editPrimitive(
   );
 }
 
-/** Setting or removing an option under one name removes its aliases. */
+/**
+ * Returns the resource with its meta-attributes changed. Setting or removing an option under one name removes its
+ * aliases.
+ */
 function withMeta(resource: Resource, { set, remove }: ValueChanges, template?: Template): Resource {
   const names = [...Object.keys(set), ...remove];
   const aliases = names.flatMap((name) => findOption(CLONE_META, name) ?? []).flatMap(optionNames);

@@ -2,7 +2,7 @@
 import type { ResourceId } from "../../model/names.js";
 import type { Configuration, Primitive, Resource } from "../configuration.js";
 
-/** Must return a resource of the same kind. */
+/** Returns the changed resource, which must be of the same kind. */
 export type ResourceChange = (resource: Resource) => Resource;
 
 export function mapResources(configuration: Configuration, change: ResourceChange): Configuration {

@@ -75,7 +75,10 @@ function dedicatedDevices(configuration: Configuration, node: string): readonly 
   return fenceDeviceDefinitions(configuration).flatMap((device) => (isDedicated(device, node) ? [device.id] : []));
 }
 
-/** A dedicated device must be deleted: with an empty host list, it would be used to fence other nodes. */
+/**
+ * Returns whether `node` is the only target of the fence device. A dedicated device must be deleted: with an empty host
+ * list, it would be used to fence other nodes.
+ */
 function isDedicated(device: FenceDeviceDefinition, node: string): boolean {
   const targets = TARGET_PARAMS.flatMap((name) => paramHosts(device, name));
   return targets.length > 0 && targets.every((target) => target === node);

@@ -7,8 +7,9 @@ import { mapParams } from "../secrets/passwords.js";
 type Rename = (node: NodeName) => NodeName;
 
 /**
- * Covers node sections, constraints, `#uname` in rules, fencing levels, the host lists of fence devices and `node:` in
- * ACLs. Patterns, XPaths and the parameters of agents are left alone, because their meaning is unknown.
+ * Returns the configuration with its nodes renamed. Covers node sections, constraints, `#uname` in rules, fencing
+ * levels, the host lists of fence devices and `node:` in ACLs. Patterns, XPaths and the parameters of agents are left
+ * alone, because their meaning is unknown.
  */
 export function renameNodes(configuration: Configuration, names: ReadonlyMap<NodeName, NodeName>): Configuration {
   if ([...names].every(([from, to]) => from === to)) return configuration;
@@ -47,7 +48,10 @@ function renameInConstraint(constraint: Constraint, rename: Rename): Constraint 
   return { ...constraint, node, id: constraint.id === banId(constraint.node) ? banId(node) : constraint.id };
 }
 
-/** Rules occur in nearly every kind of object, so this visits the whole tree. */
+/**
+ * Returns a copy of `value` with the nodes renamed in all `#uname` conditions. Rules occur in nearly every kind of
+ * object, so this visits the whole tree.
+ */
 function renameInRules<T>(value: T, rename: Rename): T {
   if (Array.isArray(value)) return value.map((item) => renameInRules(item, rename)) as T;
   if (typeof value !== "object" || value === null) return value;

@@ -106,12 +106,15 @@ function rewriteTag(tag: Tag, rename: IdMapper): Tag | undefined {
   return members.length === 0 ? undefined : { ...tag, members };
 }
 
-/** Permissions are never removed: one on a deleted object is harmless, and a `deny` must apply if the id is reused. */
+/**
+ * Returns the role with the ids in its permissions renamed. Permissions are never removed: one on a deleted object is
+ * harmless, and a `deny` must apply if the id is reused.
+ */
 function rewritePermissions(role: AclRole, rename: IdMapper): AclRole {
   return { ...role, permissions: role.permissions.map((text) => renamePermissionIds(text, (id) => rename(id) ?? id)) };
 }
 
-/** A user who loses all roles stays in the list, with no access. */
+/** Returns the user with its roles renamed or removed. A user who loses all roles stays in the list, with no access. */
 function rewriteRoles(target: AclTarget, rename: IdMapper): AclTarget {
   return { ...target, roles: target.roles.flatMap((id) => rename(id) ?? []) };
 }

@@ -10,7 +10,7 @@ import { constraintReferences, levelReferences, rewriteReferences } from "./refe
 
 const TOPOLOGY_ID = "fencing_topology";
 
-/** The ids by which property sets, defaults and the fencing topology are shown and can be deleted. */
+/** Returns the ids by which property sets, defaults and the fencing topology are shown and can be deleted. */
 export function sectionIds(configuration: Configuration): readonly string[] {
   const sets = OPTION_SECTIONS.flatMap((section) =>
     configuration[section].map(({ id }) => id || DEFAULT_SET_IDS[section]),
@@ -58,7 +58,7 @@ function withoutSections(configuration: Configuration, removed: ReadonlySet<stri
   };
 }
 
-/** The property sets and defaults whose ids, as in `sectionIds`, satisfy `isKept`. */
+/** Returns the property sets and defaults whose ids, as in `sectionIds`, satisfy `isKept`. */
 export function filterSections(
   configuration: Configuration,
   isKept: (id: string) => boolean,

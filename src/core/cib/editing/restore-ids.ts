@@ -96,7 +96,10 @@ interface NumberedOperation {
   readonly operation: OperationConfig;
 }
 
-/** Operations with the same name and interval are distinguished by their order. */
+/**
+ * Returns each operation with a unique name. Operations with the same name and interval are distinguished by their
+ * order.
+ */
 function numberOperations(operations: readonly OperationConfig[]): readonly NumberedOperation[] {
   const counts = new Map<string, number>();
   return operations.map((operation) => {
@@ -107,7 +110,7 @@ function numberOperations(operations: readonly OperationConfig[]): readonly Numb
   });
 }
 
-/** Deep equality that ignores an id that only one side has. */
+/** Returns whether two values are deeply equal, ignoring an id that only one side has. */
 export function isEquivalent(current: unknown, original: unknown): boolean {
   if (typeof current !== "object" || current === null || typeof original !== "object" || original === null)
     return current === original;
@@ -127,7 +130,10 @@ function isEquivalentList(current: unknown, original: unknown): boolean {
   return current.every((item, index) => isEquivalent(item, original[index]));
 }
 
-/** In a rule with one condition, `or` is equivalent to `and`. In a resource set, the flags default to true. */
+/**
+ * Returns the fields of an object in a normal form, for comparison. In a rule with one condition, `or` is equivalent to
+ * `and`. In a resource set, the flags default to true.
+ */
 function withoutRedundancy(value: object): Readonly<Record<string, unknown>> {
   const { conditions, members } = value as { conditions?: unknown; members?: unknown };
   if (Array.isArray(members)) return { sequential: true, requireAll: true, ...value };

@@ -20,7 +20,10 @@ export function threeWayMerge(base: Configuration, ours: Configuration, theirs: 
   return conflicts.length > 0 ? { kind: "conflict", paths: conflicts } : { kind: "merged", configuration: merged };
 }
 
-/** Like `threeWayMerge`, but also returns a result if there are conflicts. It has our values at those paths. */
+/**
+ * Returns the merged configuration and the paths of the conflicts. Unlike `threeWayMerge`, it has a result even if
+ * there are conflicts, with our values at those paths.
+ */
 export function mergeRecords<T extends Configuration>(base: T, ours: T, theirs: T) {
   const conflicts: Path[] = [];
   return { merged: mergeValue(base, ours, theirs, [], conflicts) as T, conflicts };
@@ -42,7 +45,10 @@ function mergeValue(base: unknown, ours: unknown, theirs: unknown, path: Path, c
   return ours;
 }
 
-/** The parameter is one string, but `crm backend` changes one server at a time. */
+/**
+ * Returns the server states merged server by server, or undefined if none remain. The parameter is one string, but `crm
+ * backend` changes one server at a time.
+ */
 function mergeServerStates(sides: readonly unknown[], path: Path, conflicts: Path[]): string | undefined {
   const [base = {}, ours = {}, theirs = {}] = sides.map((text) =>
     Object.fromEntries(parseServerStates(typeof text === "string" ? text : "")),
@@ -83,7 +89,7 @@ interface WithId {
   readonly id: string;
 }
 
-/** Whether the value is a list of objects with unique ids, such as resources or constraints. */
+/** Returns whether the value is a list of objects with unique ids, such as resources or constraints. */
 function hasUniqueIds(value: unknown): value is readonly WithId[] {
   if (!Array.isArray(value)) return false;
   const ids = value.map((item) => (isRecord(item) ? item.id : undefined));

@@ -117,12 +117,12 @@ function findRestoredVersion(
   return stored && isSameData(stored, data) ? stored : undefined;
 }
 
-/** The content that an update installs. Undefined if there is none. */
+/** Returns the content that an update installs. Undefined if there is none. */
 export function requestedData(files: ManagedFiles, { path, data, previous }: FileUpdate): FileData | undefined {
   return data ?? findFile(previous ? files.previous : files.current, path);
 }
 
-/** Whether every node gets the same content from both. */
+/** Returns whether every node gets the same content from both. */
 export function isSameData(a: FileData, b: FileData): boolean {
   return a.hash === b.hash && deepEqual(a.template, b.template);
 }
@@ -158,7 +158,7 @@ function checkSettings(configuration: Configuration, path: string, settings: Fil
   return { ...settings, resources: [...resources] };
 }
 
-/** What to do about a file that is registered for the wrong resource, or for one that no longer exists. */
+/** Returns the advice for a file that is registered for the wrong resource, or for one that no longer exists. */
 export function registrationRemedy(path: string): string {
   return `name its resource with \`crm file add ${shellQuote(path)} --resource RSC\`, or run \`crm file remove ${shellQuote(path)}\``;
 }
@@ -186,7 +186,9 @@ function primitivesOnlyIn(configuration: Configuration, other: Configuration): r
   return configuration.resources.flatMap(primitivesOf).filter(({ id }) => !ids.has(id));
 }
 
-/** The primitive that `id` names, directly or as its clone. A group is refused: its address, say, cannot reload. */
+/**
+ * Returns the primitive that `id` names, directly or as its clone. A group is refused: its address, say, cannot reload.
+ */
 export function findReloadTarget(configuration: Configuration, id: ResourceId): ResourceId | Refusal {
   const resource = allResources(configuration).find((each) => each.id === id);
   if (!resource) return { code: "no-such-object", message: `Resource '${id}' not found` };

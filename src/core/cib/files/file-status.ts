@@ -30,7 +30,7 @@ export interface FileState {
   readonly detail: string;
 }
 
-/** The state on one node of `file`, which is one of `files.current`. */
+/** Returns the state on one node of `file`, which is one of `files.current`. */
 export function fileState(files: ManagedFiles, file: ManagedFile, status: ClusterStatus, node: NodeName): FileState {
   const nodeStatus = getOwn(status.nodes, node);
   if (nodeStatus?.state !== "member") return { state: "offline", detail: "" };
@@ -54,8 +54,8 @@ export type RolloutProgress =
   | { readonly phase: "finished"; readonly result: RolloutResult };
 
 /**
- * The members that take part in a rollout. One that has joined without the values of a template can install nothing.
- * Like an offline node, it catches up later, and does not take over until then.
+ * Returns the members that take part in a rollout. One that has joined without the values of a template can install
+ * nothing. Like an offline node, it catches up later, and does not take over until then.
  */
 export function rolloutMembers({ current, rollout }: ManagedFiles, status: ClusterStatus): NodeName[] {
   const wanted = withFiles(current, rollout?.files ?? []).filter(({ path }) => findFile(current, path));
@@ -68,7 +68,7 @@ export function rolloutMembers({ current, rollout }: ManagedFiles, status: Clust
   return sortedKeys(status.nodes).filter((node) => status.nodes[node]?.state === "member" && !lacksValues(node));
 }
 
-/** Undefined if the revision does not know the rollout. */
+/** Returns the phase that a rollout has reached, or undefined if the revision does not know the rollout. */
 export function rolloutProgress(files: ManagedFiles, status: ClusterStatus, id: string): RolloutProgress | undefined {
   const members = rolloutMembers(files, status);
   const conditionsOf = (node: NodeName) => status.nodes[node]?.conditions;

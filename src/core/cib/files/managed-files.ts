@@ -20,7 +20,7 @@ export const FILE_LIMITS = {
   templateValues: 64 * 1024,
 } as const;
 
-/** What root decides when it registers a path. */
+/** The settings that root chooses when it registers a path. */
 export interface FileSettings {
   readonly owner: Name;
   readonly group: Name;
@@ -129,28 +129,31 @@ export const NO_FILES: ManagedFiles = { current: [], previous: [], results: [] }
 
 const indexByPath = memoize((files: readonly ManagedFile[]) => new Map(files.map((file) => [file.path, file])));
 
-/** `files` must never be modified, because the first call indexes it. */
+/** Returns the file with this path, or undefined. `files` must never be modified, because the first call indexes it. */
 export function findFile(files: readonly ManagedFile[], path: string): ManagedFile | undefined {
   return indexByPath(files).get(path);
 }
 
-/** `files`, with `replacements` added or in the place of those with the same path. Sorted by path. */
+/** Returns `files`, with `replacements` added or in the place of those with the same path. Sorted by path. */
 export function withFiles(files: readonly ManagedFile[], replacements: readonly ManagedFile[]): readonly ManagedFile[] {
   const kept = files.filter(({ path }) => !findFile(replacements, path));
   return [...kept, ...replacements].sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 
-/** The primitives that use any of the files, sorted. */
+/** Returns the primitives that use any of the files, sorted. */
 export function resourcesOf(files: readonly ManagedFile[]): readonly ResourceId[] {
   return [...new Set(files.flatMap(({ resources }) => resources))].sort();
 }
 
-/** Every version of every file. The current ones come first. */
+/** Returns every version of every file. The current ones come first. */
 export function allVersions({ current, previous, rollout }: ManagedFiles): readonly ManagedFile[] {
   return [...current, ...(rollout?.files ?? []), ...previous];
 }
 
-/** For messages, which must stay short when hundreds of certificates change together. */
+/**
+ * Returns the paths as a list for a message, abbreviated if there are more than five. Messages must stay short when
+ * hundreds of certificates change together.
+ */
 export function listPaths(paths: readonly string[], separator = ", "): string {
   return paths.length <= 5
     ? paths.join(separator)
@@ -177,7 +180,7 @@ export function mapFiles(
 const NODE_PLACEHOLDER = "node";
 const KEY = /^(?:[^:\s]+:)?([A-Za-z_][\w-]*)$/;
 
-/** By placeholder, the values on one node. */
+/** Returns the template's values on one node, by placeholder. */
 export function valuesOn({ values }: FileTemplate, node: NodeName): Values {
   const entries = Object.entries(values);
   const defaults = entries.filter(([key]) => !key.includes(":"));
@@ -187,14 +190,14 @@ export function valuesOn({ values }: FileTemplate, node: NodeName): Values {
   return Object.fromEntries([...defaults, ...own, [NODE_PLACEHOLDER, node]]);
 }
 
-/** The names that have a value for other nodes, but not for this one. */
+/** Returns the names that have a value for other nodes, but not for this one. */
 export function missingValues({ template }: FileData, node: NodeName): string[] {
   if (!template) return [];
   const names = Object.keys(template.values).map((key) => key.slice(key.indexOf(":") + 1));
   return names.filter((name) => !Object.hasOwn(valuesOn(template, node), name));
 }
 
-/** The file as a host needs it: a template has only the values of `node`, by placeholder. */
+/** Returns the file as a host needs it: a template has only the values of `node`, by placeholder. */
 export function forNode<File extends FileData>(file: File, node: NodeName): File {
   return file.template ? { ...file, template: { values: valuesOn(file.template, node) } } : file;
 }

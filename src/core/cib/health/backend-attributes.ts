@@ -68,7 +68,7 @@ export function checkIntervalAttribute(backend: string, intervalMs: Millis): Val
   return intervalMs > USUAL_INTERVAL_MS ? { [INTERVAL_PREFIX + backend]: String(Math.round(intervalMs)) } : {};
 }
 
-/** The longest time between two checks of a server in the backend. */
+/** Returns the longest time between two checks of a server in the backend. */
 export function checkIntervalOf(attributes: Values, backend: string): Millis {
   return parseCount(attributes[INTERVAL_PREFIX + backend]) ?? USUAL_INTERVAL_MS;
 }

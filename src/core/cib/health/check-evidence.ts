@@ -47,7 +47,10 @@ function contradicting({ state }: CheckResult, peers: PeerSeries): readonly stri
   return state === "passing" ? peers.failing : peers.passing;
 }
 
-/** Whether another node has the opposite result, and this node has not confirmed its own since it learned of that. */
+/**
+ * Returns whether another node has the opposite result, and this node has not confirmed its own since it learned of
+ * that.
+ */
 export function needsConfirmation({ result, streak }: CheckProgress, peers: PeerSeries | undefined): boolean {
   if (!result || !peers || streak) return false;
   return contradicting(result, peers).some((id) => !result.evidence?.after.includes(id));
@@ -68,8 +71,9 @@ export function withEvidence(
 }
 
 /**
- * Whether each node has confirmed its result since the other reached its own. If so, they did not merely notice a shared
- * failure, or its end, at different times. A result without evidence, such as a predicted one, is taken as it is.
+ * Returns whether each node has confirmed its result since the other reached its own. If so, they did not merely notice
+ * a shared failure, or its end, at different times. A result without evidence, such as a predicted one, is taken as it
+ * is.
  */
 export function isConfirmedDifference(one: NodeResult, other: NodeResult): boolean {
   const first = one.result?.evidence;

@@ -10,7 +10,7 @@ export interface CheckResult {
   readonly since: number;
   /** For example "HTTP status 503" or "exit code 127". */
   readonly reason: PublicText;
-  /** Of a failing check: the end of a command's output, or a library's error. One line of bounded length. */
+  /** The end of a command's output, or a library's error, if the check fails. One line of bounded length. */
   readonly output?: string | undefined;
   /** The node attribute that follows the result. The check of a managed resource has none. */
   readonly attribute?: { readonly name: Name; readonly value: number } | undefined;
@@ -34,7 +34,7 @@ export interface CheckAttempt extends Pick<CheckResult, "reason" | "output"> {
   /** Nothing listens on the port. */
   readonly isRefused?: boolean;
   readonly hasTimedOut?: boolean;
-  /** Of a ping: the number of hosts that have answered. */
+  /** The number of hosts that have answered, if the check is a ping. */
   readonly answers?: number;
   /** The target was not tested, because the user or the program of the check is unusable on this node. */
   readonly isMisconfigured?: boolean;
@@ -48,8 +48,8 @@ export interface CheckProgress {
 }
 
 /**
- * Whether two refused connections in quick succession fail the check. A higher `fall` asks for time to restart the service.
- * So does the check of a managed resource, whose own monitor notices a crash.
+ * Returns whether two refused connections in quick succession fail the check. A higher `fall` asks for time to restart
+ * the service. So does the check of a managed resource, whose own monitor notices a crash.
  */
 export function failsOnRefusal({ fall, failsMonitor }: CheckSettings): boolean {
   return fall <= 2 && !failsMonitor;
@@ -103,7 +103,7 @@ function toResult(attempt: CheckAttempt, since: number, { attribute }: CheckSett
   };
 }
 
-/** The node attributes that follow from a node's results. */
+/** Returns the node attributes that follow from a node's results. */
 export function checkAttributes(results: CheckResults): Values {
   return Object.fromEntries(
     Object.values(results).flatMap(({ attribute }) => (attribute ? [[attribute.name, String(attribute.value)]] : [])),

@@ -113,18 +113,21 @@ export function checkAgentType(agent: AgentName): "check" | "ping" | undefined {
   return (["check", "ping"] as const).find((type) => formatAgent(agent) === `ocf:quorate:${type}`);
 }
 
-/** The meta-attribute that stands for a parameter of ocf:quorate:check on other resources. */
+/** Returns the meta-attribute that stands for a parameter of ocf:quorate:check on other resources. */
 export function checkMetaName(parameter: string): string {
   return parameter === "target" ? "check" : `check-${parameter.replaceAll("_", "-")}`;
 }
 
-/** The inverse of `checkMetaName`, for all the meta-attributes of a resource's check. */
+/** Returns the parameters of a resource's check, given its meta-attributes. This is the inverse of `checkMetaName`. */
 export function checkParameters(meta: Values): Values {
   const entries = Object.entries(meta).filter(([name]) => /^check(-|$)/.test(name));
   return Object.fromEntries(entries.map(([name, value]) => [name.slice(6).replaceAll("-", "_") || "target", value]));
 }
 
-/** `monitorMs` is the interval of the resource's monitor, which is the default for the two agents. */
+/**
+ * Returns the settings of a check, or the first invalid parameter and its problem. `monitorMs` is the interval of the
+ * resource's monitor, which is the default for the two agents.
+ */
 export function parseCheck(owner: CheckOwner, id: ResourceId, params: Values, monitorMs?: Millis): ParsedCheck {
   try {
     return { ok: true, settings: new CheckReader(params).settings(owner, id, monitorMs) };
@@ -143,7 +146,7 @@ class InvalidSetting extends Error {
   }
 }
 
-/** Messages do not quote a target, because it may contain a password. */
+/** Throws the error for an invalid target. Messages do not quote a target, because it may contain a password. */
 function invalidTarget(expected: string): never {
   throw new InvalidSetting("target", `must be ${expected}`);
 }
@@ -174,7 +177,7 @@ class CheckReader {
     };
   }
 
-  /** As with timeout(1), 0 means no limit. */
+  /** Returns the time limit of a command. As with timeout(1), 0 means no limit, which is represented as one day. */
   private commandTimeout(): Millis {
     return this.duration("command_timeout", 10_000, 0) || 24 * 3_600_000;
   }
@@ -270,13 +273,19 @@ class CheckReader {
   }
 }
 
-/** Stricter than `URL`, which repairs missing slashes and removes white space. */
+/**
+ * Returns the parsed URL, or throws an error that asks for `form`. It is stricter than `URL`, which repairs missing
+ * slashes and removes white space.
+ */
 function parseUrl(text: string, form: string): URL {
   const url = /^[a-z]+:\/\/[^/\s]\S*$/.test(text) && URL.canParse(text) ? new URL(text) : undefined;
   return url && url.port !== "0" && HOST.test(unbracketedHost(url)) ? url : invalidTarget(form);
 }
 
-/** The scheme, host and port to which a check with these parameters sends credentials. Undefined if it sends none. */
+/**
+ * Returns the scheme, host and port to which a check with these parameters sends credentials. Undefined if it sends
+ * none.
+ */
 export function passwordOrigin({ target = "" }: Values): string | undefined {
   if (!/^https?:/.test(target) || !URL.canParse(target)) return undefined;
   const { username, password, origin } = new URL(target);
@@ -289,7 +298,7 @@ export interface CheckPort {
   readonly protocol: "tcp" | "udp";
 }
 
-/** Where an HTTP, TCP or DNS check sends its request. Undefined for the other kinds. */
+/** Returns where an HTTP, TCP or DNS check sends its request. Undefined for the other kinds. */
 export function checkedPort(target: CheckTarget): CheckPort | undefined {
   if (target.kind === "tcp") return { host: target.host, port: target.port, protocol: "tcp" };
   if (target.kind !== "http" && target.kind !== "dns") return undefined;
@@ -297,7 +306,7 @@ export function checkedPort(target: CheckTarget): CheckPort | undefined {
   return { host: unbracketedHost(url), port: urlPort(url), protocol: target.kind === "http" ? "tcp" : "udp" };
 }
 
-/** For the schemes http, https and dns. */
+/** Returns the port of an http, https or dns URL, or the default port of its scheme. */
 export function urlPort({ port, protocol }: URL): number {
   return Number(port || DEFAULT_PORTS[protocol]);
 }
@@ -313,7 +322,7 @@ function tcpTarget(text: string): CheckTarget {
   return { kind: "tcp", host: unbracketedHost(url), port: Number(url.port) };
 }
 
-/** The form is that of RFC 4501. */
+/** Returns the server, name and record type of a `dns://` URL (RFC 4501). Throws if it is invalid. */
 function dnsTarget(text: string): Extract<CheckTarget, { kind: "dns" }> {
   const form = `dns://ADDRESS[:PORT]/NAME[?type=${DNS_TYPES.join("|")}]`;
   const { host, hostname, pathname, search, username } = parseUrl(text, form);

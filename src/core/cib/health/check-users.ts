@@ -54,7 +54,10 @@ export function findUserChanges(before: Configuration, after: Configuration, dec
   });
 }
 
-/** `old` is the earlier check with the same id. `replaced` are the earlier checks whose id no longer has their command. */
+/**
+ * Returns how a check would lose its user or get the wrong one, or undefined if it would not. `old` is the earlier
+ * check with the same id. `replaced` are the earlier checks whose id no longer has their command.
+ */
 function findUserChange(
   old: ConfiguredCheck | undefined,
   { id, owner, params }: ConfiguredCheck,

@@ -70,7 +70,7 @@ interface CheckDependent {
   readonly role: Role | undefined;
 }
 
-/** In configuration order. */
+/** Returns all health checks, in configuration order. */
 export function listChecks(configuration: Configuration): readonly ConfiguredCheck[] {
   return indexOf(configuration).checks;
 }
@@ -84,7 +84,10 @@ export function checksAffecting(configuration: Configuration, primitive: Resourc
   return indexOf(configuration).byAffected.get(primitive) ?? [];
 }
 
-/** A standby makes a new configuration with the same checks. */
+/**
+ * Returns the index of a configuration's checks. It is also cached by sections, because a standby makes a new
+ * configuration with the same checks.
+ */
 const indexOf = memoize(
   memoizeRecent(
     ({ resources, constraints, templates, tags }: Configuration) => [resources, constraints, templates, tags],
@@ -118,7 +121,10 @@ function attributesOf(condition: Condition): Name[] {
   return condition.kind === "attribute" ? [condition.attribute] : [];
 }
 
-/** Whether the primitive is unsound where the check fails. A rule for the promoted role binds only a promoted instance. */
+/**
+ * Returns whether the primitive is unsound where the check fails. A rule for the promoted role binds only a promoted
+ * instance.
+ */
 export function isNeededBy(check: ConfiguredCheck, primitive: ResourceId, isPromoted: boolean) {
   const binds = ({ resource, role }: CheckDependent) => resource === primitive && (role !== "Promoted" || isPromoted);
   return check.owner === "resource" ? check.id === primitive : !check.isTimer && check.dependents.some(binds);
@@ -199,7 +205,10 @@ function readsResult(condition: Condition, attribute: Name): boolean {
   return condition.kind === "attribute" && condition.attribute === attribute && condition.operation !== "not_defined";
 }
 
-/** A rule wants a check to fail if it rewards `eq 0` or penalizes `eq 1`, as the import of keepalived's `reverse` does. */
+/**
+ * Returns which result of a check the rule favours, or undefined if it does not read the check's attribute. A rule
+ * wants a check to fail if it rewards `eq 0` or penalizes `eq 1`, as the import of keepalived's `reverse` does.
+ */
 function stance(rule: Condition, attribute: Name, score = 0): "wants-passing" | "wants-failing" | undefined {
   if (rule.kind === "rule") {
     if (rule.scoreAttribute === attribute) return "wants-passing";

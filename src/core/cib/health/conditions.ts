@@ -23,7 +23,7 @@ export interface NodeConditions {
   readonly checks: CheckResults;
   /** Set by the DC, by `Backend.id`. A backend that has just appeared with servers has no entry yet. */
   readonly backends?: Readonly<Record<string, BackendTrend>>;
-  /** What the address probe has found about the services that the node holds. Placement never reads it. */
+  /** The results of the address probe for the services that the node holds. Placement never reads them. */
   readonly probes?: ProbeResults;
   /** Set by the DC: the failures that retries have removed from the history (operations/retried-failures.ts). */
   readonly retried?: Readonly<Record<ResourceId, OperationRecord>>;

@@ -20,7 +20,7 @@ import { serversIn } from "./server-attributes.js";
 interface FaultBase {
   /** A primitive, or `WHOLE_NODE`. */
   readonly resource: ResourceId;
-  /** What the fault means on this node for the services that need `resource`. */
+  /** The effect of the fault on this node for the services that need `resource`. */
   readonly effect: "serves-nobody" | "serves-some" | "cannot-start" | "warning";
   readonly reason: string;
   /** When it began, in milliseconds since 1970, if that is known. */
@@ -48,7 +48,7 @@ export type NodeFault = FaultBase &
 /** A fault of a backend, or of one of its servers. */
 export type BackendFault = Extract<NodeFault, { readonly backend: string }>;
 
-/** What is known of one node. Both `NodeStatus` and the scheduler's `NodeSettings` have this shape. */
+/** The known facts about one node. Both `NodeStatus` and the scheduler's `NodeSettings` have this shape. */
 export interface NodeFacts {
   readonly attributes: Values;
   readonly conditions?: NodeConditions | undefined;
@@ -73,7 +73,10 @@ export function nodeFaults(configuration: Configuration, node: NodeFacts): reado
 
 const byResource = memoize((faults: readonly NodeFault[]) => groupBy(faults, ({ resource }) => resource));
 
-/** A node whose server has died has a fault for each service, and each service asks for its own. */
+/**
+ * Returns the faults of one resource on a node. They are indexed, because a node whose server has died has a fault for
+ * each service, and each service asks for its own.
+ */
 function faultsOf(configuration: Configuration, node: NodeFacts, resource: ResourceId): readonly NodeFault[] {
   return byResource(nodeFaults(configuration, node)).get(resource) ?? [];
 }
@@ -220,7 +223,10 @@ function reliesOnUncheckedServers(attributes: Values, proxy: ResourceId, backend
   return healths.includes("unchecked") && !healths.includes("up");
 }
 
-/** A server is not at fault if an administrator has taken it out of service, or if its backend meets its expectation. */
+/**
+ * Returns a warning for each backend server that is down from this node. A server is not at fault if an administrator
+ * has taken it out of service, or if its backend meets its expectation.
+ */
 function serverFaults(configuration: Configuration, { attributes }: NodeFacts): NodeFault[] {
   const empty = new Set(requiredBackends(configuration, attributes).flatMap(({ id, up }) => (up === 0 ? id : [])));
   return serversIn(attributes).flatMap(({ proxy: resource, backend, server, report, isUnresolved }): NodeFault | [] => {

@@ -1,4 +1,4 @@
-/** What the address probe has found. The node that holds a service reports it. See docs/internals/service-health.md. */
+/** The results of the address probe, which the holder of a service reports. See docs/internals/service-health.md. */
 import type { Name, ResourceId } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
 

@@ -31,7 +31,7 @@ export type ReadinessProblems = Readonly<Record<ResourceId, ReadinessProblem>>;
 
 type ProblemConditions = Readonly<Record<"readiness" | "outdated", ReadinessProblems>>;
 
-/** The problem that a node's conditions record for a resource. Outdated files take precedence. */
+/** Returns the problem that a node's conditions record for a resource. Outdated files take precedence. */
 export function readinessProblem(
   conditions: ProblemConditions | undefined,
   resource: ResourceId,
@@ -39,12 +39,12 @@ export function readinessProblem(
   return getOwn(conditions?.outdated, resource) ?? getOwn(conditions?.readiness, resource);
 }
 
-/** The keys under which a node's conditions record a problem, sorted. */
+/** Returns the keys under which a node's conditions record a problem, sorted. */
 export function resourcesWithProblems(conditions: ProblemConditions | undefined): readonly ResourceId[] {
   return sortedKeys({ ...conditions?.readiness, ...conditions?.outdated });
 }
 
-/** Whether the problem means that a start is expected to fail. */
+/** Returns whether the problem means that a start is expected to fail. */
 export function preventsStart(problem: ReadinessProblem | undefined): problem is ReadinessProblem {
   return problem !== undefined && problem.state !== "warning";
 }
@@ -55,21 +55,24 @@ const MISSING_INTERFACE = /interface|\bnic\b|device|is down/i;
 const MISSING_NETWORK = /address|gateway|route|reach|connect|bind|\d\.\d+\.\d+\.\d|::/i;
 const MISSING_FILE = /\b(command|program|binary|executable|file|directory)\b/i;
 
-/** Whether the agent provides no file, device or interface for a later resource. */
+/** Returns whether the agent provides no file, device or interface for a later resource. */
 function onlyUsesNetwork(agent: AgentName): boolean {
   const { role } = traitsOf(agent);
   return role === "proxy" || role === "observer";
 }
 
-/** Whether a resource is known to provide a file, device or interface that the check of a later one may need. */
+/**
+ * Returns whether a resource is known to provide a file, device or interface that the check of a later one may need.
+ */
 export function mayProvideFor(dependency: AgentName, dependent: AgentName): boolean {
   if (isAddressAgent(dependent)) return INTERFACE_AGENT.test(dependency.type);
   return !isAddressAgent(dependency) && !onlyUsesNetwork(dependency);
 }
 
 /**
- * Whether a check may have failed only because a dependency is not active on the node. The agents of other providers
- * use the same exit code for a missing program and a missing address, so only their exit reason tells the two apart.
+ * Returns whether a check may have failed only because a dependency is not active on the node. The agents of other
+ * providers use the same exit code for a missing program and a missing address, so only their exit reason tells the two
+ * apart.
  */
 export function mayExplainFailure(
   dependency: AgentName,

@@ -24,17 +24,20 @@ export interface ServerOverride {
 /** Keyed by `BACKEND/SERVER`. */
 export type ServerOverrides = ReadonlyMap<string, ServerOverride>;
 
-/** Whether the text is `BACKEND/SERVER`, in the characters that HAProxy allows in names. */
+/** Returns whether the text is `BACKEND/SERVER`, in the characters that HAProxy allows in names. */
 export function isServerName(text: string): boolean {
   return /^[\w.:-]+\/[\w.:-]+$/.test(text);
 }
 
-/** Undefined unless the text is a whole number from 0 to MAX_WEIGHT. */
+/** Returns the weight, or undefined unless the text is a whole number from 0 to MAX_WEIGHT. */
 export function parseWeight(text: string): number | undefined {
   return /^(0|[1-9]\d*)$/.test(text) && Number(text) <= MAX_WEIGHT ? Number(text) : undefined;
 }
 
-/** Skips malformed entries, as the agent does, which also reports them. */
+/**
+ * Returns the overrides in a list of `BACKEND/SERVER=SETTING` entries, by server. Skips malformed entries, as the agent
+ * does, which also reports them.
+ */
 export function parseServerStates(text = ""): ServerOverrides {
   const overrides = new Map<string, ServerOverride>();
   for (const entry of text.split(/\s+/)) {
@@ -60,21 +63,21 @@ export function isHaproxy({ agent }: Pick<Primitive, "agent">): boolean {
   return traitsOf(agent).servers === "controlled";
 }
 
-/** The resources whose agents describe each server. Those of LVS can only be changed in its file. */
+/** Returns the resources whose agents describe each server. The servers of LVS can only be changed in its file. */
 export function reportingProxies(configuration: Configuration): readonly Primitive[] {
   return allResources(configuration)
     .filter((resource) => resource.kind === "primitive")
     .filter(({ agent }) => traitsOf(agent).servers !== undefined);
 }
 
-/** The resources whose servers the cluster can control. */
+/** Returns the resources whose servers the cluster can control. */
 export function haproxyResources(configuration: Configuration): readonly Primitive[] {
   return allResources(configuration)
     .filter((resource) => resource.kind === "primitive")
     .filter(isHaproxy);
 }
 
-/** The value of the parameter, or undefined if it is not set. */
+/** Returns the value of the parameter `SERVER_STATES`, or undefined if it is not set. */
 export function serverStatesOf(resource: Primitive, configuration: Configuration): string | undefined {
   return primitiveValues(resource, configuration).params[SERVER_STATES];
 }

@@ -34,8 +34,9 @@ export interface Holder extends AddressFindings {
 }
 
 /**
- * Negative if the clients use `a`, positive if they use `b`, and 0 if that is unknown. A node that has been without its
- * gateway or its link had no clients. Otherwise they have followed the announcement of the later start.
+ * Returns a negative number if the clients use `a`, positive if they use `b`, and 0 if that is unknown. A node that has
+ * been without its gateway or its link had no clients. Otherwise they have followed the announcement of the later
+ * start.
  */
 export function compareHolders(a: Holder, b: Holder): number {
   const byGateway = Number(b.gateway === "reachable") - Number(a.gateway === "reachable");

@@ -79,7 +79,7 @@ const REMOVED: ByScope<string> = {
   ]),
 };
 
-/** The replacement for `name=value`. Undefined if the option is current, or unknown. */
+/** Returns the replacement for `name=value`. Undefined if the option is current, or unknown. */
 export function translateOption(scope: OptionScope, name: string, value: string): Translation | undefined {
   const isUnset = value === "#default" || (value === "default" && findOption(TABLES[scope], name) !== undefined);
   if (scope === "resource-meta" && isUnset) return { removedBecause: "it stands for an unset value" };
@@ -97,13 +97,16 @@ export function translateOption(scope: OptionScope, name: string, value: string)
   return current.value === value ? undefined : current;
 }
 
-/** The name under which a meta-attribute is stored. */
+/** Returns the name under which a meta-attribute is stored. */
 export function currentMetaName(name: string): string {
   const translation = translateOption("resource-meta", name, "");
   return translation && "name" in translation ? translation.name : name;
 }
 
-/** Parameters that Pacemaker 2 still interprets, although they have successors. */
+/**
+ * Returns the translation of a fence device's parameter that Pacemaker 2 still interprets although it has a successor.
+ * Undefined for any other parameter.
+ */
 function translateDeviceParameter(name: string, value: string): Translation | undefined {
   if (name === "provides") return { name, value, destination: "meta" };
   if (name === "pcmk_host_map" && /(^|[;\s])[^:;\s=]+=/.test(value))

@@ -27,8 +27,8 @@ export interface LegacyContext {
   /** The members of the cluster, if known. */
   readonly nodes: readonly NodeName[];
   /**
-   * Whether the input itself sets the option at `path`. If so, it wins over a legacy name for the same option. If not,
-   * the option comes from the existing configuration, and the legacy name changes it.
+   * Returns whether the input itself sets the option at `path`. If so, it wins over a legacy name for the same option.
+   * If not, the option comes from the existing configuration, and the legacy name changes it.
    */
   readonly isInInput: (path: Path) => boolean;
   /** The input is a CIB of Pacemaker 2 or later. Obsolete names had no effect there, and must not gain one here. */
@@ -49,7 +49,10 @@ function translateLegacy(configuration: Configuration, context: LegacyContext): 
   return { configuration: notes.length > 0 ? translated : configuration, notes };
 }
 
-/** Like `translateLegacy`, but does nothing unless the change from `before` adds a legacy option. */
+/**
+ * Returns the result of `translateLegacy` if the change from `before` adds a legacy option, and otherwise `after`
+ * unchanged.
+ */
 export function translateChange(before: Configuration, after: Configuration, context: LegacyContext): Translated {
   const translated = translateLegacy(after, context);
   if (translated.notes.length === 0) return translated;
@@ -143,7 +146,10 @@ class Translator {
     return { ...constraint, symmetrical: false };
   }
 
-  /** Pacemaker ignores the case of a location's node name (observed with `crm_simulate`). */
+  /**
+   * Returns the name of the only node that matches `name` apart from case, or else `name`. Pacemaker ignores the case
+   * of a location's node name (observed with `crm_simulate`).
+   */
   private nodeName(path: Path, name: NodeName): NodeName {
     const [member, ...others] = this.context.nodes.filter((node) => node.toLowerCase() === name.toLowerCase());
     if (member === undefined || member === name || others.length > 0) return name;
@@ -157,7 +163,10 @@ class Translator {
     );
   }
 
-  /** An option under a rule stays in its section, because it would lose the rule. Validation then warns of it. */
+  /**
+   * Returns the values with legacy options translated or removed, and queues those that move to another section. An
+   * option under a rule stays in its section, because it would lose the rule. Validation then warns of it.
+   */
   private values(scope: OptionScope, path: Path, values: Values, hasRule = false): Values {
     let result = values;
     for (const [name, value] of Object.entries(values)) {
@@ -204,7 +213,10 @@ class Translator {
   }
 }
 
-/** Operations that crmsh stores with a warning, and that Pacemaker then ignores (observed with `crm_simulate`). */
+/**
+ * Returns why Pacemaker ignores the operation (observed with `crm_simulate`), or undefined if it does not. crmsh stores
+ * such operations with a warning.
+ */
 function whyIgnored({ name, interval }: OperationConfig, earlier: readonly OperationConfig[]): string | undefined {
   if (interval > 0 && ["start", "stop", "promote", "demote"].includes(name))
     return "Pacemaker ignores it because it has an interval; to apply it, set interval=0";

@@ -24,7 +24,7 @@ interface RepairedNode {
   readonly addresses: readonly string[];
 }
 
-/** The repairs that no later revision has superseded. `history` is sorted, oldest first. */
+/** Returns the repairs that no later revision has superseded. `history` is sorted, oldest first. */
 export function pendingRepairs(
   repair: AddressRepair | undefined,
   history: readonly Revision[],

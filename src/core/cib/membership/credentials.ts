@@ -75,17 +75,20 @@ export const WITNESS = "the witness";
 
 export const NO_CREDENTIALS: Credentials = { tokens: [], rotationRequested: false, excluded: [] };
 
-/** Also revokes all join tokens: anyone who had the old key may know them, and could use one to get the new key. */
+/**
+ * Returns the credentials with a key rotation requested. Also revokes all join tokens: anyone who had the old key may
+ * know them, and could use one to get the new key.
+ */
 export function withRotationRequested(credentials: Credentials): Credentials {
   return { ...credentials, tokens: [], rotationRequested: true };
 }
 
-/** The time of the node's latest removal, or undefined if it was never removed. */
+/** Returns the time of the node's latest removal, or undefined if it was never removed. */
 export function removalTime({ removals }: Credentials, node: NodeName): number | undefined {
   return removals?.find((each) => each.node === node)?.time;
 }
 
-/** The credentials with a record of each removal. `now` is in milliseconds since 1970. */
+/** Returns the credentials with a record of each removal. `now` is in milliseconds since 1970. */
 export function withRemovals(credentials: Credentials, nodes: readonly NodeName[], now: number): Credentials {
   const others = (credentials.removals ?? []).filter(({ node }) => !nodes.includes(node));
   const added = nodes.map((node) => ({ node, time: Math.max(now, (removalTime(credentials, node) ?? 0) + 1) }));
@@ -107,13 +110,13 @@ export function isRotating({ keys, rotationRequested }: Credentials): boolean {
   return rotationRequested || (keys?.next ?? keys?.previous) !== undefined;
 }
 
-/** Every key on record, oldest first. */
+/** Returns every key on record, oldest first. */
 export function knownKeys(keys: ClusterKeys | undefined): readonly ClusterKey[] {
   return keys ? [...keys.retired, keys.previous, keys.current, keys.next].filter((key) => key !== undefined) : [];
 }
 
 /**
- * The keyring of a node that has been using `localKey`, initially from the key file. The revision overrides an
+ * Returns the keyring of a node that has been using `localKey`, initially from the key file. The revision overrides an
  * outdated key. A key that the revision does not know was installed by an administrator, and overrides the revision.
  */
 export function resolveKeyring(keys: ClusterKeys | undefined, localKey: ClusterKey): Keyring {

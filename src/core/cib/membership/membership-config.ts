@@ -115,7 +115,10 @@ export function isEtcdWitness(witness: Pick<WitnessOptions, "address"> | undefin
   return witness?.address === ETCD_WITNESS;
 }
 
-/** Equal for two configurations only if one arbitrator serves both. Other endpoints may belong to another etcd. */
+/**
+ * Returns a string that identifies the witness, or undefined if there is none. It is equal for two configurations only
+ * if one arbitrator serves both. Other endpoints may belong to another etcd.
+ */
 export function witnessIdentity({ quorum: { witness }, etcd }: MembershipConfig): string | undefined {
   if (!witness) return undefined;
   if (!etcd || !isEtcdWitness(witness)) return `${witness.address} ${witness.port}`;
@@ -129,7 +132,7 @@ export const DEFAULT_QUORUM: QuorumOptions = {
   lastManStandingWindowMs: 10_000,
 };
 
-/** The number of links between any two nodes. */
+/** Returns the number of links between any two nodes. */
 export function linkCount(membership: MembershipConfig): number {
   const [first] = Object.values(membership.nodes);
   return first?.addresses.length ?? 1;
@@ -139,7 +142,7 @@ export function nodeIdsByName(membership: MembershipConfig): Readonly<Record<Nod
   return Object.fromEntries(sortedKeys(membership.nodes).map((name) => [name, membership.nodes[name]?.id ?? 0]));
 }
 
-/** Node names sorted by id. This order breaks ties and selects the coordinator. */
+/** Returns the node names, sorted by id. This order breaks ties and selects the coordinator. */
 export function nodesById(membership: MembershipConfig): readonly NodeName[] {
   const id = (name: NodeName) => membership.nodes[name]?.id ?? 0;
   return sortedKeys(membership.nodes).sort((a, b) => id(a) - id(b) || compareNames(a, b));

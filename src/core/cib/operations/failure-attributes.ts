@@ -18,12 +18,12 @@ import type { Values } from "../configuration.js";
 const FAILURE_ATTRIBUTE =
   /^(?:fail-count|last-failure|failure-times|failure-retries|failure-retry-at)-(.+?)(?::\d+)?(?:#.*)?$/;
 
-/** The resource that a failure attribute belongs to. Undefined for any other attribute. */
+/** Returns the resource that a failure attribute belongs to. Undefined for any other attribute. */
 export function failureAttributeResource(attribute: string): ResourceId | undefined {
   return FAILURE_ATTRIBUTE.exec(attribute)?.[1];
 }
 
-/** The attribute names for an operation such as `vip#monitor_10000`. */
+/** Returns the attribute names for an operation such as `vip#monitor_10000`. */
 export function failureAttributes(operation: string) {
   return {
     count: `fail-count-${operation}`,
@@ -32,12 +32,12 @@ export function failureAttributes(operation: string) {
   } as const;
 }
 
-/** Whether the attribute belongs to an operation such as `monitor_10000`. Always true if none is given. */
+/** Returns whether the attribute belongs to an operation such as `monitor_10000`. Always true if none is given. */
 export function isForOperation(attribute: string, operation: string | undefined): boolean {
   return operation === undefined || attribute.endsWith(`#${operation}`);
 }
 
-/** The total fail count of a resource, or of one of its operations, including expired failures. */
+/** Returns the total fail count of a resource, or of one of its operations, including expired failures. */
 export function totalFailCount(attributes: Values, resource: ResourceId, operation?: string): Score {
   return Object.entries(attributes)
     .filter(([name]) => name.startsWith("fail-count-") && failureAttributeResource(name) === resource)

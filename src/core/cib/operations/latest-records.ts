@@ -1,4 +1,4 @@
-/** What a node's own operation records say about its resources, without running the scheduler. */
+/** Derives the state of a node's resources from its own operation records, without running the scheduler. */
 
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
@@ -9,7 +9,7 @@ import { withoutDegraded } from "./operation-result.js";
 
 const SHOWS_STATE = ["start", "migrate_from", "stop", "migrate_to", "promote", "demote", "monitor"];
 
-/** The newest operation of each primitive that says something about its state. */
+/** Returns the newest operation of each primitive that says something about its state. */
 export function latestRecords({ operations }: NodeStatus): Map<ResourceId, OperationRecord> {
   const latest = new Map<ResourceId, OperationRecord>();
   for (const [key, record] of Object.entries(operations)) {
@@ -21,12 +21,15 @@ export function latestRecords({ operations }: NodeStatus): Map<ResourceId, Opera
   return latest;
 }
 
-/** A server refuses clients while it stops. An address answers until its agent has removed it. */
+/**
+ * Returns whether the service ends as soon as the operation begins. A server refuses clients while it stops. An address
+ * answers until its agent has removed it.
+ */
 function endsServiceAtOnce({ operation, agent }: OperationRecord): boolean {
   return (operation === "stop" || operation === "demote") && !isAddressAgent(agent);
 }
 
-/** Whether the resource runs after this operation, which must not have failed. */
+/** Returns whether the resource runs after this operation, which must not have failed. */
 export function showsRunning(record: OperationRecord, mustBePromoted: boolean): boolean {
   const rc = withoutDegraded(record.rc);
   if (releasesResource(record)) return false;

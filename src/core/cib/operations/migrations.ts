@@ -6,7 +6,7 @@
  * Clearing them makes the scheduler probe the target again. That is unnecessary if the target has since acted on the
  * resource.
  *
- * What the target has recorded for the resource since `migrate_to` began decides:
+ * The outcome depends on the target's records for the resource since `migrate_to` began:
  *
  * | Later records of the target                  | Conclusion                           | Test                   |
  * |----------------------------------------------|--------------------------------------|------------------------|
@@ -44,15 +44,18 @@ interface Migration {
   readonly isPending: boolean;
 }
 
-/** Whether the target's records are outdated, given those that are newer than the migration. */
+/** Returns whether the target's records are outdated, given those that are newer than the migration. */
 type OutdatedTest = (laterRecords: readonly OperationRecord[]) => boolean;
 
-/** The unconfirmed migrations of a source that will not report again, including those probed before they arrived. */
+/**
+ * Returns the unconfirmed migrations of a source that will not report again, including those probed before they
+ * arrived.
+ */
 export function unconfirmedFromSource(nodes: NodeStatuses, source: NodeStatus): readonly UnconfirmedMigration[] {
   return unconfirmedWithoutSource(nodes, migrationsFrom(source));
 }
 
-/** Finished migrations that may have arrived while `target` was stopping the resource. */
+/** Returns the finished migrations that may have arrived while `target` was stopping the resource. */
 export function arrivedDuringStop(
   nodes: NodeStatuses,
   target: NodeName,
@@ -64,13 +67,16 @@ export function arrivedDuringStop(
   return findUnconfirmed(nodes, finished, mayHaveMissedArrival);
 }
 
-/** For a migration that has just ended: any monitor or stop on the target since it began is outdated. */
+/**
+ * Returns the migration that has just ended with `record`, if it is unconfirmed. Any monitor or stop on the target
+ * since it began is outdated.
+ */
 export function unconfirmedOnCompletion(nodes: NodeStatuses, record: OperationRecord): readonly UnconfirmedMigration[] {
   return findUnconfirmed(nodes, migrationsIn([record]), hasOnlyMonitorsAndStops);
 }
 
 /**
- * The unconfirmed migrations that a new view inherits. There are two cases:
+ * Returns the unconfirmed migrations that a new view inherits. There are two cases:
  * - The source has since run another operation on the resource, such as a stop. The scheduler uses only that latest
  *   record, which does not show the migration.
  * - The target was probed before the resource arrived, and may have missed the request to probe again.
@@ -90,12 +96,12 @@ export function unconfirmedAtViewChange(nodes: NodeStatuses): readonly Unconfirm
   });
 }
 
-/** The unconfirmed migrations to `target`. Checked before that node leaves the cluster. */
+/** Returns the unconfirmed migrations to `target`. Checked before that node leaves the cluster. */
 export function unconfirmedAtTarget(nodes: NodeStatuses, target: NodeName): readonly UnconfirmedMigration[] {
   return findUnconfirmed(nodes, migrationsTo(nodes, target), lacksLaterResult);
 }
 
-/** The unconfirmed migrations to this node. `nodes` must contain this node's own, authoritative records. */
+/** Returns the unconfirmed migrations to this node. `nodes` must contain this node's own, authoritative records. */
 export function incomingMigrations(self: NodeName, nodes: NodeStatuses): readonly IncomingMigration[] {
   return Object.entries(nodes).flatMap(([node, source]) =>
     unconfirmedFromSource(nodes, source)
@@ -105,8 +111,8 @@ export function incomingMigrations(self: NodeName, nodes: NodeStatuses): readonl
 }
 
 /**
- * The migrations that only their target still knows about. The source's records are lost if it was fenced, left or
- * restarted, or had cleared them for a shutdown when the network split.
+ * Returns the migrations that only their target still knows about. The source's records are lost if it was fenced, left
+ * or restarted, or had cleared them for a shutdown when the network split.
  */
 export function migrationsUnknownToSource(
   nodes: NodeStatuses,
@@ -126,7 +132,10 @@ function isKnownToSource(nodes: NodeStatuses, target: NodeName, incoming: Incomi
   return migrationsFrom(source).some((each) => each.target === target && resources.includes(each.resource));
 }
 
-/** The resources with a pending migration to `target` that no monitor has found there, including from lost nodes. */
+/**
+ * Returns the resources with a pending migration to `target` that no monitor has found there, including from lost
+ * nodes.
+ */
 export function pendingMigrationsTo(nodes: NodeStatuses, target: NodeName): readonly ResourceId[] {
   const records = recordsOf(nodes[target]);
   return migrationsTo(nodes, target)
@@ -134,20 +143,20 @@ export function pendingMigrationsTo(nodes: NodeStatuses, target: NodeName): read
     .map(({ resource }) => resource);
 }
 
-/** Whether `target` may be running a migrated resource on which it has completed no operation since. */
+/** Returns whether `target` may be running a migrated resource on which it has completed no operation since. */
 export function mayHaveArrived(nodes: NodeStatuses, target: NodeName): boolean {
   const records = recordsOf(nodes[target]);
   return migrationsTo(nodes, target).some((migration) => lacksLaterResult(recordsAfter(migration, records)));
 }
 
-/** The status changes that clear the outdated records, so that the scheduler probes the target again. */
+/** Returns the status changes that clear the outdated records, so that the scheduler probes the target again. */
 export function reprobeChanges({ node, operations }: UnconfirmedMigration): readonly StatusChange[] {
   return clearingChanges(node, { attributes: [], operations });
 }
 
 /**
- * The status changes that clear a node's history, as a cleanup does. If that erases the only record of a migration,
- * its target is probed again too.
+ * Returns the status changes that clear a node's history, as a cleanup does. If that erases the only record of a
+ * migration, its target is probed again too.
  */
 export function forgettingChanges(
   nodes: NodeStatuses,
@@ -161,7 +170,7 @@ export function forgettingChanges(
   return [...clearingChanges(node, records), ...unconfirmed.flatMap(reprobeChanges)];
 }
 
-/** The migrations that nothing would show once their source's records are gone. */
+/** Returns the migrations that nothing would show once their source's records are gone. */
 function unconfirmedWithoutSource(nodes: NodeStatuses, migrations: readonly Migration[]): UnconfirmedMigration[] {
   return [
     ...findUnconfirmed(nodes, migrations, lacksLaterResult),
@@ -169,7 +178,10 @@ function unconfirmedWithoutSource(nodes: NodeStatuses, migrations: readonly Migr
   ];
 }
 
-/** Omits a migration whose target has no record to clear. */
+/**
+ * Returns the records to clear on the target of each migration, if `isOutdated` holds for them. Omits a migration whose
+ * target has no record to clear.
+ */
 function findUnconfirmed(
   nodes: NodeStatuses,
   migrations: readonly Migration[],
@@ -184,12 +196,18 @@ function findUnconfirmed(
   });
 }
 
-/** The record of a pending operation must stay, unless it is a monitor. */
+/**
+ * Returns whether the record belongs to the resource and may be cleared. The record of a pending operation must stay,
+ * unless it is a monitor.
+ */
 function isClearable(record: OperationRecord | undefined, resource: ResourceId): boolean {
   return record?.resource === resource && (record.outcome !== "pending" || record.operation === "monitor");
 }
 
-/** A pending operation does not count, because its node may never have received it. */
+/**
+ * Returns whether none of the later operations has a result. A pending operation does not count, because its node may
+ * never have received it.
+ */
 function lacksLaterResult(laterRecords: readonly OperationRecord[]): boolean {
   return laterRecords.every(({ outcome }) => outcome === "pending");
 }
@@ -211,7 +229,7 @@ function foundResource({ operation, rc }: OperationRecord): boolean {
   return operation === "monitor" && rc === OcfRc.ok;
 }
 
-/** The records of the migrated resource that are newer than the migration. */
+/** Returns the records of the migrated resource that are newer than the migration. */
 function recordsAfter(migration: Migration, records: readonly OperationRecord[]): OperationRecord[] {
   return records.filter(({ resource, callId }) => resource === migration.resource && callId > migration.callId);
 }

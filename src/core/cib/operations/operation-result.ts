@@ -9,7 +9,10 @@ export function isProbe(record: Pick<OperationRecord, "operation" | "interval">)
   return record.operation === "monitor" && record.interval === 0;
 }
 
-/** The source and target of a migration, from `CRM_meta_migrate_source` and `_target`. Empty for other operations. */
+/**
+ * Returns the source and target of a migration, from `CRM_meta_migrate_source` and `_target`. Empty for other
+ * operations.
+ */
 export function migrationEndpoints({
   operation,
   params,
@@ -23,16 +26,16 @@ export function migrationEndpoints({
 }
 
 /**
- * Whether the operation is recorded in the status. Notifications are not, because they change no state and their
- * results are ignored (Pacemaker Administration, "Clone Notifications").
+ * Returns whether the operation is recorded in the status. Notifications are not, because they change no state and
+ * their results are ignored (Pacemaker Administration, "Clone Notifications").
  */
 export function isRecordedInStatus({ operation }: Pick<OperationRecord, "operation">): boolean {
   return operation !== "notify";
 }
 
 /**
- * Whether the operation failed. A probe succeeds whether or not the resource is running, and "not installed" counts as
- * not running (Pacemaker Administration, "How Are OCF Return Codes Interpreted?").
+ * Returns whether the operation failed. A probe succeeds whether or not the resource is running, and "not installed"
+ * counts as not running (Pacemaker Administration, "How Are OCF Return Codes Interpreted?").
  */
 export function isFailedOperation(record: ResultFields): boolean {
   if (record.outcome === "pending") return false;
@@ -41,12 +44,12 @@ export function isFailedOperation(record: ResultFields): boolean {
   return withoutDegraded(record.rc) !== record.expectedRc;
 }
 
-/** Whether the agent reported that the resource is working but degraded. */
+/** Returns whether the agent reported that the resource is working but degraded. */
 export function isDegraded({ outcome, rc }: OperationRecord): boolean {
   return outcome === "complete" && withoutDegraded(rc) !== rc;
 }
 
-/** Whether the result says that the resource is running, promoted or stopped. */
+/** Returns whether the result says that the resource is running, promoted or stopped. */
 function isKnownState({ outcome, rc }: ResultFields): boolean {
   const healthyRc = withoutDegraded(rc);
   return (

@@ -12,7 +12,7 @@ const DIGEST_OPERATIONS = ["start", "migrate_from", "monitor"] as const;
 /** Operations whose digests are also outdated by a reload. */
 const ROLE_OPERATIONS = ["promote", "demote"] as const;
 
-/** Whether the record is a successful `reload-agent` operation. */
+/** Returns whether the record is a successful `reload-agent` operation. */
 export function isReload({ operation, outcome, rc }: OperationRecord): boolean {
   return operation === "reload-agent" && outcome === "complete" && rc === OcfRc.ok;
 }

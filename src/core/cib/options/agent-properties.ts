@@ -12,15 +12,15 @@ export function isAgentPropertySet({ id, rule, values }: AttributeSet): boolean 
   return id !== BOOTSTRAP_SET && !rule && Object.keys(values).length > 0 && areAgentProperties(Object.keys(values));
 }
 
-/** Whether none of the names is a cluster property. */
+/** Returns whether none of the names is a cluster property. */
 function areAgentProperties(names: readonly string[]): boolean {
   const options = propertyNames();
   return !names.some((name) => options.includes(name));
 }
 
 /**
- * Like `changeOptions`, for the properties of the cluster. Setting a property under one name removes its aliases.
- * Values that are not cluster properties go into the set `agentSetId`, if it is given.
+ * Returns the cluster's properties with the changes applied, as in `changeOptions`. Setting a property under one name
+ * removes its aliases. Values that are not cluster properties go into the set `agentSetId`, if it is given.
  */
 export function changeProperties(properties: Options, changes: ValueChanges, agentSetId?: string): Options {
   const names = [...Object.keys(changes.set), ...changes.remove];

@@ -19,17 +19,17 @@ export const OPTION_SECTIONS = Object.keys(DEFAULT_SET_IDS) as readonly OptionSe
 
 export const NO_VALUES: Values = Object.freeze({});
 
-/** Plain options: one set without id, score or rule, or no set if there are no values. */
+/** Returns plain options: one set without id, score or rule, or no set if there are no values. */
 export function optionsOf(values: Values): Options {
   return Object.keys(values).length === 0 ? [] : [{ id: "", score: 0, values }];
 }
 
-/** Whether the options have the form of `optionsOf`. The formats write them as bare values. */
+/** Returns whether the options have the form of `optionsOf`. The formats write them as bare values. */
 export function isPlain(options: Options): boolean {
   return options.length <= 1 && options.every(({ id, score, rule }) => id === "" && score === 0 && !rule);
 }
 
-/** An optional field of options is absent rather than empty. */
+/** Returns the list, or undefined if it is empty. An optional field of options is absent rather than empty. */
 export function unlessEmpty<T>(list: readonly T[]): readonly T[] | undefined {
   return list.length === 0 ? undefined : list;
 }
@@ -39,7 +39,10 @@ export function withDefaultId(options: Options, id: string): Options {
   return isPlain(options) ? options.map((set) => ({ ...set, id })) : options;
 }
 
-/** The inverse of `withDefaultId`. */
+/**
+ * Returns plain options if the default `id` is all that distinguishes them from plain ones, or else the options
+ * unchanged. This is the inverse of `withDefaultId`.
+ */
 export function withoutDefaultId(options: Options, id: string): Options {
   const anonymous = options.map((set) => (set.id === id ? { ...set, id: "" } : set));
   return isPlain(anonymous) ? optionsOf(effectiveValues(anonymous)) : options;
@@ -67,12 +70,12 @@ export function override(base: Values, values: Values): Values {
   return base === NO_VALUES ? values : { ...base, ...values };
 }
 
-/** Every value that a set gives to `name`, including those that are overridden or depend on a rule. */
+/** Returns every value that a set gives to `name`, including those that are overridden or depend on a rule. */
 export function possibleValues(options: Options | undefined, name: string): readonly string[] {
   return (options ?? []).flatMap(({ values }) => getOwn(values, name) ?? []);
 }
 
-/** Every name that any set defines. */
+/** Returns every name that any set defines. */
 export function definedNames(options: Options = []): readonly string[] {
   return [...new Set(options.flatMap(({ values }) => Object.keys(values)))];
 }
@@ -83,7 +86,7 @@ export function mapSets(options: Options, map: (values: Values, index: number) =
   return isPlain(mapped) ? optionsOf(effectiveValues(mapped)) : mapped;
 }
 
-/** The `effectiveValues` of a primitive together with its template. */
+/** Returns the `effectiveValues` of a primitive together with its template. */
 export function primitiveValues(
   primitive: Primitive,
   { templates = [] }: Configuration,

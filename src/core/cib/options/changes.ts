@@ -43,8 +43,9 @@ export function changeOptions(options: Options, changes: ValueChanges, template:
 }
 
 /**
- * Like `changeOptions`, but for defaults, which a rule may override. An option is removed from all sets without a rule.
- * It is written to the one that supplies it, or else to the one with the highest precedence.
+ * Returns the options with the changes applied. Unlike `changeOptions`, this is for defaults, which a rule may
+ * override. An option is removed from all sets without a rule. It is written to the one that supplies it, or else to
+ * the one with the highest precedence.
  */
 export function changeUnconditionalSets(options: Options, { set, remove }: ValueChanges): Options {
   const unconditional = inPrecedenceOrder(options.filter(({ rule }) => !rule));

@@ -5,12 +5,17 @@ import type { OperationSpec } from "../operations/operation-spec.js";
 import { readOption } from "./option.js";
 import { OPERATION_OPTIONS } from "./registry.js";
 
-/** `params` are those of an operation, including its `CRM_meta_` variables. */
+/**
+ * Returns the `start-delay` of an operation, or 0 if it has none. `params` are those of an operation, including its
+ * `CRM_meta_` variables.
+ */
 export function startDelayMs({ CRM_meta_start_delay: text }: Values): Millis {
   return text === undefined ? 0 : readOption(OPERATION_OPTIONS, { "start-delay": text }, "start-delay");
 }
 
-/** The time until the first run of a recurring operation. `start-delay` takes precedence over `interval-origin`. */
+/**
+ * Returns the time until the first run of a recurring operation. `start-delay` takes precedence over `interval-origin`.
+ */
 export function firstRunDelayMs({ params, interval }: OperationSpec, wallNowMs: number): Millis {
   const delayMs = startDelayMs(params);
   const text = params.CRM_meta_interval_origin;

@@ -91,7 +91,7 @@ export interface ValueProblem {
 /** The value of a `derivable` duration that asks the cluster to compute it. */
 export const DERIVED = -1;
 
-/** The option's name and aliases, newest first. */
+/** Returns the option's name and aliases, newest first. */
 export function optionNames({ newName, name, oldName }: OptionSpec): readonly string[] {
   return [newName, name, oldName].filter((each) => each !== undefined);
 }
@@ -101,7 +101,7 @@ export function findOption(table: readonly OptionSpec[], name: string): OptionSp
   return optionsByName(table).get(name);
 }
 
-/** If two options share a name, the first one wins. */
+/** Returns the options of a table by name and alias. If two options share a name, the first one wins. */
 const optionsByName = memoize(
   (table: readonly OptionSpec[]) =>
     new Map(table.toReversed().flatMap((spec) => optionNames(spec).map((name) => [name, spec] as const))),
@@ -111,14 +111,14 @@ const parsedDefault = memoize(({ value: kind, defaultValue }: OptionSpec) => ({
   value: defaultValue === "" ? undefined : parseValue(kind, defaultValue),
 }));
 
-/** The text that is set under any name of the option. */
+/** Returns the text that is set under any name of the option. */
 export function configuredValue({ newName, name, oldName }: OptionSpec, values: Values): string | undefined {
   return values[newName ?? name] ?? values[name] ?? values[oldName ?? name];
 }
 
 /**
- * The typed value of an option; durations are milliseconds. An invalid value, which an earlier release may have stored,
- * counts as the default.
+ * Returns the typed value of an option; durations are milliseconds. An invalid value, which an earlier release may have
+ * stored, counts as the default.
  */
 export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
   table: readonly Spec[],
@@ -134,7 +134,7 @@ export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
   return (value ?? parsedDefault(spec).value) as OptionValue<Spec, Name>;
 }
 
-/** Whether `text` means the same as the option's default. */
+/** Returns whether `text` means the same as the option's default. */
 export function isDefaultValue({ value: kind, defaultValue }: OptionSpec, text: string): boolean {
   return defaultValue !== "" && parseValue(kind, text) === parseValue(kind, defaultValue);
 }
@@ -146,7 +146,7 @@ export function checkValue(valueKind: ValueKind, text: string): ValueProblem | u
     : undefined;
 }
 
-/** Undefined if the text is malformed or out of range. */
+/** Returns the typed value, or undefined if the text is malformed or out of range. */
 function parseValue(valueKind: ValueKind, text: string): ParsedValue<ValueKind> | undefined {
   switch (valueKind.kind) {
     case "boolean":
@@ -193,7 +193,7 @@ function atLeast(number: number | undefined, min: number): number | undefined {
   return number !== undefined && number >= min ? number : undefined;
 }
 
-/** The accepted values, as a phrase that completes "must be ...". */
+/** Returns the accepted values, as a phrase that completes "must be ...". */
 export function describeExpected(valueKind: ValueKind): string {
   switch (valueKind.kind) {
     case "boolean":
@@ -238,7 +238,7 @@ function hintFor(valueKind: ValueKind, text: string): { readonly hint?: string }
   return hint === undefined ? {} : { hint };
 }
 
-/** The keywords that an option of this type accepts. Empty for numbers, durations and text. */
+/** Returns the keywords that an option of this type accepts. Empty for numbers, durations and text. */
 export function valueKeywords(valueKind: ValueKind): readonly string[] {
   switch (valueKind.kind) {
     case "boolean":

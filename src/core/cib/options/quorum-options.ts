@@ -81,7 +81,10 @@ export function readQuorumOptions(
   return { options, problems: reader.problems };
 }
 
-/** The inverse of `readQuorumOptions`. Optional settings that are not set are omitted. */
+/**
+ * Returns the quorum options as text values, the inverse of `readQuorumOptions`. Optional settings that are not set are
+ * omitted.
+ */
 export function quorumValues(options: QuorumOptions): Values {
   const { expectedVotes, autoTieBreaker, witness } = options;
   return {
@@ -154,7 +157,10 @@ class QuorumOptionReader {
     return undefined;
   }
 
-  /** As in votequorum(5), a bare number is milliseconds. In all other durations it is seconds. */
+  /**
+   * Returns `last_man_standing_window`, or undefined if it is unset or has been reported as invalid. As in
+   * votequorum(5), a bare number is milliseconds. In all other durations it is seconds.
+   */
   window(): Millis | undefined {
     const text = this.text("last_man_standing_window");
     if (text === undefined) return undefined;

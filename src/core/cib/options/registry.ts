@@ -702,23 +702,23 @@ export const NODE_ATTRIBUTES = [
   ),
 ];
 
-/** The name under which a cluster property is registered; other names are returned unchanged. */
+/** Returns the name under which a cluster property is registered; other names are returned unchanged. */
 export function canonicalProperty(name: string): string {
   return findOption(CLUSTER_PROPERTIES, name)?.name ?? name;
 }
 
-/** The names and aliases of all cluster properties. */
+/** Returns the names and aliases of all cluster properties. */
 export function propertyNames(): readonly string[] {
   return CLUSTER_PROPERTIES.flatMap(optionNames);
 }
 
-/** The text of a cluster property under any of its names, or its default. Undefined for an unknown property. */
+/** Returns the text of a cluster property under any of its names, or its default. Undefined for an unknown property. */
 export function effectiveProperty(properties: Values, name: string): string | undefined {
   const spec = findOption(CLUSTER_PROPERTIES, name);
   return spec && (configuredValue(spec, properties) ?? spec.defaultValue);
 }
 
-/** The text of a cluster property under any of its names. Undefined if it is unknown or not set. */
+/** Returns the text of a cluster property under any of its names. Undefined if it is unknown or not set. */
 export function configuredProperty(properties: Values, name: string): string | undefined {
   const spec = findOption(CLUSTER_PROPERTIES, name);
   return spec && configuredValue(spec, properties);
@@ -726,7 +726,7 @@ export function configuredProperty(properties: Values, name: string): string | u
 
 export type PropertyName = (typeof CLUSTER_PROPERTIES)[number]["name"];
 
-/** The typed value of a cluster property. Property sets with rules are not considered. */
+/** Returns the typed value of a cluster property. Property sets with rules are not considered. */
 export function clusterProperty<Name extends PropertyName>(configuration: Configuration, name: Name) {
   return readOption(CLUSTER_PROPERTIES, effectiveValues(configuration.properties), name);
 }

@@ -35,7 +35,7 @@ interface TraceConfig {
   readonly trace: TraceSettings;
 }
 
-/** The trace settings for a run, or undefined if it is not traced. `resource` has no instance number. */
+/** Returns the trace settings for a run, or undefined if it is not traced. `resource` has no instance number. */
 export function traceForRun(
   configuration: Configuration,
   resource: ResourceId,
@@ -45,7 +45,7 @@ export function traceForRun(
   return config?.selectors.some((selector) => matchesRun(selector, run)) ? config.trace : undefined;
 }
 
-/** Cached, because every operation looks up its settings. */
+/** Returns the trace settings by primitive. Cached, because every operation looks up its settings. */
 const traceConfigs = memoize(readTraceConfigs);
 
 function readTraceConfigs(configuration: Configuration): ReadonlyMap<ResourceId, TraceConfig> {
@@ -73,7 +73,7 @@ function matchesRun(selector: string, { operation, interval }: TracedRun): boole
     : parseDuration(intervalText) === interval;
 }
 
-/** Why a `trace` value is invalid, as a phrase that starts with "must be". Undefined if it is valid. */
+/** Returns why a `trace` value is invalid, as a phrase that starts with "must be". Undefined if it is valid. */
 export function traceError(text: string): string | undefined {
   const isSelector = (selector: string) => {
     const [name = "", intervalText, ...extraParts] = selector.split(":");

@@ -22,12 +22,12 @@ export interface Feature {
 /** The features added since level 1, in ascending order of level. */
 const FEATURES: readonly Feature[] = [];
 
-/** The level of a build that has these features. */
+/** Returns the level of a build that has these features. */
 export function supportedLevel(features: readonly Feature[] = FEATURES): number {
   return features.at(-1)?.level ?? BASE_FEATURE_LEVEL;
 }
 
-/** The highest-level feature that a stored or proposed revision uses. Undefined if level 1 suffices. */
+/** Returns the highest-level feature that a stored or proposed revision uses. Undefined if level 1 suffices. */
 export function newestFeatureUsed(revision: object, features: readonly Feature[] = FEATURES): Feature | undefined {
   return features.findLast(({ path, except }) => hasValueAt(revision, path, except));
 }

@@ -67,7 +67,7 @@ export function isEmptyVersion(version: RevisionVersion): boolean {
   return isSameVersion(version, NO_REVISION.version);
 }
 
-/** `head` and its ancestors, newest first, up to the first ancestor that this history lacks. */
+/** Returns `head` and its ancestors, newest first, up to the first ancestor that this history lacks. */
 export function revisionChain(history: readonly Revision[], head: Revision): readonly Revision[] {
   const chain = [head];
   for (const revision of [...history].reverse()) {
@@ -78,8 +78,8 @@ export function revisionChain(history: readonly Revision[], head: Revision): rea
 }
 
 /**
- * The versions of `head` and of the revisions that it includes, newest first, on both sides of each merge. The last
- * ones may be versions that this history only refers to.
+ * Returns the versions of `head` and of the revisions that it includes, newest first, on both sides of each merge. The
+ * last ones may be versions that this history only refers to.
  */
 export function ancestryOf(history: readonly Revision[], head: Revision): readonly RevisionVersion[] {
   const versions = [head.version];
@@ -90,7 +90,7 @@ export function ancestryOf(history: readonly Revision[], head: Revision): readon
   return versions.sort((a, b) => compareVersions(b, a));
 }
 
-/** The orphaned revisions, newest first. */
+/** Returns the orphaned revisions, newest first. */
 export function findOrphans(history: readonly Revision[]): readonly Orphan[] {
   const orphans: Orphan[] = [];
   let child = history.at(-1);

@@ -39,7 +39,7 @@ export interface MergeInput {
   /** The side that wins conflicts. */
   readonly preferred: Revision;
   readonly other: Revision;
-  /** Whether a combination of both sides may be used. It is not asked about `preferred` itself. */
+  /** Returns whether a combination of both sides may be used. It is not asked about `preferred` itself. */
   readonly isAcceptable: (content: Pick<Revision, "configuration" | "secrets">) => boolean;
   /** Limits the calls of `isAcceptable` in the search for the changes that can be kept. */
   readonly maxTrials: number;
@@ -127,8 +127,10 @@ function mergeDocuments({ base, preferred, other, isAcceptable, maxTrials }: Mer
 }
 
 /**
- * `crm backend` refuses to take out the last server of a backend, but each side has checked only its own changes. Only
- * haproxy.cfg lists the servers, so if each side has taken out a different server of a backend, theirs stays in service.
+ * Returns the merged document without the server overrides that together could empty a backend, and adds their paths to
+ * `omitted`. `crm backend` refuses to take out the last server of a backend, but each side has checked only its own
+ * changes. Only haproxy.cfg lists the servers, so if each side has taken out a different server of a backend, theirs
+ * stays in service.
  */
 function keepBackendsUsable(merged: Document, ours: Document, theirs: Document, omitted: Path[]): Document {
   const isOut = (overrides: ServerOverrides, server: string) =>
@@ -204,8 +206,9 @@ function withValueOf<T extends object>(target: T, source: T, key: string): T {
 // --- Managed files ---
 
 /**
- * A resource's files were validated together, so their new contents come from one side only. The content that loses a
- * conflict becomes the previous version, which `crm file rollback` validates and restores.
+ * Returns the merged managed files, and adds the paths of discarded changes to `omitted`. A resource's files were
+ * validated together, so their new contents come from one side only. The content that loses a conflict becomes the
+ * previous version, which `crm file rollback` validates and restores.
  */
 function mergeFiles({ base, preferred, other }: MergeInput, omitted: Path[]): ManagedFiles {
   const ours = preferred.files ?? NO_FILES;
@@ -243,14 +246,20 @@ function mergeFiles({ base, preferred, other }: MergeInput, omitted: Path[]): Ma
   return { current: withFiles([], current), previous, ...(rollout && { rollout }), results };
 }
 
-/** Both sides may have been given the same content, in different rollouts. */
+/**
+ * Returns whether two files are equal apart from their version, rollout, author and time. Both sides may have been
+ * given the same content, in different rollouts.
+ */
 function isSameFile(a: ManagedFile | undefined, b: ManagedFile | undefined): boolean {
   const essentials = (file: ManagedFile | undefined) =>
     file && { ...file, version: 0, rollout: "", author: "", time: 0 };
   return deepEqual(essentials(a), essentials(b));
 }
 
-/** A rollout that began before the split ends on both sides. Its files are current if either side committed it. */
+/**
+ * Returns the rollout results of both sides, one for each rollout, oldest first. A rollout that began before the split
+ * ends on both sides. Its files are current if either side committed it.
+ */
 function mergeResults(ours: ManagedFiles, theirs: ManagedFiles): ManagedFiles["results"] {
   const all = [...theirs.results, ...ours.results];
   const byId = new Map(

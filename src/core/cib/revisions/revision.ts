@@ -126,10 +126,13 @@ export function credentialsOf(revision: Revision): Credentials {
   return revision.credentials ?? NO_CREDENTIALS;
 }
 
-/** Callers detect changes by object identity, so each revision is copied only once. */
+/**
+ * Returns the revision without credentials and a pending change. Callers detect changes by object identity, so each
+ * revision is copied only once.
+ */
 const redacted = memoize(({ credentials: _, pending: _pending, ...rest }: Revision): Revision => rest);
 
-/** The revision as clients get it: without keys, join tokens and a pending change. */
+/** Returns the revision as clients get it: without keys, join tokens and a pending change. */
 export function withoutCredentials(revision: Revision): Revision {
   return revision.credentials || revision.pending ? redacted(revision) : revision;
 }

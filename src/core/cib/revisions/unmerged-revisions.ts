@@ -11,12 +11,12 @@ import { clusterProperty } from "../options/registry.js";
 import { findOrphans, findRevision, revisionChain } from "./history.js";
 import { compareVersions, generationOf, type Revision, type RevisionVersion, versionKey } from "./revision.js";
 
-/** The versions in the property, in the form of `versionKey`. */
+/** Returns the versions in the property, in the form of `versionKey`. */
 export function unmergedVersions(configuration: Configuration): readonly string[] {
   return (clusterProperty(configuration, "unmerged-revisions") ?? "").split(" ").filter(Boolean);
 }
 
-/** The configuration with these versions added to the property. */
+/** Returns the configuration with these versions added to the property. */
 export function withUnmergedVersions(configuration: Configuration, versions: readonly string[]): Configuration {
   if (versions.length === 0) return configuration;
   const set = { "unmerged-revisions": [...new Set([...unmergedVersions(configuration), ...versions])].join(" ") };
@@ -24,7 +24,7 @@ export function withUnmergedVersions(configuration: Configuration, versions: rea
 }
 
 /**
- * The last version of each orphaned branch that has lost an acknowledged change, and has not been reported yet.
+ * Returns the last version of each orphaned branch that has lost an acknowledged change, and has not been reported yet.
  *
  * Within one generation, most orphans are writes that a crash interrupted, so only those count for which `wasCommitted`
  * is true. Every change that forced quorum has displaced counts, because the record of its commit may be lost.
@@ -63,7 +63,10 @@ const unreportedBranches = memoize((history: readonly Revision[]): readonly Orph
   });
 });
 
-/** Ignores what the cluster changes by itself: keys, the timing in effect, and the adjustments of votes. */
+/**
+ * Returns whether two revisions have the same content. Ignores what the cluster changes by itself: keys, the timing in
+ * effect, and the adjustments of votes.
+ */
 function haveSameContent(a: Revision, b: Revision | undefined): boolean {
   const contentOf = ({ configuration, secrets, files }: Revision) => [configuration, secrets, files];
   if (!b || !deepEqual(contentOf(a), contentOf(b))) return false;

@@ -14,7 +14,7 @@ export function isSecretName(name: string): boolean {
   return name.startsWith("passw");
 }
 
-/** Whether the configuration contains masked values, as in a report or the output for an unprivileged user. */
+/** Returns whether the configuration contains masked values, as in a report or the output for an unprivileged user. */
 export function isRedacted(configuration: Configuration): boolean {
   const text = JSON.stringify(configuration);
   // A whole value, the password of a URL, and the path of a webhook.
@@ -40,7 +40,10 @@ export function restoreSecrets(configuration: Configuration, base: Configuration
   });
 }
 
-/** `owner` is the id of a resource, template or alert. `set` is the index of the set that holds the value. */
+/**
+ * Returns the new value of a parameter. `owner` is the id of a resource, template or alert. `set` is the index of the
+ * set that holds the value.
+ */
 type ParamReplacer = (owner: string, name: string, value: string, set: number) => string;
 
 /** Applies `replace` to every parameter of the resources, templates and alerts. */
@@ -84,7 +87,10 @@ function mapValueSet(values: Values, owner: string, replace: ParamReplacer, set 
   return mapValues(values, (value, name) => replace(owner, name, value, set));
 }
 
-/** XML notes contain the text of duplicate and referenced parameters, so they can contain passwords too. */
+/**
+ * Returns the note with its passwords masked. XML notes contain the text of duplicate and referenced parameters, so
+ * they can contain passwords too.
+ */
 function obscureNote(note: XmlNote): XmlNote {
   const obscureChild = <T extends { readonly xml?: string }>(child: T): T =>
     child.xml === undefined ? child : { ...child, xml: child.xml.replace(/<nvpair [^>]*>/g, obscureNvpair) };

@@ -38,7 +38,10 @@ export function withSecretValues(revision: ConfigurationWithSecrets): Configurat
   return revision.secrets ? insertSecrets(revision) : revision.configuration;
 }
 
-/** Cached, because all that is derived from a configuration is cached by its identity. */
+/**
+ * Returns the configuration with secret values in place of their placeholders. Cached, because all that is derived from
+ * a configuration is cached by its identity.
+ */
 const insertSecrets = memoizeRecent(
   ({ configuration, secrets }: ConfigurationWithSecrets) => [configuration, secrets],
   ({ configuration, secrets }) =>
@@ -47,7 +50,7 @@ const insertSecrets = memoizeRecent(
     ),
 );
 
-/** The parameters that have a placeholder. `owner` is a resource, a template or an alert. */
+/** Returns the parameters that have a placeholder. `owner` is a resource, a template or an alert. */
 export function secretParameters(configuration: Configuration): { readonly owner: string; readonly name: string }[] {
   const parameters: { owner: string; name: string }[] = [];
   mapParams(configuration, (owner, name, value) => {
@@ -79,7 +82,7 @@ export function lookUpSecret(secrets: SecretValues = {}, owner: string, name: st
   return getOwn(getOwn(secrets, owner), name);
 }
 
-/** The names of a resource's secret parameters. */
+/** Returns the names of a resource's secret parameters. */
 export function secretNames(configuration: Configuration, resource: ResourceId): readonly string[] {
   const definition = allResources(configuration).find(({ id }) => id === resource);
   const params = definition?.kind === "primitive" ? definition.params : [];
@@ -121,7 +124,10 @@ export function changeSecret(
   }
 }
 
-/** Whether any part of a configuration has a password, also in a URL. `password_script` and the like only name a file. */
+/**
+ * Returns whether any part of a configuration has a password, also in a URL. `password_script` and the like only name a
+ * file.
+ */
 export function containsPassword(part: unknown, name = ""): boolean {
   if (typeof part === "object" && part !== null)
     return Object.entries(part).some(([key, value]) => containsPassword(value, key));

@@ -54,7 +54,10 @@ export function checkRuleId(resource: Name, attribute: Name): Name {
   return `${resource}-${attribute}`;
 }
 
-/** A rename changes the expected id, so the id decides only between several rules. */
+/**
+ * Returns the constraint that ties the resource to a check's attribute, or undefined. A rename changes the expected id,
+ * so the id decides only between several rules.
+ */
 function findOwnRule(rules: readonly LocationRuleConstraint[], resource: Name, attribute: Name) {
   const candidates = rules.filter((constraint) => isCheckRule(constraint, resource, attribute));
   return candidates.find(({ id }) => candidates.length === 1 || id === checkRuleId(resource, attribute));

@@ -25,7 +25,10 @@ import { addressesOf, findSetup, listSetups, type StoredSetup } from "./setups.j
  */
 export type SetupPart = "address" | "service" | "leader" | "server" | "serving" | "all";
 
-/** An id always means its own resource. A word that means nothing is returned too, for the caller to report. */
+/**
+ * Returns the ids of the resources that `word` names: as an id, as the name of a set-up or as an address. An id always
+ * means its own resource. A word that means nothing is returned too, for the caller to report.
+ */
 export function expandResourceName(configuration: Configuration, word: string, part: SetupPart): ResourceId[] {
   if (allResources(configuration).some(({ id }) => id === word)) return [word];
   const named = findSetup(configuration, word);
@@ -47,7 +50,7 @@ export function resolveConstraintNames(configuration: Configuration): Configurat
   return { ...configuration, constraints: resolved };
 }
 
-/** Every word that `expandResourceName` knows. */
+/** Returns every word that `expandResourceName` knows. */
 export function resourceNames(configuration: Configuration): string[] {
   const ids = allResources(configuration).map(({ id }) => id);
   const setups = listSetups(configuration).map(({ name }) => name);

@@ -33,7 +33,10 @@ export interface StoredSetup extends SetupOwner {
   readonly preference: LocationConstraint | undefined;
 }
 
-/** The attribute is not inherited: a member that an administrator adds to the group of a set-up is not part of it. */
+/**
+ * Returns the set-up that the resource belongs to, or undefined. The meta-attribute is not inherited: a member that an
+ * administrator adds to the group of a set-up is not part of it.
+ */
 export function setupOf({ meta }: Resource): SetupOwner | undefined {
   return parseSetupOwner(effectiveValues(meta)[SETUP_META] ?? "");
 }

@@ -56,7 +56,10 @@ function checkResourceCheck(issues: Issues, path: Path, { id, params, monitorMs 
     );
 }
 
-/** Each set of parameters that depends on a rule is validated together with those that do not. */
+/**
+ * Reports the first invalid parameter of a check. Each set of parameters that depends on a rule is validated together
+ * with those that do not.
+ */
 function checkAgent(issues: Issues, path: Path, primitive: Primitive, { id, owner, params }: ConfiguredCheck): void {
   const variants = primitive.params.flatMap(({ rule, values }): Values[] => (rule ? [{ ...params, ...values }] : []));
   for (const values of variants.length > 0 ? variants : [params]) {

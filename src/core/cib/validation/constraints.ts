@@ -145,13 +145,16 @@ function checkNodeReference(issues: Issues, path: Path, node: NodeName, known: K
   else reportUnknownName(issues, path, "value", "node", node, known.nodes);
 }
 
-/** A constraint may refer to a resource, a template or a tag. */
+/** Reports an id in a constraint that names no resource, template or tag. */
 function checkReference(issues: Issues, path: Path, id: ResourceId, known: KnownNames): void {
   if (known.resources.has(id) || known.templates.includes(id) || known.tags.includes(id)) return;
   reportUnknownName(issues, path, "value", "resource", id, referableIds(known));
 }
 
-/** Lazy, because only the first few of possibly thousands of errors get a hint. */
+/**
+ * Yields the ids that a constraint may refer to. It is lazy, because only the first few of possibly thousands of errors
+ * get a hint.
+ */
 function* referableIds({ resources, templates, tags }: KnownNames): Iterable<string> {
   yield* resources.keys();
   yield* templates;
@@ -160,7 +163,10 @@ function* referableIds({ resources, templates, tags }: KnownNames): Iterable<str
 
 // ---- tags ----
 
-/** A tag may refer to resources, templates, nodes and constraints. */
+/**
+ * Reports tags with an invalid id, no members or unknown members. A tag may refer to resources, templates, nodes and
+ * constraints.
+ */
 export function checkTags(issues: Issues, { tags = [], constraints }: Configuration, known: KnownNames): void {
   const names = new Set([
     ...known.resources.keys(),

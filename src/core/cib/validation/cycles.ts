@@ -34,7 +34,10 @@ function cycleMessage(kind: string, names: readonly string[]): string {
   return `${kind} constraints form a cycle: ${resourceIds.join(" -> ")}`;
 }
 
-/** Implicit ordering: each resource has a `begin` and an `end` vertex, with its members in sequence between them. */
+/**
+ * Returns the edges of the implicit ordering: each resource has a `begin` and an `end` vertex, with its members in
+ * sequence between them.
+ */
 function structureEdges(configuration: Configuration): Edge[] {
   return allResources(configuration).flatMap((resource) => {
     const children = resource.kind === "group" ? resource.members : resource.kind === "clone" ? [resource.child] : [];
@@ -47,7 +50,10 @@ function structureEdges(configuration: Configuration): Edge[] {
   });
 }
 
-/** A symmetrical ordering of stops is equivalent to the reverse ordering of starts. */
+/**
+ * Returns the edges that a mandatory order adds to the graph of starts. A symmetrical ordering of stops is equivalent
+ * to the reverse ordering of starts.
+ */
 function orderEdges(constraint: Constraint): readonly Edge[] {
   if (constraint.kind === "order-set") return orderSetEdges(constraint);
   if (constraint.kind !== "order" || constraint.orderKind !== "Mandatory") return [];
@@ -94,14 +100,17 @@ function colocationEdges(constraint: Constraint, known: KnownNames): readonly Ed
   return colocationEdge(constraint.id, constraint.resource, constraint.with, known);
 }
 
-/** A group member or cloned resource is represented by its top-level resource. */
+/**
+ * Returns the edge from the dependent to the primary, or none if either is unknown or both are in one resource. A group
+ * member or cloned resource is represented by its top-level resource.
+ */
 function colocationEdge(id: string, dependent: ResourceId, primary: ResourceId, known: KnownNames): readonly Edge[] {
   const from = known.topLevel.get(dependent);
   const to = known.topLevel.get(primary);
   return from === undefined || to === undefined || from === to ? [] : [{ from, to, id }];
 }
 
-/** Edges lead from each dependent to its primary, both within a set and between adjacent sets. */
+/** Returns an edge from each dependent to its mandatory primary, both within a set and between adjacent sets. */
 function colocationSetEdges({ id, score, sets }: ColocationSetConstraint, known: KnownNames): readonly Edge[] {
   const edgesWithinSets = sets.flatMap((set) => {
     if (set.sequential === false || (set.score ?? score) < INFINITY) return [];

@@ -51,7 +51,10 @@ function checkLease(issues: Issues, { primitive, candidates }: Requirement): voi
   );
 }
 
-/** The instances of a clone are meant to run at once, so no lease keeps them apart. A rule can give each its own address. */
+/**
+ * Warns of a leased address in a clone. The instances of a clone are meant to run at once, so no lease keeps them
+ * apart. A rule can give each its own address.
+ */
 function warnOfClonedAddress(issues: Issues, resource: Resource): void {
   if (resource.kind !== "clone") return;
   for (const { id, agent, params } of primitivesOf(resource)) {
@@ -126,7 +129,7 @@ function requirements(
   return [{ primitive: resource, candidates: last < 0 ? values : values.slice(0, last + 1) }];
 }
 
-/** In order of decreasing precedence. */
+/** Returns the values of `requires` in the options with their paths, in order of decreasing precedence. */
 function findRequires(path: Path, options: Options): Requires[] {
   return inPrecedenceOrder(options)
     .toReversed()

@@ -32,7 +32,10 @@ interface StackFrame {
   next: number;
 }
 
-/** Depth-first search from `start`. Returns the edges of a cycle, and adds fully explored vertices to `done`. */
+/**
+ * Returns the edges of a cycle that is reachable from `start`, or undefined. Searches depth first, and adds fully
+ * explored vertices to `done`.
+ */
 function searchFrom(
   start: string,
   outgoing: ReadonlyMap<string, readonly Edge[]>,

@@ -24,7 +24,10 @@ interface CheckedHost {
   readonly host: string;
 }
 
-/** A command only gets a warning, because it may name the address for another purpose, such as a Host header. */
+/**
+ * Reports each check that tests an address which depends on that check. A command only gets a warning, because it may
+ * name the address for another purpose, such as a Host header.
+ */
 export function checkGuardedAddresses(issues: Issues, configuration: Configuration): void {
   const managed = new Set(addressesOfAll(configuration, configuration.resources.flatMap(primitivesOf)));
   for (const checked of listCheckedHosts(configuration)) {
@@ -72,7 +75,10 @@ function hostsOf(target: CheckTarget): readonly string[] {
   return port ? [port.host] : [];
 }
 
-/** Also understands a zone, an IPv4-mapped address (RFC 4291, 2.5.5.2), and the short and hexadecimal forms of inet_aton(3). */
+/**
+ * Returns the form in which two spellings of a host are equal. Also understands a zone, an IPv4-mapped address (RFC
+ * 4291, 2.5.5.2), and the short and hexadecimal forms of inet_aton(3).
+ */
 function canonicalHost(text: string): string {
   const host = canonicalAddress(text.replace(/%.*/, ""));
   const [, high, low] = /^::ffff:(\w+):(\w+)$/.exec(host) ?? [];
@@ -123,7 +129,7 @@ function listTies(configuration: Configuration): Tie[] {
   return [...groups, ...colocations];
 }
 
-/** Includes the addresses that come from a template. */
+/** Returns the addresses that these primitives manage, including those that come from a template. */
 function addressesOfAll(configuration: Configuration, primitives: readonly Primitive[]): string[] {
   return primitives
     .filter(({ agent }) => isAddressAgent(agent))
@@ -145,7 +151,10 @@ export function describeCheckOfAddress({ check, target, host }: CheckedHost, add
   return `${subject} tests ${guarded}, so ${effect}: ${cure}`;
 }
 
-/** Omits the credentials and the query of a URL, which may be secret. */
+/**
+ * Returns the target of a check with `loopback` as its host. Omits the credentials and the query of a URL, which may be
+ * secret.
+ */
 function localTarget(target: CheckTarget, loopback: string): string {
   if (target.kind === "http") {
     const { protocol, port, pathname } = new URL(target.url);

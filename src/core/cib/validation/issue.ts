@@ -51,7 +51,7 @@ export function quoteInput(input: string): string {
 /** Computing suggestions for thousands of names would stall the daemon, and only the first errors are read. */
 const MAX_HINTS = 100;
 
-/** The known name that `name` is probably a misspelling of. */
+/** Returns the known name that `name` is probably a misspelling of. */
 export function likelyName(issues: Issues, name: string, known: Iterable<string>): string | undefined {
   return issues.list.length < MAX_HINTS ? nearestName(name, known) : undefined;
 }

@@ -49,7 +49,7 @@ export const LIMITS = {
 /** Approximates the tags and lengths that an encoding adds to each value. */
 const VALUE_OVERHEAD = 4;
 
-/** The length of the text in bytes when encoded as UTF-8. */
+/** Returns the length of the text in bytes when encoded as UTF-8. */
 export function utf8Length(text: string): number {
   let bytes = text.length;
   for (let index = 0; index < text.length; index++) {
@@ -59,7 +59,9 @@ export function utf8Length(text: string): number {
   return bytes;
 }
 
-/** Approximate encoded size in bytes; Infinity if nested too deeply. Stops counting above `LIMITS.bytes`. */
+/**
+ * Returns the approximate encoded size in bytes; Infinity if nested too deeply. Stops counting above `LIMITS.bytes`.
+ */
 export function estimateBytes(value: unknown, depth = 0): number {
   if (typeof value === "string") return VALUE_OVERHEAD + utf8Length(value.slice(0, LIMITS.bytes));
   if (typeof value !== "object" || value === null) return VALUE_OVERHEAD;
@@ -81,7 +83,7 @@ function estimateXmlIdBytes(value: unknown, prefix: number): number {
   return sum(Object.entries(value).map(([key, child]) => estimateXmlIdBytes(child, own + key.length)));
 }
 
-/** Why `value` is too large or too deep, as a sentence about `subject`; undefined if it is neither. */
+/** Returns why `value` is too large or too deep, as a sentence about `subject`; undefined if it is neither. */
 export function sizeError(subject: string, value: object): string | undefined {
   return describeSize(subject, estimateBytes(value));
 }
@@ -91,7 +93,7 @@ function describeSize(subject: string, bytes: number): string | undefined {
   return bytes > LIMITS.bytes ? `${subject} is larger than the limit of ${LIMITS.bytes / MIB} MiB` : undefined;
 }
 
-/** The limits that a configuration exceeds. It is unsafe to validate or schedule one that exceeds any. */
+/** Returns the limits that a configuration exceeds. It is unsafe to validate or schedule one that exceeds any. */
 export function limitIssues(configuration: Configuration, nodeCount: number): readonly Issue[] {
   const issues = new Issues();
   const { resources, constraints } = configuration;
@@ -117,13 +119,16 @@ export function limitIssues(configuration: Configuration, nodeCount: number): re
 /** The depth of a resource or constraint in its configuration. */
 const OBJECT_DEPTH = 2;
 
-/** Cached, because a change keeps nearly all objects, and heartbeats wait while it is validated. */
+/**
+ * Returns the estimated sizes of an object and of its XML ids. Cached, because a change keeps nearly all objects, and
+ * heartbeats wait while it is validated.
+ */
 const measure = memoize((object: Resource | Constraint) => {
   const bytes = estimateBytes(object, OBJECT_DEPTH);
   return { bytes, xmlIdBytes: bytes > LIMITS.bytes ? bytes : estimateXmlIdBytes(object, "resources".length) };
 });
 
-/** Stops counting above the limit. */
+/** Returns the total size of the objects in bytes. Stops counting above the limit. */
 function totalOf(objects: readonly (Resource | Constraint)[], size: "bytes" | "xmlIdBytes"): number {
   let total = 0;
   for (const object of objects) if (total <= LIMITS[size]) total += measure(object)[size];
@@ -158,7 +163,7 @@ function checkResources(check: LimitCheck, configuration: Configuration, nodeCou
   check(["resources"], "bytes in the definitions of all resource instances", expandedBytes, LIMITS.expandedBytes);
 }
 
-/** The highest instance count that any rule could select. */
+/** Returns the highest instance count that any rule could select. */
 function instanceCount(resource: Resource, nodeCount: number): number {
   if (resource.kind !== "clone") return 1;
   const baseCount = effectiveValues(resource.meta)["clone-max"] === undefined ? nodeCount : 1;
@@ -223,7 +228,7 @@ function constraintMembers(constraint: Constraint): readonly string[] {
   }
 }
 
-/** Why this change to a node's transient attributes is invalid, or undefined. Shrinking is always allowed. */
+/** Returns why this change to a node's transient attributes is invalid, or undefined. Shrinking is always allowed. */
 export function attributeError(before: Values, set: Values, remove: readonly string[]): string | undefined {
   const names = [...Object.keys(set), ...remove];
   if (names.length > LIMITS.attributes) return `at most ${LIMITS.attributes} attributes can be changed at once`;

@@ -16,10 +16,16 @@ const META_BY_KIND: Readonly<Record<Resource["kind"], readonly OptionSpec[]>> = 
 
 const ALL_META = [...RESOURCE_META, ...Object.values(META_BY_KIND).flat()];
 
-/** Cached, because `findOption` builds an index for each table. */
+/**
+ * Returns the table with the meta-attributes of all resources added. Cached, because `findOption` builds an index for
+ * each table.
+ */
 const withCommonMeta = memoize((specs: readonly OptionSpec[]) => [...RESOURCE_META, ...specs]);
 
-/** Clone options are the only kind-specific options that are inherited from `rsc_defaults`. */
+/**
+ * Validates the meta-attributes of a resource, or of `rsc_defaults`. Clone options are the only kind-specific options
+ * that are inherited from `rsc_defaults`.
+ */
 export function checkMeta(issues: Issues, path: Path, owner: Resource["kind"] | "rsc_defaults", values: Values): void {
   const table = withCommonMeta(META_BY_KIND[owner === "rsc_defaults" ? "clone" : owner]);
   for (const [name, value] of Object.entries(values)) {

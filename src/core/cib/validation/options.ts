@@ -21,7 +21,7 @@ import { type Issues, likelyName, quoteInput, reportUnknownName } from "./issue.
 import { LIMITS, utf8Length } from "./limits.js";
 import { type OptionScope, unsupportedReason } from "./unsupported.js";
 
-/** Ids are restricted to ASCII XML ids, so that every tool can print them unquoted. */
+/** Reports an invalid id. Ids are restricted to ASCII XML ids, so that every tool can print them unquoted. */
 export function checkId(issues: Issues, path: Path, label: string, id: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_.-]*$/.test(id) && id.length <= LIMITS.nameLength && !(id in {})) return;
   const rule = 'start with a letter and use only letters, digits, ".", "_" and "-"';

@@ -184,7 +184,10 @@ function definitionWithout<T extends Primitive | Template>(definition: T, [field
   }
 }
 
-/** The path starts with the operation's name, followed by an index if several operations have that name. */
+/**
+ * Returns the operations without the item at the path. The path starts with the operation's name, followed by an index
+ * if several operations have that name.
+ */
 function operationsWithout(operations: readonly OperationConfig[], [name, ...rest]: Path): readonly OperationConfig[] {
   const sameName = operations.filter((operation) => operation.name === name);
   const [position, path] = sameName.length > 1 ? [Number(rest[0]), rest.slice(1)] : [0, rest];

@@ -7,7 +7,7 @@ export interface ResourceWithPath {
   readonly resource: Resource;
 }
 
-/** All resources with their paths, each parent before its children. */
+/** Returns all resources with their paths, each parent before its children. */
 export function resourcesWithPaths(configuration: Configuration): readonly ResourceWithPath[] {
   return configuration.resources.flatMap((resource) => withPaths(resource, ["resources"]));
 }
@@ -17,7 +17,10 @@ function withPaths(resource: Resource, parentPath: Path): ResourceWithPath[] {
   return [{ path, resource }, ...childResources(resource).flatMap((child) => withPaths(child, path))];
 }
 
-/** As in the cluster YAML document, the path has an index only if several operations have the same name. */
+/**
+ * Returns the path of each operation of the resource at `path`. As in the cluster YAML document, the path has an index
+ * only if several operations have the same name.
+ */
 export function operationPaths(path: Path, operations: readonly Pick<OperationConfig, "name">[]): Path[] {
   const countsByName = new Map<string, number>();
   return operations.map(({ name }) => {

@@ -188,7 +188,10 @@ function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: rea
   }
 }
 
-/** The value becomes the name in a `NAME=VALUE` line on the fence agent's standard input. */
+/**
+ * Reports a `pcmk_host_argument` that is not a valid parameter name. The value becomes the name in a `NAME=VALUE` line
+ * on the fence agent's standard input.
+ */
 function checkHostArgument(issues: Issues, path: Path, value: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_-]*$/.test(value)) return;
   issues.error(path, `pcmk_host_argument is ${quoteInput(value)}, but must be the name of a parameter, or none`);
@@ -269,7 +272,10 @@ function checkOperation(issues: Issues, path: Path, operation: OperationConfig):
   );
 }
 
-/** Tools copy every action that an agent advertises, such as `methods`. Pacemaker runs one only if it recurs. */
+/**
+ * Reports an operation with an unknown name if it recurs, or looks misspelled. Tools copy every action that an agent
+ * advertises, such as `methods`. Pacemaker runs one only if it recurs.
+ */
 function checkCustomOperation(issues: Issues, path: Path, { name, interval }: OperationConfig): void {
   if (interval !== 0) reportUnknownName(issues, path, "key", "operation", name, OPERATION_NAMES);
   else if (checkName(issues, path, name)) {

@@ -21,7 +21,9 @@ export function describeMissingStrict(configuration: Configuration, primitive: P
   );
 }
 
-/** `path` is that of the primitive. */
+/**
+ * Validates the parameter `strict` of a check, and the rules that must agree with it. `path` is that of the primitive.
+ */
 export function checkStrictness(issues: Issues, path: Path, configuration: Configuration, primitive: Primitive): void {
   const check = findCheck(configuration, primitive.id);
   if (check?.owner !== "check") return;

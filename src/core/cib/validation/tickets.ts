@@ -15,7 +15,7 @@ export function ticketNameError(name: string): string | undefined {
   return `${quoteInput(name)} is not a valid ticket name: use only letters, digits, ".", "_" and "-"`;
 }
 
-/** Why the change is invalid, or undefined. */
+/** Returns why the change is invalid, or undefined. */
 export function ticketChangeError(tickets: Tickets | undefined, change: TicketChange): string | undefined {
   const before = findTicket(tickets, change.ticket);
   if (!before && !change.cleanup && Object.keys(tickets ?? {}).length >= MAX_TICKETS)

@@ -13,13 +13,13 @@ const UNSUPPORTED_META: ReadonlyMap<string, string> = new Map([
   ["container", "resources inside another resource"],
 ]);
 
-/** The error message for an unsupported option. Undefined if it is supported. */
+/** Returns the error message for an unsupported option. Undefined if it is supported. */
 export function unsupportedReason(scope: OptionScope, name: string): string | undefined {
   const feature = scope === "resource-meta" ? UNSUPPORTED_META.get(name) : undefined;
   return feature && `${name} is not supported yet: Quorate has no ${feature}`;
 }
 
-/** The configuration model cannot hold a bundle, so the readers refuse it with this message. */
+/** Returns the message with which the readers refuse a bundle, because the configuration model cannot hold one. */
 export function bundleRefusal(id: string): string {
   return `bundle ${id}: bundles are not supported; run the container with ocf:heartbeat:podman instead`;
 }
@@ -33,7 +33,7 @@ const COROSYNC_CLIENTS: readonly (readonly [type: RegExp, feature: string])[] = 
   [/^gfs2?$/, "GFS2"],
 ];
 
-/** The error message for a resource that cannot run without corosync. Undefined for all others. */
+/** Returns the error message for a resource that cannot run without corosync. Undefined for all others. */
 export function corosyncRefusal(id: string, definition: Pick<Primitive, "agent" | "params">): string | undefined {
   const feature = corosyncFeature(definition);
   return (

@@ -165,7 +165,10 @@ function checkNodes(issues: Issues, { nodes }: Configuration, names: readonly No
   }
 }
 
-/** Resources, templates, tags, constraints, alerts and roles share one id namespace, as in the CIB. */
+/**
+ * Reports each id that is used twice. Resources, templates, tags, constraints, alerts and roles share one id namespace,
+ * as in the CIB.
+ */
 function checkDuplicateIds(issues: Issues, configuration: Configuration): void {
   const seen = new Set<string>();
   const idsWithPaths: (readonly [string, Path])[] = [

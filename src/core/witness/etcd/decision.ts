@@ -57,7 +57,7 @@ export function findStaleRevision({ request, observation, env }: Situation): Cau
   return staleRevisionCause(env.self, request, observation.minRevision);
 }
 
-/** True if no view that excludes this node can be relying on the end of its claim. */
+/** Returns true if no view that excludes this node can be relying on the end of its claim. */
 export function mayAcknowledgeClaim(situation: Situation): boolean {
   const { records, formerHolders, holderWaitsUntil, sentAt } = situation.observation;
   const includesSelf = (view: View) => memberNames(view).includes(situation.env.self);
@@ -103,7 +103,10 @@ function decideVotes(situation: Situation): Decision {
   return grant(situation, view);
 }
 
-/** A running claim is reported as outlasting this lease, so that only a later read can end the DC's wait for it. */
+/**
+ * Returns the decision that grants the votes to `view`, with the claims of the nodes outside it. A running claim is
+ * reported as outlasting this lease, so that only a later read can end the DC's wait for it.
+ */
 function grant({ request: { nodeIds, leaseMs }, observation, env, now }: Situation, view: View): Decision {
   const running = sortedKeys(nodeIds)
     .filter((node) => !memberNames(view).includes(node))
@@ -115,7 +118,9 @@ function grant({ request: { nodeIds, leaseMs }, observation, env, now }: Situati
   return { verdict: { verdict: "granted", leaseMs, retryMs, reason: "", otherClaims } };
 }
 
-/** The arbiter's picture of the cluster. The holder is part of it only while its DC still asks for the votes. */
+/**
+ * Returns the arbiter's picture of the cluster. The holder is part of it only while its DC still asks for the votes.
+ */
 function buildCompetition({ request, viewSince, observation, env, now }: Situation, view: View): ClusterRecord {
   const { records, holderSeenAt } = observation;
   const views = new Map(Object.entries(records.nodes).map(([node, { value }]) => [node, value.view]));

@@ -174,7 +174,10 @@ function writeRequest(
   return { kind: "txn", compare, success: [...puts, read], failure: [read] };
 }
 
-/** False while an earlier write may still be applied: the latest one makes its comparison fail. */
+/**
+ * Returns whether etcd has the claim that this node wrote last. False while an earlier write may still be applied: the
+ * latest one makes its comparison fail.
+ */
 function isClaimStored({ claim }: EtcdDeviceState, { observation, env }: Situation): boolean {
   return claim !== undefined && deepEqual(claim.record, observation.records.claims[env.self]?.value);
 }
@@ -187,7 +190,10 @@ function updateUsableClaim(state: EtcdDeviceState, situation: Situation): EtcdDe
   return isPublished ? { ...state, claim: { record, usableMs: record.claimMs } } : state;
 }
 
-/** A claim that is shrinking from request to request is recorded once it has settled. */
+/**
+ * Returns the claim that this node should write to etcd, or undefined if no write is due. A claim that is shrinking
+ * from request to request is recorded once it has settled.
+ */
 function claimToWrite(
   state: EtcdDeviceState,
   { isClaimSteady, writes }: Query,
@@ -204,7 +210,10 @@ function claimToWrite(
   return mustRaise || mayLower ? { claimMs, nonce: `${incarnation}.${number}.${writes}` } : undefined;
 }
 
-/** A node that cannot get the votes must not keep them from another partition. */
+/**
+ * Returns the step that keeps this node's presence record in etcd up to date. A node with a stale revision publishes no
+ * view: it cannot get the votes, and must not keep them from another partition.
+ */
 function announcePresence(state: EtcdDeviceState, situation: Situation): EtcdDeviceStep {
   const { request, observation, env, now } = situation;
   const { view, fitness } = request;

@@ -54,7 +54,9 @@ export interface Observation extends Reading {
 /** Two reads further apart than this leave a gap. Requests are sent every 0.2 tokens. */
 const MAX_READ_DISTANCE_TOKENS = 0.5;
 
-/** From when a record that was first received at `seenAt` has been read by every node that has no gap. */
+/**
+ * Returns the time by which a record that was first received at `seenAt` has been read by every node that has no gap.
+ */
 export function publishedAt(seenAt: Millis, { maxTokenMs }: EtcdDeviceEnvironment): Millis {
   return seenAt + withDrift(MAX_READ_DISTANCE_TOKENS * maxTokenMs);
 }
@@ -102,7 +104,10 @@ export function observe(
   };
 }
 
-/** When the claims that etcd has acknowledged to `node` end, provided that the holder excludes the node. */
+/**
+ * Returns the time at which the claims that etcd has acknowledged to `node` end, provided that the holder excludes the
+ * node.
+ */
 export function claimEnd(observation: Observation, node: NodeName, env: EtcdDeviceEnvironment): Millis {
   const { records, holderSeenAt, claimSeenAt } = observation;
   const claimMs = records.claims[node]?.value.claimMs ?? 0;
@@ -114,13 +119,19 @@ function missedClaimEnd({ missedClaimEnds, gapAt }: Observation, node: NodeName,
   return missedClaimEnds[node] ?? forgottenClaimsExpiredAt(gapAt, env.maxTokenMs);
 }
 
-/** The claim of a heartbeat that was sent after the gap covers all earlier leases of its sender. */
+/**
+ * Returns the time at which each peer's claim ends, for the peers that have sent a heartbeat since the gap. The claim
+ * of a heartbeat that was sent after the gap covers all earlier leases of its sender.
+ */
 function claimsFromHeartbeats({ peers }: EtcdDeviceEnvironment, gapAt: Millis): Readonly<Record<NodeName, Millis>> {
   const recent = Object.entries(peers).filter(([, peer]) => peer.acknowledgedSentAt >= gapAt);
   return Object.fromEntries(recent.map(([node, peer]) => [node, peer.claimEndsAt]));
 }
 
-/** A gap adds no claims of the nodes that the holder has excluded throughout. */
+/**
+ * Returns the time at which the missed claims end, for each node outside the holder's view. A gap adds no claims of the
+ * nodes that the holder has excluded throughout.
+ */
 function claimsOutsideHolder(before: Observation, env: EtcdDeviceEnvironment): Readonly<Record<NodeName, Millis>> {
   const members = memberNames(before.records.holder?.value.view);
   const known = sortedKeys({ ...before.records.claims, ...before.missedClaimEnds });
@@ -128,7 +139,7 @@ function claimsOutsideHolder(before: Observation, env: EtcdDeviceEnvironment): R
   return Object.fromEntries(outside.map((node) => [node, missedClaimEnd(before, node, env)]));
 }
 
-/** True if the store, or a key that is never deleted, has gone back. */
+/** Returns true if the store, or a key that is never deleted, has gone back. */
 function isRolledBack(before: Reading, { header, records }: Reading): boolean {
   const wentBack = (old: Stored<unknown> | undefined, current: Stored<unknown> | undefined) =>
     old !== undefined && (current?.modRevision ?? 0) <= old.modRevision && !deepEqual(old, current);

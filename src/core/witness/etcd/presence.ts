@@ -17,7 +17,10 @@ const MIN_TTL_SECONDS = 2;
 const TTL_TOKENS = 2;
 const KEEPALIVES_PER_TTL = 3;
 
-/** The request that brings the `stored` value of `key` closer to `value`, or keeps it alive. */
+/**
+ * Returns the request that brings the `stored` value of `key` closer to `value`, or keeps it alive. Undefined if none
+ * is due.
+ */
 export function nextPresenceRequest(
   { lease, isBusy }: PresenceState,
   { key, value, stored }: { key: string; value: PresenceRecord; stored: Stored<PresenceRecord> | undefined },
