@@ -27,7 +27,10 @@ export function readAccess(
   return defined({ aclRoles: unlessEmpty(aclRoles), aclTargets: unlessEmpty(aclTargets) });
 }
 
-/** The roles with a `deny` that groups have, anywhere below `parent`. Without those, a member's other roles grant more. */
+/**
+ * Returns the roles with a `deny` that groups have, anywhere below `parent`. Without those, a member's other roles
+ * grant more.
+ */
 export function findIgnoredDenials(parent: XmlElement): { readonly group: string; readonly role: string }[] {
   if (parent.tag !== "acls") return parent.children.flatMap(findIgnoredDenials);
   const denying = childrenOf(parent, "acl_role")

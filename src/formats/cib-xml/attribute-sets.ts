@@ -21,7 +21,10 @@ import { withSpelling } from "../common/spelling.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { type ElementReader, writtenIn } from "./attribute-values.js";
 
-/** A single set without a rule becomes plain. Its id and score are kept in the XML notes. */
+/**
+ * Returns the options in the children of `parent` that have this tag. A single set without a rule becomes plain. Its id
+ * and score are kept in the XML notes.
+ */
 export function readOptions(reader: ElementReader, parent: XmlElement | undefined, tag: string): Options {
   const sets = readSets(reader, parent, tag);
   return sets.length === 1 && !sets[0]?.rule ? optionsOf(effectiveValues(sets)) : sets;
@@ -44,7 +47,10 @@ function readSet(reader: ElementReader, original: XmlElement): AttributeSet {
   return parsed.score === 0 ? parsed : withSpelling(parsed, writtenIn(set));
 }
 
-/** If a name occurs more than once, the first value wins. A pair without a value has no effect. */
+/**
+ * Returns the values of a set's `<nvpair>` elements, by name. If a name occurs more than once, the first value wins. A
+ * pair without a value has no effect.
+ */
 function readPairs(reader: ElementReader, set: XmlElement): Values {
   const values: Record<string, string> = {};
   for (const original of childrenOf(set, "nvpair")) {

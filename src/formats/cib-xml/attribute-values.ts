@@ -14,7 +14,7 @@ export function optionalInteger(text: string | undefined): number | undefined {
   return text !== undefined && /^\s*[+-]?\d{1,15}\s*$/.test(text) ? Number(text) : undefined;
 }
 
-/** The attributes of the element that can have several spellings. */
+/** Returns the attributes of the element that can have several spellings. */
 export function writtenIn({ attributes }: XmlElement): Written {
   const { interval, score, symmetrical, influence, sequential } = attributes;
   const role = attributes["rsc-role"] ?? attributes.role;
@@ -37,7 +37,10 @@ export class ElementReader {
     readonly byId: ReadonlyMap<string, XmlElement> = new Map(),
   ) {}
 
-  /** Like `resolveIdRef`, but reports a missing target. */
+  /**
+   * Returns the target of the element's `id-ref`, or else the element itself. Unlike `resolveIdRef`, reports a missing
+   * target.
+   */
   resolve(element: XmlElement): XmlElement {
     const reference = element.attributes["id-ref"];
     const target = resolveIdRef(element, this.byId);

@@ -60,7 +60,7 @@ function readTag(reader: ElementReader, element: XmlElement): Tag {
   return { id: reader.required(element, "id"), members };
 }
 
-/** In very old configurations, a node has only an id. */
+/** Returns the `uname` of a node, or else its id. In very old configurations, a node has only an id. */
 export function readNodeName(node: XmlElement): string {
   return node.attributes.uname || node.attributes.id || "";
 }

@@ -134,7 +134,10 @@ function readOrder(reader: ElementReader, element: XmlElement): OrderConstraint 
   };
 }
 
-/** Older configurations use a score instead of a kind. A missing or positive score means Mandatory. */
+/**
+ * Returns the kind of an order constraint. Older configurations use a score instead of a kind. A missing or positive
+ * score means Mandatory.
+ */
 function readOrderKind(reader: ElementReader, element: XmlElement): OrderConstraint["orderKind"] {
   const kind = reader.choice(element, "kind", ORDER_KINDS);
   if (kind || element.attributes.kind !== undefined) return kind ?? "Mandatory";

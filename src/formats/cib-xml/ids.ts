@@ -8,7 +8,7 @@ export function makeXmlId(...parts: readonly string[]): string {
   return /^[A-Za-z_]/.test(joined) ? joined : `_${joined}`;
 }
 
-/** Elements that only name another object, such as the members of a tag. */
+/** Returns elements that only name another object, such as the members of a tag. */
 export function idElements(tag: string, ids: readonly string[]): XmlElement[] {
   return ids.map((id) => element(tag, { id }));
 }

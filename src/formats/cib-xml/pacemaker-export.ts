@@ -61,7 +61,10 @@ function withoutAlertUsers(configuration: Configuration): Configuration {
   return { ...configuration, alerts };
 }
 
-/** Pacemaker has no penalty for a failed check. Without a ban, it would leave the address on a node that fails. */
+/**
+ * Returns the configuration with the check made strict, so that its rules ban a node on which it fails. Pacemaker has
+ * no penalty for a failed check. Without a ban, it would leave the address on a node that fails.
+ */
 function withStrictCheck(configuration: Configuration, { id, attribute, dependents }: ConfiguredCheck): Configuration {
   const strictRule = (rule: Rule): Rule => ({ ...rule, conditions: rule.conditions.map(strictCondition) });
   const strictCondition = (test: Condition): Condition => {
@@ -80,7 +83,10 @@ function withStrictCheck(configuration: Configuration, { id, attribute, dependen
   );
 }
 
-/** `outerOwner` names the enclosing object in warnings. */
+/**
+ * Returns the element with Quorate's own options translated for Pacemaker, or dropped. `outerOwner` names the enclosing
+ * object in warnings.
+ */
 function translate(parent: XmlElement, outerOwner: string, warn: Warn): XmlElement {
   const { tag } = parent;
   const isSet = tag.endsWith("_attributes") || tag === "cluster_property_set";

@@ -5,7 +5,10 @@ import { cibScore, spell } from "../common/spelling.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { makeXmlId } from "./ids.js";
 
-/** `tag` is the element name, such as `meta_attributes`. Generated ids are derived from `id`. */
+/**
+ * Returns one element for each attribute set. `tag` is the element name, such as `meta_attributes`. Generated ids are
+ * derived from `id`.
+ */
 export function printSets(tag: string, id: string, options: Options = []): readonly XmlElement[] {
   return options.map((set, index) => printSet(tag, set, index === 0 ? id : `${id}-${index + 1}`));
 }

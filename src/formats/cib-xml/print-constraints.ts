@@ -65,7 +65,10 @@ export function printConstraint(constraint: Constraint): XmlElement {
   }
 }
 
-/** A constraint with an expiry time is printed as a date rule, as crm_resource does. */
+/**
+ * Returns the location constraint in the form that can have rules. A constraint with an expiry time is printed as a
+ * date rule, as crm_resource does.
+ */
 function asLocationRule({ resource, until, ...fields }: LocationConstraint): LocationRuleConstraint {
   const of = { kind: "resource", id: resource } as const;
   if (until === undefined) return { ...fields, kind: "location-rule", of, rules: [] };

@@ -23,7 +23,7 @@ export function printSchedulerInput(input: ScheduleInput, attributes: Values): s
   return printXml(schedulerInputElement(input, attributes));
 }
 
-/** `attributes` are added to the `<cib>` element. */
+/** Returns the scheduler input as a `<cib>` element, to which `attributes` are added. */
 export function schedulerInputElement(input: ScheduleInput, attributes: Values): XmlElement {
   const { configuration, quorate, dc } = input;
   const nodeIds = Object.fromEntries(clusterNodes(input).map(({ name, id }) => [name, id]));
@@ -74,7 +74,10 @@ function printNodeState(
   ]);
 }
 
-/** Shutdown locks are printed with the histories. */
+/**
+ * Returns the `<transient_attributes>` element of a node, or nothing if it would be empty. Shutdown locks are printed
+ * with the histories.
+ */
 function printTransientAttributes(id: string, attributes: Values): XmlElement[] {
   const locks = lockAttributes(attributes);
   const pairs = Object.entries(attributes)

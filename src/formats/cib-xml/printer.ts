@@ -45,7 +45,7 @@ export function printCib(configuration: Configuration, context: PrintContext = {
   return printXml(element("cib", versionAttributes, [section, element("status")]));
 }
 
-/** The `<configuration>` element in canonical form, without XML notes applied. */
+/** Returns the `<configuration>` element in canonical form, without XML notes applied. */
 export function configurationElement(configuration: Configuration, context: PrintContext): XmlElement {
   const { properties, rscDefaults, opDefaults, templates = [], tags = [], alerts = [] } = configuration;
   // The default id takes precedence over all other sets, so only plain properties may get it.

@@ -38,7 +38,7 @@ export class CibProblems {
     this.warningList.report(this.position(element, attribute), message);
   }
 
-  /** The position of the attribute if it is given and exists, and otherwise of the start tag. */
+  /** Returns the position of the attribute if it is given and exists, and otherwise of the start tag. */
   position(element: XmlElement, attribute?: string): Position {
     if (attribute === undefined) return this.positionAt(element.offset);
     const tagEnd = this.text.indexOf(">", element.offset);

@@ -10,7 +10,7 @@ import type { XmlElement } from "../xml/element.js";
 import { configurationElement } from "./printer.js";
 
 interface QuorateOption {
-  /** What happens under Pacemaker instead. */
+  /** The behaviour under Pacemaker, which lacks the option. */
   readonly consequence: string;
   /** It makes root run a command, open a connection or write a file. */
   readonly actsAsRoot?: true;
@@ -47,7 +47,10 @@ const ALERT_USER_OPTION: QuorateOption = {
   actsAsRoot: true,
 };
 
-/** `ownerTag` is the tag of the element that has the option. */
+/**
+ * Returns the description of an option that only Quorate has, or undefined for any other option. `ownerTag` is the tag
+ * of the element that has the option.
+ */
 export function findQuorateOption(name: string, value: string, ownerTag = ""): QuorateOption | undefined {
   if (ownerTag === "alert" && name === "user") return value === PACEMAKER_ALERT_USER ? undefined : ALERT_USER_OPTION;
   return getOwn(OPTIONS, /^check[-_]/.test(name) ? "check" : name) ?? getOwn(OPTIONS, `${name}=${value.toLowerCase()}`);
@@ -60,7 +63,10 @@ interface QuorateSetting extends QuorateOption {
   readonly value: string;
 }
 
-/** Includes templates, defaults, operations, and sets whose rules do not apply now. */
+/**
+ * Returns the uses of options that only Quorate has. Includes templates, defaults, operations, and sets whose rules do
+ * not apply now.
+ */
 export function listQuorateSettings(configuration: Configuration): QuorateSetting[] {
   return settingsIn(configurationElement(configuration, {}));
 }

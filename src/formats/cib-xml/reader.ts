@@ -84,7 +84,10 @@ export function readCib(
   return { ...document, problems: [], warnings };
 }
 
-/** `now` is the time at which rules are evaluated, in milliseconds since the Unix epoch. */
+/**
+ * Returns the scheduler input for a parsed CIB. `now` is the time at which rules are evaluated, in milliseconds since
+ * the Unix epoch.
+ */
 export function toSchedulerInput({ configuration, status, quorate, dc }: CibDocument, now: number): ScheduleInput {
   const twoNode = status.imported.twoNode && { twoNode: true };
   return { configuration, status, nodeIds: {}, quorate, ...(dc === undefined ? {} : { dc }), ...twoNode, now };

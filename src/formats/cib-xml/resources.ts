@@ -44,7 +44,7 @@ export function readTemplate(reader: ElementReader, element: XmlElement): Templa
   return { ...body, kind: "template" };
 }
 
-/** The fields that all resource types share. */
+/** Returns the fields that all resource types share. */
 function readCommonFields(reader: ElementReader, element: XmlElement) {
   const params = readOptions(reader, element, "instance_attributes");
   const meta = readOptions(reader, element, "meta_attributes");
@@ -84,7 +84,10 @@ function readOperations(reader: ElementReader, original: XmlElement): OperationC
   );
 }
 
-/** `OCF_CHECK_LEVEL` alone, or a set as the printer writes it, is stored with the operation's options. */
+/**
+ * Returns the operation that an `<op>` element defines. `OCF_CHECK_LEVEL` alone, or a set as the printer writes it, is
+ * stored with the operation's options.
+ */
 function readOperation(reader: ElementReader, element: XmlElement): OperationConfig {
   const { id, name: _name, interval: _interval, ...attributes } = element.attributes;
   const params = readSets(reader, element, "instance_attributes");
@@ -125,13 +128,13 @@ function readClone(reader: ElementReader, element: XmlElement): Clone[] {
   return [{ kind: "clone", ...readGroupOrCloneOptions(reader, element), child: cloned }];
 }
 
-/** The fields of a group or clone. `params` is set only if there are any. */
+/** Returns the fields of a group or clone. `params` is set only if there are any. */
 function readGroupOrCloneOptions(reader: ElementReader, element: XmlElement) {
   const { params, ...options } = readCommonFields(reader, element);
   return { ...options, ...defined({ params: unlessEmpty(params) }) };
 }
 
-/** A copy must not repeat the ids of its original. */
+/** Returns a copy of the element and its descendants without ids. A copy must not repeat the ids of its original. */
 function withoutIds(element: XmlElement): XmlElement {
   const { id: _, ...attributes } = element.attributes;
   return { ...element, attributes, children: element.children.map(withoutIds) };

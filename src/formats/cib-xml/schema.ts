@@ -93,7 +93,7 @@ interface ResourceReference {
   readonly name: string;
 }
 
-/** The references of constraints to resources that are not in `byId`. */
+/** Returns the references of constraints to resources that are not in `byId`. */
 export function danglingReferences(
   configuration: XmlElement,
   byId: ReadonlyMap<string, XmlElement>,

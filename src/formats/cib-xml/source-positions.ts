@@ -60,7 +60,10 @@ class PositionRecorder {
     this.sourceMap.record(path, this.problems.position(element, attribute));
   }
 
-  /** Plain values are recorded directly under `path`, and multiple sets under their index. */
+  /**
+   * Records the source positions of attribute sets. Plain values are recorded directly under `path`, and multiple sets
+   * under their index.
+   */
   private recordSets(path: Path, parent: XmlElement | undefined, tag: string): void {
     const sets = childrenOf(parent, tag);
     for (const [index, set] of sets.entries()) {

@@ -45,7 +45,10 @@ export function historyCollector(histories: HistoriesByElement): ElementConsumer
   };
 }
 
-/** Has an entry for each `<node_state>`, even if its node is not configured. */
+/**
+ * Returns the status of each node, by name. There is an entry for each `<node_state>`, even if its node is not
+ * configured.
+ */
 export function readNodeStatuses(
   status: XmlElement | undefined,
   nameById: ReadonlyMap<string, NodeName>,
@@ -59,7 +62,7 @@ export function readNodeStatuses(
   );
 }
 
-/** Whether the CIB that this status was read from has a `<node_state>`. */
+/** Returns whether the CIB that this status was read from has a `<node_state>`. */
 export function hasNodeStates({ nodes }: ClusterStatus): boolean {
   return Object.values(nodes).some(({ imported }) => imported);
 }
@@ -84,7 +87,7 @@ function readNodeStatus(element: XmlElement, histories: HistoriesByElement): Nod
   };
 }
 
-/** Pacemaker Explained, "Node State". */
+/** Returns the membership state that the attributes of `<node_state>` describe (Pacemaker Explained, "Node State"). */
 function readMembership(
   { in_ccm, crmd, join, expected }: Values,
   isShuttingDown: boolean,
@@ -103,18 +106,23 @@ function readMembership(
   return { state, joined, partial: { kind: "joining", ...waiting } };
 }
 
-/** The value is a boolean or, in newer CIBs, the Unix time in seconds since which it has been true (0 for false). */
+/**
+ * Returns a boolean or, for newer CIBs, the Unix time in seconds since which the flag has been true (0 for false).
+ * Undefined if the text is neither.
+ */
 function parseFlagOrTime(text: string | undefined): boolean | number | undefined {
   const number = optionalInteger(text);
   return number !== undefined && number !== 1 ? number : parseBoolean(text ?? "");
 }
 
-/** Transient attributes last until the node restarts. */
+/** Returns the transient attributes or utilization in a `<node_state>`. They last until the node restarts. */
 function transientValues(state: XmlElement, tag: "instance_attributes" | "utilization"): Values {
   return readPairs(childrenOf(state, "transient_attributes").flatMap((container) => childrenOf(container, tag)));
 }
 
-/** If a name occurs more than once, the first value wins. */
+/**
+ * Returns the values of the sets' `<nvpair>` elements, by name. If a name occurs more than once, the first value wins.
+ */
 function readPairs(sets: readonly XmlElement[]): Values {
   const values: Record<string, string> = {};
   for (const pair of sets.flatMap((set) => childrenOf(set, "nvpair"))) {
@@ -190,7 +198,7 @@ function readOperation(resource: ResourceId, agent: AgentName, attributes: Value
 /** `ACTION:TRANSITION:TARGET-RC:OWNER`. Older records omit parts and do not match. */
 const TRANSITION_KEY = /^(-?\d{1,15}):(-?\d{1,15}):(-?\d{1,15}):(.*)$/;
 
-/** `transition-magic` is `STATUS:RC;KEY`. It repeats attributes that old records lack. */
+/** Returns the parts of `transition-magic`, which is `STATUS:RC;KEY`. It repeats attributes that old records lack. */
 function parseTransitionMagic(attributes: Values) {
   const [, status, rc, key] = /^(-?\d+):(-?\d+);(.*)$/.exec(attributes["transition-magic"] ?? "") ?? [];
   return { status: optionalInteger(status), rc: optionalInteger(rc), key };

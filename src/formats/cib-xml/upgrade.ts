@@ -13,7 +13,10 @@ import { type Destination, translateOption } from "../../core/cib/legacy/options
 import { parseScore } from "../../core/model/score.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 
-/** With `keepProperties`, legacy cluster properties are left to `translateChange`, which reports each of them. */
+/**
+ * Returns the CIB with the constructs of other schema versions converted to those that the reader understands. With
+ * `keepProperties`, legacy cluster properties are left to `translateChange`, which reports each of them.
+ */
 export function upgradeCib(cib: XmlElement, keepProperties = false): XmlElement {
   const isOld = predatesPacemaker2(cib.attributes);
   const upgrade = (xmlElement: XmlElement): XmlElement =>
@@ -25,7 +28,7 @@ export function upgradeCib(cib: XmlElement, keepProperties = false): XmlElement 
   });
 }
 
-/** Whether the attributes of `<cib>` name a schema before pacemaker-3.0, the first one of Pacemaker 2. */
+/** Returns whether the attributes of `<cib>` name a schema before pacemaker-3.0, the first one of Pacemaker 2. */
 export function predatesPacemaker2(attributes: Values): boolean {
   return /^pacemaker-[012](\.|$)/.test(attributes["validate-with"] ?? "");
 }
@@ -47,7 +50,10 @@ function isPacemaker3({ crm_feature_set: featureSet = "", "validate-with": schem
   return featureSet.localeCompare("3.20", "en", { numeric: true }) >= 0 || /^pacemaker-[4-9]/.test(schema);
 }
 
-/** `globally-unique` defaults to true if `clone-node-max` is above 1 (Pacemaker Explained 3.0, "Clone Options"). */
+/**
+ * Returns the configuration with `globally-unique=true` written out where Pacemaker 3 implies it. `globally-unique`
+ * defaults to true if `clone-node-max` is above 1 (Pacemaker Explained 3.0, "Clone Options").
+ */
 function withUniqueClones(configuration: XmlElement): XmlElement {
   return mapTree(configuration, (clone) => {
     if (clone.tag !== "clone") return clone;

@@ -67,7 +67,10 @@ export function applyNotes(root: XmlElement, notes: readonly XmlNote[]): XmlElem
   return withUniqueIds(notes.length === 0 ? root : new NoteApplier(notes).apply(root));
 }
 
-/** Omits enclosing groups and clones, so that a resource keeps its notes when it is moved into or out of one. */
+/**
+ * Returns the key under which the note for a path is found. Omits enclosing groups and clones, so that a resource keeps
+ * its notes when it is moved into or out of one.
+ */
 function lookupKey(path: string): string {
   return path.replace(/^\/resources(?:\/(?:clone|group) [^/]+)+(?=\/(?:group|primitive) )/, "/resources");
 }
@@ -111,7 +114,10 @@ class NoteApplier {
     return { ...canonical, attributes, children: printedChildren };
   }
 
-  /** Sections are independent of each other, so filling one that the original omitted keeps the rest of the note. */
+  /**
+   * Returns the note for the element at `path`, or undefined. Sections are independent of each other, so filling one
+   * that the original omitted keeps the rest of the note.
+   */
   private noteAt(path: string, childrenByKey: ReadonlyMap<string, XmlElement>): XmlNote | undefined {
     const note = this.byPath.get(lookupKey(path));
     if (path !== "" || !note?.without) return note;
@@ -119,7 +125,10 @@ class NoteApplier {
   }
 }
 
-/** A set that was empty in the original, and is therefore only in the notes, keeps its id when it gets values. */
+/**
+ * Returns the element with the id of `originalXml`, if that has one. A set that was empty in the original, and is
+ * therefore only in the notes, keeps its id when it gets values.
+ */
 function withIdOf(originalXml: string | undefined, element: XmlElement): XmlElement {
   const id = parseElement(originalXml)?.attributes.id;
   return id === undefined ? element : { ...element, attributes: { ...element.attributes, id } };
@@ -130,7 +139,10 @@ function isUnchanged(omitted: { key: string; xml: string }, childrenByKey: Reado
   return child !== undefined && printXmlFlat(child) === omitted.xml;
 }
 
-/** A note applies if the children that the original omitted are unchanged and, for an `id-ref`, none were added. */
+/**
+ * Returns whether a note still applies. It does if the children that the original omitted are unchanged and, for an
+ * `id-ref`, none were added.
+ */
 function stillApplies(
   { attributes = [], without = [] }: XmlNote,
   childrenByKey: ReadonlyMap<string, XmlElement>,
@@ -196,8 +208,9 @@ function restoreOrder(kept: readonly KeyedElement[], originalOrder: NonNullable<
 type KeyedElement = readonly [string, XmlElement];
 
 /**
- * Where the model has an order of its own, as for the members of a group, that order wins. The notes then only decide
- * how elements of different kinds are interleaved.
+ * Returns the restored elements, with those of each kind in the model's order. Where the model has an order of its own,
+ * as for the members of a group, that order wins. The notes then only decide how elements of different kinds are
+ * interleaved.
  */
 function withModelOrder(restored: readonly KeyedElement[], canonical: readonly KeyedElement[]): KeyedElement[] {
   const kindOf = ({ tag }: XmlElement) => (tag === "group" || tag === "clone" ? "primitive" : tag);

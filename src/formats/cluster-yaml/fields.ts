@@ -10,7 +10,7 @@ import { type Written, withSpelling } from "../common/spelling.js";
 
 const ROLES = ["Started", "Stopped", "Promoted", "Unpromoted"];
 
-/** A value together with its text, for `spelled`. */
+/** Returns a schema that yields a scalar's value together with its text, for `spelled`. */
 function withText<T>(expected: string, parse: (text: string) => T | undefined, choices?: readonly string[]) {
   return scalar(
     expected,
@@ -48,12 +48,14 @@ type Present<T> = { [K in keyof T as undefined extends T[K] ? never : K]: T[K] }
   [K in keyof T as undefined extends T[K] ? K : never]?: Exclude<T[K], undefined>;
 };
 
-/** Like `spelled`, for an object without such fields. */
+/**
+ * Returns the object without its undefined fields. This is `spelled` for an object whose fields have only one spelling.
+ */
 export function present<const Plain extends object>(plain: Plain): Present<Plain> {
   return defined(plain) as object as Present<Plain>;
 }
 
-/** Ignores case. */
+/** Returns a schema for one of `choices`, ignoring case. */
 export function choice<const T extends string>(choices: readonly T[]) {
   const find = (text: string) => choices.find((each) => each.toLowerCase() === text.toLowerCase());
   return scalar(`one of ${choices.join(", ")}`, find, choices);
@@ -67,7 +69,7 @@ export function convert<Schema extends z.ZodMiniType, T>(schema: Schema, build: 
   return z.pipe(schema, buildIfValid) as z.ZodMiniType<T>;
 }
 
-/** A mapping that may be omitted, or be a key without a value. */
+/** Returns a schema for a mapping that may be omitted, or be a key without a value. */
 export function orEmpty<T>(schema: z.ZodMiniType<T>): z.ZodMiniType<T> {
   return z.prefault(
     z.pipe(
@@ -78,7 +80,7 @@ export function orEmpty<T>(schema: z.ZodMiniType<T>): z.ZodMiniType<T> {
   ) as z.ZodMiniType<T>;
 }
 
-/** A mapping with fixed keys, converted by `build`. */
+/** Returns a schema for a mapping with fixed keys, converted by `build`. */
 export function object<Shape extends z.core.$ZodLooseShape, T>(
   shape: Shape,
   build: (fields: z.output<ReturnType<typeof mapping<Shape>>>) => T,
@@ -92,14 +94,17 @@ export function object<Shape extends z.core.$ZodLooseShape, T>(
   );
 }
 
-/** A mapping whose keys the user chooses, as a list of what `build` makes of each entry. */
+/**
+ * Returns a schema for a mapping whose keys the user chooses. It yields a list with the result of `build` for each
+ * entry.
+ */
 export function entries<Value, T>(schema: z.ZodMiniType<Value>, build: (key: string, value: Value) => T) {
   return convert(orEmpty(z.record(z.string(), schema)), (record) =>
     Object.entries(record).map(([key, value]) => build(key, value)),
   );
 }
 
-/** A mapping from ids to objects. */
+/** Returns a schema for a mapping from ids to objects. It yields a list of the objects, each with its id. */
 export function byId<T extends object>(schema: z.ZodMiniType<T>) {
   return entries(schema, (id, value) => ({ id, ...value }));
 }

@@ -151,7 +151,10 @@ export function readConfigurationItem(root: YamlItem, report: ReportProblem) {
 /** The keys that a configuration path omits. */
 const CONTAINER_KEYS = ["group", "clone", "values", "resources", "devices", "and", "or"];
 
-/** `hasNames` says that the keys of the item are chosen by the user. */
+/**
+ * Records the source positions of everything below `item`. `hasNames` says that the keys of the item are chosen by the
+ * user.
+ */
 function recordPositions(sourceMap: SourceMap, item: YamlItem, path: Path, hasNames: boolean): void {
   if (item.kind === "list") {
     const paths = path.at(-1) === "op" ? operationPaths(path.slice(0, -1), item.items.map(operationName)) : [];

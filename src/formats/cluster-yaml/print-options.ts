@@ -9,7 +9,7 @@ export function valuesTree(values: Values): ReadonlyMap<string, YamlTree> {
   return new Map(Object.entries(values));
 }
 
-/** Plain options become a mapping, and other attribute sets a list. */
+/** Returns a mapping for plain options, and a list for other attribute sets. */
 export function optionsTree(options: Options = []): YamlTree {
   return isPlain(options) ? valuesTree(effectiveValues(options)) : options.map(setTree);
 }

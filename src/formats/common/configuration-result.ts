@@ -37,7 +37,7 @@ export type ConfigurationResult =
   | {
       readonly kind: "ok";
       readonly configuration: Configuration;
-      /** What the text says, before `complete`. */
+      /** The declarations of the text itself, before `complete`. */
       readonly declared: DeclaredFile;
       readonly warnings: readonly Problem[];
       /** Adds a source position to an issue that is found later, for example by checking agent metadata. */

@@ -5,7 +5,7 @@ import { quoted } from "./problem.js";
 /** A placeholder for an invalid agent name, so that parsing can continue after the error is reported. */
 export const INVALID_AGENT: AgentName = { class: "ocf", provider: "heartbeat", type: "" };
 
-/** The error message for a name that `parseAgent` rejects. */
+/** Returns the error message for a name that `parseAgent` rejects. */
 export function invalidAgentMessage(text: string): string {
   const [agentClass = ""] = text.split(":");
   if (["upstart", "nagios"].includes(agentClass))

@@ -40,7 +40,7 @@ export function createProblemList(
   return { problems, report };
 }
 
-/** `FILE:LINE:COL: message (did you mean "x"?)` */
+/** Returns the problem as `FILE:LINE:COL: message (did you mean "x"?)`. */
 export function formatProblem(problem: Problem): string {
   return `${problem.file}:${problem.line}:${problem.column}: ${problemText(problem)}`;
 }

@@ -17,8 +17,9 @@ interface Parser<Each> {
 }
 
 /**
- * Call this after the options have been added. The parser then fails if an option that takes one value gets two different
- * ones, or if a repeatable `<name=value>` option assigns two values to one name. `nameOf` maps aliases to one name.
+ * Makes the parser fail if an option that takes one value gets two different ones, or if a repeatable `<name=value>`
+ * option assigns two values to one name. Call this after the options have been added. `nameOf` maps aliases to one
+ * name.
  */
 export function refuseRepeatedOptions<Each extends Option>(
   parser: Parser<Each>,

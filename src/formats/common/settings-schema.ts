@@ -25,7 +25,10 @@ export type SettingsResult<Config> =
 
 export type KeyPath = readonly PropertyKey[];
 
-/** A scalar that `parse` converts. If `parse` returns undefined, the error says that the value must be `expected`. */
+/**
+ * Returns a schema for a scalar that `parse` converts. If `parse` returns undefined, the error says that the value must
+ * be `expected`.
+ */
 export function scalar<T>(expected: string, parse: (text: string) => T | undefined, choices: readonly string[] = []) {
   return z.pipe(
     z.string(),
@@ -67,7 +70,10 @@ export function nonEmptyList<Item extends z.ZodMiniType>(item: Item) {
   return z.array(item).check(z.minLength(1, "must not be empty"));
 }
 
-/** A mapping that allows no other keys. An unknown key's issue has the valid keys as its message, for the hint. */
+/**
+ * Returns a schema for a mapping that allows no other keys. An unknown key's issue has the valid keys as its message,
+ * for the hint.
+ */
 export function mapping<Shape extends z.core.$ZodLooseShape>(shape: Shape, validKeys = Object.keys(shape)) {
   return z.strictObject(shape, {
     error: ({ code }) => (code === "unrecognized_keys" ? validKeys.join(" ") : undefined),
@@ -115,7 +121,10 @@ export class SettingsDocument {
     return result.data;
   }
 
-  /** Like `validate`, but reports nothing. */
+  /**
+   * Returns the document as `schema` converts it, or undefined if it does not match. Unlike `validate`, reports
+   * nothing.
+   */
   extract<T>(schema: z.ZodMiniType<T>): T | undefined {
     return schema.safeParse(toPlainValue(this.root)).data;
   }
@@ -145,7 +154,7 @@ export class SettingsDocument {
     return this.find(path) !== undefined;
   }
 
-  /** The position of the value at `path` or, if that is missing, of its nearest ancestor. */
+  /** Returns the position of the value at `path` or, if that is missing, of its nearest ancestor. */
   position(path: KeyPath): Position {
     return path.length === 0 ? START_OF_FILE : (this.find(path)?.at ?? this.position(path.slice(0, -1)));
   }
@@ -181,7 +190,7 @@ export class SettingsDocument {
 
 const YAML_KINDS: Readonly<Record<string, YamlItem["kind"]>> = { object: "mapping", record: "mapping", array: "list" };
 
-/** The longest start of `path` that leads to a value. */
+/** Returns the longest start of `path` that leads to a value. */
 function existingPart(value: unknown, [key, ...rest]: KeyPath): KeyPath {
   if (key === undefined || typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return [];
   return [key, ...existingPart(Reflect.get(value, key), rest)];
@@ -200,7 +209,10 @@ function toPlainValue(item: YamlItem): unknown {
   return Object.fromEntries(item.entries.map(({ key, value }) => [key, toPlainValue(value)]));
 }
 
-/** `name` is what messages call the top level, such as "quorate.yaml". Problems are sorted by position. */
+/**
+ * Returns the settings that `read` takes from a YAML text, or the problems in it. `name` is what messages call the top
+ * level, such as "quorate.yaml". Problems are sorted by position.
+ */
 export function parseSettings<Config>(
   text: string,
   file: string,

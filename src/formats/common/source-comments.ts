@@ -61,7 +61,10 @@ export function addSourceComments(
     .join("\n");
 }
 
-/** Omits the statement if the previous comment has already quoted it. */
+/**
+ * Returns the position and the statement that an imported item comes from. Omits the statement if the previous comment
+ * has already quoted it.
+ */
 function formatSource({ at, text: statement = "" }: ImportSource, isRepeated: boolean): string {
   return isRepeated ? at : `${at} ${statement}`.trim();
 }

@@ -45,7 +45,7 @@ export class SourceMap {
     return path.length > 0 ? this.find(path.slice(0, -1), "key") : START_OF_FILE;
   }
 
-  /** Whether the text has `path` itself. */
+  /** Returns whether the text has `path` itself. */
   has(path: Path): boolean {
     return this.byPath.has(pathKey(path));
   }

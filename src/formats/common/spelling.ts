@@ -36,7 +36,9 @@ export function withSpelling<const T extends Fields & { readonly orderKind?: str
   return entries.length === 0 ? object : { ...object, spelling: Object.fromEntries(entries) };
 }
 
-/** The text of a field, or undefined if it is absent. A spelling is used only while it means the field's value. */
+/**
+ * Returns the text of a field, or undefined if it is absent. A spelling is used only while it means the field's value.
+ */
 export function spell<T extends Fields, K extends Field>(object: T, field: K): SpelledText<T, K> {
   const text = object.spelling?.[field];
   return (isSpellingOf(object, field, text) ? text : canonical(object, field)) as SpelledText<T, K>;
@@ -44,7 +46,7 @@ export function spell<T extends Fields, K extends Field>(object: T, field: K): S
 
 type SpelledText<T extends Fields, K extends Field> = undefined extends T[K] ? string | undefined : string;
 
-/** `symmetrical`, unless it has its default value and was not written. */
+/** Returns `symmetrical`, unless it has its default value and was not written. */
 export function spellSymmetrical(order: Fields & { readonly orderKind: string }): string | undefined {
   const isImplied = order.symmetrical === (order.orderKind !== "Serialize") && !order.spelling?.symmetrical;
   return isImplied ? undefined : spell(order, "symmetrical");

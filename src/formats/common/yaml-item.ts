@@ -183,7 +183,10 @@ export function reportWrongKind(
   report(item.at, `${label} must be ${KIND_DESCRIPTIONS[kind]}, but ${found}`);
 }
 
-/** Treats a missing value as an empty mapping. Reports any other non-mapping and returns no entries. */
+/**
+ * Returns the entries of a mapping. Treats a missing value as an empty mapping. Reports any other non-mapping and
+ * returns no entries.
+ */
 export function readMapping(item: YamlItem, label: string, report: ReportProblem): readonly YamlEntry[] {
   if (item.kind === "mapping") return item.entries;
   if (!(item.kind === "scalar" && item.absent)) reportWrongKind(item, label, "mapping", report);

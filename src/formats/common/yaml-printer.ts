@@ -36,7 +36,10 @@ class FlowList extends YAMLSeq {
   }
 }
 
-/** `indent` is that of the key or dash before the tree, and `column` is where the tree would start on that line. */
+/**
+ * Returns the YAML node for a tree, in flow style if it is nested and fits on the line. `indent` is that of the key or
+ * dash before the tree, and `column` is where the tree would start on that line.
+ */
 function toNode(tree: YamlTree, indent: number, column: number): Scalar | YAMLMap | YAMLSeq {
   if (typeof tree === "string") return toScalar(tree, PLAIN_VALUE);
   const isFlow = indent > 0 && column + flowLength(tree) <= MAX_LINE_LENGTH;
@@ -51,7 +54,7 @@ function isMapping(tree: YamlTree): tree is ReadonlyMap<string, YamlTree> {
   return tree instanceof Map;
 }
 
-/** The length of the tree on one line. Infinite if it contains a mapping, which would be hard to read there. */
+/** Returns the length of the tree on one line. Infinite if it contains a mapping, which would be hard to read there. */
 function flowLength(tree: YamlTree): number {
   if (typeof tree === "string") return tree.length + (PLAIN_VALUE.test(tree) ? 0 : 2);
   const parts = isMapping(tree) ? [...tree].flat() : tree;

@@ -38,7 +38,7 @@ export interface ImportedMembership {
   readonly notes: readonly ImportNote[];
 }
 
-/** All addresses of a host name; none if it is unknown. */
+/** Returns all addresses of a host name; none if it is unknown. */
 export type ResolveHost = (name: string) => readonly string[];
 
 export function importCorosync(text: string, file: string, resolveHost: ResolveHost): ImportedMembership {
@@ -128,7 +128,7 @@ class CorosyncTranslator {
 
   // ---- timing and links ----
 
-  /** The timeout that corosync really uses, which grows with every node after the second. */
+  /** Returns the timeout that corosync really uses, which grows with every node after the second. */
   private readToken(totem: Entries, totemAt: Position, nodeCount: number): number {
     const at = totem.get("token")?.at ?? totemAt;
     this.sourceMap.record(["token"], at);
@@ -154,7 +154,7 @@ class CorosyncTranslator {
     return "active";
   }
 
-  /** The `interface` sections by link number. */
+  /** Returns the `interface` sections by link number. */
   private readInterfaces(root: Section): ReadonlyMap<number, Entries> {
     const interfaces = findSections(root, "totem", "interface").map((section) => entriesOf([section]));
     return new Map(
@@ -162,7 +162,7 @@ class CorosyncTranslator {
     );
   }
 
-  /** The link numbers in use. Quorate prefers the first link, and knet the one with the highest priority. */
+  /** Returns the link numbers in use. Quorate prefers the first link, and knet the one with the highest priority. */
   private orderLinks(root: Section, interfaces: ReadonlyMap<number, Entries>): readonly number[] {
     const keys = [...entriesOf(findSections(root, "nodelist", "node")).keys()];
     const links = keys

@@ -118,7 +118,10 @@ const DROPPED_SECTIONS: Readonly<Record<string, KeyRule>> = {
   "resources.process": differs("", "Quorate does not reset a node because of a process"),
 };
 
-/** Notes on all keys and sections that are not translated. `path` is that of `section`, empty for the whole file. */
+/**
+ * Returns notes on all keys and sections that are not translated. `path` is that of `section`, empty for the whole
+ * file.
+ */
 export function untranslatedKeys(section: Section, path = ""): readonly KeyNote[] {
   const rules = RULES[path] ?? [];
   const keyNotes = section.entries.flatMap(({ key, value, at }): KeyNote | [] => {

@@ -20,7 +20,7 @@ const WITNESS_OPTIONS: Readonly<Record<string, string>> = {
   "quorum.device.net.tie_breaker": "witness_tie_breaker",
 };
 
-/** All keys with their values, in corosync.conf order. */
+/** Returns all keys with their values, in corosync.conf order. */
 export function corosyncValues(
   cluster: string,
   membership: MembershipConfig,
@@ -58,7 +58,10 @@ function quorumEntries(membership: MembershipConfig): readonly (readonly [string
   return [...optionEntries, ...(deviceEntries.length > 0 ? [...modelEntries, ...deviceEntries] : [])];
 }
 
-/** Corosync writes booleans as 1 and 0, durations in milliseconds, and nodes as ids. */
+/**
+ * Returns the value of a quorum option as corosync.conf has it. Corosync writes booleans as 1 and 0, durations in
+ * milliseconds, and nodes as ids.
+ */
 function toCorosyncValue(name: string, value: string, membership: MembershipConfig): string {
   if (name === "last_man_standing_window") return String(membership.quorum.lastManStandingWindowMs);
   if (name === "auto_tie_breaker_node") {
@@ -75,7 +78,10 @@ export function printCorosyncConf(cluster: string, membership: MembershipConfig,
   return printSections([...corosyncValues(cluster, membership, tokenMs)]);
 }
 
-/** The first component of a path names its section. An index belongs to it: `node.0` is a section named `node`. */
+/**
+ * Returns the lines of corosync.conf for these entries, in nested sections. The first component of a path names its
+ * section. An index belongs to it: `node.0` is a section named `node`.
+ */
 function printSections(entries: readonly (readonly [path: string, value: string])[]): string[] {
   const byPrefix = groupBy(entries, ([path]) => /^[^.]+(\.\d+)?\./.exec(path)?.[0] ?? "");
   return [...byPrefix].flatMap(([prefix, members]) => {

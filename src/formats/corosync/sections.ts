@@ -43,7 +43,7 @@ export function findSections(section: Section, ...names: readonly string[]): rea
   return section.sections.flatMap((child) => (child.name === name ? findSections(child, ...rest) : []));
 }
 
-/** The entries of all these sections. Of a repeated key, the last one counts. */
+/** Returns the entries of all these sections. If a key is repeated, the last one counts. */
 export function entriesOf(sections: readonly Section[]): ReadonlyMap<string, CorosyncEntry> {
   return new Map(sections.flatMap(({ entries }) => entries.map((entry) => [entry.key, entry] as const)));
 }

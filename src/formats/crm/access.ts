@@ -30,7 +30,10 @@ export function readRole(keyword: Word, words: readonly Word[], report: Reporter
   return { role, positions: permissions.map(({ at }) => at) };
 }
 
-/** As in crmsh, each subject becomes a permission of its own. `attribute:` narrows the `type:` among them. */
+/**
+ * Returns the permissions in one clause of a role, in their stored form. As in crmsh, each subject becomes a permission
+ * of its own. `attribute:` narrows the `type:` among them.
+ */
 function readPermissions({ keyword, words }: Section, report: Reporter): readonly string[] {
   const specs = skipDescription(words, report).map(({ text }) =>
     text
@@ -76,7 +79,7 @@ export function targetLines({ id, roles }: AclTarget): readonly Line[] {
   return [["acl_target", word(id), ...roles.map(word)]];
 }
 
-/** An XPath may contain spaces. Elsewhere they separate words. */
+/** Returns the tokens of a stored permission. An XPath may contain spaces. Elsewhere they separate words. */
 function permissionLine(text: string): Line {
   const [, words = text, xpath] = /^(.*?) xpath:(.*)$/s.exec(text) ?? [];
   return [...words.split(" ").map(compound), ...(xpath === undefined ? [] : [prefixed("xpath:", xpath)])];

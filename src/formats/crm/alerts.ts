@@ -69,7 +69,10 @@ function withoutWebhooks(report: Reporter): Reporter {
   return Object.assign(reportError, { warning: report.warning });
 }
 
-/** Each `to` starts a recipient. The words after a recipient's closing brace belong to the alert again. */
+/**
+ * Returns the words of the alert itself, and those of each recipient. Each `to` starts a recipient. The words after a
+ * recipient's closing brace belong to the alert again.
+ */
 function splitRecipients(words: readonly Word[]) {
   const alertWords: Word[] = [];
   const recipientClauses: Word[][] = [];

@@ -13,8 +13,9 @@ interface CheckedText {
 }
 
 /**
- * Like `printCrmText`, without hiding passwords. As in crmsh, an object that the syntax cannot express is printed as an
- * `xml` statement. Examples are a location rule without a score, and fencing levels with a gap in their numbers.
+ * Returns the configuration as crm text with its passwords, and the paths of the objects that would not read back the
+ * same. As in crmsh, an object that the syntax cannot express is printed as an `xml` statement. Examples are a location
+ * rule without a score, and fencing levels with a gap in their numbers.
  */
 export function printCheckedCrmText(
   configuration: Configuration,

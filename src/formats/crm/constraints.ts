@@ -44,7 +44,10 @@ export class ConstraintReader {
     private readonly report: ReportProblem,
   ) {}
 
-  /** `ID {RSC|/REGEX/|{ SET }} [role=ROLE] [resource-discovery=D] {SCORE: NODE | rule RULE...} [lifetime RULE]` */
+  /**
+   * Reads a location constraint: `ID {RSC|/REGEX/|{ SET }} [role=ROLE] [resource-discovery=D] {SCORE: NODE | rule
+   * RULE...} [lifetime RULE]`
+   */
   readLocation(keyword: Word, words: readonly Word[]): void {
     const [id, resource] = words;
     if (!expectWord(id, keyword, "an id", this.report) || !expectWord(resource, keyword, "a resource", this.report))
@@ -141,7 +144,10 @@ export class ConstraintReader {
     return target;
   }
 
-  /** `ID SCORE: RSC[:ROLE] WITH[:ROLE]` or `ID SCORE: SET...`, with `node-attribute=`, `influence=` and a lifetime. */
+  /**
+   * Reads a colocation: `ID SCORE: RSC[:ROLE] WITH[:ROLE]` or `ID SCORE: SET...`, with `node-attribute=`, `influence=`
+   * and a lifetime.
+   */
   readColocation(keyword: Word, words: readonly Word[]): void {
     const [id, scoreWord, ...rest] = words;
     if (!expectWord(id, keyword, "an id", this.report) || !expectWord(scoreWord, keyword, "a score", this.report))
@@ -183,7 +189,9 @@ export class ConstraintReader {
     return defined({ nodeAttribute, influence: influence && this.readFlag(influence) });
   }
 
-  /** `ID [KIND:] FIRST[:ACTION] THEN[:ACTION]` or `ID [KIND:] SET...`, with `symmetrical=`. */
+  /**
+   * Reads an order constraint: `ID [KIND:] FIRST[:ACTION] THEN[:ACTION]` or `ID [KIND:] SET...`, with `symmetrical=`.
+   */
   readOrder(keyword: Word, words: readonly Word[]): void {
     const [id, ...afterId] = words;
     if (!expectWord(id, keyword, "an id", this.report)) return;
@@ -217,7 +225,7 @@ export class ConstraintReader {
     return first && then && { first: first.id, firstAction: first.action, then: then.id, thenAction: then.action };
   }
 
-  /** `ID TICKET: RSC[:ROLE]... [loss-policy=stop|demote|fence|freeze]` */
+  /** Reads a ticket constraint: `ID TICKET: RSC[:ROLE]... [loss-policy=stop|demote|fence|freeze]` */
   readTicket(keyword: Word, words: readonly Word[]): void {
     const [id, ticketWord, ...rest] = words;
     if (!expectWord(id, keyword, "an id", this.report) || !expectWord(ticketWord, keyword, "a ticket", this.report))
@@ -296,7 +304,10 @@ export class ConstraintReader {
     return choice;
   }
 
-  /** Older configurations use a score instead of a kind: zero for Optional, any other for Mandatory. */
+  /**
+   * Returns the kind that `KIND:` names, or reports an error and returns undefined. Older configurations use a score
+   * instead of a kind: zero for Optional, any other for Mandatory.
+   */
   private readOrderKind(word: Word): OrderConstraint["orderKind"] | undefined {
     const text = word.text.slice(0, -1);
     const kind = ORDER_KINDS.find((name) => name.toLowerCase() === text.toLowerCase());
@@ -350,12 +361,15 @@ export class ConstraintReader {
   }
 }
 
-/** crmsh omits the score of a location rule if it is infinite. */
+/**
+ * Returns the rule with a score of INFINITY if it has neither a score nor a score attribute. crmsh omits the score of a
+ * location rule if it is infinite.
+ */
 function withDefaultScore(rule: Rule): Rule {
   return rule.score === undefined && rule.scoreAttribute === undefined ? { ...rule, score: INFINITY } : rule;
 }
 
-/** True unless the words are exactly two resources without brackets. */
+/** Returns true unless the words are exactly two resources without brackets. */
 function hasResourceSets(members: readonly Word[]): boolean {
   return (
     members.length !== 2 ||
@@ -363,7 +377,7 @@ function hasResourceSets(members: readonly Word[]): boolean {
   );
 }
 
-/** The index of the first word after the leading bracketed sets. */
+/** Returns the index of the first word after the leading bracketed sets. */
 function endOfSets(words: readonly Word[]): number {
   let depth = 0;
   for (const [index, word] of words.entries()) {
@@ -374,7 +388,7 @@ function endOfSets(words: readonly Word[]): number {
   return words.length;
 }
 
-/** The index of the constraint's first option: the first pair outside brackets that is not a set option. */
+/** Returns the index of the constraint's first option: the first pair outside brackets that is not a set option. */
 function firstOptionIndex(words: readonly Word[]): number {
   let depth = 0;
   for (const [index, word] of words.entries()) {

@@ -69,14 +69,16 @@ function positionFinder({ pieces }: JoinedLine): (offset: number) => Position {
 }
 
 /**
- * For line-by-line input: whether the statement continues after `line`. `wasContinued` is the result for the previous
- * line.
+ * Returns whether the statement continues after `line`, for line-by-line input. `wasContinued` is the result for the
+ * previous line.
  */
 export function continuesStatement(line: string, wasContinued: boolean): boolean {
   return /^\s*#/.test(line) ? wasContinued : isContinued(line);
 }
 
-/** An odd number of trailing backslashes continues the line. A pair is one literal backslash. */
+/**
+ * Returns whether the line ends in an odd number of backslashes, which continues it. A pair is one literal backslash.
+ */
 function isContinued(line: string): boolean {
   const text = line.trimEnd();
   let backslashes = 0;

@@ -31,7 +31,7 @@ interface OperationClause {
   readonly sections: Section[];
 }
 
-/** `sections` are all sections of a primitive. */
+/** Returns the operations of a primitive with their source positions, given all of its sections. */
 export function readOperations(sections: readonly Section[], report: Reporter): readonly ParsedOperation[] {
   const clauses = groupClauses(sections, report);
   const listId = readListId(sections, report);
@@ -43,7 +43,10 @@ export function readOperations(sections: readonly Section[], report: Reporter): 
   });
 }
 
-/** A list of operations has no id in the model. Its id survives in those of its operations, for later references. */
+/**
+ * Returns the id of an operation in the list `listId`. A list of operations has no id in the model. Its id survives in
+ * those of its operations, for later references.
+ */
 export function idInList(listId: string, { name, interval, options }: OperationConfig): string {
   return makeXmlId(listId, name, formatDuration(interval), ...(options.role === undefined ? [] : [options.role]));
 }
@@ -112,8 +115,9 @@ function readOperation({ name, words, sections }: OperationClause, path: Path, r
 const IDENTIFYING = ["id", "name", "interval", "role"];
 
 /**
- * Among an operation's options, the name decides between a property and a parameter. Values whose names would put them
- * on the wrong side stay in a set.
+ * Returns the attribute sets, or undefined if their values can be merged into the operation's options. Among an
+ * operation's options, the name decides between a property and a parameter. Values whose names would put them on the
+ * wrong side stay in a set.
  */
 function setsUnlessMergeable(
   { options }: ParsedAttributes,

@@ -45,7 +45,10 @@ interface ParsedSet {
   readonly pairs: readonly Pair[];
 }
 
-/** `path` is relative to the object that owns the options, and prefixes the returned source positions. */
+/**
+ * Returns the options that the sections define, with their source positions. `path` is relative to the object that owns
+ * the options, and prefixes the returned source positions.
+ */
 export function readOptions(sections: readonly Section[], path: Path, report: Reporter): ParsedAttributes {
   const parsedSets = sections.map(({ words }) => readSet(words, report));
   if (!parsedSets.some(needsOwnSet) && !shareNames(parsedSets)) {
@@ -140,7 +143,10 @@ export class OptionStatements {
     return this.sets.indexOf(updated);
   }
 
-  /** `finish` drops the id of a single set of defaults, so a repeated statement is recognized by its values. */
+  /**
+   * Returns whether a set of defaults only repeats the single set that already exists. `finish` drops the id of a
+   * single set of defaults, so a repeated statement is recognized by its values.
+   */
   private repeatsBase({ values }: AttributeSet): boolean {
     const [only, another] = this.sets;
     return (

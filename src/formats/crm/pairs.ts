@@ -25,17 +25,19 @@ export interface Pair {
   readonly at: Position;
 }
 
-/** True if the word can be a keyword: it is neither quoted nor a pair. */
+/** Returns true if the word can be a keyword: it is neither quoted nor a pair. */
 function isKeyword(word: Word): boolean {
   return !word.quoted && word.equals < 0;
 }
 
-/** The word in lower case, because crmsh ignores the case of keywords. Empty if the word cannot be a keyword. */
+/**
+ * Returns the word in lower case, because crmsh ignores the case of keywords. Empty if the word cannot be a keyword.
+ */
 export function keywordOf(word: Word | undefined): string {
   return word && isKeyword(word) ? word.text.toLowerCase() : "";
 }
 
-/** True if the word is the keyword `text`. */
+/** Returns true if the word is the keyword `text`. */
 export function isWord(word: Word | undefined, text: string): boolean {
   return keywordOf(word) === text;
 }
@@ -59,8 +61,9 @@ export function readPair(word: Word, report: ReportProblem): Pair | undefined {
 const SECTION_KEYWORDS = ["params", "meta", "utilization", "attributes", "operations", "op_params", "op_meta"];
 
 /**
- * Like `readPair`, for attribute sets, where crmsh also accepts a name without a value. Pacemaker ignores such a name.
- * A misspelled keyword is an error, because the pairs after it would end up in the wrong section.
+ * Returns the pair in a word of an attribute set, or reports a problem and returns undefined. In a set, crmsh also
+ * accepts a name without a value. Pacemaker ignores such a name. A misspelled keyword is an error, because the pairs
+ * after it would end up in the wrong section.
  */
 export function readAttribute(word: Word, report: Reporter): Pair | undefined {
   if (!/^[a-z_][\w.-]*$/.test(keywordOf(word))) return readPair(word, report);
@@ -74,7 +77,7 @@ export function readPairs(words: readonly Word[], report: Reporter): readonly Pa
   return words.flatMap((word) => readAttribute(word, report) ?? []);
 }
 
-/** If a name is repeated, Pacemaker uses the first value. */
+/** Returns the values by name, and warns of conflicting ones. If a name is repeated, Pacemaker uses the first value. */
 export function readValues(pairs: readonly Pair[], report: Reporter): Values {
   const values = new Map<string, string>();
   for (const { name, value, at } of pairs) {
@@ -98,7 +101,7 @@ export function skipDescription(words: readonly Word[], report: Reporter): reado
   return others;
 }
 
-/** The text before the colon of `NAME:` or `"NAME":`. Undefined for any other word, including `"NAME:"`. */
+/** Returns the text before the colon of `NAME:` or `"NAME":`. Undefined for any other word, including `"NAME:"`. */
 export function labelOf(word: Word | undefined): string | undefined {
   return word && (word.source ?? word.text).endsWith(":") ? word.text.slice(0, -1) : undefined;
 }
@@ -111,12 +114,15 @@ export function parseScoreWord({ text }: Word): Score | undefined {
   return name === "advisory" ? 0 : parseScore(name);
 }
 
-/** The spelling of `SCORE:` in a CIB. */
+/** Returns the spelling of `SCORE:` in a CIB. */
 export function writtenScore(word: Word | undefined): string | undefined {
   return cibScore(word?.text.slice(0, -1));
 }
 
-/** If `word` is undefined, reports at `previousWord` that `description` (such as "an id") is missing. */
+/**
+ * Returns whether `word` is present. If it is not, reports at `previousWord` that `description` (such as "an id") is
+ * missing.
+ */
 export function expectWord(
   word: Word | undefined,
   previousWord: Word,

@@ -84,7 +84,7 @@ function createReporter(file: string) {
   return { problems: errors.problems, warnings: warnings.problems, report };
 }
 
-/** Parses without validating. */
+/** Returns the configuration in a crm text and its syntax errors, without validating it. */
 export function readCrmText(
   text: string,
   file: string,
@@ -96,7 +96,7 @@ export function readCrmText(
 
 const XML_OBJECT_ID = /<(?:primitive|template|group|clone|master|rsc_\w+|tag|alert|acl_\w+)\b[^>]*?\sid=["']([^"']*)/g;
 
-/** The ids of the objects that the text defines. Syntax errors are ignored. */
+/** Returns the ids of the objects that the text defines. Syntax errors are ignored. */
 export function definedIds(text: string): readonly string[] {
   const statements = splitStatements(text, () => undefined);
   return statements.flatMap(([keyword, ...words]) => {
@@ -146,7 +146,7 @@ class CrmReader {
   private readonly aclTargets: Map<string, AclTarget>;
   private fencingTopology: readonly FencingLevel[];
 
-  /** By the keyword of the statement. */
+  /** The reader of each statement, by its keyword. */
   private readonly readers: Readonly<Record<string, (keyword: Word, words: readonly Word[]) => void>> = {
     node: (keyword, words) => this.readNode(keyword, words),
     rsc_template: (keyword, words) => this.resources.readTemplate(keyword, words),
@@ -200,7 +200,7 @@ class CrmReader {
     this.fencingTopology = base.fencingTopology;
   }
 
-  /** `problems` is the list that the reporter appends to. */
+  /** Returns the configuration that the text defines. `problems` is the list that the reporter appends to. */
   read(text: string, problems: readonly Problem[]): Configuration {
     const statements = splitStatements(text, this.report);
     // A truncated file must not be taken for an empty configuration, which would stop every resource.
@@ -265,7 +265,7 @@ class CrmReader {
 
   // ---- nodes and options ----
 
-  /** `[ID:|$id=ID] NAME[:TYPE] [description=T] [attributes NAME=VALUE...] [utilization NAME=VALUE...]` */
+  /** Reads a node: `[ID:|$id=ID] NAME[:TYPE] [description=T] [attributes NAME=VALUE...] [utilization NAME=VALUE...]` */
   private readNode(keyword: Word, words: readonly Word[]): void {
     // Nodes are matched by name. The id in a file from another cluster means nothing here.
     const hasNodeId = isNodeId(words[0]);
@@ -292,7 +292,7 @@ class CrmReader {
     else this.nodes.delete(name);
   }
 
-  /** `[SET:] [SCORE:] [rule ...] NAME=VALUE...` */
+  /** Reads cluster properties or defaults: `[SET:] [SCORE:] [rule ...] NAME=VALUE...` */
   private readOptions(kind: keyof typeof OPTION_STATEMENTS, words: readonly Word[]): void {
     const [section] = OPTION_STATEMENTS[kind];
     const [first] = words;
@@ -308,7 +308,7 @@ class CrmReader {
     }
   }
 
-  /** `ID: OBJECT...`, also without the colon. */
+  /** Reads a tag: `ID: OBJECT...`, also without the colon. */
   private readTag(keyword: Word, words: readonly Word[]): void {
     const [idWord, ...members] = words;
     if (!expectWord(idWord, keyword, "an id", this.report)) return;
@@ -331,7 +331,7 @@ class CrmReader {
     this.aclRoles.set(parsed.role.id, parsed.role);
   }
 
-  /** The id is a user name, so it may equal the id of another object. */
+  /** Adds an ACL user without reserving its id. The id is a user name, so it may equal the id of another object. */
   private addAclTarget(target: AclTarget | undefined, position: Position, roleWords: readonly Word[]): void {
     if (!target) return;
     this.sourceMap.recordList(["acl_targets", target.id], position, roleWords.map(positionOf));
@@ -340,7 +340,10 @@ class CrmReader {
 
   // ---- fencing topology ----
 
-  /** `DEV[,DEV] ...` for every node, or `NODE: DEV[,DEV] ...` for each; also `pattern:REGEX` and `attr:NAME=VALUE`. */
+  /**
+   * Reads the fencing topology: `DEV[,DEV] ...` for every node, or `NODE: DEV[,DEV] ...` for each; also `pattern:REGEX`
+   * and `attr:NAME=VALUE`.
+   */
   private readTopology(keyword: Word, words: readonly Word[]): void {
     const targets: { names: readonly string[]; at: Position; levels: Word[] }[] = [];
     for (const word of words) {

@@ -45,7 +45,10 @@ export function constraintLine(constraint: Constraint): Token[] {
   }
 }
 
-/** A constraint with an expiry time is printed as a date rule, as Pacemaker's tools do. */
+/**
+ * Returns the tokens of a `location` statement. A constraint with an expiry time is printed as a date rule, as
+ * Pacemaker's tools do.
+ */
 function printLocation(constraint: LocationConstraint): Token[] {
   const { id, resource, node, until } = constraint;
   const leadingWords: Token[] = ["location", word(id), word(resource), ...locationOptions(constraint)];
@@ -109,13 +112,19 @@ function withSuffix(id: string, suffix: string | undefined): Token {
 
 type SuffixKind = "role" | "action";
 
-/** One or two bare resources would not be read as sets, so those get brackets. */
+/**
+ * Returns the tokens of a constraint's resource sets. One or two bare resources would not be read as sets, so those get
+ * brackets.
+ */
 function printResourceSets(sets: readonly ResourceSet[], suffixKind: SuffixKind): Token[] {
   const words = printSetList(sets, suffixKind);
   return words.length > 2 ? words : sets.flatMap((set) => printBracketedSet(set, suffixKind));
 }
 
-/** A set needs no brackets if it has no options and would not merge with the set before it. */
+/**
+ * Returns the tokens of the sets, with brackets only where needed. A set needs no brackets if it has no options and
+ * would not merge with the set before it.
+ */
 function printSetList(sets: readonly ResourceSet[], suffixKind: SuffixKind): Token[] {
   let previousBareSet: ResourceSet | undefined;
   return sets.flatMap((set) => {
@@ -136,7 +145,7 @@ function printMembers(set: ResourceSet, suffixKind: SuffixKind): Token[] {
   return set.members.map((member) => withSuffix(member, suffixKind === "role" ? spell(set, "role") : set.action));
 }
 
-/** The options that crmsh has no syntax for. */
+/** Returns the options that crmsh has no syntax for. */
 function rareOptions(set: ResourceSet, suffixKind: SuffixKind): Token[] {
   const { ordering, action, score, kind } = set;
   const options = {

@@ -7,12 +7,12 @@ import { spell } from "../common/spelling.js";
 import { significantDateParts } from "./rules.js";
 import { attributeName, compound, type Line, label, pair, type Token, valueReference, word } from "./tokens.js";
 
-/** As in crmsh, `INFINITY` is printed as `inf`. */
+/** Returns the score as text, or `0` if there is none. As in crmsh, `INFINITY` is printed as `inf`. */
 export function printScore(owner: Spelled & { readonly score?: Score }): string {
   return (spell(owner, "score") ?? "0").replace(/INFINITY$/, "inf");
 }
 
-/** `NAME:`, in a place where `SCORE:` is allowed too. */
+/** Returns `NAME:` for a place where `SCORE:` is allowed too. A name that looks like a score is quoted. */
 export function nameLabel(name: string): Token {
   return label(name, { isQuoted: parseScore(name) !== undefined || /^(mandatory|advisory)$/i.test(name) });
 }
@@ -21,23 +21,27 @@ export function printPairs(values: Readonly<Record<string, string | undefined>>)
   return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [pair(name, value)]));
 }
 
-/** One section per attribute set. Plain options are printed as bare values. */
+/** Returns one section per attribute set. Plain options are printed as bare values. */
 export function optionSections(keyword: Token, options: Options = []): Line[] {
   if (!isPlain(options)) return setSections(keyword, options);
   return options.map(({ values }) => [keyword, ...printPairs(values)]);
 }
 
-/** Like `optionSections`, but marks even plain options as a set. */
+/** Returns one section per attribute set. Unlike `optionSections`, marks even plain options as a set. */
 export function setSections(keyword: Token, options: Options = []): Line[] {
   return options.map((set) => [keyword, ...printAttributeSet(set)]);
 }
 
-/** `$id=ID SCORE: rule ... NAME=VALUE...`. At least one of id, score and rule is printed, to mark this as a set. */
+/**
+ * Returns `$id=ID SCORE: rule ... NAME=VALUE...`. At least one of id, score and rule is printed, to mark this as a set.
+ */
 function printAttributeSet(set: AttributeSet): Token[] {
   return [...(set.id ? [pair("$id", set.id)] : []), ...printAttributeSetWithoutId(set)];
 }
 
-/** Like `printAttributeSet`, but without the id. Pairs that could be parsed as part of the rule precede it. */
+/**
+ * Returns the tokens of `printAttributeSet` without the id. Pairs that could be parsed as part of the rule precede it.
+ */
 export function printAttributeSetWithoutId(set: AttributeSet): Token[] {
   const { id, score, rule, values } = set;
   const scoreWords = score !== 0 || (!id && !rule) ? [label(printScore(set))] : [];
@@ -49,7 +53,7 @@ export function printAttributeSetWithoutId(set: AttributeSet): Token[] {
     : [...scoreWords, ...ruleWords, ...pairs];
 }
 
-/** Whether the parser would misplace the boundary between a condition and a following pair with this name. */
+/** Returns whether the parser would misplace the boundary between a condition and a following pair with this name. */
 function isAmbiguous(condition: Condition | undefined, name: string): boolean {
   if (condition?.kind === "operation") return name === "interval";
   if (condition?.kind !== "date") return name === "value-source";
@@ -58,7 +62,10 @@ function isAmbiguous(condition: Condition | undefined, name: string): boolean {
   return significant.includes(name) || ownNames.some((own) => !significant.includes(own));
 }
 
-/** Omits the ids of rules and conditions. The parser restores them from the current configuration. */
+/**
+ * Returns the tokens of a rule. Omits the ids of rules and conditions. The parser restores them from the current
+ * configuration.
+ */
 export function printRule(rule: Rule): Token[] {
   const { score, scoreAttribute, boolean, conditions } = rule;
   const scoreLabel = score === undefined ? [] : [label(printScore(rule))];

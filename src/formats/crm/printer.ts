@@ -64,7 +64,10 @@ const XML_KEYWORDS: ReadonlyMap<string, string> = new Map([
   ["fencing-topology", "fencing_topology"],
 ]);
 
-/** Keyed by keyword and id, because a node or a user may have the name of another object. */
+/**
+ * Returns an `xml` statement for each object in `ids`. They are keyed by keyword and id, because a node or a user may
+ * have the name of another object.
+ */
 function xmlStatements(configuration: Configuration, ids: readonly string[]): ReadonlyMap<string, string> {
   const find = (element: XmlElement): (readonly [string, string])[] => {
     const keyword = XML_KEYWORDS.get(element.tag);
@@ -85,7 +88,7 @@ interface Statement {
   readonly lines: readonly Line[];
 }
 
-/** One statement per object, split into its continuation lines. Passwords are not hidden. */
+/** Returns one statement per object, split into its continuation lines. Passwords are not hidden. */
 export function crmStatements(
   configuration: Configuration,
   nodeIds: Readonly<Record<NodeName, number>>,
@@ -127,7 +130,7 @@ function statements(configuration: Configuration, nodeIds: Readonly<Record<NodeN
   ];
 }
 
-/** One statement for each object, sorted by id. */
+/** Returns one statement for each object, sorted by id. */
 function objectStatements<T extends { id: string }>(print: (object: T) => readonly Line[], objects: readonly T[] = []) {
   return objects.toSorted((a, b) => compareNames(a.id, b.id)).map((each) => ({ id: each.id, lines: print(each) }));
 }
@@ -201,7 +204,7 @@ function topologyStatements({ fencingTopology }: Configuration): Statement[] {
   return [{ id: "fencing_topology", lines: [["fencing_topology"], ...lines] }];
 }
 
-/** One statement per attribute set. Plain values are printed under `defaultId`. */
+/** Returns one statement per attribute set. Plain values are printed under `defaultId`. */
 function optionStatements(kind: Token, defaultId: string, options: Options): Statement[] {
   return options.map((set) => {
     if (isPlain(options))

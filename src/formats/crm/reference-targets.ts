@@ -67,7 +67,7 @@ export function splitStatement([keyword, ...words]: Statement): SplitStatement {
   };
 }
 
-/** `ID:` or `$id=ID` before the name of a node. */
+/** Returns whether the word is the `ID:` or `$id=ID` that may precede the name of a node. */
 export function isNodeId(word: Word | undefined): word is Word {
   return word !== undefined && (/^[^:]+:$/.test(word.text) || isPairNamed(word, "$id"));
 }
@@ -101,7 +101,7 @@ function statementTargets(statement: Statement): readonly Target[] {
   ];
 }
 
-/** crmsh numbers the generated ids after the first: `ID`, `ID-0`, `ID-1`. */
+/** Returns the generated id at this index. crmsh numbers the generated ids after the first: `ID`, `ID-0`, `ID-1`. */
 function numbered(id: string, index: number): string {
   return index === 0 ? id : `${id}-${index - 1}`;
 }
@@ -153,7 +153,7 @@ function ownId([first]: readonly Word[]): string | undefined {
   return first && isPairNamed(first, "$id") ? first.text.slice(first.equals + 1) : undefined;
 }
 
-/** The targets in a stored configuration: those in its printed text, and those whose ids are not printed. */
+/** Returns the targets in a stored configuration: those in its printed text, and those whose ids are not printed. */
 export function storedTargets(configuration: Configuration): Targets {
   const printed = crmStatements(configuration, {}).map(({ lines }) => lines.join(" "));
   const resources = [...allResources(configuration), ...(configuration.templates ?? [])];
@@ -176,7 +176,10 @@ function namedList({ operations }: Primitive | Template): readonly Target[] {
   return [[`operations ${first.id.slice(0, -suffix.length)}`, toWords(operations.flatMap(operationLine))]];
 }
 
-/** Named values are stored in sets of their own, but a reference to their object includes them. */
+/**
+ * Returns reference targets that combine an object's sets, or none unless the sets were only split for named values.
+ * Named values are stored in sets of their own, but a reference to their object includes them.
+ */
 function reunited(keyword: string, owner: string, sets: Options = []): readonly Target[] {
   const isSplit = sets.every(
     ({ id, score, rule, values }) => !rule && score === 0 && (!id || Object.keys(values).length === 1),
@@ -186,7 +189,10 @@ function reunited(keyword: string, owner: string, sets: Options = []): readonly 
   return [`${keyword} ${owner}`, `set ${owner}-${SET_TAGS[keyword]}`].map((key) => [key, words]);
 }
 
-/** The leading word keeps a rule that starts with `#uname` from being read as a comment. */
+/**
+ * Returns the words that the lexer reads from a printed line. The leading word keeps a rule that starts with `#uname`
+ * from being read as a comment.
+ */
 function toWords(line: Line): readonly Word[] {
   return splitStatements(`words ${formatLine(line)}`, () => undefined)
     .flat()

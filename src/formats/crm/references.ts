@@ -21,7 +21,10 @@ import {
   type Targets,
 } from "./reference-targets.js";
 
-/** References may also name parts of `base`. */
+/**
+ * Returns the statements with each reference replaced by the words that it stands for. References may also name parts
+ * of `base`.
+ */
 export function expandReferences(
   statements: readonly Statement[],
   base: Configuration,
@@ -60,7 +63,10 @@ class ReferenceResolver {
     return [...head, ...words];
   }
 
-  /** Within a set the first value of a name counts, but among sets the last, so a repeated name must stay. */
+  /**
+   * Returns the named values of a section whose names occur only once in it. Within a set the first value of a name
+   * counts, but among sets the last, so a repeated name must stay.
+   */
   private uniqueNamedValues({ keyword, words }: Section): readonly Word[] {
     const pairs = new ReferenceResolver(this.scopes, () => undefined).expand(words, keyword, 0);
     return words.filter((word) => {
@@ -88,7 +94,10 @@ class ReferenceResolver {
     return pair ? [name === undefined ? pair : renamePair(pair, name)] : [];
   }
 
-  /** The copy has no ids, because they would duplicate those of the original. */
+  /**
+   * Returns a copy of the words that a reference stands for, or none after reporting an undefined name or a cycle. The
+   * copy has no ids, because they would duplicate those of the original.
+   */
   private copy(reference: Word, kind: TargetKind, id: string, keyword: string, depth: number): readonly Word[] {
     const keys = [`${kind} ${id}`, ...(kind === "value" ? [`set ${id}`] : [`${keyword} ${id}`])];
     const [target] = this.scopes.flatMap((targets) => keys.map((key) => targets.get(key))).filter(Boolean);
@@ -114,7 +123,10 @@ class ReferenceResolver {
   }
 }
 
-/** A value can leave such a set without changing its meaning, or that of references to the set. */
+/**
+ * Returns whether the set has no id, rule or score. A value can leave such a set without changing its meaning, or that
+ * of references to the set.
+ */
 function isAnonymousSet({ words }: Section): boolean {
   return !words.some((word) => isPairNamed(word, "$id") || isWord(word, "rule") || parseScoreWord(word) !== undefined);
 }

@@ -65,8 +65,8 @@ export function readSets(words: readonly Word[], suffixKind: SuffixKind, report:
 }
 
 /**
- * The spellings among the words of a constraint or set. As in crmsh, a role after a resource is capitalized, and
- * `symmetrical`, `sequential` and `require-all` become `true` or `false`.
+ * Returns the spellings among the words of a constraint or set. As in crmsh, a role after a resource is capitalized,
+ * and `symmetrical`, `sequential` and `require-all` become `true` or `false`.
  */
 export function writtenIn(words: readonly Word[]): Written {
   const option = (name: string) => words.find((word) => isPairNamed(word, name))?.text.slice(name.length + 1);
@@ -87,7 +87,10 @@ export function writtenIn(words: readonly Word[]): Written {
   };
 }
 
-/** `sequential=true` and `require-all=true` only undo what a bracket implies. */
+/**
+ * Returns the set without the flags that have their default value. `sequential=true` and `require-all=true` only undo
+ * what a bracket implies.
+ */
 function withoutDefaults({ sequential, requireAll, ...set }: ResourceSet): ResourceSet {
   return { ...set, ...(sequential === false ? { sequential } : {}), ...(requireAll === false ? { requireAll } : {}) };
 }

@@ -50,7 +50,7 @@ export class CrmResourceReader {
     this.templatesById.set(template.id, template);
   }
 
-  /** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
+  /** Reads a `monitor` statement, and adds the operation to its primitive: `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
   readMonitor(keyword: Word, words: readonly Word[]): void {
     const [target, timing, extraWord] = words;
     if (
@@ -69,7 +69,10 @@ export class CrmResourceReader {
     if (!isAdded) this.report(target.at, `monitor: no primitive ${quoted(id)} is defined before this line`);
   }
 
-  /** `ID AGENT|@TEMPLATE [description=T] [params ...] [meta ...] [utilization ...] [op ...]` */
+  /**
+   * Returns the fields of a primitive or template, or undefined if its id or agent is missing. The syntax is `ID
+   * AGENT|@TEMPLATE [description=T] [params ...] [meta ...] [utilization ...] [op ...]`
+   */
   private readPrimitiveFields(keyword: Word, words: readonly Word[]) {
     const [id, agentWord, ...rest] = words;
     if (!expectWord(id, keyword, "an id", this.report) || !expectWord(agentWord, keyword, "an agent", this.report))
@@ -140,7 +143,10 @@ export class CrmResourceReader {
   }
 }
 
-/** The defaults go into the first set without a rule, or else into a new one. */
+/**
+ * Returns the meta-attributes with `defaults` added. The defaults go into the first set without a rule, or else into a
+ * new one.
+ */
 function withDefaultMeta(meta: Options, defaults: Values): Options {
   const target = meta.findIndex(({ rule }) => !rule);
   if (target < 0) return [...meta, ...optionsOf(defaults)];

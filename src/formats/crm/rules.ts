@@ -46,7 +46,10 @@ const DATE_PARTS: readonly string[] = [
   ...["days", "minutes", "seconds", "start", "end"],
 ];
 
-/** The pairs that belong to a date expression even where they could also be the options that the rule applies to. */
+/**
+ * Returns the pairs that belong to a date expression even where they could also be the options that the rule applies
+ * to.
+ */
 export function significantDateParts(operation: DateCondition["operation"]): readonly string[] {
   if (operation === "in_range") return DATE_PARTS;
   return operation === "date_spec" ? DATE_PARTS.filter((part) => part !== "start" && part !== "end") : [];
@@ -235,7 +238,7 @@ class RuleReader {
     return parts;
   }
 
-  /** `CLASS:PROVIDER:TYPE`, where `*` matches anything. */
+  /** Returns the condition for `resource CLASS:PROVIDER:TYPE`, where `*` matches anything. */
   private readResource(): ResourceCondition {
     this.take("resource");
     const { text, at } = this.take("CLASS:PROVIDER:TYPE");

@@ -64,7 +64,10 @@ function inSection(root: XmlElement): XmlElement | undefined {
   return tag === undefined ? undefined : { tag, attributes: {}, children: [root], offset: -1 };
 }
 
-/** crmsh prints a set of defaults without its section, so only the id can tell: `op-options`, `rsc_defaults-1`. */
+/**
+ * Returns the section for a set of defaults with this id, or undefined if the id does not show it. crmsh prints a set
+ * of defaults without its section, so only the id can tell: `op-options`, `rsc_defaults-1`.
+ */
 function defaultsSection(id: string): string | undefined {
   const isOperation = /(^|[-_])op([-_]|$)/.test(id);
   const isResource = /(^|[-_])(rsc|resource)([-_]|$)/.test(id);
@@ -77,7 +80,7 @@ function misplacedMessage(tag: string): string {
   return `xml: <${tag}> is not an object of the configuration`;
 }
 
-/** The ids of the templates that the element uses but does not define. */
+/** Returns the ids of the templates that the element uses but does not define. */
 function externalTemplates(section: XmlElement): readonly string[] {
   const used = (element: XmlElement): readonly string[] => [
     ...(/^[\w.-]+$/.exec(element.attributes.template ?? "") ?? []),

@@ -20,7 +20,10 @@ const ROUTE_PARAMS: Readonly<Record<string, string>> = {
   ...{ to: "destination", src: "source", via: "gateway", gw: "gateway", dev: "device", table: "table" },
 };
 
-/** `owners` maps each `ADDRESS%INTERFACE` that has been imported to its instance, and is updated. */
+/**
+ * Returns the address resources of a virtual router. `owners` maps each `ADDRESS%INTERFACE` that has been imported to
+ * its instance, and is updated.
+ */
 export function addressMembers(
   router: VirtualRouter,
   owners: Map<string, string>,
@@ -88,7 +91,10 @@ function addressParams({ ip, prefix, nic, label, from }: Address, builder: Impor
   return defined({ cidr_netmask: prefix, nic, label: hasValidLabel && !isIpv6 ? label : undefined });
 }
 
-/** The nodes' routes are matched by their position. */
+/**
+ * Returns a resource for each route of a virtual router that can be imported. The nodes' routes are matched by their
+ * position.
+ */
 export function routeMembers(router: VirtualRouter, builder: ImportBuilder): readonly GroupMember[] {
   const [first] = router;
   const { name, routes } = first.instance;
@@ -115,7 +121,10 @@ export function routeMembers(router: VirtualRouter, builder: ImportBuilder): rea
   });
 }
 
-/** Supports `[src A] [to] NETWORK via GATEWAY dev NIC table N`. Reports any other route and returns undefined. */
+/**
+ * Returns the agent's parameters for a route. Supports `[src A] [to] NETWORK via GATEWAY dev NIC table N`. Reports any
+ * other route and returns undefined.
+ */
 function routeParams(statement: Statement, builder: ImportBuilder): Values | undefined {
   const words = [statement.keyword, ...statement.values];
   const params: Record<string, string> = {};

@@ -169,7 +169,10 @@ export class ImportBuilder {
     this.addNote("unsupported", statement, `keepalived ${keepalived}; Quorate ${quorate}`);
   }
 
-  /** With fewer than three nodes, no majority remains after a failure, so leases need the availability mode. */
+  /**
+   * Returns the imported configuration. With fewer than three nodes, no majority remains after a failure, so leases
+   * need the availability mode.
+   */
   build(nodeCount: number): Configuration {
     const { resources, constraints, alerts } = this;
     this.sources.record(["properties", "two-node-mode"], {

@@ -143,7 +143,10 @@ function checkParams(check: Check): Values {
   });
 }
 
-/** Only what no built-in kind of check covers becomes a command. */
+/**
+ * Returns the parameter that says what a check tests: `target` if a built-in kind of check covers it, or else
+ * `command`.
+ */
 function checkSubject(check: Check): Values {
   const { kind, target } = check.probe;
   if (isPlainProcess(check)) return { target: `process:${target}` };
@@ -167,7 +170,7 @@ function usesCommandLine(words: readonly string[], block: readonly Statement[]):
   return words.length > 1 || ["param_match", "full_command"].some((keyword) => lastStatement(block, keyword));
 }
 
-/** Whether the check asks only that a program runs, so that it needs no command. */
+/** Returns whether the check asks only that a program runs, so that it needs no command. */
 function isPlainProcess({ probe: { kind, target, from }, from: { block = [] } }: Check): boolean {
   const isCounted = ["quorum", "quorum_max"].some((keyword) => lastStatement(block, keyword));
   return (
@@ -176,8 +179,9 @@ function isPlainProcess({ probe: { kind, target, from }, from: { block = [] } }:
 }
 
 /**
- * `words` are the program and its arguments. See keepalived.conf(5), "VRRP track processes". Any user can choose those,
- * so the command counts only processes of system accounts, and not a set-user-ID program that has made itself root.
+ * Returns a shell command that succeeds if the required number of matching processes run. `words` are the program and
+ * its arguments. See keepalived.conf(5), "VRRP track processes". Any user can choose those, so the command counts only
+ * processes of system accounts, and not a set-user-ID program that has made itself root.
  */
 function processCommand(words: readonly string[], block: readonly Statement[]): string {
   const pattern = words.join(" ").replace(/[\\.*+?^$()[\]{}|]/g, "\\$&");

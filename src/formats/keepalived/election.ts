@@ -75,7 +75,7 @@ export function computeScores(candidates: readonly Candidate[]): ElectionScores 
   return mismatch ? { ...scores, mismatch } : scores;
 }
 
-/** The checks whose failure on the preferred node is not enough to move the address. */
+/** Returns the checks whose failure on the preferred node is not enough to move the address. */
 export function ineffectiveChecks(candidates: readonly Candidate[]): readonly string[] {
   const preferred = preferredCandidate(candidates);
   if (candidates.length < 2) return [];
@@ -113,8 +113,9 @@ function preempts(challenger: NodeState, holder: NodeState): boolean {
 // ---- schemes ----
 
 /**
- * A negative weight becomes a bonus for passing, so it is subtracted from the priority to compensate. All scores are
- * then raised alike, because a negative score would ban the node.
+ * Returns the scores for each node's priority and for its passing checks. A negative weight becomes a bonus for
+ * passing, so it is subtracted from the priority to compensate. All scores are then raised alike, because a negative
+ * score would ban the node.
  */
 function weightedScores(candidates: readonly Candidate[], scale: number): Omit<ElectionScores, "stickiness"> {
   const penalty = ({ weights }: Candidate) =>
@@ -131,7 +132,7 @@ function weightedScores(candidates: readonly Candidate[], scale: number): Omit<E
   };
 }
 
-/** Lets the checks that move the address in keepalived outweigh stickiness. */
+/** Returns the scores, raised so that the checks that move the address in keepalived outweigh stickiness. */
 function withDecisiveChecks(candidates: readonly Candidate[], scores: ElectionScores): ElectionScores {
   const raise = (bonuses: ReadonlyMap<string, Score>) =>
     new Map([...bonuses].map(([name, score]) => [name, failureMovesAddress(candidates, name) ? CHECK_SCORE : score]));
@@ -161,7 +162,10 @@ function findMismatches(candidates: readonly Candidate[], scores: ElectionScores
   return mismatches.sort((a, b) => failureCount(a) - failureCount(b));
 }
 
-/** Likely situations count more, and so does an address that stays on a node that keepalived would leave. */
+/**
+ * Returns a measure of how far the placement differs from keepalived's; 0 means not at all. Likely situations count
+ * more, and so does an address that stays on a node that keepalived would leave.
+ */
 function severity(mismatches: readonly Mismatch[]): number {
   return mismatches.reduce((sum, each) => sum + (each.movesInKeepalived ? 3 : 1) / 10 ** failureCount(each), 0);
 }

@@ -77,8 +77,9 @@ function matchInstances(nodes: readonly NodeSettings[]): readonly VirtualRouter[
 }
 
 /**
- * 0 if the instances are not the same virtual router. An id can be reused on another network, so the best match wins.
- * Instances that share an address are matched even if their ids differ, because an address has only one resource.
+ * Returns how well two instances match, or 0 if they are not the same virtual router. An id can be reused on another
+ * network, so the best match wins. Instances that share an address are matched even if their ids differ, because an
+ * address has only one resource.
  */
 function matchRank(a: Instance, b: Instance): number {
   const isIpv6 = ({ addresses }: Instance) => addresses[0]?.ip.includes(":") ?? false;
@@ -90,7 +91,10 @@ function matchRank(a: Instance, b: Instance): number {
   return (hasSameId ? 8 : 0) + (sharesAddress ? 4 : 0) + (hasSameInterface ? 2 : 0) + (a.name === b.name ? 1 : 0);
 }
 
-/** Nodes that disagree on these settings ignore each other's advertisements. */
+/**
+ * Notes a difference if `virtual_router_id` or `auth_pass` is not the same on all nodes. Nodes that disagree on these
+ * settings ignore each other's advertisements.
+ */
 function noteVrrpMismatch([first, ...others]: VirtualRouter, builder: ImportBuilder): void {
   const protocolSettings = ({ routerId, from: { block = [] } }: Instance) => ({
     virtual_router_id: routerId,

@@ -38,7 +38,10 @@ const SHARED_GLOBALS =
   /^(script_user|enable_script_security|umask|notification_email(_from)?|smtp_(server|helo_name|connect_timeout|alert))$/;
 const SYNC_OPTION = /^(id|maxlen|port|ttl|group)$/;
 
-/** `units` are the ids of the resources that hold addresses. Returns no file if there is no virtual server. */
+/**
+ * Adds a clone that runs the virtual servers, and returns its managed file. `units` are the ids of the resources that
+ * hold addresses. Returns no file if there is no virtual server.
+ */
 export function addLvs(
   all: readonly NodeStatements[],
   units: readonly ResourceId[],
@@ -79,7 +82,10 @@ export function addLvs(
   return [{ path, text, secret: /^(@\S+)?\s*password /m.test(text), resource, agent: AGENT, nodes }];
 }
 
-/** All addresses leave a node whose keepalived dies. With NAT, one of them is the gateway of the real servers. */
+/**
+ * Adds the constraints by which `unit` runs only where LVS does. All addresses leave a node whose keepalived dies. With
+ * NAT, one of them is the gateway of the real servers.
+ */
 function requireLvs(unit: ResourceId, clone: ResourceId, from: Statement, builder: ImportBuilder): void {
   const id = (relation: string) => builder.uniqueId(`${unit}-${relation}-lvs`);
   builder.addConstraint({ kind: "colocation", id: id("with"), resource: unit, with: clone, score: INFINITY }, from);
@@ -108,7 +114,10 @@ function lvsPart(statements: readonly Statement[]): Statement[] {
   return [...header, ...trackedFiles, ...blocks];
 }
 
-/** Many files turn persistence off with a timeout of 0, which keepalived 2.2.7 reports as invalid. */
+/**
+ * Returns the statement without `persistence_timeout 0` in its block. Many files turn persistence off with a timeout of
+ * 0, which keepalived 2.2.7 reports as invalid.
+ */
 function withoutZeroPersistence(statement: Statement): Statement {
   const block = statement.block?.filter((each) => formatLine(each) !== "persistence_timeout 0");
   return block ? { ...statement, block } : statement;
@@ -119,8 +128,9 @@ function tracksFile({ keyword, values, block = [] }: Statement, name: string | u
 }
 
 /**
- * A sync daemon that follows a VRRP instance would never start. Without an instance, every node both sends and receives.
- * The id stays the same, so that these nodes exchange connections with one that still runs VRRP.
+ * Returns the `lvs_sync_daemon` statement without its VRRP instance, or nothing if there is none. A sync daemon that
+ * follows a VRRP instance would never start. Without an instance, every node both sends and receives. The id stays the
+ * same, so that these nodes exchange connections with one that still runs VRRP.
  */
 function syncDaemon(statements: readonly Statement[]): Statement[] {
   const instances = statements.filter(({ keyword }) => keyword === "vrrp_instance");

@@ -71,7 +71,7 @@ function followResource(
   builder.addStartOrder(`${clone}-after-${resource}`, resource, clone, "promote", from);
 }
 
-/** The value of the agent's parameter `checks`. */
+/** Returns the value of the agent's parameter `checks`. */
 function faultConditions(unit: FailoverUnit, placement: Placement, node: NodeName): string {
   const addresses =
     definitionsByNode(unit)
@@ -113,7 +113,10 @@ function noteDifferences(
   }
 }
 
-/** `address` is the resource whose start corresponds to becoming MASTER. `alertAgents` is the directory of the agents. */
+/**
+ * Adds an alert that sends mail in place of `smtp_alert`, if the unit uses that. `address` is the resource whose start
+ * corresponds to becoming MASTER. `alertAgents` is the directory of the agents.
+ */
 export function addMailAlert(
   unit: FailoverUnit,
   address: ResourceId,

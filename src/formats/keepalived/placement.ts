@@ -67,7 +67,7 @@ export class Placement {
     return this.contenders.some(({ weights }) => weights.size > 0);
   }
 
-  /** The checks that put the node into the FAULT state. */
+  /** Returns the checks that put the node into the FAULT state. */
   mandatoryChecks(node: NodeName): readonly NodeCheck[] {
     return this.contenders.find((each) => each.node === node)?.checks.filter(({ weight }) => weight === 0) ?? [];
   }
@@ -114,8 +114,9 @@ export class Placement {
   }
 
   /**
-   * The other nodes are assumed to have a priority that is lower by 1, or higher for a BACKUP. `nopreempt` and
-   * `preempt_delay` require `state BACKUP`, so with them the state says nothing about the rank.
+   * Returns a contender that stands for the nodes whose files were not given, and notes the assumption. The other nodes
+   * are assumed to have a priority that is lower by 1, or higher for a BACKUP. `nopreempt` and `preempt_delay` require
+   * `state BACKUP`, so with them the state says nothing about the rank.
    */
   private assumePeer(contender: Contender): Contender {
     const { instance, nopreempt, hasPreemptDelay, priority } = contender;
@@ -150,7 +151,9 @@ export class Placement {
     }
   }
 
-  /** Without these, a sticky address would start on the node whose check reports first. */
+  /**
+   * Orders the resource after its checks. Otherwise a sticky address would start on the node whose check reports first.
+   */
   private addCheckOrders(resource: ResourceId): void {
     const { builder, checks } = this.context;
     const sources = new Map(
@@ -207,7 +210,10 @@ export class Placement {
     }
   }
 
-  /** The members of a sync group must rank the nodes alike. Otherwise keepalived holds elections forever. */
+  /**
+   * Notes a difference for each member of a sync group whose ranking or preemption differs from the first one's. The
+   * members of a sync group must rank the nodes alike. Otherwise keepalived holds elections forever.
+   */
   private noteUnequalMembers(): void {
     const ranking = (router: FailoverUnit["routers"][number]) =>
       router

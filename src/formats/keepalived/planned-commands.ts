@@ -15,7 +15,10 @@ const COMMANDS: Readonly<Record<string, Values>> = {
 /** The statements of a `virtual_server` block and of `global_defs` with which keepalived runs a script. */
 const LVS_SCRIPT = /^(@\S+)?\s*(misc_path|notify_(up|down)|quorum_(up|down)|lvs_notify_fifo_script)\s/;
 
-/** One line for each command, with its resource and user. Of several users, the first that exists on a node applies. */
+/**
+ * Returns one line for each command, with its resource and user. Of several users, the first that exists on a node
+ * applies.
+ */
 export function describeCommands(
   { resources, alerts = [] }: Configuration,
   files: readonly ImportedFile[] = [],

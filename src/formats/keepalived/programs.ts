@@ -20,7 +20,7 @@ export function watchedProgram({ probe }: Check): string | undefined {
   return probe.kind === "command" ? plainlyTestedProgram(probe.target) : undefined;
 }
 
-/** Whether the result of the check is the state of the proxy. */
+/** Returns whether the result of the check is the state of the proxy. */
 function watchesProxy({ check, reverse }: TrackedCheck): boolean {
   return !reverse && watchedProgram(check) === PROGRAM;
 }
@@ -31,7 +31,10 @@ function tracksProxy({ routers }: FailoverUnit): boolean {
     .some(({ instance, group }) => [...instance.tracked, ...(group?.tracked ?? [])].some(watchesProxy));
 }
 
-/** `units` has the failover units by the id of their resource. */
+/**
+ * Adds a clone that manages the proxy, if every node tracks it and no script may control it. `units` has the failover
+ * units by the id of their resource.
+ */
 export function addManagedProxy(
   nodes: readonly NodeSettings[],
   units: ReadonlyMap<ResourceId, FailoverUnit>,

@@ -20,7 +20,7 @@ export function nodeCondition(operation: "eq" | "ne", node: NodeName): Attribute
   return attributeCondition("#uname", operation, node);
 }
 
-/** `seconds` may have a fraction. */
+/** Returns a monitor with this interval, or with one second if it is zero or invalid. `seconds` may have a fraction. */
 export function monitorOperation(seconds: string, options: OperationConfig["options"] = {}): OperationConfig {
   return { name: "monitor", interval: parseDuration(seconds) || 1000, options };
 }

@@ -29,14 +29,14 @@ export class RunningProxy {
     return { ...settings, instances: settings.instances.map(remove), groups: settings.groups.map(remove) };
   }
 
-  /** The units that tracked the proxy. Call `removeChecks` first. */
+  /** Returns the units that tracked the proxy. Call `removeChecks` first. */
   trackingUnits(units: readonly FailoverUnit[]): readonly FailoverUnit[] {
     return units.filter(({ routers }) =>
       routers.flat().some(({ instance, group }) => this.trackers.has(instance) || (group && this.trackers.has(group))),
     );
   }
 
-  /** A notify script that starts, stops or reloads the proxy, so that the cluster cannot manage it. */
+  /** Returns a notify script that starts, stops or reloads the proxy, so that the cluster cannot manage it. */
   findControllingScript(nodes: readonly NodeSettings[]): Statement | undefined {
     const scripts = nodes.flatMap(({ instances, groups }) => [...instances, ...groups]).flatMap(({ notify }) => notify);
     return scripts.find(({ command, from }) =>

@@ -40,13 +40,15 @@ export function plainlyTestedProgram(command: string): string | undefined {
   return isPlain ? findTestedProgram(bareCommand) : undefined;
 }
 
-/** True if the script seems to test, start, stop or signal keepalived. */
+/** Returns true if the script seems to test, start, stop or signal keepalived. */
 export function usesKeepalived(script: string): boolean {
   const control = /\b(p?kill(all)?|pidof|pgrep|ps|systemctl|service|init\.d)\b.*\bkeepalived(?![\w/-]|\.(conf|log))/;
   return control.test(withoutComments(script)) || /\bkeepalived\.(pid|data|stats)\b/.test(withoutComments(script));
 }
 
-/** True if the script seems to start, stop or signal the program, or to rely on its systemd unit or pid file. */
+/**
+ * Returns true if the script seems to start, stop or signal the program, or to rely on its systemd unit or pid file.
+ */
 export function controlsProgram(script: string, program: string): boolean {
   const name = String.raw`${program}(\.service)?(?![\w/.-])`;
   const manager = String.raw`\b(p?kill(all)?|systemctl|service|init\.d)\b.*\b${name}`;
@@ -54,7 +56,9 @@ export function controlsProgram(script: string, program: string): boolean {
   return new RegExp(String.raw`${manager}|${direct}|\b${program}\.pid\b`, "m").test(withoutComments(script));
 }
 
-/** True if the command means something else to a shell than to execve(2), which is how keepalived 2.2.7 runs it. */
+/**
+ * Returns true if the command means something else to a shell than to execve(2), which is how keepalived 2.2.7 runs it.
+ */
 export function hasShellSyntax(command: string): boolean {
   return /[|&;<>$`*?(]|^\s*(\[\[|exit\b|\w+=)/.test(command.replace(/'[^']*'|"[^"$`]*"/g, ""));
 }

@@ -206,7 +206,10 @@ class SettingsReader {
     };
   }
 
-  /** `overriddenBy` names the setting that makes keepalived ignore `nopreempt` and `preempt_delay`. */
+  /**
+   * Returns the preemption settings that take effect in an instance. `overriddenBy` names the setting that makes
+   * keepalived ignore `nopreempt` and `preempt_delay`.
+   */
   private readPreemption(
     block: readonly Statement[],
     overriddenBy: string | false,
@@ -285,7 +288,10 @@ class SettingsReader {
     return { notify, ...defined({ smtpAlert: lastStatement(block, "smtp_alert") }) };
   }
 
-  /** `words` are a user and a group. Only the node knows whether the default user exists, so its agent decides. */
+  /**
+   * Returns the user of a script as `USER[:GROUP]`, or the default alternatives. `words` are a user and a group. Only
+   * the node knows whether the default user exists, so its agent decides.
+   */
   private readUser(words: readonly string[]): string {
     const chosen = words.length > 0 ? words : (lastStatement(this.globalDefs, "script_user")?.values ?? []);
     return chosen.length > 0 ? chosen.slice(0, 2).join(":") : DEFAULT_SCRIPT_USERS;
@@ -293,7 +299,10 @@ class SettingsReader {
 
   // ---- checks ----
 
-  /** keepalived reads the file once, so `owner` can track only the checks that are defined before it. */
+  /**
+   * Returns the scripts, processes and interfaces that an instance or sync group tracks. keepalived reads the file
+   * once, so `owner` can track only the checks that are defined before it.
+   */
   private readTrackedChecks(owner: Statement): readonly TrackedCheck[] {
     const { block = [] } = owner;
     const isEarlier = ({ from }: Check) => this.statements.indexOf(from) < this.statements.indexOf(owner);
@@ -397,7 +406,7 @@ class SettingsReader {
   }
 }
 
-/** A check that passes while the interface has a carrier. */
+/** Returns a check that passes while the interface has a carrier. */
 export function linkCheck(nic: string, from: Statement): Check {
   const probe = { kind: "interface", target: nic, from } as const;
   return {
@@ -416,7 +425,7 @@ export function isEnabled({ values }: Statement): boolean {
   return !/^(off|false|no)$/i.test(values[0] ?? "on");
 }
 
-/** If a keyword is repeated, the last statement wins. */
+/** Returns the last statement with this keyword, or undefined. If a keyword is repeated, the last one wins. */
 export function lastStatement(block: readonly Statement[], keyword: string): Statement | undefined {
   return block.filter((statement) => statement.keyword === keyword).at(-1);
 }
@@ -425,7 +434,10 @@ function listItems(block: readonly Statement[], keyword: string): readonly State
   return block.flatMap((statement) => (statement.keyword === keyword ? (statement.block ?? []) : []));
 }
 
-/** keepalived accepts a prefix length or a range after the address of a host (observed with `--config-test`). */
+/**
+ * Returns an IP address without its suffix, and any other text unchanged. keepalived accepts a prefix length or a range
+ * after the address of a host (observed with `--config-test`).
+ */
 function withoutSuffix(text: string): string {
   const address = text.replace(/[/-].*/, "");
   return parseIpAddress(address) ? address : text;

@@ -168,7 +168,10 @@ class StatementReader {
     return this.openBlocks.at(-1)?.block ?? this.topLevel;
   }
 
-  /** `isOnStatementLine` is false if the brace starts a line, in which case it belongs to the previous statement. */
+  /**
+   * Opens the block of the latest statement. `isOnStatementLine` is false if the brace starts a line, in which case it
+   * belongs to the previous statement.
+   */
   private openBlock(at: FilePosition, isOnStatementLine: boolean): void {
     const owner: Mutable<Statement> | undefined = this.currentBlock.at(-1);
     const block: Statement[] = [];

@@ -7,7 +7,10 @@ import { watchedProgram } from "./programs.js";
 import { findTestedProgram, type ReadScript, usesKeepalived } from "./script-analysis.js";
 import { linkCheck, OWNER_PRIORITY, type TrackedCheck } from "./settings.js";
 
-/** `definitions` are the unit's instances on one node. A check may be returned more than once. */
+/**
+ * Returns the checks that affect a failover unit on one node. `definitions` are the unit's instances on one node. A
+ * check may be returned more than once.
+ */
 export function effectiveChecks(
   definitions: readonly Definition[],
   builder: ImportBuilder,
@@ -62,7 +65,10 @@ function memberChecks(
   });
 }
 
-/** The vip agent watches the interfaces that have an address. keepalived also watches the one that VRRP uses. */
+/**
+ * Returns a link check for each tracked VRRP interface that has none of the addresses. The vip agent watches the
+ * interfaces that have an address. keepalived also watches the one that VRRP uses.
+ */
 function primaryInterfaceChecks(definitions: readonly Definition[], builder: ImportBuilder): readonly TrackedCheck[] {
   const watched = definitions.flatMap(({ instance }) => instance.addresses.map(({ nic }) => nic));
   return definitions.flatMap(({ instance: { trackedInterface: from, dontTrackPrimary, addresses } }) => {
@@ -78,8 +84,9 @@ function primaryInterfaceChecks(definitions: readonly Definition[], builder: Imp
 const RESTART_ATTEMPTS = 3;
 
 /**
- * Many scripts move the address by stopping keepalived when a program is missing, and exit with 0. That no longer has
- * an effect, so the program gets a check of its own.
+ * Returns a process check for a script that stops keepalived, or nothing for any other check. Many scripts move the
+ * address by stopping keepalived when a program is missing, and exit with 0. That no longer has an effect, so the
+ * program gets a check of its own.
  */
 function replacementForStop(
   { check, from }: TrackedCheck,

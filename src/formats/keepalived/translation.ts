@@ -162,7 +162,10 @@ function addUnit(
   return id;
 }
 
-/** An instance without addresses still elects a master, whose notify script may move a cloud address. */
+/**
+ * Returns a Dummy resource for a failover unit that has no addresses. An instance without addresses still elects a
+ * master, whose notify script may move a cloud address.
+ */
 function placeholder({ name, from }: FailoverUnit): GroupMember {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
   const operations = [monitorOperation("10")];

@@ -73,7 +73,10 @@ function isChecker({ keyword }: Statement): boolean {
   return /_(CHECK|GET)$/.test(keyword);
 }
 
-/** In seconds. A checker inherits `delay_loop` from its real server, and that from its virtual server. */
+/**
+ * Returns the longest interval of any checker in the block, in seconds, or 0 if there is none. A checker inherits
+ * `delay_loop` from its real server, and that from its virtual server.
+ */
 function longestDelayLoop(block: readonly Statement[], inherited: number): number {
   const delayIn = (statements: readonly Statement[] = []) => Number(named(statements, "delay_loop").at(-1)?.values[0]);
   const own = delayIn(block) || inherited;

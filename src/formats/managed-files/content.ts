@@ -9,7 +9,7 @@ const PRIVATE_KEY_HEADER = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----/;
 const CERTIFICATE_BLOCK = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 const DER_SEQUENCE = 0x30;
 
-/** SHA-256, in hexadecimal. */
+/** Returns the SHA-256 hash of the content, in hexadecimal. */
 export function contentHash(content: Buffer): string {
   return createHash("sha256").update(content).digest("hex");
 }

@@ -7,12 +7,12 @@ import { getOwn } from "../../core/model/records.js";
 
 const PLACEHOLDER = /\{\{ *([A-Za-z_][\w-]*) *\}\}/g;
 
-/** The names of the placeholders, each once. */
+/** Returns the names of the placeholders, each once. */
 export function placeholdersIn(template: Buffer): string[] {
   return [...new Set(Array.from(template.toString("latin1").matchAll(PLACEHOLDER), ([, name = ""]) => name))];
 }
 
-/** `values` are those of one node. Throws if one is missing. */
+/** Returns the template with its placeholders replaced. `values` are those of one node. Throws if one is missing. */
 export function renderTemplate(path: string, template: Buffer, values: Values): Buffer {
   const rendered = template.toString("latin1").replace(PLACEHOLDER, (_placeholder, name: string) => {
     const value = getOwn(values, name);

@@ -47,7 +47,10 @@ const SETUP = mapping(
 
 const SETUPS = z.object({ setup: z._default(z.array(SETUP), []) });
 
-/** Ignores the other keys of the file, which `parseQuorateYaml` checks. */
+/**
+ * Returns the validated cluster configuration that a quorate.yaml declares, or its problems. Ignores the other keys of
+ * the file, which `parseQuorateYaml` checks.
+ */
 export function parseFileConfiguration(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
   const { problems, report } = createProblemList(file);
   const root = readYaml(text, report);
@@ -92,8 +95,8 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
 }
 
 /**
- * The keys of the values in `complete` that the file does not spell out. A set-up gives an existing resource only what its
- * options say, so running it on blank resources tells these from the initial values.
+ * Returns the keys of the values in `complete` that the file does not spell out. A set-up gives an existing resource
+ * only what its options say, so running it on blank resources tells these from the initial values.
  */
 function findDefaults(complete: Configuration, written: Configuration, setups: readonly Setup[]): string[] {
   const blank = mapResources(complete, (resource) => {

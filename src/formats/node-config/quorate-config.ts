@@ -47,7 +47,10 @@ export const DEFAULT_PATHS = {
 export const DEFAULT_PORT = 5405;
 export const DEFAULT_TOKEN_MS: Millis = TIMING_PROFILES.default;
 
-/** The daemon's copy of the last quorate.yaml that it could use. The file itself names the state directory. */
+/**
+ * Returns the path of the daemon's copy of the last quorate.yaml that it could use. The file itself names the state
+ * directory.
+ */
 export function lastValidPath(file: string): string {
   return `${file}.last-valid`;
 }

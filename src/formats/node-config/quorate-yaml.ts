@@ -191,7 +191,10 @@ function checkUnique(document: SettingsDocument, nodes: readonly NodeEntry[]): v
   }
 }
 
-/** Link n connects the n-th addresses of all nodes, so each node needs one, and all must be of one address family. */
+/**
+ * Reports the nodes whose addresses do not match the first node's in number or family. Link n connects the n-th
+ * addresses of all nodes, so each node needs one, and all must be of one address family.
+ */
 function checkLinks(document: SettingsDocument, [first, ...others]: readonly NodeEntry[]): void {
   if (!first) return;
   const family = (node: NodeEntry, link: number) => `IPv${parseIpAddress(node.addresses[link] ?? "")?.family}`;
@@ -213,7 +216,10 @@ function checkLinks(document: SettingsDocument, [first, ...others]: readonly Nod
   }
 }
 
-/** Uses the same validation as the commands that change quorum options at run time. */
+/**
+ * Returns the quorum options of the file, and reports invalid ones. Uses the same validation as the commands that
+ * change quorum options at run time.
+ */
 function readQuorum(
   document: SettingsDocument,
   values: Readonly<Record<string, string>>,

@@ -34,8 +34,9 @@ export interface SetupPlan extends Pick<SetupObjects, "vips" | "checks" | "serve
 export class SetupConflict extends Error {}
 
 /**
- * Idempotent. Sets `two-node-mode` to `auto` unless it has a value. Throws SetupConflict, or
- * OverriddenOptionError if an administrator's rule overrides an option.
+ * Returns the configuration with the set-up created or updated, and the set-up's parts. It is idempotent. Sets
+ * `two-node-mode` to `auto` unless it has a value. Throws SetupConflict, or OverriddenOptionError if an administrator's
+ * rule overrides an option.
  */
 export function applySetup(current: Configuration, setup: Setup): SetupPlan {
   const stored = findSetup(current, setup.name);
@@ -66,7 +67,10 @@ export function applySetup(current: Configuration, setup: Setup): SetupPlan {
   return { configuration: withUpdatedCheckRules(current, configuration), ...parts };
 }
 
-/** Also removes the constraints that refer to the set-up. An unknown name changes nothing. Throws SetupConflict. */
+/**
+ * Returns the configuration without the set-up and the constraints that refer to it. An unknown name changes nothing.
+ * Throws SetupConflict.
+ */
 export function removeSetup(current: Configuration, name: string): Configuration {
   const stored = findSetup(current, name);
   if (!stored) return current;
@@ -91,7 +95,8 @@ function withStoredUsers(setup: Setup, stored: StoredSetup): Setup {
 }
 
 /**
- * A command keeps its user in any position, and a new command gets the user of the one that it replaces. Throws
+ * Returns the parameters of the `wanted` checks, with users from the `existing` ones for commands that name none. A
+ * command keeps its user in any position, and a new command gets the user of the one that it replaces. Throws
  * SetupConflict if that is ambiguous, or root: the administrator has trusted only the old command with root.
  */
 function inheritUsers(wanted: readonly Values[], existing: readonly Values[]): Values[] {
@@ -115,7 +120,7 @@ function inheritUsers(wanted: readonly Values[], existing: readonly Values[]): V
   });
 }
 
-/** Whether a constraint with another id ties the same objects together, as after a rename or a takeover. */
+/** Returns whether a constraint with another id ties the same objects together, as after a rename or a takeover. */
 function isReplaced(wanted: Constraint, { constraints }: Configuration): boolean {
   return (
     wanted.kind !== "location" &&
@@ -134,7 +139,10 @@ function attributesOf(condition: Condition): string[] {
   return condition.kind === "attribute" ? [condition.attribute] : [];
 }
 
-/** A definition that was copied with its meta-attributes would be taken for an obsolete part, and deleted. */
+/**
+ * Throws SetupConflict if a primitive is marked as a part that the set-up does not have. A definition that was copied
+ * with its meta-attributes would be taken for an obsolete part, and deleted.
+ */
 function refuseCopies({ kind, name, resources, vips, checks, server }: StoredSetup): void {
   const firstVips = [4, 6].map((version) => vips.find((vip) => versionOf(vip) === version));
   const parts = [...firstVips, ...checks, ...(kind === "address" ? [] : [server])];
@@ -145,7 +153,10 @@ function refuseCopies({ kind, name, resources, vips, checks, server }: StoredSet
     );
 }
 
-/** A rule that reads the attribute of a removed check would ban its resource everywhere, so it goes too. */
+/**
+ * Returns the configuration without these resources and constraints. A rule that reads the attribute of a removed check
+ * would ban its resource everywhere, so it goes too.
+ */
 function withoutResources(current: Configuration, resources: readonly Resource[], constraints: readonly Constraint[]) {
   const ids = [...resources, ...constraints].map(({ id }) => id);
   if (ids.length === 0) return current;

@@ -75,7 +75,7 @@ export function vipId(name: string, version: 4 | 6): string {
   return `${name}-vip${version === 6 ? 6 : ""}`;
 }
 
-/** `index` starts at 0. */
+/** Returns the id of a set-up's check: `NAME-check`, `NAME-check2` and so on. `index` starts at 0. */
 export function checkId(name: string, index: number): string {
   return `${name}-check${index === 0 ? "" : index + 1}`;
 }
@@ -122,7 +122,10 @@ function buildVip(owner: Owner, { version, addresses, prefix, nic }: AddressFami
   return { ...base, meta, params: withValues(base.params, { ...ip, cidr_netmask: prefix, nic }) };
 }
 
-/** The ids follow the order of the options, so that a command and a file give the same resources. */
+/**
+ * Returns a primitive for each check of a set-up. The ids follow the order of the options, so that a command and a file
+ * give the same resources.
+ */
 function buildChecks(owner: Owner, wanted: readonly Values[]): Primitive[] {
   const existing = owner.stored?.checks ?? [];
   const ids = wanted.map((_, index) => checkId(owner.name, index));
@@ -142,13 +145,19 @@ function buildChecks(owner: Owner, wanted: readonly Values[]): Primitive[] {
   });
 }
 
-/** An imported check has the parameter `command` instead of a target. */
+/**
+ * Returns the target of a check, with a command as `command:COMMAND`. An imported check has the parameter `command`
+ * instead of a target.
+ */
 function targetOf(params: Values): string | undefined {
   const command = commandOf(params);
   return command === undefined ? params.target : `command:${command}`;
 }
 
-/** No other node can take the address of a primary, so one slow answer must not stop it. */
+/**
+ * Returns the default timing parameters of a set-up's check. No other node can take the address of a primary, so one
+ * slow answer must not stop it.
+ */
 export function defaultCheckTiming(params: Values): Values {
   return isPrimaryCheck(params) ? { interval: "1s", fall: "3" } : { interval: "1s", fall: "2", rise: "2" };
 }
@@ -170,7 +179,7 @@ function checkChanges(params: Values | undefined): Readonly<Record<string, strin
   return { ...Object.fromEntries(omitted), ...params };
 }
 
-/** The clone of a proxy, and the constraints by which the resources `served` run only where it does. */
+/** Returns the clone of a proxy, and the constraints by which the resources `served` run only where it does. */
 export function buildProxy(owner: Owner, { proxy, config, expect }: ProxySettings, served: readonly string[]) {
   const base = buildServer(owner, `${owner.name}-proxy`, ownAgent(proxy), {});
   const child = {
@@ -198,8 +207,9 @@ function buildUnit(owner: Owner, { unit, mayRunTwice, unitCheck }: UnitSettings)
 }
 
 /**
- * The addresses come first. So the unit can bind them, and in availability mode it does not start while the peer still
- * answers for them. Members that an administrator has added, such as a file system, keep their place.
+ * Returns the group of a set-up's addresses and its systemd unit. The addresses come first. So the unit can bind them,
+ * and in availability mode it does not start while the peer still answers for them. Members that an administrator has
+ * added, such as a file system, keep their place.
  */
 function buildGroup(owner: Owner, vips: readonly Primitive[], unit: Primitive): Group {
   const group = owner.stored?.resources.find((resource) => resource.kind === "group");
@@ -217,7 +227,9 @@ function buildClone(owner: Owner, id: string, child: Primitive): Clone & { child
   return clone ? { ...clone, child } : withSetupOwner({ kind: "clone", id, meta: [], child }, owner);
 }
 
-/** Parameters are not carried over to another agent. */
+/**
+ * Returns the set-up's existing server with this agent, or a new one. Parameters are not carried over to another agent.
+ */
 function buildServer(owner: Owner, id: string, agent: AgentName, initial: Partial<Primitive>): Primitive {
   const old = owner.stored?.server;
   if (!old) return newPrimitive(owner, id, agent, initial);
@@ -232,7 +244,10 @@ function ownAgent(type: string): AgentName {
   return { class: "ocf", provider: "quorate", type };
 }
 
-/** Without the order, the node that reports first would win. */
+/**
+ * Returns the rule that ties a resource to a check's result, and the order that starts the check first. Without the
+ * order, the node that reports first would win.
+ */
 function checkConstraints(resource: string, { id: cloneId, child }: Clone): Constraint[] {
   const { name: attribute = child.id, strict = "" } = effectiveValues(child.params);
   const condition = banCondition(attribute, parseBoolean(strict) !== false);
@@ -256,13 +271,16 @@ function colocation(id: string, resource: string, primary: string): Constraint {
   return { kind: "colocation", id, score: INFINITY, resource, with: primary };
 }
 
-/** A mandatory order also stops `then` before `first`. */
+/** Returns a constraint that starts `first` before `then`. A mandatory order also stops `then` before `first`. */
 export function startOrder(id: string, first: string, then: string, orderKind: "Mandatory" | "Optional") {
   const symmetrical = orderKind === "Mandatory";
   return { kind: "order", id, orderKind, first, firstAction: "start", then, thenAction: "start", symmetrical } as const;
 }
 
-/** An undefined value removes the name. A value that does not change keeps the rules that override it. */
+/**
+ * Returns the options with the changes applied. An undefined value removes the name. A value that does not change keeps
+ * the rules that override it.
+ */
 function withValues(options: Options, changes: Readonly<Record<string, string | undefined>>): Options {
   const current = effectiveValues(options);
   const changed = Object.entries(changes).filter(([name, value]) => current[name] !== value);

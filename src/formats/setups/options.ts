@@ -87,8 +87,8 @@ export class SetupOptionError extends Error {
 export const DEFAULT_NAMES = { "load-balancer": "lb", address: "address" } as const;
 
 /**
- * An option that `named` omits keeps its current value, and an empty list removes it. Throws SetupOptionError for an
- * option that is missing, invalid, or not one of this kind.
+ * Returns the set-up that the options describe. An option that `named` omits keeps its current value, and an empty list
+ * removes it. Throws SetupOptionError for an option that is missing, invalid, or not one of this kind.
  */
 export function parseSetup(kind: SetupKind, named: SetupValues, current = NEW_SETUP): Setup {
   const values = { ...current.values, ...named };
@@ -205,7 +205,7 @@ export function defaultName(kind: SetupKind, unit: string): string {
 /** The parameters that say what a check accepts. */
 export const CHECK_CRITERIA = ["status", "expect", "host", "ca_file", "verify", "user"];
 
-/** The parameters that may follow the target in the option of a check. */
+/** Returns the parameters that may follow the target in the option of a check. */
 export function checkWords(owner: CheckOwner): string[] {
   return [
     ...CHECK_CRITERIA,
@@ -265,7 +265,10 @@ function parseVip(text: string) {
   return { ...address, prefix };
 }
 
-/** Loopback addresses, the rest of ::/8, and the first and last address of an IPv4 network. */
+/**
+ * Returns whether the address cannot be a service's: a loopback address, any other in ::/8, or the first or last
+ * address of an IPv4 network.
+ */
 function isReserved({ family, canonical }: IpAddress, prefix: number): boolean {
   if (family === 6) return /^[0-9a-f]{0,2}:/.test(canonical);
   const size = 2 ** (32 - prefix);

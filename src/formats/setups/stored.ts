@@ -60,7 +60,10 @@ function formatNodeCheck(params: Values): string {
   return formatCheck("check", params, { ...defaultCheckTiming(params), strict: defaultStrict(params) });
 }
 
-/** Leaves out what the option cannot express: values with spaces, except after a command. */
+/**
+ * Returns a check as the value of its set-up option. Leaves out what the option cannot express: values with spaces,
+ * except after a command.
+ */
 function formatCheck(owner: CheckOwner, params: Values, defaults: Values): string {
   const entries = checkWords(owner)
     .map((name) => [name, params[name] ?? ""] as const)

@@ -2,7 +2,7 @@
 import { element, type XmlElement } from "./element.js";
 import { isSameXml, pathStep } from "./tree.js";
 
-/** The changes that turn `before` into `after`. Both roots must have the same tag. */
+/** Returns the changes that turn `before` into `after`. Both roots must have the same tag. */
 export function diffXml(before: XmlElement, after: XmlElement): readonly XmlElement[] {
   const deletions: XmlElement[] = [];
   const others: XmlElement[] = [];
@@ -60,7 +60,10 @@ function pairChildren(before: readonly XmlElement[], after: readonly XmlElement[
   );
 }
 
-/** A step without an id matches every sibling with its tag. */
+/**
+ * Returns the tags of the siblings that a path step cannot tell apart. A step without an id matches every sibling with
+ * its tag.
+ */
 function ambiguousTags(siblings: readonly XmlElement[]): readonly string[] {
   const idsByTag = new Map<string, Set<string | undefined>>();
   return siblings.flatMap(({ tag, attributes: { id } }) => {
@@ -71,7 +74,9 @@ function ambiguousTags(siblings: readonly XmlElement[]): readonly string[] {
   });
 }
 
-/** A longest increasing subsequence of distinct numbers. Leaving these elements in place needs the fewest moves. */
+/**
+ * Returns a longest increasing subsequence of distinct numbers. Leaving these elements in place needs the fewest moves.
+ */
 function longestIncreasing(values: readonly number[]): ReadonlySet<number> {
   const tails: number[] = [];
   const predecessors = new Map<number, number | undefined>();

@@ -27,7 +27,7 @@ export function element(
   return { tag, attributes: values, children, offset };
 }
 
-/** An element without attributes that is left out if it has no children. */
+/** Returns a list of one element without attributes, or an empty list if it would have no children. */
 export function optionalElement(tag: string, children: readonly XmlElement[]): XmlElement[] {
   return children.length > 0 ? [element(tag, {}, children)] : [];
 }

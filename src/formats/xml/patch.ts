@@ -80,7 +80,10 @@ function rearrange(parent: XmlElement, placements: readonly Placement[]): XmlEle
   return { ...parent, children };
 }
 
-/** Without a position, the element goes to the end. */
+/**
+ * Returns the index at which a change puts its element, or throws PatchError if it is invalid. Without a position, the
+ * element goes to the end.
+ */
 function readPosition({ attributes: { position, path } }: XmlElement): number {
   if (position === undefined) return Number.MAX_SAFE_INTEGER;
   if (!/^\d+$/.test(position)) throw new PatchError(`invalid position '${position}' in the change of ${path}`);
@@ -95,7 +98,10 @@ function requirePath(root: XmlElement, change: XmlElement): Address {
 
 const PATH_STEP = /\/([^/[\]]+)(?:\[@id='(.*?)'\])?(?=\/|$)/gy;
 
-/** Each step selects the first child with the tag and, if one is given, the id. */
+/**
+ * Returns the address of the element at a change's path, or undefined if there is none. Throws PatchError for a
+ * malformed path. Each step selects the first child with the tag and, if one is given, the id.
+ */
 function resolvePath(root: XmlElement, { attributes: { path = "" } }: XmlElement): Address | undefined {
   const steps = [...path.matchAll(PATH_STEP)];
   if (path === "" || steps.map(([text]) => text).join("") !== path)

@@ -39,7 +39,10 @@ function formatStartTag({ tag, attributes }: XmlElement): string {
   ].join(" ");
 }
 
-/** Some attribute names are stored text, such as the fields of a date. XML has no escapes for names. */
+/**
+ * Returns a valid XML name, with `_` for each invalid character and before an invalid start. Some attribute names are
+ * stored text, such as the fields of a date. XML has no escapes for names.
+ */
 function escapeName(name: string): string {
   return name.replace(/[^\w:.\u00c0-\u1fff-]/g, "_").replace(/^(?![A-Za-z_:\u00c0-\u1fff])/, "_");
 }
@@ -59,7 +62,10 @@ export function escapeText(text: string): string {
   return text.replace(/[^\t\n]+/g, escapeAttribute);
 }
 
-/** Characters that XML cannot represent even as a reference (XML 1.0, section 2.2) become U+FFFD. */
+/**
+ * Returns the value escaped for an XML attribute. Characters that XML cannot represent even as a reference (XML 1.0,
+ * section 2.2) become U+FFFD.
+ */
 function escapeAttribute(value: string): string {
   const escaped = value.replace(/[&<>"\t\n\r]/g, (character) => CHARACTER_REFERENCES[character] ?? character);
   return replaceUnprintable(escaped, (code) => (code < 0x20 || code >= 0xd800 ? "\ufffd" : `&#${code};`));

@@ -263,7 +263,9 @@ class XmlReader {
   }
 }
 
-/** False for NaN, which `charCodeAt` returns past the end of the text. */
+/**
+ * Returns whether the character is XML white space. False for NaN, which `charCodeAt` returns past the end of the text.
+ */
 function isSpace(code: number): boolean {
   return code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09;
 }
@@ -276,7 +278,10 @@ const PREDEFINED_ENTITIES: Readonly<Record<string, string>> = {
   "apos;": "'",
 };
 
-/** `reference` is the text after `&`. Returns undefined for unknown entities and for characters that XML forbids. */
+/**
+ * Returns the character that a reference stands for, or undefined for unknown entities and for characters that XML
+ * forbids. `reference` is the text after `&`.
+ */
 function resolveReference(reference: string): string | undefined {
   const numeric = /^#(?:x([0-9a-fA-F]+)|(\d+));$/.exec(reference);
   if (!numeric) return getOwn(PREDEFINED_ENTITIES, reference);

@@ -4,7 +4,7 @@ import type { XmlElement } from "./element.js";
 /** The position of an element: the child index at each level below the root. The root's address is empty. */
 export type Address = readonly number[];
 
-/** The elements from the root down to `address`, inclusive. */
+/** Returns the elements from the root down to `address`, inclusive. */
 function ancestry(root: XmlElement, address: Address): readonly XmlElement[] {
   const chain = [root];
   for (const index of address) chain.push(chain.at(-1)?.children[index] as XmlElement);
@@ -15,7 +15,9 @@ export function elementAt(root: XmlElement, address: Address): XmlElement {
   return ancestry(root, address).at(-1) as XmlElement;
 }
 
-/** The first matching element in document order, among the one at `start` and its descendants. */
+/**
+ * Returns the address of the first matching element in document order, among the one at `start` and its descendants.
+ */
 export function findElement(
   root: XmlElement,
   start: Address,
@@ -53,12 +55,12 @@ export function withChild(parent: XmlElement, child: XmlElement): XmlElement {
   return { ...parent, children: [...parent.children, child] };
 }
 
-/** One step of a path, such as `/primitive[@id='vip']`. */
+/** Returns one step of a path, such as `/primitive[@id='vip']`. */
 export function pathStep({ tag, attributes: { id } }: XmlElement): string {
   return id === undefined ? `/${tag}` : `/${tag}[@id='${id}']`;
 }
 
-/** The absolute path of an element, as in patches and in the output of `cibadmin --node-path`. */
+/** Returns the absolute path of an element, as in patches and in the output of `cibadmin --node-path`. */
 export function pathOf(root: XmlElement, address: Address): string {
   return ancestry(root, address).map(pathStep).join("");
 }
