@@ -13,7 +13,10 @@ export interface Change extends EntryDescription {
 
 const STYLES = { info: undefined, warning: "warning", critical: "bad" } as const;
 
-/** Oldest first. `now` is in milliseconds since 1970. The details of an incident are its journal entries. */
+/**
+ * Returns the incidents and other changes in the journal, oldest first. `now` is in milliseconds since 1970. The
+ * details of an incident are its journal entries.
+ */
 export function findChanges(entries: readonly JournalEntry[], findEntry: FindEntry, now: number): Change[] {
   const incidents = findIncidents(entries).map((incident): Change => {
     const { time, summary, severity, outcome, outage, events } = incident;
@@ -30,7 +33,10 @@ export function findChanges(entries: readonly JournalEntry[], findEntry: FindEnt
   return changes.sort((a, b) => a.time - b.time);
 }
 
-/** A revision repeats its command, or is the DC's own bookkeeping. */
+/**
+ * Returns whether the entry is listed as a change of its own. Unless it is orphaned, a revision only repeats its
+ * command, or is the DC's own bookkeeping.
+ */
 function isChange({ event }: JournalEntry): boolean {
   if (event.kind === "revision") return event.orphaned;
   if (event.kind !== "command") return false;

@@ -25,7 +25,7 @@ export function filterResources(model: BaseStatusModel, options: DisplayOptions)
   return matchingName.flatMap((resource) => filterByNode(resource, (node) => isNodeShown(node, model, options)));
 }
 
-/** Whether the operation history recorded under `historyId` passes the resource filter. */
+/** Returns whether the operation history recorded under `historyId` passes the resource filter. */
 export function isHistoryShown(historyId: string, model: BaseStatusModel, options: DisplayOptions): boolean {
   if (options.onlyResource === undefined) return true;
   const { onlyNode: _, ...withoutNodeFilter } = options;

@@ -27,7 +27,10 @@ export interface StatusModel extends BaseStatusModel {
   readonly now: number;
 }
 
-/** If the scheduler cannot read the configuration, the model has the nodes and the error, but no resources. */
+/**
+ * Returns the model from which all forms of the status are rendered. If the scheduler cannot read the configuration,
+ * the model has the nodes and the error, but no resources.
+ */
 export function buildStatusModel(state: ClusterState, now: number): StatusModel {
   const input = inputWithoutSecrets(withAwaitedNodesOffline(state), now);
   try {
@@ -42,13 +45,19 @@ export function buildStatusModel(state: ClusterState, now: number): StatusModel 
   }
 }
 
-/** The absent nodes, if this node has never had a configuration. A CIB file has no revision, but has a configuration. */
+/**
+ * Returns the absent nodes, if this node has never had a configuration. A CIB file has no revision, but has a
+ * configuration.
+ */
 export function awaitedNodes({ self, revision, membership, status }: ClusterState): readonly NodeName[] {
   if (!isEmptyVersion(revision.version) || status.imported || revision.configuration.resources.length > 0) return [];
   return sortedKeys(membership.nodes).filter((node) => node !== self && status.nodes[node]?.state !== "member");
 }
 
-/** Without a configuration there is no resource and no fence device, so no node is unclean. */
+/**
+ * Returns the state with the awaited nodes marked as having left. Without a configuration there is no resource and no
+ * fence device, so no node is unclean.
+ */
 function withAwaitedNodesOffline(state: ClusterState): ClusterState {
   const offline = awaitedNodes(state).map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);
   if (offline.length === 0) return state;

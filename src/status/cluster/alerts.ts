@@ -2,7 +2,10 @@
 import { at, groupBy } from "../../core/model/collections.js";
 import type { StatusModel } from "../model.js";
 
-/** One warning for each alert, with all its online nodes. The public view has no ids, and so at most one warning. */
+/**
+ * Returns one warning for each alert, with all its online nodes. The public view has no ids, and so at most one
+ * warning.
+ */
 export function alertWarnings({ state, view }: StatusModel) {
   const failures = view.nodes
     .filter(({ online }) => online)

@@ -3,7 +3,7 @@ import { formatRoundedDuration } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 
-/** The peers whose clocks differ from this node's, each with a sentence that includes the remedy. */
+/** Returns the peers whose clocks differ from this node's, each with a sentence that includes the remedy. */
 export function clockSkews({
   peers,
   self,

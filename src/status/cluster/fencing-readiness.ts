@@ -113,7 +113,7 @@ function isSafeWithoutFencing(view: ClusterView): boolean {
   return resourcesProtectedBy("lease", view).length > 0 && resourcesProtectedBy("nothing", view).length === 0;
 }
 
-/** The primitives that have this kind of protection on at least one node. */
+/** Returns the primitives that have this kind of protection on at least one node. */
 function resourcesProtectedBy(kind: Protection["kind"], view: ClusterView): ResourceId[] {
   return view.settings.primitives
     .filter((resource) => view.nodes.some(({ name }) => protectionOf(view, resource, name).kind === kind))

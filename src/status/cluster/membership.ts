@@ -61,12 +61,12 @@ export function witnessAddress({ address, port }: WitnessStatus): string {
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
-/** Whether nothing is known about what runs on the node: it has neither left cleanly nor been fenced. */
+/** Returns whether nothing is known about what runs on the node: it has neither left cleanly nor been fenced. */
 export function isUnreachable({ state }: Pick<NodeView, "state">): boolean {
   return state === "lost" || state === "unseen";
 }
 
-/** Whether a resource that is stopped in this partition may be running in another one. */
+/** Returns whether a resource that is stopped in this partition may be running in another one. */
 export function mayRunElsewhere({ state, view }: StatusModel): boolean {
   return !state.quorate && view.nodes.some(isUnreachable);
 }

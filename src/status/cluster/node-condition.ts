@@ -1,7 +1,7 @@
 /** Classifies a node for display. */
 import type { NodeView } from "../../core/scheduler/current.js";
 
-/** `online` and `offline` apply only to a node of which there is nothing more to say, such as standby. */
+/** Returns `online` or `offline`, or undefined if there is more to say about the node, such as standby. */
 export function plainPresence(node: NodeView): "online" | "offline" | undefined {
   if (node.unclean !== undefined || node.pending || node.standby || node.maintenance) return undefined;
   if (!node.online) return "offline";

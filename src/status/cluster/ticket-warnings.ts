@@ -8,7 +8,10 @@ import { tryView } from "../../core/scheduler/checked-view.js";
 import { findUnprotected } from "../../core/tickets/dependents.js";
 import type { TicketView } from "./tickets.js";
 
-/** The problem that the DC reports comes first. `now` is in milliseconds since 1970. */
+/**
+ * Returns the warnings about an automatic ticket, or none for a manual one. The problem that the DC reports comes
+ * first. `now` is in milliseconds since 1970.
+ */
 export function ticketWarnings(state: ClusterState, { name, arbitration }: TicketView, now: number): string[] {
   if (!arbitration) return [];
   const { problem, sites } = arbitration;
@@ -21,7 +24,10 @@ export function ticketWarnings(state: ClusterState, { name, arbitration }: Ticke
   ];
 }
 
-/** A fence device does not help here, because a site without quorum fences nothing. */
+/**
+ * Returns a warning if watchdog fencing is off, or if a member's watchdog is not armed. A fence device does not help
+ * here, because a site without quorum fences nothing.
+ */
 export function watchdogWarnings({ revision, status, view }: ClusterState): string[] {
   const risk = "nothing stops the resources of a hung node in a site that has no quorum";
   if (!usesWatchdogFencing(revision.configuration))
@@ -30,7 +36,10 @@ export function watchdogWarnings({ revision, status, view }: ClusterState): stri
   return unarmed.length > 0 ? [`the watchdog is not armed on ${unarmed.join(", ")}, so ${risk}`] : [];
 }
 
-/** Costs a scheduler view. */
+/**
+ * Returns a warning if nothing depends on the ticket, or one for each resource that is only colocated with a dependent.
+ * This is expensive, because it builds a scheduler view.
+ */
 export function constraintWarnings(state: ClusterState, ticket: string, now: number): string[] {
   if (!state.revision.configuration.constraints.some((each) => each.kind === "ticket" && each.ticket === ticket))
     return ["no resource depends on the ticket, so it stops nothing at this site: add an rsc_ticket constraint"];

@@ -10,14 +10,17 @@ export interface TicketView extends TicketStatus {
   readonly name: string;
 }
 
-/** Sorted by name. */
+/** Returns the tickets that have a state or that a constraint names, sorted by name. */
 export function ticketViews({ status: { tickets }, revision }: ClusterState): TicketView[] {
   const named = revision.configuration.constraints.flatMap((each) => (each.kind === "ticket" ? [each.ticket] : []));
   const names = sortedNames(new Set([...Object.keys(tickets ?? {}), ...named]));
   return names.map((name) => ({ name, ...(findTicket(tickets, name) ?? REVOKED_TICKET) }));
 }
 
-/** For example `waiting, 12s left; holder: east`. `now` is in milliseconds since 1970. */
+/**
+ * Returns a summary of a ticket's arbitration, such as `waiting, 12s left; holder: east`. `now` is in milliseconds
+ * since 1970.
+ */
 export function describeArbitration({ phase, until, holder, target }: TicketArbitration, now: number): string {
   const left =
     until !== undefined && until > now ? `, ${formatDuration(Math.ceil((until - now) / 1000) * 1000)} left` : "";

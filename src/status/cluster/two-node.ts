@@ -11,7 +11,7 @@ export function usesAvailabilityMode({ state }: StatusModel): boolean {
   return isAvailabilityMode(state.revision.configuration, state.membership);
 }
 
-/** Whether the local partition may run resources. If not, its status says nothing about the nodes that do. */
+/** Returns whether the local partition may run resources. If not, its status says nothing about the nodes that do. */
 export function mayRunResources(model: StatusModel): boolean {
   return (
     model.state.quorate || usesAvailabilityMode(model) || model.view.settings.options["no-quorum-policy"] === "ignore"
@@ -22,13 +22,19 @@ export function twoNodeWarnings(model: StatusModel): string[] {
   return usesAvailabilityMode(model) ? availabilityWarnings(model) : quorumWarnings(model);
 }
 
-/** The administrator has chosen the mode, so its limit is no warning. */
+/**
+ * Returns a note on the risk of availability mode, if that is in use. It is not a warning, because the administrator
+ * has chosen the mode.
+ */
 export function twoNodeNotes(model: StatusModel): string[] {
   const note = `Availability mode: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
   return usesAvailabilityMode(model) ? [note] : [];
 }
 
-/** Two nodes without a third vote cannot fail over, although nothing looks wrong while both are up. */
+/**
+ * Returns a warning if a pair would lose quorum with one of its nodes. Two nodes without a third vote cannot fail over,
+ * although nothing looks wrong while both are up.
+ */
 function quorumWarnings({ state: { membership: config, status }, view }: StatusModel): string[] {
   // A CIB file does not have the quorum options.
   if (status.imported) return [];

@@ -3,7 +3,7 @@
 import { unmergedVersions } from "../../core/cib/revisions/unmerged-revisions.js";
 import type { StatusModel } from "../model.js";
 
-/** One warning for each revision in the property `unmerged-revisions`. */
+/** Returns one warning for each revision in the property `unmerged-revisions`. */
 export function unmergedWarnings({ state }: StatusModel): string[] {
   return unmergedVersions(state.revision.configuration).map(
     (version) =>

@@ -13,7 +13,7 @@ export type Assessment = readonly ServiceAssessment[];
 const MAX_AGE_MS = 60_000;
 const cache = new WeakMap<ClusterState, { readonly time: number; readonly services: Assessment }>();
 
-/** The first call for a cluster state runs the scheduler. */
+/** Returns the assessment of all services, which is cached. The first call for a cluster state runs the scheduler. */
 export function assessmentOf({ state, view, now }: StatusModel): Assessment {
   const cached = cache.get(state);
   if (cached && Math.abs(now - cached.time) < MAX_AGE_MS) return cached.services;
@@ -22,12 +22,12 @@ export function assessmentOf({ state, view, now }: StatusModel): Assessment {
   return services;
 }
 
-/** The services that decide the verdict. */
+/** Returns the services that decide the verdict. */
 export function essentialServices(services: Assessment): Assessment {
   return services.filter(({ kind, state }) => kind !== "optional" && state !== "passive");
 }
 
-/** The services that are not certain to survive the loss of a node. */
+/** Returns the services that are not certain to survive the loss of a node. */
 export function risksOfLosing(node: string, services: Assessment) {
   return services.flatMap(({ id, losses }) =>
     losses.flatMap((loss) => (loss.node === node && "reason" in loss ? { id, ...loss } : [])),

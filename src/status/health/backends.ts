@@ -74,7 +74,7 @@ export interface BackendServer {
   readonly override: ServerOverride;
   /** The nodes on which the override is not in force yet. */
   readonly pendingOn: readonly NodeName[];
-  /** That of its backend. */
+  /** The expectation of the server's backend. */
   readonly expectation: Expectation;
   /** The nodes on which it is down, although it is expected to be up. */
   readonly faultyOn: readonly NodeName[];
@@ -100,12 +100,12 @@ export function backendServers(model: StatusModel): BackendServer[] {
   });
 }
 
-/** `BACKEND/SERVER`, as HAProxy and `crm backend` write it. */
+/** Returns `BACKEND/SERVER`, as HAProxy and `crm backend` write it. */
 export function serverName({ backend, server }: Pick<BackendServer, "backend" | "server">): string {
   return `${backend}/${server}`;
 }
 
-/** The state, and the nodes that have not applied it yet. */
+/** Returns the state, and the nodes that have not applied it yet. */
 export function describeServerState({ state, pendingOn }: BackendServer): string {
   return pendingOn.length > 0 ? `${state} (pending on ${pendingOn.join(" ")})` : state;
 }
@@ -132,7 +132,10 @@ function combinedHealth(reports: readonly ServerReport[]): BackendServer["health
   return downCount > 0 && downCount < reports.length ? "partial" : (reports[0]?.health ?? "missing");
 }
 
-/** The agent counts sessions exactly while it holds a server out of service. The weight has no effect until then. */
+/**
+ * Returns whether the proxy's report shows that it has applied the override. The agent counts sessions exactly while it
+ * holds a server out of service. The weight has no effect until then.
+ */
 function isInForce({ state, weight }: ServerOverride, report: ServerReport): boolean {
   if (state !== undefined) return report.state === state && report.sessions !== undefined;
   return report.sessions === undefined && (weight ?? report.weight) === report.weight;
@@ -147,7 +150,7 @@ function serverReports(resource: ResourceId, model: StatusModel): Map<string, Se
   return reports;
 }
 
-/** The HAProxy instances that can report their traffic. */
+/** Returns the HAProxy instances that can report their traffic. */
 export function runningProxies({ state, view }: StatusModel): ProxyInstance[] {
   const proxies = haproxyResources(state.revision.configuration).map(({ id }) => id);
   return view.resources

@@ -4,7 +4,10 @@ import { getOwn } from "../../core/model/records.js";
 import type { StatusModel } from "../model.js";
 import type { CheckRow, Label } from "../overview/schema.js";
 
-/** In configuration order, then by node. A node that does not run the check has no row, and neither has a timer. */
+/**
+ * Returns a row for each check on each online node, in configuration order, then by node. A node that does not run the
+ * check has no row, and neither has a timer.
+ */
 export function checkRows({ view }: StatusModel): CheckRow[] {
   const checks = listChecks(view.input.configuration).filter(({ isTimer }) => !isTimer);
   return checks.flatMap(({ id, description, passesOn, isPaused, isReversed }) => {
@@ -23,7 +26,10 @@ export function checkRows({ view }: StatusModel): CheckRow[] {
   });
 }
 
-/** `passing` is the number of nodes that pass a check which should pass on one node only. */
+/**
+ * Returns the text and tone for the state of a check. `passing` is the number of nodes that pass a check which should
+ * pass on one node only.
+ */
 function labelOf(state: CheckRow["state"], passing: number | undefined): Label {
   if (state === "failing")
     return passing ? { text: "failing, as expected", tone: "quiet" } : { text: "FAILING", tone: "bad" };
@@ -32,7 +38,7 @@ function labelOf(state: CheckRow["state"], passing: number | undefined): Label {
     : { text: state, tone: "good" };
 }
 
-/** For example `exit code 127: sh: crul: not found`. */
+/** Returns the reason for a check's result with its output, such as `exit code 127: sh: crul: not found`. */
 export function describeResult({ reason, output }: Pick<CheckRow, "reason" | "output">): string {
   return output ? `${reason}: ${output}` : reason;
 }

@@ -36,7 +36,10 @@ interface Report extends Pick<Finding, "kind" | "resource"> {
   readonly time?: number;
 }
 
-/** `ids` are primitives, including checks. The problems of a node as a whole concern all of them. */
+/**
+ * Returns the failures, faults and other findings that concern `ids`, optionally on one node only. `ids` are
+ * primitives, including checks. The problems of a node as a whole concern all of them.
+ */
 export function listFindings(model: StatusModel, ids: readonly ResourceId[], onlyOn?: NodeName): Finding[] {
   const operations = operationReports(model);
   const isNew = ({ node, reason }: Report) => !operations.some((each) => each.node === node && each.reason === reason);
@@ -51,7 +54,10 @@ export function listFindings(model: StatusModel, ids: readonly ResourceId[], onl
   return merge(reports.filter(({ resource }) => resource === WHOLE_NODE || ids.includes(resource)));
 }
 
-/** The newest failure of these instances with the program's own error, and the next step. Undefined if none has failed. */
+/**
+ * Returns the newest failure of these instances with the program's own error, and the next step. Undefined if none has
+ * failed.
+ */
 export function failureAdvice(model: StatusModel, instances: readonly ResourceId[]): string | undefined {
   const ids = instances.map(primitiveId);
   const failure = listFailures(model).find(({ resource }) => ids.includes(resource));

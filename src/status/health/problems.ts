@@ -217,7 +217,10 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
   ];
 }
 
-/** Validation refuses these checks, but a state directory of an earlier build can have them. */
+/**
+ * Returns a problem for each check of a set-up that lacks the parameter `strict`. Validation refuses these checks, but
+ * a state directory of an earlier build can have them.
+ */
 function incompleteChecks({ state }: StatusModel): HealthProblem[] {
   const { configuration } = state.revision;
   return listSetups(configuration)
@@ -228,7 +231,7 @@ function incompleteChecks({ state }: StatusModel): HealthProblem[] {
     });
 }
 
-/** A node that is to load its quorate.yaml reports what that waits for. */
+/** Returns whether this node has already reported that it waits for `name` before it loads its quorate.yaml. */
 function isAwaitedByFile(name: NodeName, { state }: StatusModel): boolean {
   const hasReport = state.mismatches?.some(({ node, setting }) => node === state.self && setting === "file");
   return hasReport === true && awaitedNodes(state).includes(name);
@@ -251,7 +254,7 @@ function leftRunningProblems({ view }: StatusModel): HealthProblem[] {
   return resourcesLeftRunning(view).map((each) => nodeProblem(describeLeftRunning(each), each.node, each.isWaiting));
 }
 
-/** The bans have the same resource and kind. */
+/** Returns one problem for these bans, which must have the same resource and kind. */
 function describeBans(model: StatusModel, bans: readonly FailureBan[]): HealthProblem {
   const { resource, isConflict } = at(bans, 0);
   const nodes = bans.map((ban) => ban.node).join(" ");
@@ -267,7 +270,7 @@ function describeBans(model: StatusModel, bans: readonly FailureBan[]): HealthPr
       );
 }
 
-/** The primitives that these problems report as failed or stopped. */
+/** Returns the primitives that these problems report as failed or stopped. */
 function reportedPrimitives({ view }: StatusModel, problems: readonly HealthProblem[]): Set<ResourceId> {
   const resources = problems.flatMap(({ subject, topic }) =>
     subject?.kind === "resource" && topic !== "checks"
@@ -346,7 +349,10 @@ function readinessWarning(problem: NodeReadinessProblem): HealthProblem {
   return service === WHOLE_NODE ? warning : repeatable(warning, service, ["readiness", node, state]);
 }
 
-/** A site is passive only while another one is active. That is known only for an automatic ticket. */
+/**
+ * Returns a critical problem for each missing ticket that no site is known to hold. A site is passive only while
+ * another one is active. That is known only for an automatic ticket.
+ */
 function vacantTickets({ state }: StatusModel): HealthProblem[] {
   return missingTickets(state)
     .filter(({ granted, arbitration }) => !granted && arbitration && arbitration.holder === undefined)
@@ -359,14 +365,17 @@ function ticketProblems({ state, now }: StatusModel): HealthProblem[] {
   );
 }
 
-/** An expired certificate is critical, because clients refuse it. */
+/**
+ * Returns the problems of managed files, with their remedies. An expired certificate is critical, because clients
+ * refuse it.
+ */
 function managedFileProblems({ state, now }: StatusModel): HealthProblem[] {
   return fileProblems(state, now).map(({ kind, node, text, remedy }) =>
     advise(node === undefined ? { critical: kind === "expired", text } : nodeProblem(text, node), remedy),
   );
 }
 
-/** A constraint with an expiry time needs no warning. */
+/** Returns whether the constraint never expires. A constraint with an expiry time needs no warning. */
 function isPermanent(constraint: LocationConstraint): boolean {
   return expiryTime(constraint) === undefined;
 }

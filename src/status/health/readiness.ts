@@ -22,7 +22,7 @@ export function readinessProblems(view: ClusterView): NodeReadinessProblem[] {
   });
 }
 
-/** For example `lb2 cannot take over web: eth1 has no carrier (vip)`. */
+/** Returns the problem as one line, such as `lb2 cannot take over web: eth1 has no carrier (vip)`. */
 export function describeReadinessProblem({ node, resource, service, state, reason }: NodeReadinessProblem): string {
   if (resource === WHOLE_NODE) return `${node}: ${reason}`;
   if (state === "warning") return `${resource} on ${node}: ${reason}`;

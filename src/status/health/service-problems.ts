@@ -137,7 +137,10 @@ function stoppedResources(
   });
 }
 
-/** A clone counts as stopped only if none of its instances is active. */
+/**
+ * Returns the instances of a resource that should run but do not. A clone counts as stopped only if none of its
+ * instances is active.
+ */
 function missingInstances(resource: ResourceView, passive: ReadonlySet<string>): readonly InstanceView[] {
   const isMissing = ({ on, disabled, historyId }: InstanceView) =>
     on.length === 0 && !disabled && !passive.has(primitiveId(historyId));
@@ -156,7 +159,10 @@ function problemsOf<Kind extends ClusterFault["kind"]>(
   return groups.map((faults) => describe(at(faults, 0), faults.map(({ node }) => node).join(" ")));
 }
 
-/** `noticed` are the faults that clients notice. */
+/**
+ * Returns a problem for each backend that has no server up, or only backup servers. It is critical if it is among
+ * `noticed`, the faults that clients notice.
+ */
 function backendProblems(model: StatusModel, noticed: readonly Fault[]): HealthProblem[] {
   const list = (kind: "empty-backend" | "backup-only", label: string) =>
     problemsOf(model, kind, backendId, (fault, nodes) => {
@@ -183,7 +189,10 @@ function serverProblems({ view }: StatusModel): HealthProblem[] {
   );
 }
 
-/** The failed probe of an essential service is reported as its outage. */
+/**
+ * Returns a problem for each optional service whose address probe fails. The failed probe of an essential service is
+ * reported as its outage.
+ */
 function optionalProbeProblems({ view }: StatusModel, services: Assessment): HealthProblem[] {
   return services.flatMap(({ id, kind, state, cause, faults: [first] }) =>
     kind === "optional" && first?.kind === "address-probe"

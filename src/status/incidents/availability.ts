@@ -67,7 +67,7 @@ export function findOutages(entries: readonly JournalEntry[]): ServiceRecord {
   return { outages: outages.sort((a, b) => a.start - b.start), since };
 }
 
-/** The reports of each service, sorted by the start of their periods. */
+/** Returns the reports of each service, sorted by the start of their periods. */
 function reportsByService(entries: readonly JournalEntry[]): Map<ResourceId, Report[]> {
   const reports = new Map<string, Report>();
   const previous = new Map<NodeName, Report[]>();
@@ -102,13 +102,16 @@ function findGaps(reports: readonly Report[], absences: readonly Absence[]): Out
   return gaps;
 }
 
-/** Whether a migration has carried the clients from one period to the `next`, so that no request has failed. */
+/** Returns whether a migration has carried the clients from one period to the `next`, so that no request has failed. */
 function isSeamless({ time, cause }: End, next: Report): boolean {
   const hasMigrated = cause.kind === "reported" && cause.reason === "migrated" && next.wasMigrated === true;
   return hasMigrated && next.since - time <= MAX_MIGRATION_PAUSE_MS;
 }
 
-/** The time is Infinity while the period lasts. `later` are the periods that began after it, on any node. */
+/**
+ * Returns when and why a period of service ended. The time is Infinity while the period lasts. `later` are the periods
+ * that began after it, on any node.
+ */
 function findEnd(report: Report, later: readonly Report[], absences: readonly Absence[]): End {
   const { node, end, reportedAt, droppedAt, isLeased } = report;
   if (end) return reportedEnd(node, end, absences);
@@ -133,7 +136,10 @@ function findEnd(report: Report, later: readonly Report[], absences: readonly Ab
   return lost(isLeased && !wait.event.announced ? absence.time : Math.min(nextStart, wait.time + wait.event.forMs));
 }
 
-/** A node that is cut off ends its service a token later than its clients lose it. */
+/**
+ * Returns the end that a node has reported, or the time of its loss if it was cut off at about that time. A node that
+ * is cut off ends its service a token later than its clients lose it.
+ */
 function reportedEnd(node: NodeName, { time, ...end }: ServingEnd, absences: readonly Absence[]): End {
   for (const { event, time: viewTime } of absences) {
     if (event.kind !== "view" || !event.lost.includes(node)) continue;
@@ -144,7 +150,10 @@ function reportedEnd(node: NodeName, { time, ...end }: ServingEnd, absences: rea
   return { time, cause: { kind: "reported", ...end } };
 }
 
-/** A token has five heartbeats, and a node fails halfway between two of them on average. */
+/**
+ * Returns the estimated time at which a node failed, given that of the view which excluded it. A token has five
+ * heartbeats, and a node fails halfway between two of them on average.
+ */
 function faultTime(viewTime: number, silentMs = 0): number {
   return viewTime - 0.9 * silentMs;
 }

@@ -183,7 +183,9 @@ class Grouping {
     return group;
   }
 
-  /** The incident of the check that a transition recovers from. It stays open while it keeps a resource stopped. */
+  /**
+   * Returns the incident of the check that a transition recovers from. It stays open while it keeps a resource stopped.
+   */
   #groupOfFault({ time }: JournalEntry, { summary }: EventOf<"decided">): EntryGroup | undefined {
     let found: EntryGroup | undefined;
     for (const { fault, from, change, subject } of summary) {
@@ -196,7 +198,10 @@ class Grouping {
     return found;
   }
 
-  /** The move back to a node whose check passes again is a planned change, unless the check is flapping. */
+  /**
+   * Returns the incident for a transition that follows a passed check, and begins one if none is related. The move back
+   * to a node whose check passes again is a planned change, unless the check is flapping.
+   */
   #afterPassedCheck(entry: JournalEntry, event: EventOf<"decided">, passed: JournalEntry): EntryGroup {
     const failure = this.#groupOfCause(entry);
     const isFlapping = failure && isUnstable(failure, entry.time) && failuresIn(failure).length > 1;
@@ -208,7 +213,10 @@ class Grouping {
     return group;
   }
 
-  /** An attribute update is a cause of its own, unless the transition continues the work of another incident. */
+  /**
+   * Returns the incident that a transition continues, or undefined. An attribute update is a cause of its own, unless
+   * the transition continues the work of another incident.
+   */
   #relatedGroup(entry: JournalEntry, event: EventOf<"decided">, followsAttribute: boolean): EntryGroup | undefined {
     const { leasesExpiredAt } = event;
     if (leasesExpiredAt !== undefined && entry.time - leasesExpiredAt <= FOLLOW_UP_MS && this.#lastLoss)
@@ -218,7 +226,7 @@ class Grouping {
     return this.#waitingIncident(event) ?? [this.#active, this.#viewGroup].find(continues);
   }
 
-  /** The incident that has left one of the transition's nodes or resources in need of recovery. */
+  /** Returns the incident that has left one of the transition's nodes or resources in need of recovery. */
   #waitingIncident({ summary }: EventOf<"decided">): EntryGroup | undefined {
     for (const { change, subject, from } of summary) {
       const group =
@@ -266,7 +274,10 @@ class Grouping {
     return group && isUnstable(group, time) ? group : undefined;
   }
 
-  /** With a cleanup, the administrator declares the resource repaired, or all resources. */
+  /**
+   * Marks the failures of a resource, or of all resources, as no longer recurring. With a cleanup, the administrator
+   * declares them repaired.
+   */
   #closeFailures(resource: string | undefined): void {
     for (const [id, group] of this.#failures) if ((resource ?? id) === id) delete group.unstableAt;
   }
@@ -312,7 +323,7 @@ export function isFailureGroup({ kind }: EntryGroup): boolean {
   return kind === "resource-failure" || kind === "check-failure";
 }
 
-/** The failures of the resource or check with which the incident began. */
+/** Returns the failures of the resource or check with which the incident began. */
 export function failuresIn({ first, entries }: EntryGroup): EventOf<"operation" | "check">[] {
   const [subject] = subjectsOf(first.event);
   return entries
@@ -321,7 +332,7 @@ export function failuresIn({ first, entries }: EntryGroup): EventOf<"operation" 
     .filter((event) => (event.kind === "check" ? !event.isPassing : isFailedOperation(event)));
 }
 
-/** Equal for the failures of one check, and for those of one resource with the same result. */
+/** Returns a key that is equal for the failures of one check, and for those of one resource with the same result. */
 function symptomOf(event: EventOf<"operation" | "check">): string {
   if (event.kind === "check") return `check ${event.check}`;
   return `operation ${primitiveId(event.resource)} ${event.outcome} ${event.rc}`;
@@ -333,17 +344,20 @@ function subjectsOf(event: JournalEvent): readonly string[] {
   return event.kind === "check" ? [event.check] : [];
 }
 
-/** The journal does not record the dispatch of monitors and notifications. */
+/** Returns whether the journal records the dispatch of the action. It does not for monitors and notifications. */
 export function hasDispatchEntry({ operation }: DispatchedAction): boolean {
   return operation !== "monitor" && operation !== "notify";
 }
 
-/** The result of an anonymous clone's instance has no instance number. */
+/**
+ * Returns a key of the action's primitive and node, which matches it with its result. The result of an anonymous
+ * clone's instance has no instance number.
+ */
 export function actionTarget({ resource, node }: DispatchedAction): string {
   return `${primitiveId(resource)} ${node}`;
 }
 
-/** Whether the group's last transition was aborted, and concerned a resource of the `next` one. */
+/** Returns whether the group's last transition was aborted, and concerned a resource of the `next` one. */
 function wasCutShort({ entries }: EntryGroup, next: EventOf<"decided">): boolean {
   const events = entries.map(({ event }) => event);
   const last = events.findLast((event) => event.kind === "decided");

@@ -69,7 +69,7 @@ function repeatsSuccessfully(event: JournalEvent, { resource, operation, node }:
   return primitiveId(event.resource) === primitiveId(resource) && (event.node === node || operation === "promote");
 }
 
-/** Whether the resource runs again, on `node` if that is given, or its service is no longer meant to run. */
+/** Returns whether the resource runs again, on `node` if that is given, or its service is no longer meant to run. */
 function endsResourceFailure(event: JournalEvent, resource: string, node?: NodeName): boolean {
   const id = primitiveId(resource);
   if (event.kind === "serving")

@@ -48,12 +48,18 @@ function lacksServers({ cause }: Outage): boolean {
   return cause.kind === "reported" && cause.reason === "no-server";
 }
 
-/** The loss of a proxy's servers has no entry of its own, so the move that follows it looks like this. */
+/**
+ * Returns whether the incident is a planned change that began with a transition or an attribute update. The loss of a
+ * proxy's servers has no entry of its own, so the move that follows it looks like this.
+ */
 function isUnexplainedChange({ kind, first }: EntryGroup): boolean {
   return kind === "planned-change" && (first.event.kind === "decided" || isAttributeUpdate(first));
 }
 
-/** Names a move for the outage that caused it, if a proxy had lost its servers. */
+/**
+ * Returns the incident as an outage if a proxy had lost its servers, and otherwise unchanged. A move is thus named for
+ * its cause.
+ */
 export function withBackendCause(incident: Incident, outages: readonly Outage[]): Incident {
   const causes = outages.filter(lacksServers);
   const [first] = causes;
@@ -112,7 +118,10 @@ export function withOutages(incident: Incident, outages: readonly Outage[]): Inc
   return { ...ended, outcome, durationMs: Math.max(incident.time + durationMs, end) - time };
 }
 
-/** Outages form one incident if they have the same cause, and begin together or before the service is stable again. */
+/**
+ * Returns the incidents for these outages. Outages form one incident if they have the same cause, and begin together or
+ * before the service is stable again.
+ */
 export function outageIncidents(outages: readonly Outage[]): Incident[] {
   const batches: Outage[][] = [];
   for (const outage of outages) {

@@ -2,7 +2,10 @@
 import { formatElapsed } from "../../core/model/duration.js";
 import type { Incident } from "./incident.js";
 
-/** For example `recovered, no service for 16.2 s`. `now` is in milliseconds since 1970. */
+/**
+ * Returns the outcome of an incident as text, such as `recovered, no service for 16.2 s`. `now` is in milliseconds
+ * since 1970.
+ */
 export function describeOutcome({ outcome, outage, durationMs, time }: Incident, now: number): string {
   if (outage?.state === "unknown") return `${outcome}, service unknown from here`;
   if (outage) {

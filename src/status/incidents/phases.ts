@@ -66,7 +66,10 @@ function fencingPhases(group: EntryGroup): IncidentPhase[] {
   return [...phases.values()];
 }
 
-/** The wait for the leases counts only if a start followed their expiry without waiting for fencing or quorum. */
+/**
+ * Returns the phase in which the cluster waited for leases to expire, if there was one. The wait for the leases counts
+ * only if a start followed their expiry without waiting for fencing or quorum.
+ */
 function leasePhase(
   { kind, first, entries }: EntryGroup,
   actions: readonly TimedAction[],
@@ -98,7 +101,7 @@ export function timedActions(group: EntryGroup): TimedAction[] {
       const instance = actions[onTarget.find(isAnswered) ?? onTarget[0] ?? -1]?.resource;
       // A later transition can dispatch an operation again, or replace it. A replaced one reports no result.
       const last = onTarget.findLast(isAnswered) ?? Number.POSITIVE_INFINITY;
-      // Each transition numbers the instances of an anonymous clone anew, and their results have no number.
+      // Each transition renumbers the instances of an anonymous clone, and their results have no number.
       const isAnonymous = primitiveId(event.resource) === event.resource;
       const ended = onTarget.filter(
         (index) => index <= last && (isAnonymous || at(actions, index).resource === instance),
@@ -114,7 +117,7 @@ export function timedActions(group: EntryGroup): TimedAction[] {
   return actions;
 }
 
-/** The timing of an action without a result. It cannot be running once its view has ended. */
+/** Returns the timing of an action without a result. It cannot be running once its view has ended. */
 function unfinished(entry: JournalEntry, { entries, supersededAt }: EntryGroup): Timing {
   const later = entries.slice(entries.indexOf(entry)).find(({ id }) => !sameViewId(id.view, entry.id.view));
   const end = later?.time ?? supersededAt;

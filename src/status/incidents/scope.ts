@@ -14,8 +14,8 @@ export interface IncidentScope {
 }
 
 /**
- * Whether the incident involves a resource or a file of the service, the node that was providing it, or the cluster's
- * ability to run anything.
+ * Returns whether the incident involves a resource or a file of the service, the node that was providing it, or the
+ * cluster's ability to run anything.
  */
 export function isInScope(group: EntryGroup, scope: IncidentScope, journal: readonly JournalEntry[]): boolean {
   if (group.kind === "quorum-loss") return true;

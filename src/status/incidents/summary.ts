@@ -88,7 +88,10 @@ function describeFailure(event: EventOf<"operation">): string {
   return `${event.resource} ${operationName(event)} failed on ${event.node} (${failureReason(event)})`;
 }
 
-/** For example `app failed 44 times on lb1, lb2 (not running)`, with the reasons of the first and the last failure. */
+/**
+ * Returns a summary such as `app failed 44 times on lb1, lb2 (not running)`, with the reasons of the first and the last
+ * failure.
+ */
 function describeFailures(failures: readonly EventOf<"operation" | "check">[]): string {
   const first = at(failures, 0);
   const nodes = [...new Set(failures.map(({ node }) => node))];
@@ -105,7 +108,10 @@ function failureReason(event: EventOf<"operation" | "check">): string {
   return event.exitReason || (event.outcome === "timed-out" ? "timed out" : describeExitCode(event.rc));
 }
 
-/** A resource may fail while the cluster handles something else. Monitors have no phase that would show it. */
+/**
+ * Returns a description of the first failed monitor in an incident that has another cause, or nothing. A resource may
+ * fail while the cluster handles something else. Monitors have no phase that would show it.
+ */
 function describeFailedMonitor(group: EntryGroup): string[] {
   if (isFailureGroup(group)) return [];
   return group.entries
@@ -115,7 +121,10 @@ function describeFailedMonitor(group: EntryGroup): string[] {
     .map(describeFailure);
 }
 
-/** The action that decides each resource's fate: its last one, except for the stop that ends a move or a failure. */
+/**
+ * Returns the action that decides each resource's fate: its last one, except for the stop that ends a move or a
+ * failure.
+ */
 function finalActions(actions: readonly TimedAction[]): TimedAction[] {
   const final = new Map<string, TimedAction>();
   for (const action of actions) {
@@ -127,7 +136,7 @@ function finalActions(actions: readonly TimedAction[]): TimedAction[] {
   return [...final.values()];
 }
 
-/** For example `vip started on lb1` and `proxy started on lb1, lb2`. */
+/** Returns phrases that summarize the actions, such as `vip started on lb1` and `proxy started on lb1, lb2`. */
 function describeActions(actions: readonly TimedAction[]): string[] {
   const byResource = groupValues(
     actions.map(({ resource, operation, node, state }) => {
@@ -150,7 +159,7 @@ function groupValues(pairs: readonly (readonly [string, string])[]): Map<string,
   return groups;
 }
 
-/** The last attempt to fence each node. */
+/** Returns the last attempt to fence each node. */
 function finalFencing(phases: readonly IncidentPhase[]): IncidentPhase[] {
   return [...new Map(phases.filter(({ kind }) => kind === "fencing").map((phase) => [phase.label, phase])).values()];
 }
@@ -182,7 +191,7 @@ function describeEnd(group: EntryGroup): string[] {
   return hasExited && kind !== "fault" ? ["daemon exited"] : [];
 }
 
-/** The latest event of each check on each node. A failure on a node that has left counts as stopped. */
+/** Returns the latest event of each check on each node. A failure on a node that has left counts as stopped. */
 function latestChecks({ entries, members }: EntryGroup): EventOf<"check">[] {
   const results = entries.flatMap(({ event }) => (event.kind === "check" ? event : []));
   return [...new Map(results.map((each) => [`${each.check} ${each.node}`, each])).values()].map((each) =>

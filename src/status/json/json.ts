@@ -43,7 +43,10 @@ export function statusJson(model: StatusModel): StatusJson {
   return buildStatus(model, assessmentOf(model), stopExplainer(model));
 }
 
-/** The losses that need a simulation are `unknown`, and the advice is general. */
+/**
+ * Returns the JSON status without running the scheduler. The losses that need a simulation are `unknown`, and the
+ * advice is general.
+ */
 export function statusJsonWithoutScheduler(model: StatusModel): StatusJson {
   return buildStatus(model, assessServices(model.state, model.view, { maxSize: 0 }), undefined);
 }
@@ -111,7 +114,7 @@ function summaryJson({ state, view }: StatusModel) {
   };
 }
 
-/** `reconfiguring` is true during a change of nodes or votes. */
+/** Returns the quorum part of the JSON status. `reconfiguring` is true during a change of nodes or votes. */
 function quorumJson(state: ClusterState) {
   const { membership, revision, quorate, quorumNote: note } = state;
   const options = quorumValues(membership.quorum);

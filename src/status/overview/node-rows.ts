@@ -34,7 +34,7 @@ export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]):
   });
 }
 
-/** The service addresses that the node answers for. */
+/** Returns the service addresses that the node answers for. */
 export function addressesHeldBy(node: string, resources: readonly ResourceRow[]): string[] {
   return resources.flatMap(({ address, servingOn }) => (address && servingOn.includes(node) ? address.split(" ") : []));
 }

@@ -23,7 +23,10 @@ import { buildVerdict, stopExplainer } from "./verdict.js";
 
 export type * from "./schema.js";
 
-/** The first call for a cluster state runs the scheduler. */
+/**
+ * Returns the overview of a cluster: its verdict, and the rows of its tables. The first call for a cluster state runs
+ * the scheduler.
+ */
 export function buildOverview(model: StatusModel): Overview {
   const { state, now } = model;
   const services = assessmentOf(model);

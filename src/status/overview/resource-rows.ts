@@ -94,7 +94,10 @@ function stateOf(
   return { text: `${text} (${[...flags].join(", ")})`, tone: tone === "good" || flagTone === "bad" ? flagTone : tone };
 }
 
-/** A resource that only lacks a ticket is in its intended state. Without quorum, it may run in another partition. */
+/**
+ * Returns the label of a resource's state, adjusted for tickets and quorum. A resource that only lacks a ticket is in
+ * its intended state. Without quorum, it may run in another partition.
+ */
 function passiveState(id: string, { lacks, ...state }: PlainState, model: StatusModel): Label {
   const { stopped, unpromoted } = passiveResources(model.state, model.now);
   const isPassive = (lacks === "start" && stopped.has(id)) || (lacks === "promotion" && unpromoted.has(id));
@@ -125,7 +128,10 @@ function plainState(instances: readonly InstanceView[], settings: PrimitiveSetti
 
 const STATE_CHANGES = ["start", "stop", "promote", "demote", "migrate_from"];
 
-/** Uses the latest state change on the active nodes or, for a stopped resource, on any node. */
+/**
+ * Returns the time of the latest state change on the active nodes or, for a stopped resource, on any node. Empty if
+ * none is recorded.
+ */
 function sinceOf(instances: readonly InstanceView[], { state }: StatusModel): Pick<ResourceRow, "since"> {
   const isStopped = instances.every(({ on }) => on.length === 0);
   const times = instances.flatMap(({ historyId, on }) => {
@@ -158,7 +164,10 @@ function lastFailureOf(instances: readonly InstanceView[], model: StatusModel): 
   return { lastFailure: { time: record.lastRcChange, node, text } };
 }
 
-/** What the loss of its node does to the services that need the primitive. A replica only needs another replica. */
+/**
+ * Returns whether a standby is ready for the services that need the primitive, as a label. Undefined if there is no
+ * prediction for the loss of their nodes. A replica only needs another replica.
+ */
 function standbyOf(id: string, serving: readonly string[], services: Assessment): Standby | undefined {
   const own = services.filter(({ parts }) => parts.some((part) => part.id === id));
   const mustBePromoted = own.some(({ parts }) => parts.some((part) => part.id === id && part.mustBePromoted));
@@ -174,7 +183,7 @@ function standbyOf(id: string, serving: readonly string[], services: Assessment)
 
 const SEVERITY: readonly Tone[] = ["bad", "warning", "quiet", "good"];
 
-/** A group has the state of its worst member. */
+/** Returns the row of a group, given those of its members. A group has the state of its worst member. */
 function groupRow(id: string, members: readonly ResourceRow[]): ResourceRow {
   const worst = members.reduce((a, b) => (SEVERITY.indexOf(b.state.tone) < SEVERITY.indexOf(a.state.tone) ? b : a));
   const union = (lists: readonly (readonly string[])[]) => sortedNames([...new Set(lists.flat())]);

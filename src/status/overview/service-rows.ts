@@ -80,7 +80,7 @@ function stateOf(services: Assessment, unprobed: readonly string[]): Label {
   return { text: state, tone: TONES[state] ?? "warning" };
 }
 
-/** The worst outcome of losing a node that serves clients. */
+/** Returns the worst outcome of losing a node that serves clients. */
 function failoverOf(services: Assessment): Label | undefined {
   const serving = services.flatMap(({ nodes }) => nodes);
   const losses = services.flatMap(({ nodes, losses }) => losses.filter(({ node }) => nodes.includes(node)));
@@ -105,7 +105,10 @@ function failoverOf(services: Assessment): Label | undefined {
   }
 }
 
-/** For example `192.0.2.10 +2`, which fits into a column. Empty without an address. */
+/**
+ * Returns the first address and the number of others, such as `192.0.2.10 +2`, which fits into a column. Empty without
+ * an address.
+ */
 export function abbreviateAddresses({ addresses: [first = "", ...others] }: ServiceRow): string {
   return others.length > 0 ? `${first} +${others.length}` : first;
 }

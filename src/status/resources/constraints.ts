@@ -27,7 +27,10 @@ function locationConstraints({ state }: StatusModel): LocationConstraint[] {
   );
 }
 
-/** A constraint with rules, a pattern or sets has one entry for each resource and node that it now bans. */
+/**
+ * Returns the location constraints with a negative score. A constraint with rules, a pattern or sets has one entry for
+ * each resource and node that it now bans.
+ */
 export function negativeConstraints(model: StatusModel): LocationConstraint[] {
   return [...locationConstraints(model), ...ruleLocations(model)].filter(({ score }) => score < 0);
 }

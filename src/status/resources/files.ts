@@ -35,14 +35,17 @@ export function fileRows({ revision: { files = NO_FILES }, status, membership }:
   });
 }
 
-/** `now` is in milliseconds since 1970. Files that are being rolled out are in flux, and have no problems. */
+/**
+ * Returns the problems of the managed files, such as expiring certificates and outdated copies. `now` is in
+ * milliseconds since 1970. Files that are being rolled out are in flux, and have no problems.
+ */
 export function fileProblems(state: ClusterState, now: number): FileProblem[] {
   const changing = state.revision.files?.rollout?.files.map(({ path }) => path) ?? [];
   const rows = fileRows(state).filter(({ path }) => !changing.includes(path));
   return rows.flatMap((row) => [...expiryProblems(row, now), ...orphanProblems(row, state), ...nodeProblems(row)]);
 }
 
-/** For example `installing on lb2`. Undefined if the rollout has finished. */
+/** Returns the current step of a rollout, such as `installing on lb2`. Undefined if the rollout has finished. */
 export function describeRolloutStep(
   { revision: { files = NO_FILES }, status }: ClusterState,
   id: string,
@@ -54,7 +57,7 @@ export function describeRolloutStep(
   return progress.nodes.length > 0 ? `${step} on ${progress.nodes.join(" ")}` : step;
 }
 
-/** The day in UTC, as certificates state it. */
+/** Returns the day in UTC, as certificates state it. */
 export function formatExpiry(expires: number): string {
   return new Date(expires).toISOString().slice(0, 10);
 }
@@ -66,7 +69,10 @@ function expiryProblems({ path, expires }: FileRow, now: number): FileProblem[] 
   return [{ kind, path, text: `certificate ${path} ${verb} on ${formatExpiry(expires)}`, remedy }];
 }
 
-/** Rollouts of such a file are refused, which should be known before a certificate is due. */
+/**
+ * Returns a problem for each resource that the file is registered for, but that no longer exists. Rollouts of such a
+ * file are refused, which should be known before a certificate is due.
+ */
 function orphanProblems({ path, resources }: FileRow, { revision }: ClusterState): FileProblem[] {
   const primitives = revision.configuration.resources.flatMap(primitivesOf);
   const missing = resources.filter((id) => !primitives.some((each) => each.id === id));

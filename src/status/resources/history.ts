@@ -49,7 +49,7 @@ export function nodeHistory(name: NodeName, model: BaseStatusModel, options: Dis
     }));
 }
 
-/** Leaves out probes that found the resource stopped. */
+/** Returns a node's finished operations, by resource. Leaves out probes that found the resource stopped. */
 function recordsByResource(node: NodeName, { state }: BaseStatusModel): Map<string, OperationRecord[]> {
   const records = finishedRecords(state?.status.nodes[node]?.operations ?? {});
   const shown = records.filter((record) => !isProbe(record) || record.rc !== OcfRc.notRunning);
@@ -109,7 +109,10 @@ export function retriedFailures({ state, now }: StatusModel, node: NodeName): Op
     .filter((failure) => !hasFailedAgain(failure));
 }
 
-/** The resource runs again, or is disabled, and the failure does not keep it off the node. */
+/**
+ * Returns whether a failure is over: the resource runs again, or is disabled, and the failure does not keep it off the
+ * node.
+ */
 function isResolved({ node, record }: FailedAction, model: StatusModel): boolean {
   const instances = model.view.resources
     .flatMap(instanceViews)
@@ -124,7 +127,10 @@ function isResolved({ node, record }: FailedAction, model: StatusModel): boolean
   );
 }
 
-/** A missing precondition needs no cleanup, so its failures are shown only while the same problem lasts. */
+/**
+ * Returns whether the readiness problem that the node had at the time of the operation still prevents a start. A
+ * missing precondition needs no cleanup, so its failures are shown only while the same problem lasts.
+ */
 function isStillUnready({ resource, lastRcChange }: OperationRecord, conditions: NodeConditions | undefined): boolean {
   const problem = readinessProblem(conditions, primitiveId(resource));
   return preventsStart(problem) && problem.since * 1000 <= lastRcChange;
@@ -142,7 +148,7 @@ export interface FailureBan {
   readonly isConflict: boolean;
 }
 
-/** The bans that fail counts and hard errors cause: at most one per resource and node, sorted by node. */
+/** Returns the bans that fail counts and hard errors cause: at most one per resource and node, sorted by node. */
 export function failureBans({ state, view }: BaseStatusModel): FailureBan[] {
   const { nodes, instances } = view.observation;
   const banned = instances.filter(({ bans }) => bans.length > 0);

@@ -6,7 +6,10 @@ import { primitivesIn, type ResourceSettings } from "../../core/scheduler/resolv
 import type { StatusModel } from "../model.js";
 import { groupRepetitions, likewise } from "../repetitions.js";
 
-/** With `ids`, covers only these primitives. Maintenance of the whole cluster is a problem of its own (health.ts). */
+/**
+ * Returns notes on the resources that are unmanaged or in maintenance. With `ids`, covers only these primitives.
+ * Maintenance of the whole cluster is a problem of its own (health/problems.ts).
+ */
 export function maintenanceNotes({ view: { settings } }: StatusModel, ids?: readonly ResourceId[]): string[] {
   if (settings.options["maintenance-mode"]) return [];
   const resources = settings.resources.flatMap((root): readonly ResourceSettings[] => {

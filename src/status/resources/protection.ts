@@ -10,7 +10,7 @@ export interface LeftRunning {
   readonly isWaiting: boolean;
 }
 
-/** The nodes that shut down with active resources. */
+/** Returns the nodes that shut down with active resources. */
 export function resourcesLeftRunning({ input, observation }: ClusterView): LeftRunning[] {
   return observation.nodes.flatMap(({ index, name, unclean, maintenance }) => {
     if (unclean || !hasLeftCleanly(input, name)) return [];
@@ -29,7 +29,7 @@ export function describeLeftRunning({ node, resources }: LeftRunning): string {
   );
 }
 
-/** The options with which the cluster assumes a stop that nothing has proven. */
+/** Returns a warning for each option with which the cluster assumes a stop that nothing has proven. */
 export function protectionWarnings({ settings: { options, primitives } }: ClusterView): string[] {
   if (!options["stonith-enabled"] || !primitives.some(({ isExclusive }) => isExclusive)) return [];
   return [

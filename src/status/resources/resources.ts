@@ -20,7 +20,7 @@ function childViews(resource: ResourceView): readonly ResourceView[] {
   return resource.kind === "group" ? resource.members : resource.replicas;
 }
 
-/** A started instance of a promotable clone is displayed as Unpromoted. */
+/** Returns the role to display. A started instance of a promotable clone is displayed as Unpromoted. */
 export function displayRole(role: Role, promotable: boolean): Role {
   return promotable && role === "Started" ? "Unpromoted" : role;
 }

@@ -3,7 +3,7 @@
 import type { CurrentTraffic } from "../../core/protocol/traffic.js";
 import type { ServerRow } from "../overview/schema.js";
 
-/** For example `1,250 req/s, 38 sessions`. Undefined if there are no figures. */
+/** Returns the total traffic as text, such as `1,250 req/s, 38 sessions`. Undefined if there are no figures. */
 export function describeTraffic(traffic: readonly CurrentTraffic[]): string | undefined {
   if (traffic.length === 0) return undefined;
   const total = (field: "rate" | "sessions") => traffic.reduce((sum, { current }) => sum + current[field], 0);
@@ -12,7 +12,10 @@ export function describeTraffic(traffic: readonly CurrentTraffic[]): string | un
   return `${rate} req/s, ${sessions.toLocaleString("en-US")} session${sessions === 1 ? "" : "s"}`;
 }
 
-/** While a server is drained, the count in the status is preferred, because it includes workers from before a reload. */
+/**
+ * Returns the number of sessions of a backend server, or undefined if there are no figures. While a server is drained,
+ * the count in the status is preferred, because it includes workers from before a reload.
+ */
 export function serverSessions(row: ServerRow, traffic: readonly CurrentTraffic[]): number | undefined {
   const counts = traffic
     .filter(({ resource }) => resource === row.resource)

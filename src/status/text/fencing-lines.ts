@@ -7,7 +7,10 @@ import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, styled } from "./lines.js";
 
-/** Unresolved failures get their own section unless the full history is shown. */
+/**
+ * Returns the "Failed Fencing Actions" section. Unresolved failures get their own section unless the full history is
+ * shown.
+ */
 export function failedFencingLines(model: StatusModel, options: DisplayOptions): Line[] {
   if (showsFullHistory(options) || !options.sections.has("fencing-failed")) return [];
   return fencingSection("Failed Fencing Actions:", model, options, ["failed"]);

@@ -34,7 +34,7 @@ export function heading(text: string): Line {
   return line(styled(text, "heading"));
 }
 
-/** A heading with its items, or nothing if there are none. */
+/** Returns a heading with its items, or nothing if there are none. */
 export function section(title: string, items: readonly Line[]): Line[] {
   return items.length > 0 ? [heading(title), ...items] : [];
 }

@@ -37,7 +37,7 @@ export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line
   ];
 }
 
-/** The waits for absent nodes that end by themselves. */
+/** Returns a line for each wait for absent nodes that ends by itself. */
 function describeWaits({ state, view, now }: StatusModel): string[] {
   const { leases, startupWaitUntil = 0, nodes } = state.status;
   const seconds = (until: number) => Math.ceil((until - now) / 1000);
@@ -139,7 +139,7 @@ function byTime(a: FencingRecord, b: FencingRecord): number {
   return a.time - b.time || compareNames(a.id, b.id);
 }
 
-/** The "Node Attributes" section. */
+/** Returns the "Node Attributes" section. */
 export function attributeLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const nodeItems = filterNodes(model, options).flatMap(({ name, online }) => {
     const attributes = online ? userAttributes(name, model) : {};

@@ -50,14 +50,19 @@ export function memberLines(state: ClusterState, parsable = false): string[] {
   ];
 }
 
-/** The Qdevice flags of corosync-quorumtool(8): NR is not registered, A alive, V voting, NMW no "master wins". */
+/**
+ * Returns the Qdevice flags of corosync-quorumtool(8): NR is not registered, A alive, V voting, NMW no "master wins".
+ */
 function witnessFlags({ witness }: ClusterState): string {
   if (!witness) return "NR";
   const isVoting = witness.grantedVotes > 0;
   return `${isVoting || witness.contact === "answers" ? "A" : "NA"},${isVoting ? "V" : "NV"},NMW`;
 }
 
-/** The witness's votes are the total minus the votes of the members. */
+/**
+ * Returns the `Qdevice` row of the list of members, or nothing without a witness. The witness's votes are the total
+ * minus the votes of the members.
+ */
 function witnessLine({ membership, view }: ClusterState, votes: number, qdeviceColumn: string): string[] {
   if (!membership.quorum.witness) return [];
   const voters = votersOf(votingConfig(membership));

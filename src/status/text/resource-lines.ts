@@ -92,7 +92,7 @@ function resourceItem(resource: ResourceView, depth: number, model: BaseStatusMo
   }
 }
 
-/** Whether an action is starting a stopped resource. Pending probes do not count. */
+/** Returns whether an action is starting a stopped resource. Pending probes do not count. */
 function hasPendingAction(resource: ResourceView): boolean {
   return instanceViews(resource).some(({ pending }) => pending !== undefined && pending.task !== "Monitoring");
 }
@@ -145,7 +145,9 @@ function cloneFlags(clone: CloneView): string[] {
   ];
 }
 
-/** Whether a clone instance is healthy and fully active on one node in one role, so that it can share a line. */
+/**
+ * Returns whether a clone instance is healthy and fully active on one node in one role, so that it can share a line.
+ */
 function canShareLine(instance: InstanceView | GroupView, clone: CloneView): boolean {
   const members = instanceViews(instance);
   const [first] = members;
@@ -231,7 +233,10 @@ function instanceLine(instance: InstanceView, depth: number, lineOptions: Instan
   return item(depth, ...prefix, state, ` ${activeOn.node}`, ...flags);
 }
 
-/** Instances of a unique clone are recorded under their numbered id. */
+/**
+ * Returns whether a clone instance belongs to a unique clone. Instances of a unique clone are recorded under their
+ * numbered id.
+ */
 function isUniqueCloneInstance(instance: InstanceView): boolean {
   return instance.historyId === instance.id;
 }

@@ -1,4 +1,4 @@
-/** What `crm status` shows on a terminal: one line for each service, and then the problems. */
+/** The output of `crm status` on a terminal: one line for each service, and then the problems. */
 
 import { isHelper } from "../../core/scheduler/services.js";
 import { listNames } from "../../core/services/faults.js";
@@ -66,7 +66,7 @@ function problemLines({ verdict: { problems, redundancy }, services }: Overview)
   ];
 }
 
-/** Facts that are no problem, but that an administrator must know before acting. */
+/** Returns facts that are no problem, but that an administrator must know before acting. */
 function notes(model: StatusModel, { servers }: Overview): string[] {
   return [
     ...maintenanceNotes(model),

@@ -10,7 +10,10 @@ export function stallLines({ state }: StatusModel): Line[] {
   return state.stalls.map((stall) => item(1, styled(describeStall(stall, ` at ${formatDate(stall.time)}`), "warning")));
 }
 
-/** `timeSuffix`, such as ` at 09:28:33`, is inserted after the duration of the stall. */
+/**
+ * Returns a sentence about a stall of the daemon, with advice. `timeSuffix`, such as ` at 09:28:33`, is inserted after
+ * the duration of the stall.
+ */
 export function describeStall(stall: Omit<StallReport, "time">, timeSuffix = ""): string {
   const { node, lateMs, tokenMs, suggestedTokenMs } = stall;
   const advice = `consider raising the token timeout from ${tokenMs} ms (${timingCommand(suggestedTokenMs)})`;

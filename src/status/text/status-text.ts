@@ -92,14 +92,16 @@ function checkLines(model: StatusModel, options: DisplayOptions): Line[] {
   return section("Health Checks:", items);
 }
 
-/** The section for the connections that continue on an address's previous node. */
+/** Returns the section for the connections that continue on an address's previous node. */
 function drainLines(model: StatusModel, options: DisplayOptions): Line[] {
   const drains = listDrains(model.state).filter(({ node }) => isNodeShown(node, model, options));
   const items = drains.map((drain) => item(1, describeDrain(drain)));
   return section("Draining Connections:", items);
 }
 
-/** The "Managed Files" section of the text status. It appears only during a rollout or if there is a problem. */
+/**
+ * Returns the "Managed Files" section of the text status. It appears only during a rollout or if there is a problem.
+ */
 function fileLines(model: StatusModel, options: DisplayOptions): Line[] {
   const problems = fileProblems(model.state, model.now)
     .filter(({ node }) => node === undefined || isNodeShown(node, model, options))
@@ -115,7 +117,7 @@ function rolloutLines({ state }: StatusModel): Line[] {
 }
 
 /**
- * The "Protection" section of the text status: what keeps each resource from running twice when a node is lost.
+ * Returns the "Protection" section of the text status: what keeps each resource from running twice when a node is lost.
  *
  * Resources with the same protection share a line.
  */
@@ -140,7 +142,7 @@ function addressProbeLines(model: StatusModel, options: DisplayOptions): Line[] 
   return section("Failed Address Probes:", items);
 }
 
-/** The "Readiness Problems" section of the text status. */
+/** Returns the "Readiness Problems" section of the text status. */
 function readinessLines(model: StatusModel, options: DisplayOptions): Line[] {
   const problems = readinessProblems(model.view).filter(
     ({ node, resource }) =>
@@ -153,7 +155,7 @@ function readinessLines(model: StatusModel, options: DisplayOptions): Line[] {
   return section("Readiness Problems:", items);
 }
 
-/** The sections for negative location constraints and for constraints created by `move` and `ban`. */
+/** Returns the "Negative Location Constraints" section. */
 function banLines(model: StatusModel, options: DisplayOptions): Line[] {
   const items = filterBans(model, options).map((ban) => item(1, banText(ban)));
   return section("Negative Location Constraints:", items);
@@ -163,7 +165,10 @@ function banText({ id, resource, node, role }: LocationConstraint): string {
   return `${id}\tprevents ${resource} from ${role === "Promoted" ? "becoming Promoted" : "running"} on ${node}`;
 }
 
-/** Shown by default, because a forgotten `move` or `ban` looks like a cluster that does not fail over. */
+/**
+ * Returns the "Move and Ban Constraints" section. It is shown by default, because a forgotten `move` or `ban` looks
+ * like a cluster that does not fail over.
+ */
 function cliConstraintLines(model: StatusModel): Line[] {
   const items = activeCliConstraints(model).map((each) => item(1, styled(cliConstraintText(each), "warning")));
   return section("Move and Ban Constraints:", items);
@@ -177,7 +182,9 @@ function cliConstraintText(constraint: LocationConstraint): string {
   return `${resource} is ${score < 0 ? "banned from" : "pinned to"} ${node}${untilText} (${hint})`;
 }
 
-/** The section for tickets. Unlike Pacemaker's, it is shown by default, because it explains stopped resources. */
+/**
+ * Returns the section for tickets. Unlike Pacemaker's, it is shown by default, because it explains stopped resources.
+ */
 export function ticketLines(model: StatusModel, options: DisplayOptions): Line[] {
   const tickets = options.sections.has("tickets") ? ticketViews(model.state) : [];
   return tickets.length > 0 ? [heading("Tickets:"), ...tickets.flatMap((ticket) => ticketItems(ticket, model))] : [];

@@ -95,7 +95,7 @@ function warningLines(model: StatusModel, { followsVerdict }: DisplayOptions): L
   ];
 }
 
-/** The warnings that the verdict has in the same words. */
+/** Returns the warnings that the verdict has in the same words. */
 function problemLines(model: StatusModel): Line[] {
   const { state, view } = model;
   return [

@@ -24,7 +24,7 @@ export function resultXml(
   return printXml(element("pacemaker-result", { "api-version": API_VERSION, request }, children)).trimEnd();
 }
 
-/** The exit code and output of an agent, as part of a result document. */
+/** Returns the exit code and output of an agent, as part of a result document. */
 export function commandXml(code: number, stdout: string, stderr: string): XmlElement {
   const streams = Object.entries({ stdout, stderr }).filter(([, text]) => text !== "");
   const outputs = streams.map(([source, text]) => textElement("output", text, { source }));

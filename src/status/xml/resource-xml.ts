@@ -58,7 +58,9 @@ function instanceXml(instance: InstanceView, { state }: StatusModel, promotable:
   );
 }
 
-/** A pending action, such as `Starting`, is reported in place of the role. */
+/**
+ * Returns the `role` attribute of an instance. A pending action, such as `Starting`, is reported in place of the role.
+ */
 function roleAttribute({ on: [location] }: InstanceView, promotable: boolean): string {
   if (location === undefined) return "Stopped";
   if (location.pending !== undefined && location.pending !== "Monitoring") return location.pending;

@@ -28,7 +28,7 @@ export function statusXml(model: StatusModel, options: DisplayOptions): string {
   return `<?xml version="1.0"?>\n${document}`;
 }
 
-/** The output of `crm_mon --as-xml`: the same sections under the root element of Pacemaker 1.1. */
+/** Returns the output of `crm_mon --as-xml`: the same sections under the root element of Pacemaker 1.1. */
 export function legacyStatusXml(model: StatusModel, options: DisplayOptions): string {
   return printXml(element("crm_mon", { version: model.state.version }, statusElements(model, options))).trimEnd();
 }
@@ -124,7 +124,7 @@ function nodeXml(node: NodeView, { state, view }: StatusModel): XmlElement {
   });
 }
 
-/** The worst of a node's health attributes. A negative score counts as red. */
+/** Returns the worst of a node's health attributes. A negative score counts as red. */
 function healthColor(attributes: Values): string {
   const values = Object.entries(attributes).flatMap(([name, value]) =>
     name.startsWith("#health") ? value.toLowerCase() : [],

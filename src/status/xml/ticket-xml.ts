@@ -4,7 +4,10 @@ import { element, type XmlElement } from "../../formats/xml/element.js";
 import type { TicketView } from "../cluster/tickets.js";
 import { formatDate } from "../text/date.js";
 
-/** Pacemaker 2.1's schema for `crm_mon` does not allow the user-defined attributes. */
+/**
+ * Returns the `<tickets>` element, with user-defined attributes only on request. Pacemaker 2.1's schema for `crm_mon`
+ * does not allow them.
+ */
 export function ticketsXml(tickets: readonly TicketView[], withAttributes = false): XmlElement {
   const children = tickets.map(({ name, granted, standby, lastGranted, attributes }) =>
     element("ticket", {
