@@ -103,7 +103,10 @@ export function enumeration<const T extends string>(
   };
 }
 
-/** An undefined value is omitted from the message, and an absent field is omitted from the decoded object. */
+/**
+ * Returns a codec for an optional value. An undefined value is omitted from the message, and an absent field is omitted
+ * from the decoded object.
+ */
 export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
   return {
     toWire: (value) => (value === undefined ? undefined : codec.toWire(value)),
@@ -118,7 +121,10 @@ export function list<T>(codec: Codec<T>): Codec<readonly T[]> {
   };
 }
 
-/** An optional list or dictionary. A wrapper message with the field `items` distinguishes absent from empty. */
+/**
+ * Returns a codec for an optional list or dictionary. A wrapper message with the field `items` distinguishes absent
+ * from empty.
+ */
 export function optionalItems<T>(codec: Codec<T>): Codec<T | undefined> {
   return optional({
     toWire: (items) => ({ items: codec.toWire(items) }),
@@ -131,7 +137,7 @@ export function lazy<T>(getCodec: () => Codec<T>): Codec<T> {
   return { toWire: (value) => getCodec().toWire(value), fromWire: (wire) => getCodec().fromWire(wire) };
 }
 
-/** An object with arbitrary keys, encoded as a list of name-value entries in insertion order. */
+/** Returns a codec for an object with arbitrary keys, encoded as a list of name-value entries in insertion order. */
 export function dictionary<T>(codec: Codec<T>): Codec<Readonly<Record<string, T>>> {
   const entries = list(record<{ name: string; value: T }>({ name: text, value: codec }));
   return {
@@ -140,7 +146,7 @@ export function dictionary<T>(codec: Codec<T>): Codec<Readonly<Record<string, T>
   };
 }
 
-/** An object with fixed fields, encoded as a message with fields of the same names. */
+/** Returns a codec for an object with fixed fields, encoded as a message with fields of the same names. */
 export function record<T extends object>(fields: FieldCodecs<T>): Codec<T> {
   // Destructuring an array would create an iterator for each field of each message.
   const codecs = Object.entries(fields).map(([field, codec]) => ({ field, codec: codec as Codec<unknown> }));
@@ -202,7 +208,10 @@ export function strict<T>(codec: Codec<T>): Codec<T> {
   };
 }
 
-/** protobufjs collects fields with unknown numbers in `$unknowns`, and gives absent repeated fields as empty arrays. */
+/**
+ * Throws DecodeError if the message has a field that is not in `fields`. protobufjs collects fields with unknown
+ * numbers in `$unknowns`, and gives absent repeated fields as empty arrays.
+ */
 function rejectUnknownFields(source: WireObject, fields: object): void {
   if (source.$unknowns !== undefined) throw new DecodeError("unknown field");
   for (const field of Object.keys(source)) {
@@ -216,7 +225,10 @@ type VariantCodecs<T extends { kind: string }> = {
   readonly [K in T["kind"]]: FieldCodecs<Omit<Extract<T, { kind: K }>, "kind">>;
 };
 
-/** A union discriminated by `kind`, encoded as a oneof. The kind `write-revision` is the member `writeRevision`. */
+/**
+ * Returns a codec for a union discriminated by `kind`, encoded as a oneof. The kind `write-revision` is the member
+ * `writeRevision`.
+ */
 export function union<T extends { readonly kind: string }>(variants: VariantCodecs<T>): Codec<T> {
   const members = (Object.entries(variants) as [string, FieldCodecs<object>][]).map(([kind, fields]) => {
     return { kind, field: camelCase(kind), codec: record<object>(fields) };
@@ -239,7 +251,7 @@ export function union<T extends { readonly kind: string }>(variants: VariantCode
   };
 }
 
-/** One variant of a union, in a position where no other can occur. Its `kind` is not encoded. */
+/** Returns a codec for one variant of a union, in a position where no other can occur. Its `kind` is not encoded. */
 export function variant<T extends { readonly kind: string }>(
   kind: T["kind"],
   fields: FieldCodecs<Omit<T, "kind">>,
@@ -264,7 +276,10 @@ function decodeField<T>(source: WireObject, field: string, codec: Codec<T>): T {
   }
 }
 
-/** A later assignment to the key `__proto__` would change an object's prototype. */
+/**
+ * Returns the key, or throws DecodeError if it is `__proto__`. A later assignment to that key would change an object's
+ * prototype.
+ */
 function checkKey(key: string): string {
   if (key === "__proto__") throw new DecodeError("__proto__ cannot be a name");
   return key;

@@ -32,7 +32,7 @@ export class FrameReader {
 
   constructor(private limitBytes: number = MAX_FRAME_BYTES) {}
 
-  /** Used to raise the limit once the other side has identified itself. */
+  /** Sets the maximum size of a frame. Callers raise it once the other side has identified itself. */
   setLimit(limitBytes: number): void {
     this.limitBytes = limitBytes;
   }

@@ -24,7 +24,10 @@ export class HistoryFrameEncoder {
     return true;
   }
 
-  /** The ServerFrame that answers request `id`. Concatenating protobuf messages concatenates their repeated fields. */
+  /**
+   * Returns the ServerFrame that answers request `id`. Concatenating protobuf messages concatenates their repeated
+   * fields.
+   */
   finish(id: number): Uint8Array {
     const writer = protobuf.Writer.create().uint32(FRAME_RESPONSE_TAG).fork();
     quorate.ServerResponse.encode({ id }, writer);

@@ -58,7 +58,10 @@ function messageCodec<T>(generated: GeneratedMessage, codec: Codec<T>, maxFields
   };
 }
 
-/** Any exception of the generated decoder, such as for truncated input or invalid UTF-8, means malformed input. */
+/**
+ * Returns the decoded protobuf message, or a `not-protobuf` error. Any exception of the generated decoder, such as for
+ * truncated input or invalid UTF-8, means malformed input.
+ */
 function parse(generated: GeneratedMessage, bytes: Uint8Array, maxFields: number | undefined): Decoded<object> {
   try {
     const reader = protobuf.Reader.create(bytes);

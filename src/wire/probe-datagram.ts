@@ -2,7 +2,10 @@
 const MAGIC = Buffer.from("QP");
 export const PROBE_CONTENT_BYTES = 32;
 
-/** `content` has `PROBE_CONTENT_BYTES`, and identifies the test. */
+/**
+ * Returns the datagram that carries `content` after the magic bytes. `content` has `PROBE_CONTENT_BYTES`, and
+ * identifies the test.
+ */
 export function probeDatagram(content: Uint8Array): Buffer {
   return Buffer.concat([MAGIC, content]);
 }

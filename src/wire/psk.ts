@@ -8,7 +8,8 @@ import type { ConnectionOptions } from "node:tls";
 export const PSK_TLS = { ciphers: "TLS_AES_128_GCM_SHA256", minVersion: "TLSv1.3" } as const;
 
 /**
- * Options for `tls.connect`. `identity` is sent in clear text. Write nothing before the `secureConnect` event.
+ * Returns the options for `tls.connect`. `identity` is sent in clear text. Write nothing before the `secureConnect`
+ * event.
  *
  * TLS lets a server ignore the offered PSK and present a certificate instead. Such a server is always rejected.
  */
@@ -24,7 +25,7 @@ export function pskClient(identity: string, psk: Uint8Array): ConnectionOptions 
   };
 }
 
-/** A public identifier of a random key or token secret: 12 hexadecimal digits. */
+/** Returns a public identifier of a random key or token secret: 12 hexadecimal digits. */
 export function keyId(key: Uint8Array): string {
   return createHash("sha256").update("quorate key id").update(key).digest("hex").slice(0, 12);
 }
@@ -39,7 +40,7 @@ export interface PskIdentity {
   readonly keyId: string;
 }
 
-/** Options for `tls.connect` with the identity `CLUSTER/NAME/KEY-ID`. */
+/** Returns the options for `tls.connect` with the identity `CLUSTER/NAME/KEY-ID`. */
 export function pskClientAs(cluster: string, name: string, psk: Uint8Array): ConnectionOptions {
   return pskClient(`${cluster}/${name}/${keyId(psk)}`, psk);
 }

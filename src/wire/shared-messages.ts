@@ -8,7 +8,7 @@
 import protobuf from "protobufjs/minimal.js";
 import type { GeneratedMessage } from "#messages";
 
-/** The generated code of an enclosing message passes the length of this one. */
+/** Returns the decoded message. The generated code of an enclosing message passes the length of this one. */
 type Decode = (reader: protobuf.Reader | Uint8Array, length?: number) => object;
 
 interface Encoding {
