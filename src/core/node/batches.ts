@@ -41,7 +41,7 @@ export function takeInput(queue: NodeInput[]): NodeInput | undefined {
   return inputs.length > 1 ? { kind: "batch", inputs } : inputs[0];
 }
 
-/** A batch has inputs of one group only. */
+/** Returns the group of inputs with which this one can share a batch, or undefined if it cannot be batched. */
 function groupOf(input: NodeInput): "results" | "removals" | "messages" | undefined {
   if (input.kind === "message") return isAboutResources(input.message) ? "messages" : undefined;
   if (input.kind === "address-removed") return "removals";

@@ -37,7 +37,7 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
   context.emitUntracked({ kind: "heartbeat", to, heartbeat });
 }
 
-/** Heartbeats are acknowledged only in clusters where a watchdog or an address lease depends on it. */
+/** Returns whether heartbeats must be acknowledged, because a watchdog or an address lease depends on it. */
 export function needsHeartbeatAcks(state: NodeState): boolean {
   return watchdogNeedsAcks(state) || usesLeases(state);
 }

@@ -84,8 +84,8 @@ export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<No
 }
 
 /**
- * Fast path for the common heartbeat that changes nothing. Timers need no check before `wakeAt`. The exception is the
- * DC's restart grace, which depends on how long peers have been silent.
+ * Returns whether the step needs no reconciliation, as after the common heartbeat that changes nothing. Timers need no
+ * check before `wakeAt`. The exception is the DC's restart grace, which depends on how long peers have been silent.
  */
 function canSkipReconcile(context: StepContext, before: NodeState): boolean {
   const { state, now } = context;
@@ -118,7 +118,7 @@ function finishStep(context: StepContext, before: NodeState): void {
   untrackedLoopState(context).wakeAt = isDispatchLimitReached(context) ? now.mono : Math.max(deadline, now.mono);
 }
 
-/** Monotonic time at which the host must deliver a `time` input; Infinity if no timer is pending. */
+/** Returns the monotonic time at which the host must deliver a `time` input, or Infinity if no timer is pending. */
 export function nextDeadline(state: NodeState): number {
   return state.wakeAt;
 }

@@ -16,7 +16,7 @@ export function reconcile(context: StepContext): void {
   } while (context.inbox.length > 0);
 }
 
-/** A node at rest skips most hooks, until one of the others changes something. */
+/** Runs the hooks in order. A node at rest skips most hooks, until one of the others changes something. */
 function runHooks(context: StepContext, list: typeof FINISH): void {
   for (const { bit, run } of list) {
     if (isSkipped(context.state, bit)) continue;

@@ -18,7 +18,7 @@ const DEADLINES = hooks("deadline");
 /** A subsystem that fails to announce a wait is late by at most this many token timeouts. */
 const MAX_REST_TOKENS = 10;
 
-/** Whether the input of this step leaves the node at rest. */
+/** Returns whether the input of this step leaves the node at rest. */
 export function mayGoOnResting(context: StepContext, before: NodeState): boolean {
   const { state, now } = context;
   return (
@@ -34,7 +34,7 @@ export function endRest(context: StepContext): void {
   untrackedLoopState(context).rest = undefined;
 }
 
-/** Whether the hooks of the subsystem with this bit need not run. */
+/** Returns whether the hooks of the subsystem with this bit need not run. */
 export function isSkipped({ rest }: NodeState, bit: number): boolean {
   return rest !== undefined && (rest.skipped & bit) !== 0;
 }
@@ -54,7 +54,7 @@ export function planRest(context: StepContext): number {
   return dueAt;
 }
 
-/** `included` has a bit for each subsystem to ask. */
+/** Returns the earliest deadline of the subsystems that have a bit in `included`. */
 function earliestDeadline({ state, now }: StepContext, included: number): number {
   let earliest = Infinity;
   for (const { bit, run } of DEADLINES) if (included & bit) earliest = Math.min(earliest, run(state, now.mono));

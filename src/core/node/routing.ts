@@ -70,7 +70,10 @@ export function handleInput(context: StepContext, input: NodeInput): void {
   routeInput(context, maskSecrets(context.state, input));
 }
 
-/** Agents and validation commands may print a secret, so their messages are masked before any subsystem sees them. */
+/**
+ * Returns the input with secrets masked. Agents and validation commands may print a secret, so their messages are
+ * masked before any subsystem sees them.
+ */
 function maskSecrets(state: NodeState, input: NodeInput): NodeInput {
   switch (input.kind) {
     case "operation-finished":

@@ -111,7 +111,7 @@ export const SHARED_HANDLERS = {
   },
 } as const satisfies Handlers<NodeState>;
 
-/** Ignores heartbeats from nodes that are not in the membership configuration. */
+/** Handles a heartbeat, unless its sender is not in the membership configuration. */
 function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
   if (!trustsKey(context.state) || isRemoved(context.state)) return;
   if (!Object.hasOwn(context.state.nodeIds, input.from) || !receiveOnLink(context, input)) return;
@@ -181,7 +181,10 @@ function handleClientRequest(context: StepContext, input: Extract<NodeInput, { k
   forwardToDc(context, input);
 }
 
-/** Stopping resources must still work: agents set attributes meanwhile, and a failed stop needs a cleanup. */
+/**
+ * Returns whether a node that was removed refuses the request. Stopping resources must still work: agents set
+ * attributes meanwhile, and a failed stop needs a cleanup.
+ */
 function isRefusedAfterRemoval({ kind }: Request): boolean {
   return REQUEST_CLASSES[kind] !== "read" && kind !== "set-status-attributes" && kind !== "cleanup";
 }

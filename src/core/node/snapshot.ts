@@ -17,7 +17,7 @@ import { peerReports } from "./peers/peer-info.js";
 import { witnessStatus } from "./quorum/witness-client.js";
 import type { NodeState } from "./subsystems.js";
 
-/** The reply to `get-state`, which is also sent to clients that watch the cluster. */
+/** Returns the reply to `get-state`, which is also sent to clients that watch the cluster. */
 export function clusterState(state: NodeState): ClusterState {
   const { settings, membership, membershipConfig, dc } = state;
   const view = actingView(membership);

@@ -77,7 +77,7 @@ export type StepContext = Context<NodeState>;
 /** This does not compile if a subsystem reads a slice that none creates. */
 export const subsystems: readonly Subsystem<NodeState>[] = SUBSYSTEMS;
 
-/** The implementations of a hook, in order. `bit` stands for the subsystem in `Rest.skipped`. */
+/** Returns the implementations of a hook, in order. `bit` stands for the subsystem in `Rest.skipped`. */
 export function hooks<Hook extends keyof Subsystem<NodeState>>(
   hook: Hook,
 ): readonly { readonly bit: number; readonly run: NonNullable<Subsystem<NodeState>[Hook]> }[] {

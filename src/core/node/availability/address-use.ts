@@ -47,7 +47,7 @@ export function probeWaitMs({ use }: UseTracker): Millis {
   return use === "probing" ? FIRST_WAIT_MS : WAIT_MS;
 }
 
-/** `now` is monotonic time. */
+/** Returns the tracker updated with the result of one probe of the address. `now` is monotonic time. */
 export function trackUse(previous: UseTracker, input: UseInput, now: number): UseTracker {
   const streak = input.isAnswered ? Math.max(previous.streak, 0) + 1 : Math.min(previous.streak, 0) - 1;
   if (input.isAnswered && input.isAbandoned) return { use: "free", streak: 1, due: now + CONTESTED_PAUSE_MS };
@@ -60,8 +60,9 @@ export function trackUse(previous: UseTracker, input: UseInput, now: number): Us
 }
 
 /**
- * A holder that has lost its gateway offers the address to the peer once. Of two holders, one without a gateway, or
- * that had lost its link, yields first, and then the one with the higher id.
+ * Returns whether this node must give up an address that it holds. A holder that has lost its gateway offers the
+ * address to the peer once. Of two holders, one without a gateway, or that had lost its link, yields first, and then
+ * the one with the higher id.
  */
 function mustYield(input: UseInput, answers: number): boolean {
   const { isPeerPresent, gateway, hadGateway, isReconnected, hasLowerId } = input;

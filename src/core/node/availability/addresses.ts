@@ -51,7 +51,7 @@ export function updateTwoNode(context: StepContext): void {
   renewLifetimes(context);
 }
 
-/** Monotonic time at which the next probe is due. */
+/** Returns the monotonic time at which the next probe is due, or Infinity. */
 export function twoNodeDeadline({ availability: { twoNode } }: NodeState): number {
   if (!twoNode) return Infinity;
   const dueTimes = Object.values(twoNode.addresses).flatMap(({ gateway, usage }) => [gateway.due, usage?.due]);
@@ -119,7 +119,10 @@ function mayPeerServe(context: StepContext): boolean {
   return absentPeer(context) !== undefined && Object.keys(state.nodeIds).some(isAvailable);
 }
 
-/** With `isRoundDue`, a steady gateway is pinged early, so that all addresses share their pings from then on. */
+/**
+ * Starts the gateway ping and the probe of the address, if they are due. With `isRoundDue`, a steady gateway is pinged
+ * early, so that all addresses share their pings from then on.
+ */
 function startDueProbes(context: StepContext, resource: ResourceId, isRoundDue: boolean): void {
   const watch = context.state.availability.twoNode?.addresses[resource];
   if (!watch) return;
@@ -140,13 +143,13 @@ function startDueProbes(context: StepContext, resource: ResourceId, isRoundDue: 
   }
 }
 
-/** Undefined if the peer is known to be down. */
+/** Returns the peer's entry in the membership configuration, or undefined if the peer is known to be down. */
 function absentPeer({ state, self, now }: StepContext) {
   const mayRun = (node: string) => !isDown(state.status.nodes[node]) && !isDaemonDead(state, node, now.mono);
   return Object.entries(state.membershipConfig.nodes).find(([node]) => node !== self && mayRun(node))?.[1];
 }
 
-/** The node's daemon has closed its connections, and has not restarted within the grace period. */
+/** Returns whether the node's daemon has closed its connections, and has not restarted within the grace period. */
 function isDaemonDead({ status, fencer, membership, settings }: NodeState, node: NodeName, now: number): boolean {
   // A live daemon also closes a connection that has stalled.
   if (silenceMs(membership, node, now) < settings.tokenMs) return false;
@@ -155,7 +158,10 @@ function isDaemonDead({ status, fencer, membership, settings }: NodeState, node:
   return exit !== undefined && exit.newIncarnation === undefined && state === "lost" && !awaited;
 }
 
-/** Only a member learns that maintenance has begun or ended. An unmanaged address has no watch. */
+/**
+ * Records since when the peer has been out of maintenance, and so gives the address a lifetime. Only a member learns
+ * that maintenance has begun or ended. An unmanaged address has no watch.
+ */
 function trackPeerLifetime(context: StepContext, { target, peerLifetimeSince }: AddressWatch): void {
   const { state, now, self } = context;
   const view = actingView(state.membership);
@@ -165,14 +171,17 @@ function trackPeerLifetime(context: StepContext, { target, peerLifetimeSince }: 
   if (since !== peerLifetimeSince) updateWatch(context, target.resource, { peerLifetimeSince: since });
 }
 
-/** Whether the node's daemon lived to give the address a lifetime. One that died in maintenance has left it permanent. */
+/**
+ * Returns whether the node's daemon lived to give the address a lifetime. One that died in maintenance has left it
+ * permanent.
+ */
 function hasSetLifetime({ peerLifetimeSince }: AddressWatch, state: NodeState, node: NodeName, now: number): boolean {
   return peerLifetimeSince !== undefined && silenceMs(state.membership, node, now) < now - peerLifetimeSince;
 }
 
 /**
- * Whether the peer's address is on offer or expiring, so that this node may take it while it still answers. If it answers
- * for longer than a lifetime, it belongs to another host, or the peer's daemon has restarted out of reach.
+ * Returns whether the peer's address is on offer or expiring, so that this node may take it while it still answers. If
+ * it answers for longer than a lifetime, it belongs to another host, or the peer's daemon has restarted out of reach.
  */
 function isAbandoned({ peerDeadSince, offer }: AddressWatch, state: NodeState, now: number): boolean {
   if (offer?.kind === "accepting") return true;
@@ -208,7 +217,10 @@ function recordGateway(context: StepContext, watch: AddressWatch, responded: boo
     context.trace("warn", "operation.gateway-lost", { resource }, `${resource}: the gateway does not answer pings`);
 }
 
-/** A link works once the peer has been heard, or the gateway answers and no other holder does. */
+/**
+ * Records a change of the link's carrier, and forgets it once the link works. A link works once the peer has been
+ * heard, or the gateway answers and no other holder does.
+ */
 function recordLink(context: StepContext, watch: AddressWatch, carrierChanges: number | undefined): void {
   const { state, now, self } = context;
   const { target, gateway, usage, reconnectedAt } = watch;
@@ -271,7 +283,10 @@ const USE_TEXTS = {
   yielding: "yielding the address to the peer",
 } as const;
 
-/** True if a start has only lost the race for an address to the absent peer. That is not a failure of this node. */
+/**
+ * Returns true, and records the address as in use, if a start has only lost the race for it to the absent peer. That is
+ * not a failure of this node.
+ */
 export function recordLostRace(context: StepContext, { spec }: Call, result: OperationResult): boolean {
   const watch = getOwn(context.state.availability.twoNode?.addresses ?? {}, spec.resource);
   if (!watch?.usage || spec.operation !== "start" || !result.isAddressConflict) return false;
@@ -279,7 +294,10 @@ export function recordLostRace(context: StepContext, { spec }: Call, result: Ope
   return true;
 }
 
-/** While this node was cut off or its daemon was down, the peer may have announced the address and then failed. */
+/**
+ * Announces the address once this node turns out to be its only holder. While this node was cut off or its daemon was
+ * down, the peer may have announced the address and then failed.
+ */
 function announceIfSoleHolder(context: StepContext, resource: ResourceId): void {
   const { twoNode } = context.state.availability;
   const watch = twoNode?.addresses[resource];
@@ -304,7 +322,7 @@ function announceAfterHeal(context: StepContext): void {
   if (phase === "peer-stopping" || phase === "single") announceAddresses(context);
 }
 
-/** One effect announces all addresses of the node. */
+/** Announces all addresses of the node, at most once in a step. */
 function announceAddresses(context: StepContext): void {
   if (!context.effects.some(({ kind }) => kind === "network-healed")) context.emit({ kind: "network-healed" });
 }
@@ -347,7 +365,9 @@ function findingsOf(watch: AddressWatch, twoNode: TwoNodeState | undefined): Add
   };
 }
 
-/** Whether both nodes may hold an address. It is then announced only once it is known which of them keeps it. */
+/**
+ * Returns whether both nodes may hold an address. It is then announced only once it is known which of them keeps it.
+ */
 export function mayHoldDuplicate({ availability: { twoNode } }: NodeState): boolean {
   return twoNode !== undefined && twoNode.phase !== "single";
 }

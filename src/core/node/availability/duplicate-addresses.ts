@@ -24,12 +24,12 @@ export function withDuplicateHints(state: NodeState, spec: OperationSpec): Opera
   return { ...spec, params: { ...spec.params, CRM_meta_stop_delay: String(STOP_DELAY_MS) } };
 }
 
-/** The status of the other node, if it is a member. */
+/** Returns the status of the other node, if it is a member. */
 export function peerStatus({ status, settings }: NodeState): NodeStatus | undefined {
   return Object.entries(status.nodes).find(([node, { state }]) => node !== settings.self && state === "member")?.[1];
 }
 
-/** Whether a node has the address, by its records. `stopping`: it has, but a stop is pending. */
+/** Returns whether a node has the address, by its records. `stopping` means that it has, but a stop is pending. */
 export function holding(node: NodeStatus | undefined, resource: ResourceId): "holds" | "stopping" | "no" {
   const records = Object.values(node?.operations ?? {}).filter((record) => record.resource === resource);
   const [latest, previous] = records.sort((a, b) => b.callId - a.callId);

@@ -12,7 +12,7 @@ const FAILURES_TO_UNREACHABLE = 5;
 const SUCCESSES_TO_REACHABLE = 3;
 const SUCCESSES_TO_RELIABLE = 10;
 
-/** Whether so many pings in a row have succeeded that this node cannot have heavy packet loss. */
+/** Returns whether so many pings in a row have succeeded that this node cannot have heavy packet loss. */
 export function answersReliably({ streak }: GatewayTracker): boolean {
   return streak >= SUCCESSES_TO_RELIABLE;
 }
@@ -22,7 +22,10 @@ export function isSteady(gateway: GatewayTracker): boolean {
   return !gateway.running && (gateway.streak === 0 || answersReliably(gateway));
 }
 
-/** `responded` is undefined if there is no gateway. `startedAt` is the monotonic time at which the ping began. */
+/**
+ * Returns the tracker updated with the result of one ping. `responded` is undefined if there is no gateway. `startedAt`
+ * is the monotonic time at which the ping began.
+ */
 export function trackGateway(
   { streak: previous }: GatewayTracker,
   responded: boolean | undefined,

@@ -23,7 +23,10 @@ const RENEWAL_INTERVAL_MS: Millis = 1000;
 /** The time that the peer has to add and announce the address before it disappears here. */
 const TAKEOVER_MS: Millis = 1000;
 
-/** Outlasts the peer's wait for a restart of this daemon, so that clients see no gap whether or not it restarts. */
+/**
+ * Returns the lifetime to give an address. It outlasts the peer's wait for a restart of this daemon, so that clients
+ * see no gap whether or not it restarts.
+ */
 export function addressLifetimeMs({ timing }: NodeState): Millis {
   return longestRestartGraceMs(timing.maxMs) + RENEWAL_INTERVAL_MS + TAKEOVER_MS;
 }
@@ -70,7 +73,7 @@ function hasExpired(lifetime: Lifetime, now: number): boolean {
   return lifetime.kind === "limited" && now >= lifetime.renewedAt + lifetime.seconds * 1000;
 }
 
-/** Monotonic time of the next renewal after `now`. */
+/** Returns the monotonic time of the next renewal after `now`, or Infinity. */
 export function renewalDeadline({ availability: { lifetimes } }: NodeState, now: number): number {
   const times = Object.values(lifetimes).map((each) =>
     each.kind === "limited" ? each.renewedAt + RENEWAL_INTERVAL_MS : Infinity,

@@ -39,7 +39,7 @@ export function initialOffer(isHeld: boolean, tokenMs: Millis, now: number): Off
   return isHeld ? { kind: "holding", offerAt: now + tokenMs / 2 } : { kind: "probing" };
 }
 
-/** Whether the node must release the address, or must not start it. */
+/** Returns whether the node must release the address, or must not start it. */
 export function leavesAddressToPeer(offer: Offer | undefined): boolean {
   return offer !== undefined && ["releasing", "offering", "declining", "conceding"].includes(offer.kind);
 }

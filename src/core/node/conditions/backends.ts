@@ -45,7 +45,7 @@ export function trackBackends(context: StepContext): void {
   if (!deepEqual(settling, context.dc.conditions.settling)) setConditionsDcState(context, { settling });
 }
 
-/** The monotonic time at which the next backend settles, or Infinity. */
+/** Returns the monotonic time at which the next backend settles, or Infinity. */
 export function backendDeadline({ dc }: NodeState): number {
   return dc?.phase === "ready" ? Math.min(...Object.values(dc.conditions.settling)) : Infinity;
 }
@@ -70,7 +70,10 @@ function reportedTrends(context: StepContext, node: NodeName, status: NodeStatus
   return trends;
 }
 
-/** Two proxies differ by the interval of their checks, by a timeout that is rarely longer, and by that of the monitor. */
+/**
+ * Returns how long the proxies of two nodes may take to agree on the state of a backend. Two proxies differ by the
+ * interval of their checks, by a timeout that is rarely longer, and by that of the monitor.
+ */
 function settleMs(state: NodeState, { attributes }: NodeStatus, backend: string): Millis {
   const monitors = newestRevision(state)
     .configuration.resources.flatMap(primitivesOf)
@@ -80,7 +83,10 @@ function settleMs(state: NodeState, { attributes }: NodeStatus, backend: string)
   return Math.min(MAX_SETTLE_MS, 2 * checkIntervalOf(attributes, backend) + Math.max(MIN_MONITOR_MS, monitorMs));
 }
 
-/** A proxy that starts assumes that its servers are up, so a problem is remembered while the proxy is stopped. */
+/**
+ * Returns the trend `changing` for each backend that had a problem and whose proxy no longer reports. A proxy that
+ * starts assumes that its servers are up, so a problem is remembered while the proxy is stopped.
+ */
 function rememberedTrends(state: NodeState, { attributes, conditions }: NodeStatus): Trends {
   const problems = Object.entries(conditions?.backends ?? {}).flatMap(([name, trend]) => (trend === "up" ? [] : name));
   if (problems.length === 0) return {};

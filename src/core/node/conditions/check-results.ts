@@ -16,7 +16,7 @@ import { journalCheckResults } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./state.js";
 
-/** Whether the node's status has these results and their attributes. */
+/** Returns whether the node's status has these results and their attributes. */
 export function showsCheckResults(status: NodeStatus | undefined, checks: CheckResults): boolean {
   return matchesStatus({ checks, stored: status?.conditions?.checks, attributes: status?.attributes });
 }
@@ -27,7 +27,7 @@ interface Comparison {
   readonly attributes: Values | undefined;
 }
 
-/** Every step asks, but few change the answer. */
+/** Returns whether the status shows the check results. Cached, because few steps change the answer. */
 const matchesStatus = memoizeRecent(
   ({ checks, stored, attributes }: Comparison) => [checks, stored, attributes],
   ({ checks, stored = {}, attributes }) =>

@@ -48,13 +48,19 @@ export function maintainAdmissions(context: StepContext): void {
   else admissions.some((each) => isWaiting(context, credentials, each) && addNode(context, credentials, each));
 }
 
-/** A node that was listed before its join has had its vote all along. */
+/**
+ * Returns whether the join is complete: the node has been given its vote or, if it was already listed, is a member. A
+ * node that was listed before its join has had its vote all along.
+ */
 function hasJoined(context: StepContext, { node, quorumBefore }: AdmissionRecord): boolean {
   const hasVote = votersOf(currentMembershipConfig(context.state)).includes(node);
   return hasVote && (quorumBefore !== undefined || memberNames(context.dc.view).includes(node));
 }
 
-/** A daemon that has a configuration is left over from an earlier membership. The join replaces it. */
+/**
+ * Returns whether the invited node's daemon has the key and is waiting to be admitted. A daemon that has a
+ * configuration is left over from an earlier membership. The join replaces it.
+ */
 function isWaiting({ state, now }: StepContext, credentials: Credentials, { node }: AdmissionRecord): boolean {
   const heard = getOwn(state.peers.rejections, node);
   return heard?.by === "self" && heard.hasKey && !heard.isConfigured && isInvited(credentials, node, now.wall);
@@ -68,7 +74,10 @@ function addNode(context: StepContext, credentials: Credentials, record: Admissi
   return propose(context, cause("join-started", [record.node], `${record.node} is joining`), admission.edits, next);
 }
 
-/** From now on, the token no longer yields the key in this node's name, even while its daemon is stopped. */
+/**
+ * Proposes the revision that completes the node's join. From now on, the token no longer yields the key in this node's
+ * name, even while its daemon is stopped.
+ */
 function completeJoin(context: StepContext, credentials: Credentials, { node }: AdmissionRecord): void {
   const tokens = credentials.tokens.map((each) => ({ ...each, pending: each.pending.filter((name) => name !== node) }));
   const next = withoutAdmission({ ...credentials, tokens }, node);
@@ -78,7 +87,10 @@ function completeJoin(context: StepContext, credentials: Credentials, { node }: 
     propose(context, reason, [], next);
 }
 
-/** A node that may be running resources stays listed until it is known to be down, like any lost node. */
+/**
+ * Starts the timeout of a join, and undoes the join once it has expired. A node that may be running resources stays
+ * listed until it is known to be down, like any lost node.
+ */
 function undoIfOverdue(context: StepContext, credentials: Credentials, record: AdmissionRecord): void {
   const { state, now } = context;
   const { node } = record;
@@ -93,7 +105,10 @@ function undoIfOverdue(context: StepContext, credentials: Credentials, record: A
   setConfigState(context, { awaitedJoin: { node, until: now.mono + timeoutMs } });
 }
 
-/** The record outlasts the removal, which keeps the references to the node because of it. */
+/**
+ * Proposes a revision without the record of a failed join. The record outlasts the node's removal, so that the removal
+ * keeps the references to the node.
+ */
 function endFailedJoin(context: StepContext, credentials: Credentials, { node }: AdmissionRecord): void {
   propose(context, cause("join-failed", [node], `join failed: ${node}`), [], withoutAdmission(credentials, node));
 }

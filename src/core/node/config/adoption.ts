@@ -33,12 +33,18 @@ export function handleAnnouncement(context: StepContext, input: Extract<NodeInpu
   answerAnnouncement(context, { node: announcement.from, link, address }, input);
 }
 
-/** A rejection can only take authority away, so it counts even under a key that is known to be retired. */
+/**
+ * Returns whether the announcement is a rejection from a listed node. A rejection can only take authority away, so it
+ * counts even under a key that is known to be retired.
+ */
 function isRejectionByPeer({ nodeIds }: NodeState, { from, content }: Announcement): boolean {
   return content.kind === "rejection" && Object.hasOwn(nodeIds, from);
 }
 
-/** The newest revision wins, because the sender may itself be out of date. */
+/**
+ * Returns whether the announcement supersedes what this unconfigured node knows of the cluster. The newest revision
+ * wins, because the sender may itself be out of date.
+ */
 function isNewsOfCluster(state: NodeState, { revision, content }: Announcement): boolean {
   if (hasConfiguration(state) || isEmptyVersion(revision) || content.kind === "removed") return false;
   const known = foundCluster(state);
@@ -66,7 +72,9 @@ function trustsSender(state: NodeState, from: NodeName): boolean {
   return Object.hasOwn(state.nodeIds, from) || !isListening(state);
 }
 
-/** A view with a configured node brings the whole revision. */
+/**
+ * Returns whether this node is in, or is forming, a view with a configured node. Such a view brings the whole revision.
+ */
 function isJoining({ membership: { view, attempt, acting }, peers }: NodeState): boolean {
   const members = memberNames("view" in attempt ? attempt.view : acting ? view : undefined);
   return members.some((node) => peers.peerInfo[node]?.isConfigured);

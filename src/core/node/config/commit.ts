@@ -101,8 +101,9 @@ export function findWriteObstacle(context: StepContext): string | undefined {
 }
 
 /**
- * Like `findWriteObstacle`, for a change of the resources' configuration or the managed files. A pair in availability
- * mode accepts those on a single node, and merges them at the next join. `configuration` is the one after the change.
+ * Returns why the resources' configuration or the managed files cannot be changed now, or undefined if they can. Unlike
+ * other writes (`findWriteObstacle`), a pair in availability mode accepts these on a single node, and merges them at
+ * the next join. `configuration` is the one after the change.
  */
 export function findChangeObstacle(context: StepContext, configuration?: Configuration): string | undefined {
   const obstacle = findWriteObstacle(context);
@@ -121,7 +122,7 @@ export function findChangeObstacle(context: StepContext, configuration?: Configu
   return keepsProtection ? undefined : `this change affects the protection of resources, and ${obstacle}`;
 }
 
-/** Whether this node is one of a pair, and the other may be writing revisions too. */
+/** Returns whether this node is one of a pair, and the other may be writing revisions too. */
 function isWritingAlone({ dc, state }: StepContext): boolean {
   const { configuration, forkedFrom } = dc.replication.revision;
   if (dc.view.members.length > 1 || Object.keys(state.nodeIds).length !== 2) return false;
@@ -129,8 +130,8 @@ function isWritingAlone({ dc, state }: StepContext): boolean {
 }
 
 /**
- * The version and ancestry of the revision that follows `parent`. Both nodes of a pair may be alone in views of the same
- * epoch, so the one with the lower id then uses odd numbers, and the other even ones.
+ * Returns the version and ancestry of the revision that follows `parent`. Both nodes of a pair may be alone in views of
+ * the same epoch, so the one with the lower id then uses odd numbers, and the other even ones.
  */
 function nextVersion(
   context: StepContext,
@@ -151,7 +152,10 @@ function nextVersion(
   };
 }
 
-/** Whether the DC is busy with something that will end without an administrator, so that requests can wait for it. */
+/**
+ * Returns whether the DC is busy with something that will end without an administrator, so that requests can wait for
+ * it.
+ */
 export function isWriting(context: StepContext): boolean {
   const { config, replication } = context.dc;
   if (hasJustStartedListening(context.state)) return true;
@@ -159,8 +163,9 @@ export function isWriting(context: StepContext): boolean {
 }
 
 /**
- * With two_node, both partitions are quorate until one has fenced the other, and a change acknowledged in that interval
- * could be lost. A single node therefore waits until its peer is known to be down.
+ * Returns why this partition lacks the quorum for a change, or undefined if it has it. With two_node, both partitions
+ * are quorate until one has fenced the other, and a change acknowledged in that interval could be lost. A single node
+ * therefore waits until its peer is known to be down.
  */
 function findQuorumObstacle(context: StepContext): string | undefined {
   const { membershipConfig } = context.state;
@@ -241,7 +246,10 @@ function unchangedContent({ configuration, membership, previousMembership }: Rev
   return { configuration, membership, previousMembership };
 }
 
-/** A node that was lost before it stored the pending change may hold an address without the lease that begins. */
+/**
+ * Returns why the pending change cannot be completed now, or undefined if it can. A node that was lost before it stored
+ * the pending change may hold an address without the lease that begins.
+ */
 function findCompletionObstacle(context: StepContext): string | undefined {
   const { pending } = context.dc.replication.revision;
   const leaseError = pending && newLeaseError(currentSchedulerInput(context), pending.configuration);
@@ -272,7 +280,10 @@ export function completePendingChange(context: StepContext, client?: RequestOrig
     proposeRevision(context, { ...draft, pending }, (revision) => ({ kind: "commit-revision", ...reply, revision }));
 }
 
-/** A member's failure to write this revision undoes nothing: a DC that lacks it would complete the change again. */
+/**
+ * Activates the revision that completes a change, and replies to the client. A member's failure to write this revision
+ * undoes nothing: a DC that lacks it would complete the change again.
+ */
 export function onChangeCompleted(
   context: StepContext,
   client: RequestOrigin | undefined,
@@ -430,8 +441,8 @@ export function onRollbackWritten(
 }
 
 /**
- * False if a crash could bring the reverted change back: a member may have it on disk without the rollback, or an
- * absent node that was sent the change (`sendRevisionToNonMember`) could form a quorum with members that lack the
+ * Returns false if a crash could bring the reverted change back: a member may have it on disk without the rollback, or
+ * an absent node that was sent the change (`sendRevisionToNonMember`) could form a quorum with members that lack the
  * rollback.
  */
 function isRevertFinal(context: StepContext, { version, parent = version }: Revision): boolean {
@@ -475,7 +486,7 @@ export function confirmCurrentRevision(
   return undefined;
 }
 
-/** Whether no absent node can hold a revision that would supersede the current one. */
+/** Returns whether no absent node can hold a revision that would supersede the current one. */
 function isFinal(context: StepContext): boolean {
   return context.dc.replication.revision.version.epoch === context.dc.view.id.epoch || hasAllNodes(context);
 }
@@ -484,7 +495,7 @@ function hasAllNodes(context: StepContext): boolean {
   return sortedKeys(context.state.nodeIds).every((node) => context.dc.reports[node]);
 }
 
-/** Whether every future quorum will know of the current revision. */
+/** Returns whether every future quorum will know of the current revision. */
 function isDurable(context: StepContext): boolean {
   const { version, previousMembership } = context.dc.replication.revision;
   const members = memberNames(context.dc.view);

@@ -54,7 +54,7 @@ export function updateKeyring(context: StepContext): void {
   context.emit({ kind: "keyring", keyring: ring });
 }
 
-/** The nodes, and `WITNESS`, that cannot be given a new key now. */
+/** Returns the nodes, and `WITNESS`, that cannot be given a new key now. */
 export function offlineParticipants(state: NodeState): readonly string[] {
   const { nodes, quorum } = currentMembershipConfig(state);
   const members = memberNames(actingView(state.membership));
@@ -135,7 +135,10 @@ export function onKeyGenerated(context: StepContext, key: ClusterKey): void {
   setConfigState(context, { keys: { ...context.state.config.keys, generated: { key } } });
 }
 
-/** True once the witness has stored the update, or if the rotation does not involve a witness. */
+/**
+ * Sends the key update to the witness if that is due. Returns true once the witness has stored it, or if the rotation
+ * does not involve a witness.
+ */
 function updateWitness(
   context: StepContext,
   { excluded }: Credentials,

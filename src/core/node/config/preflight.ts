@@ -41,7 +41,7 @@ export function findAddressObstacle(
   return { code: "unsafe", message };
 }
 
-/** The offline nodes, if the change gives any node other addresses. */
+/** Returns the offline nodes, if the change gives any node other addresses. */
 export function nodesMissingAddressChange(context: StepContext, target: MembershipConfig): readonly NodeName[] {
   const { nodes } = currentMembershipConfig(context.state);
   const kept = sortedKeys(target.nodes).filter((node) => Object.hasOwn(nodes, node));
@@ -49,7 +49,10 @@ export function nodesMissingAddressChange(context: StepContext, target: Membersh
   return kept.filter((node) => !memberNames(context.dc.view).includes(node));
 }
 
-/** Old and new addresses are in use together during a change, so none may change its link or node. */
+/**
+ * Returns an address that the change moves to another link or node, if any. That is not allowed, because old and new
+ * addresses are in use together during a change.
+ */
 function findReassignedAddress(current: MembershipConfig, target: MembershipConfig): string | undefined {
   const inUse = sortedKeys(target.nodes).flatMap((node) => current.nodes[node]?.addresses ?? []);
   return Object.entries(target.nodes)
@@ -87,7 +90,9 @@ export function startPreflight(context: StepContext, change: MembershipChange, f
   return true;
 }
 
-/** The links of `node` with a changed address at either end. If a link is removed, all remaining ones must work. */
+/**
+ * Returns the links of `node` with a changed address at either end. If a link is removed, all remaining ones must work.
+ */
 function changedLinks(
   node: NodeName,
   members: readonly NodeName[],

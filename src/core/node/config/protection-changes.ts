@@ -5,8 +5,8 @@ import { resolve } from "../../scheduler/resolve/resolve.js";
 import { needsFencing, type PrimitiveSettings, type Settings } from "../../scheduler/resolve/settings.js";
 
 /**
- * Whether `configuration` weakens the protection of an existing resource, or begins its lease. In both cases a node
- * that alone has the change would disagree with the others on what proves a stop.
+ * Returns whether `configuration` weakens the protection of an existing resource, or begins its lease. In both cases a
+ * node that alone has the change would disagree with the others on what proves a stop.
  */
 export function changesProtection(input: ScheduleInput, configuration: Configuration): boolean {
   try {

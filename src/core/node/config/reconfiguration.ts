@@ -144,7 +144,10 @@ export function planMembershipChange(
   return obstacle ?? plan;
 }
 
-/** A third node turns two_node off, so the pair cannot fail over until that node votes. */
+/**
+ * Returns the edits that add a node to a two_node cluster. A third node turns two_node off, so the pair cannot fail
+ * over until that node votes.
+ */
 function additionsToPair({ state }: StepContext, edits: readonly MembershipEdit[]) {
   return currentMembershipConfig(state).quorum.twoNode ? edits.filter((edit) => edit.kind === "add-node") : [];
 }
@@ -162,8 +165,9 @@ function findAdditionObstacle(
 }
 
 /**
- * A removal is recorded, and requests a key rotation to revoke the node's access. An addition to a pair is recorded as a
- * join unless it is forced, so that the DC undoes it if the node does not become a member (admissions.ts).
+ * Returns the credentials after a membership change, or undefined if they stay the same. A removal is recorded, and
+ * requests a key rotation to revoke the node's access. An addition to a pair is recorded as a join unless it is forced,
+ * so that the DC undoes it if the node does not become a member (admissions.ts).
  */
 function credentialsAfter(
   context: StepContext,
@@ -249,7 +253,10 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
   return undefined;
 }
 
-/** The constraints and fence devices that were prepared for such a node outlast a failed join, for the next attempt. */
+/**
+ * Returns whether the node was added by a join that is not complete. The constraints and fence devices that were
+ * prepared for such a node outlast a failed join, for the next attempt.
+ */
 function isJoining({ dc }: StepContext, node: NodeName): boolean {
   return (
     dc.replication.revision.credentials?.admissions?.some((each) => each.node === node && each.quorumBefore) ?? false
@@ -260,7 +267,7 @@ function isKnownDown({ state }: StepContext, node: NodeName): boolean {
   return isDown(state.status.nodes[node]);
 }
 
-/** Whether an absent node can run nothing that needs fencing, and its leases have expired. */
+/** Returns whether an absent node can run nothing that needs fencing, and its leases have expired. */
 function isCoveredByLeases(context: StepContext, node: NodeName): boolean {
   const input = currentSchedulerInput(context);
   const view = tryView(input);
@@ -272,7 +279,10 @@ function isMember({ dc }: StepContext, node: NodeName): boolean {
   return memberNames(dc.view).includes(node);
 }
 
-/** A forced removal is the administrator's confirmation that the nodes are down. */
+/**
+ * Marks the nodes as fenced, unless they are known to be down. A forced removal is the administrator's confirmation
+ * that the nodes are down.
+ */
 function assumeDown(context: StepContext, nodes: readonly NodeName[]): void {
   const unconfirmed = nodes.filter((node) => !isKnownDown(context, node));
   for (const node of unconfirmed) markFenced(context, node, context.state.status.nodes[node]?.incarnation ?? 0);
@@ -416,7 +426,10 @@ function proposeFinalRevision(context: StepContext, client: RequestOrigin | unde
   }));
 }
 
-/** Whether a joint revision is the one that proposed its change, and not a later one that inherited or restored it. */
+/**
+ * Returns whether a joint revision is the one that proposed its change, and not a later one that inherited or restored
+ * it.
+ */
 function beginsChange(context: StepContext, revision: Revision): boolean {
   if (revision.revertsParent) return false;
   const parent = revision.parent && findRevision(context.state.revisions, revision.parent);
@@ -557,7 +570,10 @@ function lastManStandingWindowEnd({ installedAt }: DcState, config: MembershipCo
   return installedAt + config.quorum.lastManStandingWindowMs;
 }
 
-/** Monotonic time at which a backoff, preflight or last_man_standing_window ends; Infinity if none is pending. */
+/**
+ * Returns the monotonic time at which a backoff, preflight or last_man_standing_window ends, or Infinity if none is
+ * pending.
+ */
 export function reconfigurationDeadline(dc: DcState, config: MembershipConfig, steppedAt: number): number {
   const windowEnd = config.quorum.lastManStanding ? lastManStandingWindowEnd(dc, config) : 0;
   const times = [dc.config.proposalRetryAt, windowEnd, dc.config.preflight?.until ?? 0].filter(
@@ -586,7 +602,10 @@ export function sendRevisionToNonMember(context: StepContext, node: NodeName, he
   context.send([node], { kind: "notify-revision", revision: newestRevision(context.state) });
 }
 
-/** Whether this node is synchronised with its view. Quorum is not required: it may depend on the non-member's vote. */
+/**
+ * Returns whether this node is synchronised with its view. Quorum is not required: it may depend on the non-member's
+ * vote.
+ */
 function isSynchronised(context: StepContext): boolean {
   return context.state.dc ? context.state.dc.phase === "ready" : currentQuorum(context.state) !== undefined;
 }

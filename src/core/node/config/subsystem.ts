@@ -106,7 +106,7 @@ export const CONFIG = {
   hasVisibleChange: (a, b) => a.membershipConfig !== b.membershipConfig,
 } as const satisfies Subsystem<NodeState>;
 
-/** Whether the DC has to write another revision. It may be waiting for a backoff, a lease or the witness. */
+/** Returns whether the DC has to write another revision. It may be waiting for a backoff, a lease or the witness. */
 function isChangeUnfinished({ pending, previousMembership, credentials }: Revision): boolean {
   return (
     pending !== undefined ||

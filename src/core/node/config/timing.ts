@@ -59,7 +59,7 @@ export function applyTiming(context: StepContext): boolean {
   return true;
 }
 
-/** The token that `configuration` asks for. Without the property, that is the one in quorate.yaml. */
+/** Returns the token that `configuration` asks for. Without the property, that is the one in quorate.yaml. */
 export function targetToken({ fileTokenMs }: NodeState, configuration: Configuration): Millis {
   return clusterProperty(configuration, "timing") ?? fileTokenMs;
 }
@@ -115,7 +115,7 @@ function mayWriteStep(context: StepContext, timing: Timing): boolean {
   );
 }
 
-/** How long `current` must have been on every member's disk before `next` may follow. */
+/** Returns how long `current` must have been on every member's disk before `next` may follow. */
 function stepDelayMs({ status }: NodeState, current: Timing, next: Timing): Millis {
   if (next.maxMs < current.maxMs) {
     const deviceMs = Math.max(0, ...Object.values(status.nodes).map(({ watchdogMs = 0 }) => watchdogMs));
@@ -139,7 +139,7 @@ function proposeStep(context: StepContext, timing: Timing): void {
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));
 }
 
-/** Monotonic time at which the next step is due; Infinity if none is. */
+/** Returns the monotonic time at which the next step of a timing change is due, or Infinity. */
 export function timingDeadline({ config: { timingStep } }: DcState, steppedAt: number): number {
   return timingStep && timingStep.dueAt > steppedAt ? timingStep.dueAt : Number.POSITIVE_INFINITY;
 }

@@ -14,14 +14,14 @@ import { sameViewId } from "../../model/view-id.js";
 import { isAttributeSet } from "../../scheduler/observe/nodes.js";
 import type { SharedState } from "./state.js";
 
-/** The membership configuration of the newest revision, or that of quorate.yaml if the revision has none. */
+/** Returns the membership configuration of the newest revision, or that of quorate.yaml if the revision has none. */
 export function currentMembershipConfig(state: Pick<SharedState, "revisions" | "settings">): MembershipConfig {
   return newestRevision(state).membership ?? state.settings.membership;
 }
 
 /**
- * The configuration that determines which nodes this node communicates with. A node that is being removed stays in it,
- * without a vote, until the removal is final, because it may have been restarted in another partition.
+ * Returns the configuration that determines which nodes this node communicates with. A node that is being removed stays
+ * in it, without a vote, until the removal is final, because it may have been restarted in another partition.
  */
 export function effectiveMembershipConfig(state: Pick<SharedState, "revisions" | "settings">): MembershipConfig {
   const repairs = pendingRepairs(state.settings.addressRepair, state.revisions);
@@ -30,7 +30,7 @@ export function effectiveMembershipConfig(state: Pick<SharedState, "revisions" |
   return leaving.length === 0 ? config : { ...config, nodes: { ...config.nodes, ...Object.fromEntries(leaving) } };
 }
 
-/** The nodes that a joint revision removes. Empty for any other revision. */
+/** Returns the nodes that a joint revision removes. Empty for any other revision. */
 export function nodesToRemove({
   membership,
   previousMembership,
@@ -38,7 +38,7 @@ export function nodesToRemove({
   return Object.entries(previousMembership?.nodes ?? {}).filter(([node]) => !membership?.nodes[node]);
 }
 
-/** False on a new or reinstalled node, until it has a revision. */
+/** Returns false on a new or reinstalled node, until it has a revision. */
 export function hasConfiguration(state: Pick<SharedState, "revisions">): boolean {
   return !isEmptyVersion(newestRevision(state).version);
 }
@@ -50,7 +50,8 @@ export function newestRevision(state: Pick<SharedState, "revisions">): Revision 
 }
 
 /**
- * The DC's quorum result for this node's active view. Undefined without an active view, or until the result arrives.
+ * Returns the DC's quorum result for this node's active view. Undefined without an active view, or until the result
+ * arrives.
  */
 export function currentQuorum(state: Pick<SharedState, "membership" | "status">): QuorumStatus | undefined {
   const { quorum } = state.status;

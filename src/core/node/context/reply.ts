@@ -2,7 +2,7 @@
 import type { RequestOrigin, Response } from "../../protocol/client-api.js";
 import type { Context } from "./step-context.js";
 
-/** Does nothing without a `client`, as for changes that the DC makes automatically. */
+/** Sends the response to the client, if there is one. A change that the DC makes automatically has none. */
 export function replyToClient(context: Context, client: RequestOrigin | undefined, response: Response): void {
   if (client) context.send([client.node], { kind: "response", view: context.dc.view.id, id: client.id, response });
 }

@@ -64,7 +64,7 @@ export class Context<State extends SharedState = SharedState> {
     return this.state.settings.self;
   }
 
-  /** The DC's state. Throws if this node is not the DC. */
+  /** Returns the DC's state. Throws if this node is not the DC. */
   get dc(): NonNullable<State["dc"]> {
     invariant(this.state.dc, "only the DC may read DC state", { node: this.self });
     return this.state.dc;
@@ -80,7 +80,7 @@ export class Context<State extends SharedState = SharedState> {
     this.upcalls.completeAction(this, id, succeeded);
   }
 
-  /** The running actions of the transition in progress, if any. DC only. */
+  /** Returns the running actions of the transition in progress, if any. DC only. */
   runningActions(): readonly Action[] {
     return this.upcalls.runningActions(this);
   }
@@ -121,7 +121,7 @@ export class Context<State extends SharedState = SharedState> {
     this.effects.push(effect);
   }
 
-  /** For an effect that recurs while the node is at rest, such as a heartbeat. It does not set `hasChanged`. */
+  /** Emits an effect without setting `hasChanged`. Use it for effects that recur at rest, such as heartbeats. */
   emitUntracked(effect: NodeEffect): void {
     this.effects.push(effect);
   }
@@ -199,7 +199,7 @@ export class Context<State extends SharedState = SharedState> {
     this.emit({ kind: "trace", event: { name, level, fields, text } });
   }
 
-  /** Whether `view` is this node's active view. Messages of any other view are dropped. */
+  /** Returns whether `view` is this node's active view. Messages of any other view are dropped. */
   isActiveView(view: ViewId): boolean {
     return sameViewId(actingView(this.state.membership)?.id, view);
   }

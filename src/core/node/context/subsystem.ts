@@ -14,7 +14,10 @@ export interface Subsystem<State extends SharedState> extends Handlers<State> {
   /** The key of the subsystem's slices in the node's state and in the DC's state. */
   readonly name: string;
   readonly initialState?: (settings: NodeSettings, disk: DiskState, now: Now) => object;
-  /** Called for each view of which this node becomes the DC. `revision` is the newest one that it has. */
+  /**
+   * Returns the subsystem's part of a new DC state. Called for each view of which this node becomes the DC. `revision`
+   * is the newest one that it has.
+   */
   readonly initialDcState?: (revision: Revision, now: Now) => object;
 
   // An input is followed by reconciliation passes, until the node has no more messages for itself (reconcile.ts).
@@ -28,13 +31,17 @@ export interface Subsystem<State extends SharedState> extends Handlers<State> {
   readonly finish?: (context: Context<State>) => void;
 
   /**
-   * Whether the hooks above need to run with every heartbeat that the node sends: they look at a time that `deadline`
-   * does not announce, or at what heartbeats record. Otherwise they run only after a change or at a deadline (rest.ts).
+   * Returns whether the hooks above need to run with every heartbeat that the node sends: they look at a time that
+   * `deadline` does not announce, or at what heartbeats record. Otherwise they run only after a change or at a deadline
+   * (rest.ts).
    */
   readonly polls?: (state: State) => boolean;
-  /** Monotonic time at which the subsystem needs a `time` input, or Infinity. `now` is the time of this step. */
+  /**
+   * Returns the monotonic time at which the subsystem needs a `time` input, or Infinity. `now` is the time of this
+   * step.
+   */
   readonly deadline?: (state: State, now: number) => number;
-  /** Whether the subsystem's part of what clients see (snapshot.ts) may differ. Compares references. */
+  /** Returns whether the subsystem's part of what clients see (snapshot.ts) may differ. Compares references. */
   readonly hasVisibleChange?: (before: State, after: State) => boolean;
 }
 

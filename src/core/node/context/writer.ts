@@ -16,14 +16,17 @@ export function nodeWriter<Name extends string, Fields>(name: Name) {
   };
 }
 
-/** For bookkeeping that every heartbeat changes. It does not set `hasChanged`, so it causes no reconciliation pass. */
+/**
+ * Returns a function that updates a subsystem's state without setting `hasChanged`, so it causes no reconciliation
+ * pass. Use it for bookkeeping that every heartbeat changes.
+ */
 export function untrackedWriter<Name extends string, Fields>(name: Name) {
   return (context: Context<SharedState & Slice<Name, Fields>>, changes: Partial<Fields>): void => {
     replaceSlice(context[DRAFT].state, name, changes);
   };
 }
 
-/** The returned function throws if this node is not the DC. */
+/** Returns a function that updates a subsystem's DC state. That function throws if this node is not the DC. */
 export function dcWriter<Name extends string, Fields>(name: Name) {
   return (context: Context<SharedState & DcSlice<Name, Fields>>, changes: Partial<Fields>): void => {
     context.hasChanged = true;
@@ -36,7 +39,7 @@ function replaceSlice(draft: object, name: string, changes: object): void {
   slices[name] = { ...slices[name], ...changes };
 }
 
-/** For the shared fields that a subsystem owns. */
+/** Returns a function that updates the shared fields that a subsystem owns. */
 export function sharedWriter<Field extends keyof SharedState>() {
   return (context: Context, changes: Partial<Pick<SharedState, Field>>): void => {
     context.hasChanged = true;
@@ -44,7 +47,7 @@ export function sharedWriter<Field extends keyof SharedState>() {
   };
 }
 
-/** The returned function throws if this node is not the DC. */
+/** Returns a function that updates shared fields of the DC's state. That function throws if this node is not the DC. */
 export function sharedDcWriter<Field extends keyof SharedDcState>() {
   return (context: Context, changes: Partial<Pick<SharedDcState, Field>>): void => {
     context.hasChanged = true;

@@ -106,7 +106,7 @@ function getFailureTimeout(context: StepContext, { resource: id, agent }: Operat
   return (configured?.kind === "primitive" ? configured : settings?.orphan(id, agent))?.failureTimeout ?? 0;
 }
 
-/** A failed notification is logged but does not block the action that it announces. */
+/** Completes a notify action. A failed notification is logged but does not block the action that it announces. */
 function handleNotifyResult(context: StepContext, node: NodeName, record: OperationRecord): void {
   const failed = isFailedOperation(record);
   context.trace(
@@ -147,7 +147,10 @@ function resultFields(node: NodeName, { operation, resource, outcome, rc, exitRe
 
 // The status changes that record a failed operation.
 
-/** Empty for a success or a probe. `wallNowMs` is in milliseconds since the epoch. */
+/**
+ * Returns the status changes that record a failed operation, or none for a success or a probe. `wallNowMs` is in
+ * milliseconds since the epoch.
+ */
 export function failureChanges(
   configuration: Configuration,
   node: NodeName,

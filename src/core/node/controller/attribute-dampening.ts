@@ -62,7 +62,7 @@ export function cancelDampening(context: StepContext, change: AttributeChange): 
   setControllerState(context, { dampenedAttributes: dampened });
 }
 
-/** The monotonic time at which the next dampened change is due, or Infinity. */
+/** Returns the monotonic time at which the next dampened change is due, or Infinity. */
 export function dampeningDeadline({ phase, controller: { dampenedAttributes } }: DcState): number {
   return phase === "ready"
     ? Math.min(...Object.values(dampenedAttributes).map(({ until }) => until))

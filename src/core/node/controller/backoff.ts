@@ -25,7 +25,7 @@ const MAX_DELAY_MS = 30_000;
 /** The count is reset if no further failure occurs within this time after the retry was due. */
 const FAILURE_COUNT_RESET_MS = 60_000;
 
-/** 1 s before the first retry, doubling up to 30 s. */
+/** Returns the delay before a retry: 1 s for the first, doubling up to 30 s. */
 export function retryDelayMs(retry: number): Millis {
   return Math.min(MAX_DELAY_MS, FIRST_DELAY_MS * 2 ** (retry - 1));
 }
@@ -91,7 +91,7 @@ export function abortIfOnlyDelayed(context: StepContext, { graph, progress, abor
   return true;
 }
 
-/** Monotonic time at which the next delay ends. */
+/** Returns the monotonic time at which the next retry delay ends, or Infinity. */
 export function backoffDeadline({ controller: { backoff } }: DcState, steppedAt: number): number {
   return Math.min(...Object.values(backoff.operations).flatMap(({ retryAt }) => (retryAt > steppedAt ? retryAt : [])));
 }

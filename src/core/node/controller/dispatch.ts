@@ -31,7 +31,9 @@ import { setControllerState } from "./writer.js";
 /** Bounds the duration of a step. A large transition has thousands of actions that are ready at once. */
 const ACTIONS_PER_STEP = 32;
 
-/** If true, the node must be stepped again at once. */
+/**
+ * Returns whether this step has dispatched as many actions as it may. If so, the node must be stepped again at once.
+ */
 export function isDispatchLimitReached(context: StepContext): boolean {
   return context.dispatched >= ACTIONS_PER_STEP;
 }
@@ -130,9 +132,9 @@ function forgetFormerHolders({ state: { status } }: StepContext, actions: readon
 }
 
 /**
- * Promote and demote cancel recurring monitors. Remove their records, or the next run would assume that they are
- * active. A stop needs no such cleanup: its record implies the cancellation, and the monitor records keep the earlier
- * results.
+ * Returns the changes that remove the records of the monitors that a promote or demote cancels. Otherwise the next
+ * scheduler run would assume that they are active. A stop needs no such cleanup: its record implies the cancellation,
+ * and the monitor records keep the earlier results.
  */
 function clearCancelledMonitors(
   context: StepContext,
@@ -165,7 +167,10 @@ function allocateCallId(context: StepContext, action: ResourceAction): number {
   return callId;
 }
 
-/** Higher than every recorded or running call, so that call ids order operations across nodes, which clocks cannot. */
+/**
+ * Returns a call id above that of every recorded or running call, so that call ids order operations across nodes, which
+ * clocks cannot.
+ */
 function firstCallId(context: StepContext): number {
   let highest = Math.max(0, ...Object.values(context.dc.reports).map(({ highestCallId }) => highestCallId));
   for (const { operations } of Object.values(context.state.status.nodes))

@@ -6,7 +6,10 @@ import type { Drain } from "../../scheduler/diff/service-faults.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./state.js";
 
-/** The drain process replaces the flag with its next report. That runs the scheduler, so a lost flag is set again. */
+/**
+ * Sets the flag that ends each of these drains, whose service has failed. The drain process replaces the flag with its
+ * next report. That runs the scheduler, so a lost flag is set again.
+ */
 export function endFailedDrains(context: StepContext, drains: readonly Drain[]): void {
   for (const { resource, node } of drains) {
     const attributes = context.state.status.nodes[node]?.attributes ?? {};

@@ -32,12 +32,12 @@ export function startAbortTimer(context: StepContext): void {
   setControllerState(context, { abortDeadline: context.now.mono + ABORT_WAIT_MS });
 }
 
-/** The monotonic time at which an aborted transition stops waiting for its actions, or Infinity. */
+/** Returns the monotonic time at which an aborted transition stops waiting for its actions, or Infinity. */
 export function abortTimerDeadline({ controller: { transition, abortDeadline } }: DcState, steppedAt: number): number {
   return transition?.aborted !== undefined && abortDeadline > steppedAt ? abortDeadline : Number.POSITIVE_INFINITY;
 }
 
-/** True if an aborted transition must still wait for this running action. */
+/** Returns true if an aborted transition must still wait for this running action. */
 export function mustWaitFor({ dc, now }: StepContext, action: Action): boolean {
   if (action.kind === "fence") return false;
   if (now.mono < dc.controller.abortDeadline || action.kind !== "resource" || action.operation.startsWith("migrate_"))
@@ -81,7 +81,7 @@ export function isInFlight(context: StepContext, action: ResourceAction): boolea
   return findRunningCall(context, action) !== undefined;
 }
 
-/** Whether the operation changes no resource, and therefore gets no pending record. */
+/** Returns whether the operation changes no resource, and therefore gets no pending record. */
 export function isReadOnly(action: ResourceAction): boolean {
   return action.operation === "monitor" || !isRecordedInStatus(action);
 }
@@ -118,7 +118,7 @@ function isSameAction(a: ResourceAction, b: ResourceAction): boolean {
   );
 }
 
-/** Whether the transition would change a resource again with an operation that has just finished. */
+/** Returns whether the transition would change a resource again with an operation that has just finished. */
 function wouldRepeat({ graph, progress }: Transition, finished: ResourceAction): boolean {
   return (
     !isReadOnly(finished) &&

@@ -36,7 +36,10 @@ export function proceedWithoutLaggingMember(context: StepContext): void {
   }
 }
 
-/** A member whose heartbeats have stopped too, or do not show it in this view, is left to membership. */
+/**
+ * Returns whether a member has left a broadcast unacknowledged for `LAG_MS` while it still sends heartbeats. A member
+ * whose heartbeats have stopped too, or do not show it in this view, is left to membership.
+ */
 function isLagging({ state: { membership }, dc, now }: StepContext, node: NodeName): boolean {
   const silentMs = silenceMs(membership, node, now.mono);
   if (membership.peers[node]?.outOfViewSince !== Infinity || silentMs >= overdueAfterMs(membership)) return false;
@@ -45,7 +48,10 @@ function isLagging({ state: { membership }, dc, now }: StepContext, node: NodeNa
   );
 }
 
-/** A migration can make a resource active on its target, which must therefore know of it (cib/operations/migrations.ts). */
+/**
+ * Returns whether the node is the target of a running migration. A migration can make a resource active on its target,
+ * which must therefore know of it (cib/operations/migrations.ts).
+ */
 function isMigrationTarget(context: StepContext, node: NodeName): boolean {
   return context
     .runningActions()

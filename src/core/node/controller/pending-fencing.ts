@@ -22,7 +22,10 @@ import { abortTransition } from "./abort.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import type { StepContext } from "./state.js";
 
-/** Call it when no action can start. Returns true if it aborted the transition. */
+/**
+ * Aborts a transition that has made progress and now only waits for fencing, and returns whether it did. Call it when
+ * no action can start.
+ */
 export function abortIfOnlyFencing(context: StepContext, transition: Transition): boolean {
   if (transition.aborted !== undefined || !usesLeases(context.state)) return false;
   const running = runningActions(transition);
@@ -37,7 +40,7 @@ export function abortIfOnlyFencing(context: StepContext, transition: Transition)
   return true;
 }
 
-/** Whether a transition that has not begun can do nothing before a node has been fenced. */
+/** Returns whether a transition that has not begun can do nothing before a node has been fenced. */
 export function waitsOnlyForFencing(context: StepContext, transition: Transition): boolean {
   if (!usesLeases(context.state)) return false;
   for (let current = transition; ; ) {
@@ -48,7 +51,7 @@ export function waitsOnlyForFencing(context: StepContext, transition: Transition
   }
 }
 
-/** The requests that the graph may still have to carry out. */
+/** Returns the requests that the graph may still have to carry out. */
 export function unfinishedRequests(context: StepContext, { actions }: TransitionGraph): readonly OneShotRequest[] {
   const requests = context.state.status.oneShotRequests;
   if (actions.length === 0 || requests.length === 0) return [];

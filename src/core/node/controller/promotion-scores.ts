@@ -52,7 +52,7 @@ function scoreNames({ resource }: ResourceAction): string[] {
   return [`master-${resource}`, `master-${primitiveId(resource)}`];
 }
 
-/** By node, the starts that follow a stop on the same node and wait for another instance to move. */
+/** Returns, by node, the starts that follow a stop on the same node and wait for another instance to move. */
 const restartsAfterMoves = memoize(({ actions }: TransitionGraph) => {
   const operations = actions.filter((action) => action.kind === "resource");
   const stops = groupBy(
@@ -72,7 +72,7 @@ const restartsAfterMoves = memoize(({ actions }: TransitionGraph) => {
   );
 });
 
-/** The ids of `first` and of all actions that wait for them, directly or indirectly. */
+/** Returns the ids of `first` and of all actions that wait for them, directly or indirectly. */
 function withSuccessors(actions: readonly Action[], first: readonly Action[]): ReadonlySet<number> {
   const reached = new Set(first.map(({ id }) => id));
   if (reached.size === 0) return reached;

@@ -39,7 +39,10 @@ export function currentSchedulerInput(context: StepContext): ScheduleInput {
   };
 }
 
-/** Whether quorum was forced without the members. They must then start and fence nothing, whatever their policy says. */
+/**
+ * Returns whether quorum was forced without the members. They must then start and fence nothing, whatever their policy
+ * says.
+ */
 function yieldsToSurvivors({ state, dc }: StepContext): boolean {
   const confirmedOff = confirmedOffNodes(state.membershipConfig);
   return isOverruled(state) || memberNames(dc.view).every((node) => confirmedOff.includes(node));
@@ -54,11 +57,12 @@ const withStopPolicy = memoize((configuration: Configuration): Configuration => 
 });
 
 /**
- * A node whose membership is not committed is probed, but scheduled as if in standby. A node that already runs
- * resources is exempt: a DC that knew its membership to be committed placed them there.
- *
- * So is a member that a shutdown will leave without quorum. Its watchdog would reset it in the middle of a slow stop.
- * So is a member that the survivors of forced quorum may still count as off, and a node that was removed.
+ * Returns the status with these nodes in standby, so that the scheduler probes them but places nothing there:
+ * - A node whose membership is not committed. One that already runs resources is exempt: a DC that knew its
+ *   membership to be committed placed them there.
+ * - A member that a shutdown will leave without quorum. Its watchdog would reset it in the middle of a slow stop.
+ * - A member that the survivors of forced quorum may still count as off.
+ * - A node that was removed.
  */
 function withImpliedStandby(context: StepContext): ClusterStatus {
   const { status } = context.state;
@@ -76,7 +80,7 @@ function withImpliedStandby(context: StepContext): ClusterStatus {
   return { ...status, nodes: { ...status.nodes, ...Object.fromEntries(standby) } };
 }
 
-/** True if the node's only records are probes that found nothing. */
+/** Returns true if the node's only records are probes that found nothing. */
 function runsNothing({ operations }: NodeStatus): boolean {
   return Object.values(operations).every((record) => isProbe(record) && INACTIVE_CODES.includes(record.rc));
 }

@@ -6,8 +6,8 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ResourceAction } from "../../scheduler/graph.js";
 
 /**
- * The changes to replicate with the action's pending record, so that a later DC knows the lock of any stop that ran. A
- * start releases the lock even if it fails, so that the resource can be recovered elsewhere.
+ * Returns the changes to replicate with the action's pending record, so that a later DC knows the lock of any stop that
+ * ran. A start releases the lock even if it fails, so that the resource can be recovered elsewhere.
  */
 export function lockChanges(status: ClusterStatus, action: ResourceAction): readonly StatusChange[] {
   const { node, resource, operation, shutdownLock } = action;

@@ -14,7 +14,7 @@ import { setControllerState } from "./writer.js";
 /** These complete something that has already begun, so a delay from `op_defaults` must not hold them up. */
 const NEVER_DELAYED: readonly string[] = ["migrate_from", "notify", "cancel"];
 
-/** Whether an action whose dependencies are met must still wait. The first call starts the wait. */
+/** Returns whether an action whose dependencies are met must still wait. The first call starts the wait. */
 export function awaitStartDelay(context: StepContext, action: Action): boolean {
   if (action.kind !== "resource" || action.interval > 0 || NEVER_DELAYED.includes(action.operation)) return false;
   const delayMs = startDelayMs(action.params);
@@ -31,7 +31,7 @@ export function awaitStartDelay(context: StepContext, action: Action): boolean {
   return true;
 }
 
-/** Call it for dispatched actions, so that the next such action waits again. */
+/** Forgets the start delays of dispatched actions, so that the next such action waits again. */
 export function endStartDelays(context: StepContext, dispatched: readonly Action[]): void {
   filterDelays(context, dispatched, false);
 }
@@ -50,7 +50,7 @@ function filterDelays(context: StepContext, actions: readonly Action[], keepList
   });
 }
 
-/** Monotonic time at which the next wait ends. */
+/** Returns the monotonic time at which the next start delay ends, or Infinity. */
 export function startDelayDeadline({ controller: { startDelays } }: DcState, steppedAt: number): number {
   return Math.min(...Object.values(startDelays).filter((until) => until > steppedAt));
 }

@@ -38,7 +38,7 @@ export interface ControllerDcSlice {
   /** The input of the last scheduler run. */
   readonly lastSchedulerInput: ScheduleInput | undefined;
   readonly revalidation: Revalidation | undefined;
-  /** Those of the last scheduler run whose result was used. */
+  /** The repairable failures found by the last scheduler run whose result was used. */
   readonly repairableFailures: readonly RepairableFailure[];
   /** The IDs of the transition's running actions, by `callKey`. */
   readonly calls: Readonly<Record<string, number>>;

@@ -255,7 +255,7 @@ function executePlan(context: StepContext, plan: TransitionPlan, run: SchedulerR
   return transition;
 }
 
-/** Time until the scheduler runs again without an event; Infinity for never. */
+/** Returns the time until the scheduler runs again without an event, or Infinity for never. */
 function recheckDelayMs({ dc, now }: StepContext, { recheckAt = Number.POSITIVE_INFINITY }: TransitionPlan): Millis {
   const intervalMs =
     clusterProperty(dc.replication.revision.configuration, "cluster-recheck-interval") || Number.POSITIVE_INFINITY;
@@ -285,7 +285,10 @@ function remainingDeadtimeMs(context: StepContext, input: ScheduleInput): number
   return tryView(input)?.settings.runsWithoutDevice ? 0 : deadtimeEndsAt - context.now.mono;
 }
 
-/** Without a device nothing is fenced, whatever needs fencing waits anyway, and addresses are probed. */
+/**
+ * Returns true in availability mode if fencing is enabled but has no device. Waiting for the peer is then pointless:
+ * nothing is fenced, whatever needs fencing waits anyway, and addresses are probed.
+ */
 function isDeadtimePointless({ state }: StepContext, configuration: Configuration): boolean {
   if (!isAvailabilityMode(configuration, state.membershipConfig)) return false;
   const hasDevice = configuration.resources.flatMap(primitivesOf).some(({ agent }) => agent.class === "stonith");
@@ -342,7 +345,7 @@ function clearOneShotRequests(context: StepContext, { graph }: TransitionPlan): 
   return true;
 }
 
-/** The monotonic time at which the controller's next timer expires, or Infinity. */
+/** Returns the monotonic time at which the controller's next timer expires, or Infinity. */
 export function controllerDeadline(dc: DcState, fencer: FencerState, steppedAt: number): number {
   if (dc.phase !== "ready") return Number.POSITIVE_INFINITY;
   const abortDeadline = abortTimerDeadline(dc, steppedAt);
@@ -357,8 +360,8 @@ export function controllerDeadline(dc: DcState, fencer: FencerState, steppedAt: 
 }
 
 /**
- * Wall clock minus monotonic clock, in ms. Failure timeouts and constraint lifetimes use the wall clock, so the
- * scheduler must run again when this offset jumps.
+ * Returns the wall clock minus the monotonic clock, in ms. Failure timeouts and constraint lifetimes use the wall
+ * clock, so the scheduler must run again when this offset jumps.
  */
 function clockOffsetMs({ now }: StepContext): number {
   return now.wall - now.mono;

@@ -29,14 +29,14 @@ const MAX_PROBLEM_LENGTH = 320;
 
 const AWAITING_REGISTRATION = "waiting for the first response from etcd";
 
-/** Whether the registration of the cluster's name has neither succeeded nor failed yet. */
+/** Returns whether the registration of the cluster's name has neither succeeded nor failed yet. */
 export function isAwaitingRegistration({ etcd: { options, registration } }: NodeState): boolean {
   if (!options || isRegistered(registration, options)) return false;
   return otherOwner(registration, options) === undefined && registration.failure === undefined;
 }
 
 /**
- * Why this node must not ask etcd for votes or tickets, or undefined if it may. An outage that begins after the
+ * Returns why this node must not ask etcd for votes or tickets, or undefined if it may. An outage that begins after the
  * registration is no obstacle: the requests just fail.
  */
 export function findEtcdObstacle({ etcd: { options, registration }, settings }: NodeState): string | undefined {
@@ -59,7 +59,10 @@ export function sendEtcdRequest(context: StepContext, request: EtcdRequest, time
   return correlationId;
 }
 
-/** Must see every result before the subsystem that sent the request does. */
+/**
+ * Updates the state of the connection and of the registration from a result. It must see every result before the
+ * subsystem that sent the request does.
+ */
 export function observeEtcdResult(context: StepContext, correlationId: number, result: EtcdResult): void {
   if (!Object.hasOwn(context.state.etcd.sent, correlationId)) return;
   const { [correlationId]: known, ...sent } = context.state.etcd.sent;
@@ -138,7 +141,7 @@ function applyOptions(context: StepContext, options: EtcdOptions | undefined): v
   setEtcdState(context, { ...INITIAL_ETCD_STATE, options });
 }
 
-/** Monotonic time at which `maintainEtcd` has work to do; Infinity without etcd. */
+/** Returns the monotonic time at which `maintainEtcd` has work to do, or Infinity without etcd or while registering. */
 export function etcdDeadline({ etcd: { options, registration, registering } }: NodeState): number {
   return options && registering === undefined ? registration.dueAt : Number.POSITIVE_INFINITY;
 }

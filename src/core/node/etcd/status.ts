@@ -5,7 +5,9 @@ import { memberNames } from "../../membership/view.js";
 import type { EtcdStatus } from "../../protocol/client-api.js";
 import type { NodeState } from "./state.js";
 
-/** Undefined for a cluster without etcd. */
+/**
+ * Returns the state of the registration and the members' problems with etcd, or undefined for a cluster without etcd.
+ */
 export function etcdStatus({ etcd, settings, membership, peers: { peerInfo } }: NodeState): EtcdStatus | undefined {
   if (!etcd.options) return undefined;
   const view = actingView(membership);

@@ -24,12 +24,18 @@ const APPLIES_PARAMS: readonly string[] = ["start", "migrate_from", "reload-agen
 /** Exit codes that mean that the resource is active. */
 export const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
 
-/** Call it before every operation, because the daemon may die while an agent is starting the resource. */
+/**
+ * Records the resource as active if the operation starts it. Call it before every operation, because the daemon may die
+ * while an agent is starting the resource.
+ */
 export function recordStart(context: StepContext, spec: OperationSpec): void {
   if (STARTS.includes(spec.operation)) context.emit({ kind: "record-active", resource: spec.resource, spec });
 }
 
-/** Call it with the result of every operation. */
+/**
+ * Updates whether the resource may be active here, and with which parameters. Call it with the result of every
+ * operation.
+ */
 export function trackActiveResource(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
   const { resource, operation } = spec;
   const { execution, unreported } = context.state.executor;
@@ -46,7 +52,7 @@ export function trackActiveResource(context: StepContext, spec: OperationSpec, {
   if (operation === "stop" || hasNewParams || (mayBeActive && !existing)) setActive(context, resource, spec);
 }
 
-/** Without `spec`, the resource no longer counts as active. */
+/** Records the resource as active with `spec`, or as inactive if that is undefined. */
 export function setActive(context: StepContext, resource: ResourceId, spec: OperationSpec | undefined): void {
   const { execution, unreported } = context.state.executor;
   const active = withoutKey(execution.active, resource);

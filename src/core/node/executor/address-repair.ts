@@ -103,7 +103,10 @@ export function handleRepairResult(context: StepContext, correlationId: number, 
   return true;
 }
 
-/** A running stop must not be undone, and a running start or repair restores the address anyway. */
+/**
+ * Returns whether a one-time operation of the resource is running. A running stop must not be undone, and a running
+ * start or repair restores the address anyway.
+ */
 function hasOperationInFlight(context: StepContext, resource: ResourceId): boolean {
   const isOneOff = ({ spec }: Pick<Call, "spec">) => spec.resource === resource && spec.interval === 0;
   const { execution, forcedOperations } = context.state.executor;
@@ -112,8 +115,8 @@ function hasOperationInFlight(context: StepContext, resource: ResourceId): boole
 }
 
 /**
- * A stop is about to be dispatched, or the last start or stop has failed. A repair would leave the resource active
- * unnoticed, or take back an address that the DC is moving.
+ * Returns whether a stop is about to be dispatched, or the last start or stop has failed. A repair would leave the
+ * resource active unnoticed, or take back an address that the DC is moving.
  */
 function isBeingStopped({ state, self }: StepContext, resource: ResourceId): boolean {
   const recordOf = (operation: string) => state.status.nodes[self]?.operations[operationKey(resource, operation, 0)];
@@ -123,14 +126,17 @@ function isBeingStopped({ state, self }: StepContext, resource: ResourceId): boo
   return last !== undefined && last.outcome !== "pending" && (last.outcome !== "complete" || last.rc !== OcfRc.ok);
 }
 
-/** After `migrate_to` the target may add the address at any moment, although the stop here has not been dispatched. */
+/**
+ * Returns whether `migrate_to` is the latest change of the resource here. The target may then add the address at any
+ * moment, although the stop here has not been dispatched.
+ */
 function isMigratingAway({ state, self }: StepContext, resource: ResourceId): boolean {
   const callId = (operation: string) =>
     state.status.nodes[self]?.operations[operationKey(resource, operation, 0)]?.callId ?? -1;
   return callId("migrate_to") > Math.max(callId("start"), callId("migrate_from"), callId("stop"));
 }
 
-/** Without a monitor, a repair that did not work would go unnoticed. */
+/** Returns whether the resource has a monitor here. Without one, a repair that did not work would go unnoticed. */
 function isMonitored(context: StepContext, resource: ResourceId): boolean {
   return getMonitors(context, resource).length > 0;
 }
@@ -173,7 +179,10 @@ function hasFailed(context: StepContext, resource: ResourceId): boolean {
   });
 }
 
-/** A restart of the network removes all addresses at once, and their repairs are decided in one step. */
+/**
+ * Returns a cached `tryView`. A restart of the network removes all addresses at once, and their repairs are decided in
+ * one step.
+ */
 const viewOfStep = memoizeRecent((input: ScheduleInput) => Object.values(input), tryView);
 
 /** Asks the scheduler, so that there is only one definition of "managed". */
@@ -186,7 +195,10 @@ function findLocalInstance(context: StepContext, resource: ResourceId): Instance
     .find(({ historyId, on }) => historyId === resource && on.some(({ node }) => node === context.self));
 }
 
-/** A leased address has its own check, which also covers absent nodes (lease/holder.ts). */
+/**
+ * Returns whether the instance is active on another member. It is always false for a leased address, which has its own
+ * check that also covers absent nodes (lease/holder.ts).
+ */
 function isActiveElsewhere({ state, self }: StepContext, { historyId, on }: InstanceView): boolean {
   if (state.leases.holder.leased.includes(historyId)) return false;
   return on.some(({ node }) => node !== self && state.status.nodes[node]?.state === "member");

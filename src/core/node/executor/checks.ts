@@ -89,7 +89,10 @@ function evidenceOf(node: NodeStatus): object | undefined {
 
 const failures = memoize((results: CheckResults) => Object.values(results).filter(({ state }) => state === "failing"));
 
-/** An address may depend on a check through another resource, so every drain counts. */
+/**
+ * Returns the names of the attributes that show a drain. An address may depend on a check through another resource, so
+ * every drain counts.
+ */
 const drainsIn = memoize((attributes: Values) =>
   Object.keys(attributes).filter((name) => name.startsWith(HELD_CONNECTIONS_ATTRIBUTE)),
 );
@@ -106,8 +109,9 @@ function mayServe({ operations, attributes }: NodeStatus, resource: ResourceId):
 }
 
 /**
- * A deleted check agent keeps its result until it is stopped. This node has a revision before the DC commits it, and until
- * then the old rules would take the missing attribute for a failure.
+ * Returns paused runs for the check agents that are deleted but still active, so that they keep their results until
+ * they are stopped. This node has a revision before the DC commits it, and until then the old rules would take the
+ * missing attribute for a failure.
  */
 function runsOfDeletedChecks(state: NodeState, specs: LocalSpecs): Record<ResourceId, CheckRun> {
   const { configuration } = newestRevision(state);
@@ -120,8 +124,9 @@ function runsOfDeletedChecks(state: NodeState, specs: LocalSpecs): Record<Resour
 }
 
 /**
- * The operation with whose parameters the check's resource runs here. A check agent counts from the beginning of its
- * start, which waits for the first result. Any other resource counts from the end of its start until a stop begins.
+ * Returns the operation with whose parameters the check's resource runs here. A check agent counts from the beginning
+ * of its start, which waits for the first result. Any other resource counts from the end of its start until a stop
+ * begins.
  */
 function runningSpec(
   specs: LocalSpecs,
@@ -137,8 +142,8 @@ function runningSpec(
 }
 
 /**
- * Call it before a monitor is armed, as when maintenance ends. A failing check of the resource starts anew, because the
- * administrator may have repaired the service since its last attempts.
+ * Restarts the resource's check if it is failing, because the administrator may have repaired the service since its
+ * last attempts. Call it before a monitor is armed, as when maintenance ends.
  */
 export function restartFailingCheck(context: StepContext, { resource: instance, interval }: OperationSpec): void {
   const { checks } = context.state.executor;
@@ -157,13 +162,16 @@ export function forgetCheckResult(context: StepContext, resource: ResourceId): v
   setExecutorState(context, { checks: { ...checks, results } });
 }
 
-/** The check as it runs here, or else as it is configured. */
+/** Returns the check as it runs here, or else as it is configured. */
 export function findCheckRun(state: NodeState, id: ResourceId): CheckRun | undefined {
   const check = findCheck(withSecretValues(newestRevision(state)), id);
   return getOwn(state.executor.checks.runs, id) ?? (check && checkRun(state, check, check.params));
 }
 
-/** Undefined if the settings are invalid. `params` are those of the resource, with the values of its secrets. */
+/**
+ * Returns what the host needs to run the check, or undefined if its settings are invalid. `params` are those of the
+ * resource, with the values of its secrets.
+ */
 function checkRun(state: NodeState, check: ConfiguredCheck, params: Values): CheckRun | undefined {
   const stored = getOwn(newestRevision(state).secrets, check.id);
   let parsed = parsedRuns.get(params);
@@ -181,7 +189,7 @@ const parsedRuns = new WeakMap<
   { check: ConfiguredCheck; stored: Values | undefined; run: CheckRun | undefined }
 >();
 
-/** `stored` has the secrets of the resource. */
+/** Returns the parsed check, or undefined if its settings are invalid. `stored` has the secrets of the resource. */
 function parseRun(check: ConfiguredCheck, params: Values, stored: Values = {}): CheckRun | undefined {
   const { id: resource, owner, isPaused } = check;
   const parsed = parseCheck(owner, resource, owner === "resource" ? check.params : params, check.monitorMs);
@@ -206,7 +214,10 @@ export function handleCheckChanged(context: StepContext, resource: ResourceId, r
     if (primitiveId(instance) === resource) restartMonitors(context, instance, mayBeUnit(agent) ? undefined : failure);
 }
 
-/** The results to report. A check that an earlier daemon started keeps its `stored` result until it has a new one. */
+/**
+ * Returns the results to report. A check that an earlier daemon started keeps its `stored` result until it has a new
+ * one.
+ */
 export function ownCheckResults({ executor: { checks } }: NodeState, stored: CheckResults): CheckResults {
   if (Object.keys(checks.results).length === Object.keys(checks.runs).length) return checks.results;
   const inherited = Object.entries(stored).filter(([id]) => getOwn(checks.runs, id) && !getOwn(checks.results, id));

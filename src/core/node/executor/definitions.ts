@@ -29,12 +29,12 @@ const CLONE_VARIABLE = /^CRM_meta_(clone|notify|globally_unique|(clone|promoted|
 const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.invalidParameter, OcfRc.notInstalled];
 const REJECTION_CODES: readonly ExitCode[] = [OcfRc.invalidParameter, OcfRc.notInstalled, OcfRc.notConfigured];
 
-/** Whether the agent is missing, or has refused to work with its parameters. */
+/** Returns whether the agent is missing, or has refused to work with its parameters. */
 function isRejection({ kind, rc }: OperationResult): boolean {
   return kind !== "timed-out" && REJECTION_CODES.includes(rc);
 }
 
-/** Whether this result of a probe means that the resource is stopped. */
+/** Returns whether this result of a probe means that the resource is stopped. */
 export function foundNothing({ kind, rc }: OperationResult): boolean {
   return kind !== "timed-out" && INACTIVE_CODES.includes(rc);
 }
@@ -43,14 +43,17 @@ export function definitionOf(state: NodeState, resource: ResourceId): Definition
   return getOwn(state.executor.definitions, resource);
 }
 
-/** Without `definition`, forgets the resource. */
+/** Records the resource's definition, or forgets it if `definition` is undefined. */
 export function setDefinition(context: StepContext, resource: ResourceId, definition: Definition | undefined): void {
   const definitions = withoutKey(context.state.executor.definitions, resource);
   if (definition) definitions[resource] = definition;
   setExecutorState(context, { definitions });
 }
 
-/** Call it with the result of every operation, before `trackActiveResource`. */
+/**
+ * Records what the result shows about the resource's definition. Call it with the result of every operation, before
+ * `trackActiveResource`.
+ */
 export function trackDefinition(context: StepContext, spec: OperationSpec, result: OperationResult): void {
   const before = definitionOf(context.state, spec.resource);
   const kind = nextKind(context.state, before, spec, result);
@@ -96,7 +99,7 @@ function isStopQueued({ executor }: NodeState, resource: ResourceId): boolean {
   );
 }
 
-/** Whether the status shows a successful operation of the resource, or a probe that has found it stopped. */
+/** Returns whether the status shows a successful operation of the resource, or a probe that has found it stopped. */
 function worksOnAnyNode({ status }: NodeState, resource: ResourceId): boolean {
   return Object.values(status.nodes)
     .flatMap(({ operations }) => Object.values(operations))
@@ -109,8 +112,9 @@ function hasFailedToStart(definition: Definition | undefined): boolean {
 }
 
 /**
- * Whether a probe decides the result of this stop, because it has failed like the start before it. A mistyped parameter
- * fails both, and would get one node after another fenced. A timeout or an explicit `on-fail` leaves the stop failed.
+ * Returns whether a probe decides the result of this stop, because it has failed like the start before it. A mistyped
+ * parameter fails both, and would get one node after another fenced. A timeout or an explicit `on-fail` leaves the stop
+ * failed.
  */
 export function needsProbeAfterStop(state: NodeState, spec: OperationSpec, result: OperationResult): boolean {
   if (spec.operation !== "stop" || spec.params.CRM_meta_on_fail !== undefined) return false;
@@ -118,7 +122,10 @@ export function needsProbeAfterStop(state: NodeState, spec: OperationSpec, resul
   return hasFailed && hasFailedToStart(definitionOf(state, spec.resource));
 }
 
-/** Whether that probe shows the resource to be stopped. An agent that rejects every action has started nothing. */
+/**
+ * Returns whether the probe after a failed stop shows the resource to be stopped. An agent that rejects every action
+ * has started nothing.
+ */
 export function provesStop(
   state: NodeState,
   resource: ResourceId,
@@ -133,7 +140,10 @@ function mayHaveStarted(definition: Definition | undefined): boolean {
   return definition !== undefined && definition.kind !== "not-started" && definition.kind !== "probe-failed";
 }
 
-/** `migrate_to` can make a resource active here without any local operation. Call it with the DC's status changes. */
+/**
+ * Records the definitions of resources that are migrating to this node. `migrate_to` can make a resource active here
+ * without any local operation. Call it with the DC's status changes.
+ */
 export function trackIncomingMigrations(context: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
     if (change.kind !== "operation" || change.record.migrateTarget !== context.self) continue;
@@ -190,7 +200,10 @@ export function probeStartDefinition(state: NodeState, call: Call): Call {
   return { ...call, spec: withDefinition(spec, definition.spec), digest, configuredProbe: call };
 }
 
-/** Some agents refuse every action outside a clone, so a former clone instance keeps those variables. */
+/**
+ * Returns `spec` with the agent and parameters of another operation, but with its own meta variables. Some agents
+ * refuse every action outside a clone, so a former clone instance keeps those variables.
+ */
 function withDefinition(spec: OperationSpec, { agent, params }: OperationSpec): OperationSpec {
   const kept = filterNames(params, (name) => !isMeta(name) || CLONE_VARIABLE.test(name));
   return { ...spec, agent, params: { ...kept, ...filterNames(spec.params, isMeta) } };

@@ -49,7 +49,7 @@ export function withDeletion({ revisions }: NodeState, spec: OperationSpec): Ope
   return { ...spec, params: isDeleted ? { ...params, CRM_meta_deleted: "true" } : params };
 }
 
-/** Called after every step. */
+/** Releases each deleted proxy once it needs no stop here. Called after every step. */
 export function releaseDeletedProxies(context: StepContext): void {
   const { state, self } = context;
   const { releasedProxies } = state.executor;

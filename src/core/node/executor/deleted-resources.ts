@@ -17,7 +17,7 @@ import { findPrimitive } from "./revision-lookup.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
-/** Called after every step. */
+/** Probes the deleted resources that may be active here but have no result in the status. Called after every step. */
 export function probeDeletedResources(context: StepContext): void {
   const { state } = context;
   const { specs, checkedRevision } = state.executor.unreported;
@@ -36,8 +36,8 @@ export function probeDeletedResources(context: StepContext): void {
 }
 
 /**
- * Whether the operator meant the deleted resource to keep running on the node. Only then does a refresh release it.
- * A maintenance that began after the deletion merely postpones the stop.
+ * Returns whether the operator meant the deleted resource to keep running on the node. Only then does a refresh release
+ * it. A maintenance that began after the deletion merely postpones the stop.
  */
 export function keepsDeletedResource(state: NodeState, node: NodeName, resource: ResourceId): boolean {
   if (!clusterProperty(newestRevision(state).configuration, "stop-orphan-resources")) return true;
@@ -47,7 +47,9 @@ export function keepsDeletedResource(state: NodeState, node: NodeName, resource:
   return isInMaintenance(state, node) && isInMaintenance({ revisions: untilDeletion, status }, node);
 }
 
-/** Call it after applying the changes. A deleted resource whose history is cleared is released, or probed again. */
+/**
+ * Releases a deleted resource whose history was cleared, or has it probed again. Call it after applying the changes.
+ */
 export function handleClearedHistory(context: StepContext, changes: readonly StatusChange[]): void {
   if (!changes.some((change) => change.kind === "clear-operations" && change.node === context.self)) return;
   const reported = reportedResources(context);
@@ -82,7 +84,7 @@ function isConfigured(revision: Revision, resource: ResourceId): boolean {
   return findPrimitive(revision, resource) !== undefined;
 }
 
-/** The resources of which the status has a result on this node. */
+/** Returns the resources of which the status has a result on this node. */
 function reportedResources({ state, self }: StepContext): ReadonlySet<ResourceId> {
   const records = Object.values(state.status.nodes[self]?.operations ?? {});
   return new Set(records.flatMap(({ resource, outcome }) => (outcome === "pending" ? [] : resource)));

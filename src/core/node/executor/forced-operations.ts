@@ -55,7 +55,10 @@ function notFoundMessage({ resource }: ForceRequest): string {
   return `Resource '${resource}' not found`;
 }
 
-/** An active resource keeps the parameters that it was started with. */
+/**
+ * Returns the operation that carries out a forced request. An active resource keeps the parameters that it was started
+ * with.
+ */
 function buildOperationSpec(
   context: StepContext,
   primitive: Primitive,

@@ -22,7 +22,10 @@ const PAUSE_PER_PEER_MS: Millis = 20;
 /** A new view usually begins with a recovery, which goes first. */
 const REPUBLISH_DELAY_MS: Millis = 1000;
 
-/** Urgent data is sent in this step, and so arrives before the result of the operation that wrote it. */
+/**
+ * Publishes a resource's handover data to the other members. Urgent data is sent in this step, and so arrives before
+ * the result of the operation that wrote it.
+ */
 export function publishHandoverData(context: StepContext, resource: ResourceId, text: string, isUrgent: boolean): void {
   const { own, outgoing } = context.state.executor.handoverData;
   update(context, { own: { ...own, [resource]: text } });
@@ -71,7 +74,7 @@ export function sendHandoverParts(context: StepContext): void {
   update(context, { outgoing, nextPartAt: context.now.mono + PAUSE_PER_PEER_MS * peers.length });
 }
 
-/** The data of a resource that no longer runs here could replace the offer of its current holder. */
+/** Returns whether the resource no longer runs here. Its data could then replace the offer of its current holder. */
 function hasLeft({ state: { executor } }: StepContext, resource: ResourceId): boolean {
   return Object.hasOwn(executor.definitions, resource) && !Object.hasOwn(executor.execution.active, resource);
 }
@@ -96,7 +99,10 @@ export function receiveHandoverData(
   if (!hasMore) storeHandoverData(context, resource, text);
 }
 
-/** The sender ran the resource last, so this node stops publishing its own data. */
+/**
+ * Passes a peer's handover data to the host. The sender ran the resource last, so this node stops publishing its own
+ * data.
+ */
 function storeHandoverData(context: StepContext, resource: ResourceId, text: string): void {
   const { own, outgoing } = context.state.executor.handoverData;
   const { [resource]: _superseded, ...remaining } = own;

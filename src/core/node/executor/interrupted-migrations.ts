@@ -7,7 +7,7 @@ import { cause } from "../../model/trace.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./state.js";
 
-/** Like `reprobeMigrationTargets`, but also replicates the changes. */
+/** Calls `reprobeMigrationTargets`, and replicates its changes. */
 export function reprobeAndReplicate(context: StepContext, migrations: readonly UnconfirmedMigration[]): void {
   if (migrations.length > 0) changeStatus(context, reprobeMigrationTargets(context, migrations), { kind: "nothing" });
 }

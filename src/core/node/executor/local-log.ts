@@ -35,7 +35,10 @@ export function logCheckResult(context: StepContext, id: ResourceId, result: Che
   context.trace(isExpected ? "info" : "warn", "local.check-failed", { check: id }, text);
 }
 
-/** `previous` is the last result of the same recurring operation, if `record` is that of a repetition. */
+/**
+ * Logs the failure, recovery or change of state that a local result shows. `previous` is the last result of the same
+ * recurring operation, if `record` is that of a repetition.
+ */
 export function logOperationResult(
   context: StepContext,
   spec: OperationSpec,
@@ -72,7 +75,7 @@ function logAddressChange(context: StepContext, spec: OperationSpec): void {
   context.trace(fault ? "warn" : "info", "local.address-removed", { resource }, text);
 }
 
-/** The reason why the address is not here, as far as the node can tell without the scheduler. */
+/** Returns the reason why the address is not here, as far as the node can tell without the scheduler. */
 function describeLocalFault(state: NodeState, address: ResourceId): string | undefined {
   if (state.fenced) return "the node was fenced";
   if (state.stopping) return undefined;

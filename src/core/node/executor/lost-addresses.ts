@@ -56,7 +56,10 @@ export function reportManualChange(context: StepContext, resource: ResourceId, i
   update(context, resource, { isTakenDown, requestAt: context.now.mono });
 }
 
-/** Call it when an operation of the DC begins. Its result will replace the outdated records. */
+/**
+ * Stops requesting a probe of a lost address. Call it when an operation of the DC begins, whose result will replace the
+ * outdated records.
+ */
 export function endProbeRequest(context: StepContext, { resource, operation, interval }: OperationSpec): void {
   const showsState = interval === 0 && ["monitor", "start", "stop"].includes(operation);
   if (showsState && getOwn(context.state.executor.lostAddresses, resource))
@@ -85,7 +88,10 @@ export function hastenProbeRequests(context: StepContext): void {
   }
 }
 
-/** Called after every step. Repeats each request until the probe begins or the maintenance ends. */
+/**
+ * Asks the DC to probe each lost address, repeatedly until the probe begins or the maintenance ends. Called after every
+ * step.
+ */
 export function sendProbeRequests(context: StepContext): void {
   const view = currentQuorum(context.state)?.view;
   if (!view) return;

@@ -47,7 +47,10 @@ export function withTolerance(
   return { result: { ...result, kind: "exited", rc, exitReason }, failures, tolerated };
 }
 
-/** The result of the resource's monitors while its health check fails. `fall` has been the tolerance for that. */
+/**
+ * Returns the failure that the resource's monitors report while its health check fails, or else undefined. The check's
+ * `fall` has already provided the tolerance.
+ */
 export function checkFailure(
   { runs, results, expiredStartPeriods }: HealthChecks,
   resource: ResourceId,

@@ -102,8 +102,9 @@ export function withPreviousAddresses({ state }: StepContext, spec: OperationSpe
 }
 
 /**
- * Until the reload has succeeded, a stop must remove both the old and the new addresses. The next run of a monitor comes
- * after the reload, so it must not expect the old ones.
+ * Updates the recorded parameters of a resource when a reload begins to change its addresses. Until the reload has
+ * succeeded, a stop must remove both the old and the new addresses. The next run of a monitor comes after the reload,
+ * so it must not expect the old ones.
  */
 function beginAddressChange(context: StepContext, reload: OperationSpec): void {
   const withAddresses = (spec: OperationSpec, ip = "") => ({ ...spec, params: { ...spec.params, ip } });
@@ -193,14 +194,20 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
   });
 }
 
-/** An unmanaged proxy is still probed and monitored, but neither may reload it. */
+/**
+ * Returns `spec`, marked as unmanaged if it monitors an unmanaged proxy. An unmanaged proxy is still probed and
+ * monitored, but neither may reload it.
+ */
 function withManagedState({ state }: StepContext, spec: OperationSpec): OperationSpec {
   if (spec.operation !== "monitor" || traitsOf(spec.agent).role !== "proxy") return spec;
   const isUnmanaged = unmanagedPrimitives(newestRevision(state).configuration).has(primitiveId(spec.resource));
   return isUnmanaged ? { ...spec, params: { ...spec.params, CRM_meta_is_managed: "false" } } : spec;
 }
 
-/** The lease may have begun or ended since the operation was planned, or since the start that a repair repeats. */
+/**
+ * Returns `spec` with a `CRM_meta_requires` that says whether the resource is leased now. The lease may have begun or
+ * ended since the operation was planned, or since the start that a repair repeats.
+ */
 function withCurrentLease({ state }: StepContext, spec: OperationSpec): OperationSpec {
   const { CRM_meta_requires: planned, ...params } = spec.params;
   const isLeased = state.leases.holder.leased.includes(primitiveId(spec.resource));
@@ -241,7 +248,10 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   }
 }
 
-/** See `OperationRecord.neverStarted`. Call it after `trackDefinition`. */
+/**
+ * Returns whether this is the stop of a resource whose definition has only ever failed its probe. See
+ * `OperationRecord.neverStarted`. Call it after `trackDefinition`.
+ */
 function isRejectedAfterFailedProbe({ state }: StepContext, spec: OperationSpec): boolean {
   return spec.operation === "stop" && definitionOf(state, spec.resource)?.kind === "probe-failed";
 }
@@ -287,8 +297,8 @@ function completeCall(context: StepContext, call: Call, outcome: OperationResult
 }
 
 /**
- * True if the resource's address is being restored, or will be. A monitor would only report the known absence, so its
- * result is ignored; the next run shows whether the repair worked.
+ * Returns true if the resource's address is being restored, or will be. A monitor would only report the known absence,
+ * so its result is ignored; the next run shows whether the repair worked.
  */
 function isBeingRestored({ state }: StepContext, resource: ResourceId): boolean {
   if (addressState(state.leases.holder, resource)?.kind === "expired") return true;
@@ -328,7 +338,10 @@ function buildRecord(
   return unchanged ? { ...record, lastRcChange: previousRecord.lastRcChange } : record;
 }
 
-/** Recurring operations need no restart digest, because any parameter change restarts them. */
+/**
+ * Returns a record's fields for the parameters whose change needs a restart. Recurring operations need no restart
+ * digest, because any parameter change restarts them.
+ */
 function restartDigestFields(
   { agent, interval, params }: OperationSpec,
   { restartNames }: OperationResult,
@@ -342,7 +355,10 @@ function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean
   return a?.outcome === b.outcome && a.rc === b.rc && a.callId === b.callId && !hasNewWarning(a, b);
 }
 
-/** The reason of a degraded result tells the user what to do, so the status must not keep an outdated one. */
+/**
+ * Returns whether a degraded result has a new reason that is due to be reported. The reason of a degraded result tells
+ * the user what to do, so the status must not keep an outdated one.
+ */
 function hasNewWarning(previous: OperationRecord, record: OperationRecord): boolean {
   const isDue = Math.abs(record.lastRcChange - previous.lastRcChange) >= WARNING_UPDATE_INTERVAL_MS;
   return isDegraded(record) && record.exitReason !== previous.exitReason && isDue;
@@ -431,7 +447,10 @@ export function triggerMonitor(context: StepContext, resource: ResourceId, delay
   runDueMonitors(context);
 }
 
-/** Monotonic time at which the next recurring operation is due. Called after every step, so it avoids allocation. */
+/**
+ * Returns the monotonic time at which the next recurring operation is due, or Infinity. Called after every step, so it
+ * avoids allocation.
+ */
 export function executionDeadline({ recurring }: ExecutionState): number {
   let deadline = Number.POSITIVE_INFINITY;
   for (const key in recurring) {

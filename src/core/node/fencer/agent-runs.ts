@@ -66,7 +66,7 @@ function continuesRun({ origin, run }: FenceCommand, { powerCommand }: FenceRun)
   return incarnation === origin.incarnation && device === run.device && action === run.action;
 }
 
-/** Whether a power command is still running, or has succeeded recently and its target has been silent since. */
+/** Returns whether a power command is still running, or has succeeded recently and its target has been silent since. */
 function isUsableByLaterDc({ state, now }: StepContext, { powerCommand, result, finishedAt = 0 }: FenceRun): boolean {
   if (!powerCommand) return false;
   if (!result) return true;
@@ -79,7 +79,7 @@ function isUsableByLaterDc({ state, now }: StepContext, { powerCommand, result, 
   return isSuccess(result) && ageMs < TAKEOVER_WINDOW_MS && !hasSurvived;
 }
 
-/** The ids of the attempts whose power command has succeeded on this node, for the join report. */
+/** Returns the ids of the attempts whose power command has succeeded on this node, for the join report. */
 export function confirmedFencings({ state }: StepContext): readonly string[] {
   return Object.values(state.fencer.fenceRuns).flatMap(({ powerCommand, result }) =>
     powerCommand && result && isSuccess(result) ? [powerCommand.attempt] : [],
@@ -98,7 +98,10 @@ export function handleFenceAgentResult(context: StepContext, correlationId: numb
   deliverFenceResult(context, finishedRun);
 }
 
-/** During a view change the result is kept until the DC repeats its request. */
+/**
+ * Sends a fence agent's result to the DC that requested the run. During a view change the result is kept until the DC
+ * repeats its request.
+ */
 function deliverFenceResult(context: StepContext, { dc, correlationId, result }: FenceRun): void {
   const view = actingView(context.state.membership);
   const currentDc = findDc(context);

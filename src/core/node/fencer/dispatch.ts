@@ -58,7 +58,7 @@ function findRequestedAction(context: StepContext, node: NodeName): "reboot" | "
   return request?.kind === "fence" ? request.action : undefined;
 }
 
-/** True if all other members are fenced. The view may still list them. */
+/** Returns true if all other members are fenced. The view may still list them. */
 function isLastUnfencedMember(context: StepContext): boolean {
   const others = memberNames(context.dc.view).filter((node) => node !== context.self);
   return others.every((node) => context.state.status.nodes[node]?.state === "fenced");
@@ -86,8 +86,9 @@ export function driveFencer(context: StepContext, input: FencerInput): void {
 }
 
 /**
- * An attempt whose agent is running outlives its transition when the target rejoins. The fencer refuses to unfence the
- * target until then, so its resources may be waiting for the end of the attempt.
+ * Runs the scheduler again after a failed attempt on a member that no action is waiting for. An attempt whose agent is
+ * running outlives its transition when the target rejoins. The fencer refuses to unfence the target until then, so its
+ * resources may be waiting for the end of the attempt.
  */
 function rescheduleAfterLateFailure(
   context: StepContext,
@@ -153,8 +154,9 @@ export function sendFenceAgentRun(
 }
 
 /**
- * A fence action can outlast the target's reboot, because its devices are switched on again one by one. If the node
- * rejoins and is lost again in that time, the action does not prove that the new incarnation is down.
+ * Applies the outcome of a fencing attempt to the status and the transition. A fence action can outlast the target's
+ * reboot, because its devices are switched on again one by one. If the node rejoins and is lost again in that time, the
+ * action does not prove that the new incarnation is down.
  */
 function handleFencingEnded(context: StepContext, outcome: Extract<FencerEffect, { kind: "ended" }>): void {
   const { target, incarnation } = outcome.request;
@@ -220,7 +222,7 @@ export function markFenced(context: StepContext, node: NodeName, incarnation: nu
   changeStatus(context, changes, { kind: "nothing" });
 }
 
-/** Called when another node becomes the DC. */
+/** Resets the fencer when another node becomes the DC. */
 export function retireFencer(context: StepContext): void {
   setFencerState(context, { coordinator: resetFencer(context.state.fencer.coordinator) });
 }

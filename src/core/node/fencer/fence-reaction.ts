@@ -34,7 +34,7 @@ import type { NodeState, PeerBoot, StepContext } from "./state.js";
 import { isWatchdogArmed } from "./watchdog.js";
 import { setFencerState, setSharedState } from "./writer.js";
 
-/** The daemons that a heartbeat names as fenced. Undefined if there are none. */
+/** Returns the daemons that a heartbeat names as fenced. Undefined if there are none. */
 export function fencedDaemons({ status, settings, fenced }: NodeState): readonly Member[] | undefined {
   if (fenced) return [{ node: settings.self, incarnation: settings.incarnation }];
   let daemons: Member[] | undefined;
@@ -45,7 +45,10 @@ export function fencedDaemons({ status, settings, fenced }: NodeState): readonly
   return daemons;
 }
 
-/** The replica counts until the next one arrives, so that a change of view does not let a fenced daemon in. */
+/**
+ * Returns the incarnation of the node that a quorate replica shows as fenced, if any. The replica counts until the next
+ * one arrives, so that a change of view does not let a fenced daemon in.
+ */
 function fencedIncarnation({ nodes, quorum }: ClusterStatus, node: NodeName): number | undefined {
   return quorum?.quorate && nodes[node]?.state === "fenced" ? nodes[node].incarnation : undefined;
 }
@@ -54,7 +57,7 @@ export function namesAsFenced({ fenced }: Heartbeat, node: NodeName, incarnation
   return fenced?.some((daemon) => daemon.node === node && daemon.incarnation === incarnation) ?? false;
 }
 
-/** Whether the heartbeat comes from a daemon that was fenced. */
+/** Returns whether the heartbeat comes from a daemon that was fenced. */
 export function isFromFencedDaemon({ status }: NodeState, from: NodeName, heartbeat: Heartbeat): boolean {
   const { incarnation } = heartbeat;
   return fencedIncarnation(status, from) === incarnation || namesAsFenced(heartbeat, from, incarnation);
@@ -136,7 +139,7 @@ function recordFalseSuccess(context: StepContext, node: NodeName): void {
   changeStatus(context, [{ kind: "fencing", record: corrected }], { kind: "nothing" });
 }
 
-/** True if a fencing notification is new and addresses this incarnation. */
+/** Returns true if a fencing notification is new and addresses this incarnation. */
 export function isNewFenceNotification(context: StepContext, incarnation: number): boolean {
   return incarnation === context.state.settings.incarnation && !context.state.fenced;
 }
@@ -203,8 +206,8 @@ export function panicConfigError(context: StepContext, configuration: Configurat
 }
 
 /**
- * True if a resource may be active here without this node's knowledge: it may have migrated here, or its records may
- * have been cleared for a new probe.
+ * Returns true if a resource may be active here without this node's knowledge: it may have migrated here, or its
+ * records may have been cleared for a new probe.
  */
 function mayRunUnknownResources({ state, self }: StepContext): boolean {
   const recordedResources = Object.values(state.status.nodes[self]?.operations ?? {}).map(({ resource }) => resource);

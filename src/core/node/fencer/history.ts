@@ -35,7 +35,10 @@ export function mergeFencingHistory(
     .map((record) => (inFlightIds.includes(record.id) ? record : failOrphanedRecord(record)));
 }
 
-/** A finished record supersedes a pending one, and a cleaned-up record (`seen`) supersedes one that is not. */
+/**
+ * Returns whether `record` replaces `other`. A finished record supersedes a pending one, and a cleaned-up record
+ * (`seen`) supersedes one that is not.
+ */
 function supersedes(record: FencingRecord, other: FencingRecord): boolean {
   if (record.state === "pending") return false;
   return other.state === "pending" || (record.seen === true && other.seen !== true);
@@ -60,7 +63,10 @@ function fencingRecordsNewestFirst(entries: readonly JournalEntry[]): readonly F
   return entries.flatMap(({ event }) => (event.kind === "fencing" ? [event.record] : [])).reverse();
 }
 
-/** No DC will report this action's result. If the fencing is still needed, the scheduler requests it again. */
+/**
+ * Returns the record, marked as interrupted if it is still pending, because no DC will report its result. If the
+ * fencing is still needed, the scheduler requests it again.
+ */
 function failOrphanedRecord(record: FencingRecord): FencingRecord {
   return record.state === "pending"
     ? { ...record, state: "failed", reason: VIEW_CHANGED.text, interrupted: true }

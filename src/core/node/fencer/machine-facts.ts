@@ -38,7 +38,7 @@ function includes(sbd: MachineFacts["sbd"], earlier: NonNullable<MachineFacts["s
   return earlier.disks.every((disk) => sbd.disks.some(({ paths }) => paths[0] === disk.paths[0]));
 }
 
-/** Called after every step. */
+/** Sends the facts about this machine to the DC until it has stored them. Called after every step. */
 export function reportMachineFacts(context: StepContext): void {
   const { state, now } = context;
   const { facts, sentAt, withdrawBy } = state.fencer.machine;
@@ -59,7 +59,7 @@ function handleOverdueWithdrawal(context: StepContext): void {
   fenceSelf(context);
 }
 
-/** Every member of the view has stored `facts`. */
+/** Cancels the withdrawal deadline once every member has stored `facts`, unless another partition may be quorate. */
 export function handleMachineFactsStored(context: StepContext, facts: MachineFacts): void {
   const { state } = context;
   if (!deepEqual(facts, state.fencer.machine.facts)) return;
@@ -81,7 +81,7 @@ export function storeMachineFacts(context: StepContext, node: NodeName, facts: M
   changeStatus(context, [change], { kind: "machine-facts-stored", node, facts });
 }
 
-/** Whether the DC has yet to store the facts about this machine. */
+/** Returns whether the DC has yet to store the facts about this machine. */
 export function hasUnstoredFacts({ fencer, status, settings }: NodeState): boolean {
   const { facts, withdrawBy } = fencer.machine;
   return withdrawBy !== NEVER || !deepEqual(status.nodes[settings.self]?.conditions?.machine ?? {}, facts);
@@ -93,8 +93,8 @@ const MIN_PROBE_INTERVAL_MS: Millis = 400;
 const MAX_UNANSWERED_PROBES = 5;
 
 /**
- * Probes the machine of a daemon that has announced a restart, so that a power failure or network fault during the
- * restart delays recovery by seconds and not by the whole timeout.
+ * Returns whether the machine of a daemon that has announced a restart has stopped answering probes. A power failure or
+ * network fault during the restart then delays recovery by seconds, and not by the whole timeout.
  */
 export function isMachineDown({ unansweredProbes = 0 }: PeerExit): boolean {
   return unansweredProbes > MAX_UNANSWERED_PROBES;

@@ -42,7 +42,7 @@ export function fenceDelays(
   return [...priorityDelays, { ms, code: "no-quorum", reason: "a partition with quorum has precedence" }];
 }
 
-/** True if the target is the other partition of a two-node cluster in which both partitions may fence. */
+/** Returns true if the target is the other partition of a two-node cluster in which both partitions may fence. */
 function canFenceEachOther(context: StepContext, target: NodeName): boolean {
   const { membershipConfig } = context.state;
   if (Object.keys(membershipConfig.nodes).length !== 2 || memberNames(context.dc.view).includes(target)) return false;
@@ -65,8 +65,8 @@ function raceDelays(context: StepContext, target: NodeName, schedulerInput: Sche
 }
 
 /**
- * The longest duration among the latest fencing actions. Both nodes compute the same value, because they share the
- * history from before the split.
+ * Returns the longest duration among the latest fencing actions. Both nodes compute the same value, because they share
+ * the history from before the split.
  */
 function longestRecentFencingMs(history: readonly FencingRecord[]): Millis | undefined {
   const durationsMs = history.flatMap(({ tookMs }) => tookMs ?? []).slice(-DURATION_SAMPLES);
@@ -84,7 +84,10 @@ function buildRaceNode(context: StepContext, view: ClusterView | undefined, node
   };
 }
 
-/** A delay of 0 is the default and decides no race, so it must not turn off the automatic delay. */
+/**
+ * Returns whether the administrator has configured a fencing delay. A delay of 0 is the default and decides no race, so
+ * it must not turn off the automatic delay.
+ */
 function hasConfiguredDelays(configuration: Configuration, nodes: readonly NodeName[]): boolean {
   return (
     clusterProperty(configuration, "priority-fencing-delay") > 0 ||

@@ -160,12 +160,12 @@ export function updateGracePeriods(context: StepContext): void {
   for (const { node } of changes) abortForGraceChange(context, node, gracePeriods);
 }
 
-/** The monotonic time at which the next restart grace period ends, or Infinity. */
+/** Returns the monotonic time at which the next restart grace period ends, or Infinity. */
 export function graceDeadline(dc: DcState): number {
   return dc.phase === "ready" ? dc.fencer.graceEndsAt : Number.POSITIVE_INFINITY;
 }
 
-/** True if the view would be quorate with the nodes whose announced restart it is waiting for. */
+/** Returns true if the view would be quorate with the nodes whose announced restart it is waiting for. */
 export function awaitsRestartForQuorum({ state, dc }: StepContext): boolean {
   const restarting = Object.entries(state.status.nodes).flatMap(([node, { awaited, restartTimeoutMs }]) =>
     awaited && restartTimeoutMs ? [node] : [],
@@ -202,7 +202,9 @@ function findGracePeriods(context: StepContext, nodes: NodeStatuses): readonly G
   });
 }
 
-/** True if the incarnation in `status`, or a later one, has exited, and any daemon started since is still alive. */
+/**
+ * Returns true if the incarnation in `status`, or a later one, has exited, and any daemon started since is still alive.
+ */
 function hasExited({ state, now }: StepContext, node: NodeName, status: NodeStatus | undefined): boolean {
   const exit = state.fencer.peerExits[node];
   if (!exit || exit.incarnation < (status?.incarnation ?? 0)) return false;
@@ -218,7 +220,7 @@ function restartGraceMs(tokenMs: Millis): Millis {
   return Math.max(GRACE_MS, GRACE_TOKENS * tokenMs);
 }
 
-/** The longest that the peers wait for a daemon that has exited without an announcement. */
+/** Returns the longest that the peers wait for a daemon that has exited without an announcement. */
 export function longestRestartGraceMs(tokenMs: Millis): Millis {
   return restartGraceMs(tokenMs) + JOIN_EXTENSION_TOKENS * tokenMs;
 }

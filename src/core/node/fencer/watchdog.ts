@@ -32,7 +32,10 @@ const RESTART_FRACTION = 0.5;
 
 // --- Membership lease ---
 
-/** True if heartbeats must carry acknowledgements: watchdog fencing is on, or this node or a peer is still armed. */
+/**
+ * Returns true if heartbeats must carry acknowledgements: watchdog fencing is on, or this node or a peer is still
+ * armed.
+ */
 export function watchdogNeedsAcks({
   fencer: { watchdog },
   leases: { acks },
@@ -41,7 +44,10 @@ export function watchdogNeedsAcks({
   return timeoutMs > 0 || device === "armed" || Object.values(acks.peers).some(({ watchdogArmed }) => watchdogArmed);
 }
 
-/** True if every member acknowledges this node and the view is quorate, or if no other node can rely on its reset. */
+/**
+ * Returns true if every member acknowledges this node and the view is quorate, or if no other node can rely on its
+ * reset.
+ */
 function mayFeed(context: StepContext): boolean {
   const view = actingView(context.state.membership);
   if (
@@ -53,8 +59,8 @@ function mayFeed(context: StepContext): boolean {
 }
 
 /**
- * True if all nodes outside the view have left cleanly, so that none of them relies on this node's watchdog. This node
- * must also run no resources, so that no harm is done if one of them has not really left.
+ * Returns true if all nodes outside the view have left cleanly, so that none of them relies on this node's watchdog.
+ * This node must also run no resources, so that no harm is done if one of them has not really left.
  */
 function haveAllOthersLeft(context: StepContext, view: View): boolean {
   const members = memberNames(view);
@@ -203,7 +209,10 @@ export function disarmWatchdog(context: StepContext): void {
   context.emit({ kind: "watchdog", action: "disarm", ...(runsNoResources(context) ? { empty: true as const } : {}) });
 }
 
-/** True if no earlier daemon left a resource running here, and every resource since was stopped or found inactive. */
+/**
+ * Returns true if no earlier daemon left a resource running here, and every resource since was stopped or found
+ * inactive.
+ */
 function runsNoResources(context: StepContext): boolean {
   if (!context.state.settings.watchdog?.emptyAtStart) return false;
   const anyActive = Object.values(context.state.executor.execution.active).some(
@@ -285,7 +294,10 @@ function setWatchdogState(context: StepContext, changes: Partial<WatchdogState>)
   setFencerState(context, { watchdog: { ...context.state.fencer.watchdog, ...changes } });
 }
 
-/** Feeding goes on while the node is at rest, and no other subsystem reacts to it. */
+/**
+ * Updates the watchdog's state without setting `hasChanged`. Feeding goes on while the node is at rest, and no other
+ * subsystem reacts to it.
+ */
 function recordFeeding(context: StepContext, changes: Partial<WatchdogState>): void {
   setFencerStateUntracked(context, { watchdog: { ...context.state.fencer.watchdog, ...changes } });
 }

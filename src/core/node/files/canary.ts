@@ -61,7 +61,7 @@ function isActive(state: NodeState, resource: ResourceId): boolean {
   return activeInstances(state, resource).length > 0;
 }
 
-/** Call it once the node has loaded the files that the phase needs. */
+/** Resumes the paused sampling of the canary test. Call it once the node has loaded the files that the phase needs. */
 export function resumeSampling(context: StepContext): void {
   const { canary } = context.state.files;
   const { kind } = canaryPhase(context.state);

@@ -29,7 +29,10 @@ const DEMAND_TIMEOUT_MS: Millis = 50_000;
 const RESERVATION_MS: Millis = 300_000;
 const NO_SOURCE = "no other online node has an intact copy; push the file again";
 
-/** The work of every step. The timeouts are long, and are noticed at a heartbeat. */
+/**
+ * Handles timeouts, and continues the sweep or the search for contents. Called in every step. The timeouts are long, so
+ * noticing them at a heartbeat is enough.
+ */
 export function updateContents(context: StepContext): void {
   const { job, demands, sweepAt, sweptFor, search } = context.state.files.contents;
   const { mono } = context.now;
@@ -54,7 +57,7 @@ function hasSameContents(revision: Revision, other: Revision | undefined): boole
   return a.length === b.length && a.every(({ hash }, index) => hash === b[index]?.hash);
 }
 
-/** The first of `files` whose content is not known to be on disk. */
+/** Returns the first of `files` whose content is not known to be on disk. */
 export function findUnstored<T extends ContentRef>(state: NodeState, files: readonly T[]): T | undefined {
   const stored = new Set(state.files.contents.stored);
   return files.find(({ hash }) => !stored.has(hash));
@@ -80,7 +83,10 @@ export function reserveContents(context: StepContext, contents: readonly Content
   });
 }
 
-/** The answer follows a new sweep, because an earlier one may be erasing these very contents. */
+/**
+ * Queues the DC's demand to obtain contents. The answer follows a new sweep, because an earlier one may be erasing
+ * these very contents.
+ */
 export function handleDemand(context: StepContext, { view, id, contents }: MessageOf<"obtain-contents">): void {
   const demand = { view, id, contents, until: context.now.mono + DEMAND_TIMEOUT_MS };
   reserveContents(context, contents);
@@ -98,7 +104,10 @@ function versionsIn({ files, pending }: Revision): readonly ManagedFile[] {
   return [...allVersions(files ?? NO_FILES), ...allVersions(pending?.files ?? NO_FILES)];
 }
 
-/** A join can replace this node's revisions, so the node erases nothing until the DC of the new view has decided. */
+/**
+ * Returns whether unused contents may be erased. A join can replace this node's revisions, so the node erases nothing
+ * until the DC of the new view has decided.
+ */
 function mayErase(context: StepContext): boolean {
   const { state } = context;
   const { committed } = state.files.contents;
@@ -187,7 +196,7 @@ export function handleChunks(context: StepContext, { id, chunks }: MessageOf<"ch
   });
 }
 
-/** Ignores the results of other tasks. */
+/** Handles the result of a task on file contents, and ignores those of other tasks. */
 export function handleContentTaskResult(
   context: StepContext,
   id: number,
@@ -236,7 +245,7 @@ function update(context: StepContext, change: Partial<ContentsState>): void {
   setFilesState(context, { contents: { ...context.state.files.contents, ...change } });
 }
 
-/** Whether `updateContents` is waiting for a time. */
+/** Returns whether `updateContents` is waiting for a time. */
 export function hasContentWork({ files: { contents } }: NodeState): boolean {
   return contents.demands.length > 0 || contents.search !== undefined || contents.sweepAt !== Infinity;
 }

@@ -21,7 +21,10 @@ export function needsDistribution(context: StepContext, { request, distributed =
   return contentsOf(context, request).some(({ hash }) => !distributed.includes(hash));
 }
 
-/** If the view ends first, the request is dropped with the DC's state, and the client repeats it. */
+/**
+ * Asks every member to obtain the contents of a request, which waits until they have. If the view ends first, the
+ * request is dropped with the DC's state, and the client repeats it.
+ */
 export function distributeContents(context: StepContext, queued: QueuedRequest): void {
   const { view } = context.dc;
   const contents = contentsOf(context, queued.request).map(({ hash, size }) => ({ hash, size }));
@@ -62,7 +65,10 @@ function contentsOf(context: StepContext, request: Request): readonly ContentRef
   return request.files.flatMap((update) => requestedData(files, update) ?? []);
 }
 
-/** A member cannot tell by itself whether its newest revision will be reverted, and bring an older content back. */
+/**
+ * Tells the members once a change of the managed files is committed. A member cannot tell by itself whether its newest
+ * revision will be reverted, and bring an older content back.
+ */
 export function announceCommittedFiles(context: StepContext): void {
   const { revision } = context.dc.replication;
   const { announced } = context.dc.files;

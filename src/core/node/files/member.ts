@@ -39,7 +39,10 @@ const RETRY_MS: Millis = 5000;
 const MAX_REASON_LENGTH = 500;
 const MAX_NAMED_LOSSES = 2;
 
-/** The work of every step. Inspections and retries need no timer: they wait for the next heartbeat. */
+/**
+ * Advances this node's work on the managed files. Called in every step. Inspections and retries need no timer: they
+ * wait for the next heartbeat.
+ */
 export function updateFiles(context: StepContext): void {
   const { state } = context;
   if (state.fenced) return;
@@ -55,7 +58,7 @@ export function updateFiles(context: StepContext): void {
   sendReport(context);
 }
 
-/** Has the files compared with the disk, and a failed installation retried, without the usual pause. */
+/** Makes the comparison of the files with the disk, and the retry of a failed installation, due at once. */
 export function inspectFilesNow(context: StepContext): void {
   const { record, failure } = context.state.files;
   const now = context.now.mono;
@@ -240,7 +243,7 @@ function onReloadEnded(context: StepContext, { resource, request, error = "" }: 
   continueInstallation(context, job.installation);
 }
 
-/** A resource that fails with the candidates, such as in a start after a failover, fails the rollout. */
+/** Fails the rollout if a resource has failed with the candidate files, such as in a start after a failover. */
 function checkResourceFailures(context: StepContext, { id, files }: Rollout): void {
   const { verdict, installedAt } = context.state.files;
   if (verdict?.id !== id || verdict.state !== "valid" || installedAt === undefined) return;
@@ -261,7 +264,10 @@ function checkResourceFailures(context: StepContext, { id, files }: Rollout): vo
   });
 }
 
-/** The first failure stands. A failure is reported at once, although the node is about to restore the current files. */
+/**
+ * Records this node's verdict on a rollout. The first failure stands. A failure is reported at once, although the node
+ * is about to restore the current files.
+ */
 function setVerdict(context: StepContext, verdict: RolloutVerdict): void {
   const { verdict: previous, report } = context.state.files;
   if (previous?.id === verdict.id && previous.state !== "valid") return;

@@ -47,7 +47,7 @@ function updateNode(context: StepContext, files: ManagedFiles, node: NodeName): 
   else requestRevalidation(context, reason);
 }
 
-/** By resource. */
+/** Returns, for each resource with an outdated file on the node, a message that names the missing version. */
 function outdatedReasons(context: StepContext, files: ManagedFiles, node: NodeName): ReadonlyMap<string, string> {
   const reasons = new Map<string, string>();
   for (const file of files.current) {

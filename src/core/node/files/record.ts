@@ -13,15 +13,16 @@ import { getOwn, mapValues } from "../../model/records.js";
 import type { FileTask } from "../../protocol/file-tasks.js";
 
 /**
- * An entry is `ROLLOUT`, or `ROLLOUT new RESOURCE...` while the rollout that registers the path can still fail. The
- * node must then restore its own file, and no revision names the resources any more. A cleared entry has no ROLLOUT.
+ * Returns the fields of an entry of the record. An entry is `ROLLOUT`, or `ROLLOUT new RESOURCE...` while the rollout
+ * that registers the path can still fail. The node must then restore its own file, and no revision names the resources
+ * any more. A cleared entry has no ROLLOUT.
  */
 function parseEntry(entry = ""): { rollout: string; isNew: boolean; resources: readonly ResourceId[] } {
   const [rollout = "", flag, ...resources] = entry.split(" ");
   return { rollout, isNew: flag === "new", resources };
 }
 
-/** By path, the rollout whose version is installed. Empty for a cleared entry. */
+/** Returns, by path, the rollout whose version is installed. It is empty for a cleared entry. */
 export function installedVersions(record: Values): Values {
   return mapValues(record, (entry) => parseEntry(entry).rollout);
 }
@@ -33,7 +34,7 @@ export interface InstallationPlan {
   readonly record: Values;
 }
 
-/** The work that takes a node with `record` to the `wanted` versions. Undefined if it has them. */
+/** Returns the work that takes a node with `record` to the `wanted` versions. Undefined if it has them. */
 export function planInstallation(
   { current, results }: ManagedFiles,
   wanted: readonly ManagedFile[],

@@ -36,7 +36,7 @@ export function advanceReloads(context: StepContext): Reload | undefined {
   return reload;
 }
 
-/** The parameters of the primitive's instances that may be active here. */
+/** Returns the parameters of the primitive's instances that may be active here. */
 export function activeInstances(
   { executor: { execution } }: NodeState,
   resource: ResourceId,
@@ -44,7 +44,7 @@ export function activeInstances(
   return Object.values(execution.active).filter((spec) => primitiveId(spec.resource) === resource);
 }
 
-/** Whether an operation is running whose result can change which instances are active. */
+/** Returns whether an operation is running whose result can change which instances are active. */
 function isBusy({ executor: { execution } }: NodeState, resource: ResourceId): boolean {
   return Object.values(execution.calls).some(
     ({ spec }) => spec.interval === 0 && primitiveId(spec.resource) === resource,

@@ -15,7 +15,10 @@ import { activeInstances } from "./reload.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
-/** `wanted` are the versions that the node should have. It is waiting for the content of `unstored`. */
+/**
+ * Returns this node's report on its managed files. `wanted` are the versions that the node should have. It is waiting
+ * for the content of `unstored`.
+ */
 export function buildReport(
   state: NodeState,
   wanted: readonly ManagedFile[],

@@ -49,7 +49,10 @@ const JOURNAL_SYNC_MS: Millis = 2000;
 
 type Ending = Pick<RolloutResult, "outcome" | "reason" | "hasFailedCanary">;
 
-/** The timeouts are long, and are noticed at a heartbeat. */
+/**
+ * Advances the rollout, and proposes its end once the outcome is known. The timeouts are long, so noticing them at a
+ * heartbeat is enough.
+ */
 export function advanceRollout(context: StepContext): void {
   const { files } = context.dc.replication.revision;
   if (!files) return;
@@ -157,7 +160,7 @@ function isSettled({ dc, state }: StepContext): boolean {
   return isIdle && !awaitsDaemon && state.status.leases?.expired !== false;
 }
 
-/** How long the rollout has been at this step. */
+/** Returns how long the rollout has been at this step. */
 function measureWait(context: StepContext, id: string, step: string): Millis {
   const { rolloutWait: wait } = context.dc.files;
   if (wait?.id === id && wait.step === step) return context.now.mono - wait.since;
@@ -200,7 +203,10 @@ function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollo
   proposeRevision(context, draft, (written) => ({ kind: "final-written", revision: written, message: "" }));
 }
 
-/** The journal is not synced with the revision, so a power cut can lose the entry for a result. It is then added. */
+/**
+ * Adds the rollout results that the journal lacks. The journal is not synced with the revision, so a power cut can lose
+ * the entry for a result.
+ */
 function journalResults(context: StepContext, results: ManagedFiles["results"]): void {
   const { journaledResults: known, rolloutWait } = context.dc.files;
   if (known?.results === results) return;

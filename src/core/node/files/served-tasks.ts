@@ -40,7 +40,7 @@ export function serve(context: StepContext, requester: Requester, task: FileTask
   else setFilesState(context, { served: [...served, { correlationId: runTask(context, task), requester }] });
 }
 
-/** Ignores the results of other tasks. */
+/** Handles the result of a file task that this module has started, and ignores those of other tasks. */
 export function finishServedTask(
   context: StepContext,
   correlationId: number,

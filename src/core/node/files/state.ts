@@ -145,7 +145,7 @@ export interface Reload {
 export interface FilesDcSlice {
   /** The input from which the `outdated` conditions were last computed. */
   readonly markedFor: { readonly revision: Revision; readonly nodes: ClusterStatus["nodes"] } | undefined;
-  /** What the rollout is waiting for, and since when (monotonic). */
+  /** The step at which the rollout is waiting, and since when (monotonic). */
   readonly rolloutWait: RolloutWait | undefined;
   /** The results that the journal is known to have, and the monotonic time at which this DC first examined them. */
   readonly journaledResults: { readonly results?: ManagedFiles["results"]; readonly since: number } | undefined;

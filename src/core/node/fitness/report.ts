@@ -113,7 +113,10 @@ function partHealth(configuration: Configuration, id: ResourceId, { checks }: Ad
   return isRunning(id, own) && !awaitsResult ? "sound" : "unknown";
 }
 
-/** Planning takes time in a large cluster, so of all node attributes only those of checks cause it. */
+/**
+ * Returns the addresses that are banned from this node, and the inputs of that result. Planning takes time in a large
+ * cluster, so of all node attributes only those of checks cause a new plan.
+ */
 function findBans(context: StepContext, catalog: ServiceCatalog, own: OwnStatus): FitnessSlice["bans"] {
   const { fitness, membership } = context.state;
   const results = catalog.services.flatMap((service) => [hasCheckResults(service, own), ...checkValues(service, own)]);
@@ -130,7 +133,10 @@ function findBans(context: StepContext, catalog: ServiceCatalog, own: OwnStatus)
   return { addresses, inputs };
 }
 
-/** A check may test the proxy, so its result means nothing while that is stopped. */
+/**
+ * Returns whether every check of the service has a meaningful result. A check may test the proxy, so its result means
+ * nothing while that is stopped.
+ */
 function hasCheckResults(service: AddressService, own: OwnStatus): boolean {
   const isProxyRunning = service.clonedParts.every((id) => isRunning(id, own));
   return checkValues(service, own).every((value) => value !== undefined && isProxyRunning);

@@ -25,8 +25,9 @@ export function updateCatalog(context: StepContext): void {
 }
 
 /**
- * Whether this node serves no client of the address, for a reason that would move it if a sound peer were a member: a
- * failing check, a proxy without servers, or a resource that has failed too often. False unless its services are free to move.
+ * Returns whether this node serves no client of the address, for a reason that would move it if a sound peer were a
+ * member: a failing check, a proxy without servers, or a resource that has failed too often. False unless its services
+ * are free to move.
  */
 export function failsClientsOf({ fitness, status, settings }: NodeState, address: ResourceId): boolean {
   const own = status.nodes[settings.self];
@@ -53,7 +54,10 @@ function buildCatalog({ state, now }: StepContext): ServiceCatalog {
   return { configuration, services: findAddressServices({ ...view, input }), allowsVoteTransfer };
 }
 
-/** Reads the configured `requires`, because `stonith-enabled=false` does not make a second instance safe. */
+/**
+ * Returns whether the resource stays safe if the witness moves its vote to another partition. It reads the configured
+ * `requires`, because `stonith-enabled=false` does not make a second instance safe.
+ */
 function survivesVoteTransfer({ agent, meta, managed, clone, isFenceDevice }: PrimitiveSettings): boolean {
   const requires = meta.requires?.toLowerCase() ?? defaultRequires(agent) ?? "fencing";
   return managed && !isFenceDevice && !clone?.promotable && ["lease", "quorum", "nothing"].includes(requires);

@@ -1,4 +1,4 @@
-/** What this node knows of its own ability to serve. */
+/** This node's knowledge of its own ability to serve. */
 
 import type { Configuration } from "../../cib/configuration.js";
 import type { ConfiguredCheck } from "../../cib/health/checks.js";
@@ -19,7 +19,7 @@ export interface FitnessSlice {
   readonly faulty: readonly ResourceId[];
   /** The addresses that constraints keep off this node, and the inputs from which they were computed. */
   readonly bans: { readonly addresses: readonly ResourceId[]; readonly inputs: readonly unknown[] };
-  /** What the witness is told. Undefined without a witness, or without an address. */
+  /** The report for the witness. Undefined without a witness, or without an address. */
   readonly report: Fitness | undefined;
   /** The inputs from which `report` was computed. */
   readonly inputs: readonly unknown[];
@@ -43,7 +43,7 @@ export interface AddressService {
   readonly thresholds: readonly { readonly id: ResourceId; readonly failures: number }[];
   /** All checks that it depends on. */
   readonly checks: readonly ConfiguredCheck[];
-  /** Those of them that fail open, and are not paused. */
+  /** The `checks` that fail open, and are not paused. */
   readonly failOpenChecks: readonly ConfiguredCheck[];
   readonly isManaged: boolean;
   /** A part cannot start until every lost node has been fenced. */

@@ -166,7 +166,8 @@ function synchronise(context: StepContext, status: ClusterStatus, reprobes: read
 }
 
 /**
- * The status of each node: a member's own report, or else the last known status. `replicas` is ordered newest first.
+ * Returns the status of each node: a member's own report, or else the last known status. `replicas` is ordered newest
+ * first.
  *
  * The node list comes from the newest revision, which may only just have been fetched, so that resources on recently
  * added nodes are known too.
@@ -185,7 +186,10 @@ function mergeNodeStatuses(context: StepContext, replicas: readonly ClusterStatu
   );
 }
 
-/** Conditions and transient attributes survive an announced restart. Their loss would move resources. */
+/**
+ * Returns a member's status after the join. Conditions and transient attributes survive an announced restart. Their
+ * loss would move resources.
+ */
 function statusOfMember(reported: NodeStatus, lastKnown: NodeStatus | undefined): NodeStatus {
   if (!lastKnown?.restartTimeoutMs || lastKnown.incarnation === reported.incarnation) return reported;
   const { shutdown: _shutdown, ...kept } = lastKnown.attributes;
@@ -193,8 +197,8 @@ function statusOfMember(reported: NodeStatus, lastKnown: NodeStatus | undefined)
 }
 
 /**
- * A node that returns from a shutdown does not know its locks. They come from the newest quorate replica, because the
- * node may have been in a later view on its own.
+ * Returns `status` with the shutdown locks of `before`. A node that returns from a shutdown does not know its locks.
+ * They come from the newest quorate replica, because the node may have been in a later view on its own.
  */
 function withShutdownLocks(status: NodeStatus, before: NodeStatus | undefined): NodeStatus {
   if (before?.state !== "left") return status;
@@ -234,7 +238,10 @@ function lastKnownStatus(replicas: readonly ClusterStatus[], node: NodeName): No
   return replicas.flatMap((replica) => replica.nodes[node] ?? []).reduce(newerStatus, undefined);
 }
 
-/** Changes that force a probe wherever an interrupted migration may have arrived (cib/operations/migrations.ts). */
+/**
+ * Returns the changes that force a probe wherever an interrupted migration may have arrived
+ * (cib/operations/migrations.ts).
+ */
 function reprobeInterruptedMigrations(
   context: StepContext,
   nodes: ClusterStatus["nodes"],
@@ -258,20 +265,23 @@ function inFlightFencingIds(context: StepContext): readonly string[] {
   return Object.values(context.state.fencer.coordinator.attempts).map(({ id }) => id);
 }
 
-/** Prefers the status from the later view. Within one view, `fenced` and `left` supersede `lost`. */
+/** Returns the status from the later view. Within one view, `fenced` and `left` supersede `lost`. */
 function newerStatus(current: NodeStatus | undefined, other: NodeStatus): NodeStatus {
   if (!current || other.epoch > current.epoch) return other;
   const isKnownDown = other.state === "fenced" || other.state === "left";
   return other.epoch === current.epoch && isKnownDown && current.state === "lost" ? other : current;
 }
 
-/** The confirmation of forced quorum outlasts a restart of the survivors, but not a sighting of the node. */
+/**
+ * Returns the status of a node outside the view. The confirmation of forced quorum outlasts a restart of the survivors,
+ * but not a sighting of the node.
+ */
 function statusOfNonMember(lastKnown: NodeStatus, isConfirmedOff: boolean): NodeStatus {
   if (lastKnown.state === "unseen" && isConfirmedOff) return { ...lastKnown, state: "fenced" };
   return lastKnown.state === "member" ? { ...lastKnown, state: "lost" } : lastKnown;
 }
 
-/** Called for each acknowledged broadcast of the join. The view becomes ready after the last one. */
+/** Makes the view ready once the last broadcast of the join is acknowledged. Called for each of them. */
 export function onJoinBroadcastAcknowledged(context: StepContext, error: string): void {
   invariant(context.dc.phase !== "gathering", "a join broadcast must not be acknowledged while gathering", {
     view: context.dc.view.id,

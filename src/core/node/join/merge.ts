@@ -109,8 +109,9 @@ export function advanceMerge(context: StepContext): boolean {
 }
 
 /**
- * If only one side has rolled back the common ancestor, the other may have confirmed that change to a client. With the
- * rollback as the base, it counts as a change of that other side, and is kept.
+ * Returns the base of the merge: the common ancestor, or its rollback. If only one side has rolled back the common
+ * ancestor, the other may have confirmed that change to a client. With the rollback as the base, it counts as a change
+ * of that other side, and is kept.
  */
 function chooseBase([common, ...successors]: readonly (Revision | undefined)[]): Revision | undefined {
   const rollback = successors.find((each) => each?.revertsParent && deepEqual(each.parent, common?.version));

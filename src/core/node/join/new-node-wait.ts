@@ -31,7 +31,7 @@ export function shouldWaitForNewNodes(
   return newNodes.some((node) => replicas.some((replica) => replica.nodes[node]?.state === "member"));
 }
 
-/** Monotonic time at which the wait ends; Infinity if the DC is not waiting. */
+/** Returns the monotonic time at which the wait for new nodes ends, or Infinity if the DC is not waiting. */
 export function newNodeWaitDeadline(state: NodeState, dc: DcState, steppedAt: number): number {
   const hasFetchedRevision = dc.phase === "gathering" && dc.replication.revision !== newestRevision(state);
   const deadline = waitEndsAt(state, dc);

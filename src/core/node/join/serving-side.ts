@@ -12,7 +12,7 @@ import { holding } from "../availability/duplicate-addresses.js";
 import { EMPTY_STATUS } from "../context/state.js";
 import type { StepContext } from "./state.js";
 
-/** The node that holds an address, or the one that keeps it if both do. Undefined if neither holds one. */
+/** Returns the node that holds an address, or the one that keeps it if both do. Undefined if neither holds one. */
 export function findServingSide(
   context: StepContext,
   sides: Readonly<Record<NodeName, Revision>>,

@@ -36,7 +36,10 @@ export function alertOnEntries(context: StepContext, entries: readonly JournalEn
   }
 }
 
-/** `isFirstRun` is true for a probe, and for the first run of a monitor after it was scheduled. */
+/**
+ * Sends the alerts for an operation's result. `isFirstRun` is true for a probe, and for the first run of a monitor
+ * after it was scheduled.
+ */
 export function alertOnOperation(context: StepContext, record: OperationRecord, isFirstRun: boolean): void {
   const { operation, outcome, rc, expectedRc } = record;
   const expected = outcome === "complete" && rc === expectedRc;
@@ -72,7 +75,7 @@ export function handleAlertResult(context: StepContext, result: AlertResult): vo
   setJournalState(context, { alertHealth: applyAlertResult(context.state.journal.alertHealth, result) });
 }
 
-/** The failures to report to the DC, which has `stored`. */
+/** Returns the failures to report to the DC, which has `stored`. */
 export function ownAlertFailures(state: NodeState, stored: readonly AlertFailure[]): readonly AlertFailure[] {
   return currentAlertFailures(newestRevision(state).configuration.alerts ?? [], state.journal.alertHealth, stored);
 }

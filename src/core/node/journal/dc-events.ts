@@ -46,7 +46,10 @@ export function journalTrigger(context: StepContext, trigger: EntryId | undefine
   if (differs ? isSideEffect(current) : isFirstRequest) setJournalDcState(context, { trigger });
 }
 
-/** Call it when the scheduler finds nothing to do, so that its trigger is not blamed for a later transition. */
+/**
+ * Forgets the scheduler's trigger, so that it is not blamed for a later transition. Call it when the scheduler finds
+ * nothing to do.
+ */
 export function forgetTrigger(context: StepContext): void {
   setJournalDcState(context, { trigger: undefined });
 }
@@ -73,7 +76,7 @@ export function journalTransitionStart(
   setJournalDcState(context, { transition: entryId, trigger: undefined, uneventfulMonitors: 0 });
 }
 
-/** Omits monitors, cancellations and notifications. Their results are recorded separately. */
+/** Journals the actions, except monitors, cancellations and notifications, whose results are recorded separately. */
 export function journalDispatchedActions(context: StepContext, actions: readonly Action[]): void {
   const dispatched = actions.flatMap(toDispatchedAction);
   for (let offset = 0; offset < dispatched.length; offset += MAX_ACTIONS_PER_ENTRY) {
@@ -137,7 +140,10 @@ export function journalTransitionEnd(
   setJournalDcState(context, { transition: undefined, uneventfulMonitors: 0 });
 }
 
-/** Called when the view ends. Unsent entries are kept locally, and the other nodes fetch them in the next view. */
+/**
+ * Journals the end of the transition when the view ends. Unsent entries are kept locally, and the other nodes fetch
+ * them in the next view.
+ */
 export function closeJournal(context: StepContext, transition: Transition | undefined): void {
   if (!context.state.dc) return;
   if (transition) journalTransitionEnd(context, transition, "the membership changed");
@@ -182,7 +188,7 @@ export function journalCheckResults(
   }
 }
 
-/** The journaled result of the check, unless the check has stopped since. */
+/** Returns the journaled result of the check, unless the check has stopped since. */
 function lastCheckEvent({ state }: StepContext, check: ResourceId, node: NodeName) {
   const last = state.journal.entries.findLast(
     ({ event }) => event.kind === "check" && event.check === check && event.node === node,
@@ -190,7 +196,10 @@ function lastCheckEvent({ state }: StepContext, check: ResourceId, node: NodeNam
   return last?.kind === "check" && !last.hasStopped ? last : undefined;
 }
 
-/** Call before executing the request, so that its consequences follow it in the journal. */
+/**
+ * Journals a command, and returns the id of its entry. Call before executing the request, so that its consequences
+ * follow it in the journal.
+ */
 export function journalCommand(context: StepContext, { author, request }: QueuedRequest): EntryId {
   const id = appendEntry(context, { kind: "command", author, command: summariseCommand(request) });
   if (REQUEST_CLASSES[request.kind] === "revision") setJournalDcState(context, { command: id });

@@ -31,7 +31,9 @@ export function journalLinkChanges(
     recordLocalEvent(context, { kind: "link", peer, link, up });
 }
 
-/** An earlier daemon may have recorded the failure. */
+/**
+ * Returns whether the link's last journal entry says that it is down. An earlier daemon may have recorded the failure.
+ */
 function isDownInJournal({ state, self }: StepContext, link: LinkStatus): boolean {
   const last = state.journal.entries.findLast(
     ({ node, event }) => node === self && event.kind === "link" && linkKey(event) === linkKey(link),

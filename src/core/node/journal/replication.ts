@@ -56,7 +56,7 @@ export function recordLocalEvent(context: StepContext, event: JournalEvent): voi
   sendNotes(context);
 }
 
-/** The ID of the last entry created in this step. */
+/** Returns the ID of the last entry created in this step. */
 export function lastEntryId(context: StepContext): EntryId | undefined {
   return context.entries.at(-1)?.id;
 }
@@ -136,7 +136,7 @@ function storeEntries(context: StepContext, incoming: readonly JournalEntry[]): 
   if (notes.length > 0) dropRecordedNotes(context, added);
 }
 
-/** Batches disk writes, to avoid one fsync per entry. */
+/** Writes the journal to disk when a batch is due, to avoid one fsync per entry. */
 export function writeJournalIfDue(context: StepContext): void {
   const { unwritten, writtenAt } = context.state.journal;
   if (unwritten.length > 0 && context.now.mono - writtenAt >= WRITE_INTERVAL_MS) writeJournal(context);
@@ -157,7 +157,10 @@ function dropRecordedNotes(context: StepContext, added: readonly JournalEntry[])
   updateSync(context, { sentNotes: Math.max(0, sync.sentNotes - (notes.length - remaining.length)) });
 }
 
-/** The timestamp identifies the entry that is created from the note, so no queued note or stored entry may have it. */
+/**
+ * Returns a note of the event with a unique timestamp. The timestamp identifies the entry that is created from the
+ * note, so no queued note or stored entry may have it.
+ */
 function createNote({ state, self, now }: StepContext, event: JournalEvent): JournalNote {
   const { notes, entries } = state.journal;
   const isTaken = (note: JournalNote) =>
@@ -199,7 +202,10 @@ export function openJournal(context: StepContext, view: View): void {
   context.send([view.id.node], { kind: "journal-spans", view: view.id, spans });
 }
 
-/** A node that has shut down, or has announced a restart, is expected to leave. */
+/**
+ * Logs each member that has left the view unexpectedly. A node that has shut down, or has announced a restart, is
+ * expected to leave.
+ */
 function logLostMembers(context: StepContext, view: View, previousMembers: readonly Member[]): void {
   for (const { node } of previousMembers) {
     const status = context.state.status.nodes[node];
@@ -208,7 +214,10 @@ function logLostMembers(context: StepContext, view: View, previousMembers: reado
   }
 }
 
-/** A restarted daemon has a new incarnation, and so is listed as joined. */
+/**
+ * Journals the new view, and returns the id of the entry. A restarted daemon has a new incarnation, and so is listed as
+ * joined.
+ */
 function journalView(context: StepContext, view: View, previousMembers: readonly Member[]): EntryId {
   const members = memberNames(view);
   const departed = previousMembers.map(({ node }) => node).filter((node) => !members.includes(node));
@@ -242,7 +251,7 @@ export type JournalMessage = Extract<
   { kind: "journal" | "journal-spans" | "fetch-journal" | "fetched-journal" | "journal-notes" }
 >;
 
-/** The caller must check that the message belongs to the active view. */
+/** Handles a peer's message about the journal. The caller must check that the message belongs to the active view. */
 export function handleJournalMessage(context: StepContext, message: JournalMessage, { node: from }: Member): void {
   switch (message.kind) {
     case "journal":
@@ -268,7 +277,7 @@ export function handleJournalMessage(context: StepContext, message: JournalMessa
   }
 }
 
-/** Skips duplicates: a node resends a note until it has seen the corresponding entry. */
+/** Creates an entry for each new note. A node resends a note until it has seen the corresponding entry. */
 function createEntriesFromNotes(context: StepContext, notes: readonly JournalNote[], from: NodeName): void {
   for (const note of notes) {
     const known = [...context.entries, ...context.state.journal.entries].some((entry) => isSameEvent(entry, note));
@@ -314,7 +323,10 @@ function onBatchReceived(context: StepContext): void {
   fetchJournal(context);
 }
 
-/** The DC announces its spans here. Members receive any later entries through the normal broadcast. */
+/**
+ * Ends the synchronisation of the journal. The DC then announces its spans; members receive any later entries through
+ * the normal broadcast.
+ */
 function finishSync(
   context: StepContext,
   view: View,

@@ -32,7 +32,7 @@ export function initialJournalState(self: NodeName, disk: DiskState, now: Now): 
 
 export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = INITIAL_WRITER;
 
-/** One note for each problem found in the state directory at startup. */
+/** Returns one note for each problem found in the state directory at startup. */
 function damageNotes(node: NodeName, damage: readonly string[], wall: number): readonly JournalNote[] {
   return damage.map((detail, index) => {
     const event: JournalEvent = { kind: "disk", what: "state", condition: "damaged", detail };

@@ -83,14 +83,14 @@ export function dropExpiredAddresses(
   return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => !expired.includes(resource)));
 }
 
-/** The leased addresses that this node holds without an extension. */
+/** Returns the leased addresses that this node holds without an extension. */
 export function unextendedAddresses({ state, now }: StepContext): readonly ResourceId[] {
   // The votes of a witness alone can carry a lease for a few tokens.
   const normalEnd = now.mono + Math.max(leaseMs(state.timing.maxMs), EXTENDED_LEASE_MS / 2);
   return heldLeases(state.leases.holder).flatMap(([resource, { endsAt }]) => (endsAt > normalEnd ? [] : resource));
 }
 
-/** Whether this node holds a leased address that a shutdown would neither move nor stop. */
+/** Returns whether this node holds a leased address that a shutdown would neither move nor stop. */
 export function holdsUnmanagedAddress({ state, self, now }: StepContext): boolean {
   const held = heldLeases(state.leases.holder).map(([resource]) => resource);
   if (held.length === 0) return false;
@@ -101,7 +101,7 @@ export function holdsUnmanagedAddress({ state, self, now }: StepContext): boolea
   return settings?.primitives.some(({ id, managed }) => !managed && held.includes(id)) ?? false;
 }
 
-/** The members whose gate does not work, for the status. */
+/** Returns the members whose gate does not work, for the status. */
 export function gateFaultReports({ settings, membership, leases, peers }: NodeState): readonly FaultReport[] {
   return memberNames(membership.view).flatMap((node) => {
     const problem = node === settings.self ? gateProblem(leases.holder) : peers.peerInfo[node]?.gateProblem;
@@ -125,7 +125,10 @@ function refreshLeasedResources(context: StepContext): void {
   driveHolder(context, { kind: "configured", ...resources, leased: [...resources.leased, ...ending] });
 }
 
-/** A node that has skipped revisions cannot tell whether a lease is that of a new resource. */
+/**
+ * Returns whether the new revision may have completed a change of protection. A node that has skipped revisions cannot
+ * tell whether a lease is that of a new resource.
+ */
 function mayHaveCompletedChange(previous: Revision, { parent }: Revision, hasNewLease: boolean): boolean {
   if (previous.pending) return true;
   return hasNewLease && !isEmptyVersion(previous.version) && !(parent && isSameVersion(parent, previous.version));

@@ -44,7 +44,7 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
   };
 }
 
-/** Each address asks for the same times. */
+/** Returns a function that calls `compute` at most once, because each address asks for the same times. */
 function once(compute: () => number): () => number {
   let time: number | undefined;
   return () => {

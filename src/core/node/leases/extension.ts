@@ -29,12 +29,18 @@ export function handleExtensionRecorded(context: StepContext, error: string | un
   setLeasesState(context, { extensionRecord: error === undefined ? "stored" : "failed" });
 }
 
-/** A shutdown otherwise ends the extension, so that it does not delay the takeover of other addresses. */
+/**
+ * Keeps the claim extended while this node shuts down. A shutdown otherwise ends the extension, so that it does not
+ * delay the takeover of other addresses.
+ */
 export function extendDuringShutdown(context: StepContext): void {
   setLeasesState(context, { extendsDuringShutdown: true });
 }
 
-/** Whether this node asks for an extended claim. It waits for all members, so that any quorum of them can renew it. */
+/**
+ * Returns whether this node asks for an extended claim. It waits for all members, so that any quorum of them can renew
+ * it.
+ */
 export function mayExtendClaim(state: NodeState): boolean {
   const { status, settings, leases } = state;
   const isWanted = state.stopping

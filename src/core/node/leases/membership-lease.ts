@@ -74,7 +74,10 @@ export function trackAbsences(context: StepContext): void {
   if (acks !== state.leases.acks) setLeasesState(context, { acks });
 }
 
-/** A change of the times needs no reconciliation before this node's next heartbeat. */
+/**
+ * Returns whether two acknowledgements differ at most in their times. Such a change needs no reconciliation before this
+ * node's next heartbeat.
+ */
 function onlyTimesDiffer(before: PeerAck | undefined, after: PeerAck | undefined): boolean {
   return (
     before?.incarnation === after?.incarnation &&
@@ -94,24 +97,33 @@ export function restartMemberClaims(context: StepContext): void {
   setLeasesState(context, { acks: restartClaims(leases.acks, membership.view, context.now.mono) });
 }
 
-/** Forced quorum outranks the views that this node has missed, although their epochs may be higher than its own. */
+/**
+ * Forgets the views that this node has missed. Forced quorum outranks them, although their epochs may be higher than
+ * its own.
+ */
 export function forgetMissedViews(context: StepContext): void {
   setLeasesState(context, { acks: { ...context.state.leases.acks, missedEpoch: 0 } });
 }
 
-/** Monotonic time at which the lease starts. -Infinity if some member has acknowledged no heartbeat in this view. */
+/**
+ * Returns the monotonic time at which the lease starts, or -Infinity if some member has acknowledged no heartbeat in
+ * this view.
+ */
 export function membershipLeaseStart({ state, self, now }: StepContext, view: View): number {
   return acknowledgedByView(state.leases.acks, view, self, now.mono);
 }
 
-/** Also checks the DC's latest heartbeat, because the status broadcast that reports a loss of quorum may be delayed. */
+/**
+ * Returns whether both the status and the DC's latest heartbeat show quorum. The status broadcast that reports a loss
+ * of quorum may be delayed.
+ */
 export function isQuorumConfirmedByDc({ state, self }: StepContext, { id }: View): boolean {
   return isQuorate(state) && (id.node === self || state.leases.acks.peers[id.node]?.quorate === true);
 }
 
 /**
- * Monotonic time until which the view is certain to be quorate, given that witness votes expire. Infinity if the
- * members have quorum without the witness; -Infinity without quorum.
+ * Returns the monotonic time until which the view is certain to be quorate, given that witness votes expire. It is
+ * Infinity if the members have quorum without the witness, and -Infinity without quorum.
  */
 export function quorateUntil(context: StepContext): number {
   const view = actingView(context.state.membership);

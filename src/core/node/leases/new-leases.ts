@@ -10,7 +10,10 @@ import type { ScheduleInput } from "../../scheduler/input.js";
 import type { ObservedInstance } from "../../scheduler/observe/observation.js";
 import { needsFencing } from "../../scheduler/resolve/settings.js";
 
-/** A lost node does not learn of the change, so its address would never expire. Returns the error, or undefined. */
+/**
+ * Returns an error if the change begins the lease of an address that an offline node may hold, or else undefined. That
+ * node does not learn of the change, so its address would never expire.
+ */
 export function newLeaseError(input: ScheduleInput, configuration: Configuration): string | undefined {
   const { nodes } = input.status;
   if (!Object.values(nodes).some(({ state }) => state === "lost" || state === "left")) return undefined;
@@ -34,7 +37,10 @@ export function newLeaseError(input: ScheduleInput, configuration: Configuration
   return undefined;
 }
 
-/** A daemon that has just started learns only from a probe that its machine holds an address. */
+/**
+ * Returns whether an address whose lease begins has yet to be probed. A daemon that has just started learns only from a
+ * probe that its machine holds an address.
+ */
 export function awaitsProbes(input: ScheduleInput, configuration: Configuration): boolean {
   const before = tryView(input);
   if (!before) return false;

@@ -42,8 +42,9 @@ export function updateLeaseStatus(context: StepContext): void {
 }
 
 /**
- * An absent node may have completed a pending change and ended a lease. A node that has been granted its shutdown
- * renews its leases for as long as it is in the view.
+ * Returns whether the DC may declare the absent nodes' leases expired once their time is up. An absent node may have
+ * completed a pending change and ended a lease. A node that has been granted its shutdown renews its leases for as long
+ * as it is in the view.
  */
 function mayExpire({ status }: NodeState, dc: DcState): boolean {
   if (dc.quorum.quorateSince === undefined) return false;
@@ -51,15 +52,16 @@ function mayExpire({ status }: NodeState, dc: DcState): boolean {
   return !absentNodes(status, dc.view).some((node) => memberNames(dc.view).includes(node));
 }
 
-/** Monotonic time at which the leases expire; Infinity if the DC is not waiting for that. */
+/** Returns the monotonic time at which the leases expire, or Infinity if the DC is not waiting for that. */
 export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
   const isAwaited = state.status.leases?.expired === false && dc.phase === "ready" && mayExpire(state, dc);
   return isAwaited ? (leaseExpiryTime(state, dc) ?? Number.NEGATIVE_INFINITY) : Number.POSITIVE_INFINITY;
 }
 
 /**
- * The monotonic time by which every absent node has certainly lost its leases; undefined if none can hold one. For a
- * node without a reported claim, such as one added since the join, the time counts from the installation of the view.
+ * Returns the monotonic time by which every absent node has certainly lost its leases; undefined if none can hold one.
+ * For a node without a reported claim, such as one added since the join, the time counts from the installation of the
+ * view.
  */
 function leaseExpiryTime(state: NodeState, dc: DcState): number | undefined {
   const absent = usesLeases(state) ? absentNodes(state.status, dc.view) : [];
@@ -68,8 +70,9 @@ function leaseExpiryTime(state: NodeState, dc: DcState): number | undefined {
 }
 
 /**
- * The monotonic time until which a lost holder in maintenance may rejoin and keep its address; -Infinity without one.
- * After an outage of the whole network, the other nodes may regain quorum a moment before they hear the holder.
+ * Returns the monotonic time until which a lost holder in maintenance may rejoin and keep its address; -Infinity
+ * without one. After an outage of the whole network, the other nodes may regain quorum a moment before they hear the
+ * holder.
  */
 function rejoinDeadline(state: NodeState, { quorum: { quorateSince } }: DcState): number {
   const { addressHolders = [], nodes } = state.status;

@@ -47,12 +47,12 @@ export function announceIfDue(context: StepContext): void {
     for (const each of to) send(context, [each], { kind: "rejection", node: each.node, reason: "retired-key" }, key);
 }
 
-/** Monotonic time by which the next announcement is due; Infinity if no node needs one. */
+/** Returns the monotonic time by which the next announcement is due, or Infinity if no node needs one. */
 export function announcementDeadline(state: NodeState, now: number): number {
   return recipients(state, now).length > 0 ? state.peers.announcedAt + MAX_INTERVAL_MS : Number.POSITIVE_INFINITY;
 }
 
-/** The absent nodes, and the unlisted ones that reject this node, so that their status shows it too. */
+/** Returns the absent nodes, and the unlisted ones that reject this node, so that their status shows it too. */
 function recipients(state: NodeState, now: number): readonly Endpoint[] {
   const { membership, membershipConfig, peers } = state;
   if (membership.left) return [];
@@ -137,7 +137,9 @@ function recordRejection(context: StepContext, rejection: Rejection): void {
   setPeersState(context, { rejections: { ...rejections, [node]: rejection } });
 }
 
-/** Whether the status may show a sender that has only a retired key. It must not make a dead member look alive. */
+/**
+ * Returns whether the status may show a sender that has only a retired key. It must not make a dead member look alive.
+ */
 function mayReportUntrusted({ peers, membershipConfig }: NodeState, { node, address }: Endpoint): boolean {
   const previous = getOwn(peers.rejections, node);
   if (previous?.hasKey) return false;

@@ -17,7 +17,7 @@ import type { MessageOf } from "../../protocol/peer-messages.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 
-/** Why the DC must refuse this draft of a revision, or undefined if every member can store it. */
+/** Returns why the DC must refuse this draft of a revision, or undefined if every member can store it. */
 export function findFeatureObstacle(context: StepContext, draft: object): string | undefined {
   const feature = newestFeatureUsed(draft, context.state.settings.features);
   if (!feature) return undefined;
@@ -26,7 +26,7 @@ export function findFeatureObstacle(context: StepContext, draft: object): string
   return `the change uses ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${olderMembers.join(", ")} first`;
 }
 
-/** Why this request must not be forwarded to `dc`, or undefined if the DC is not known to be too old for it. */
+/** Returns why this request must not be forwarded to `dc`, or undefined if the DC is not known to be too old for it. */
 export function findRequestObstacle(context: StepContext, dc: NodeName, request: Request): string | undefined {
   const { peerInfo } = context.state.peers;
   const { settings } = context.state;
@@ -39,13 +39,13 @@ export function findRequestObstacle(context: StepContext, dc: NodeName, request:
   return `the DC does not support ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${dc} first`;
 }
 
-/** The DC's other members whose feature level is lower than `level`. */
+/** Returns the DC's other members whose feature level is lower than `level`. */
 function membersBelowLevel(context: StepContext, level: number): readonly NodeName[] {
   const levelOf = (node: NodeName) => context.state.peers.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
   return memberNames(context.dc.view).filter((node) => node !== context.self && levelOf(node) < level);
 }
 
-/** Why this node is too old for the configuration of a heartbeat's sender, or undefined if it is not. */
+/** Returns why this node is too old for the configuration of a heartbeat's sender, or undefined if it is not. */
 export function checkRequiredLevel(context: StepContext, { peerInfo, revision }: Heartbeat): string | undefined {
   const ownLevel = supportedLevel(context.state.settings.features);
   const requiredLevel = peerInfo?.requiredLevel ?? BASE_FEATURE_LEVEL;

@@ -88,7 +88,9 @@ export function trackAwaitedMessages(context: StepContext): void {
   }
 }
 
-/** Failures and their consequences: results, health checks, and the operations that change a resource. */
+/**
+ * Returns whether a recovery depends on the message: a result, a health check, or an operation that changes a resource.
+ */
 function isNeededByRecovery(message: PeerMessage, to: NodeName): boolean {
   if (message.kind === "change-status")
     return message.changes.some(
@@ -107,8 +109,8 @@ function updateConnection(context: StepContext, peer: NodeName, changes: Partial
 }
 
 /**
- * Whether the DC is outside the sound majority. Nothing tells the two ends of a pair apart, so an impaired path suffices
- * there, provided that one node can continue alone.
+ * Returns whether the DC is outside the sound majority. Nothing tells the two ends of a pair apart, so an impaired path
+ * suffices there, provided that one node can continue alone.
  */
 function isDcImpaired(
   { membership, membershipConfig: { quorum }, settings: { self } }: NodeState,
@@ -121,7 +123,9 @@ function isDcImpaired(
   return isImpaired && (quorum.twoNode || quorum.witness !== undefined);
 }
 
-/** Whether the peer receives this node's heartbeats. If not, the whole path is down and TCP is not the cause. */
+/**
+ * Returns whether the peer receives this node's heartbeats. If not, the whole path is down and TCP is not the cause.
+ */
 export function receivesHeartbeatsOf(
   self: NodeName,
   { reachable, faults = [] }: Pick<Heartbeat, "reachable" | "faults">,
@@ -132,8 +136,9 @@ export function receivesHeartbeatsOf(
 }
 
 /**
- * The timeout is shorter just after another connection has timed out, so that membership sees the whole fault at once.
- * It is longer while no other path is impaired, since only such a path can show which end is at fault.
+ * Returns whether the connection to the peer has made no progress for too long. The timeout is shorter just after
+ * another connection has timed out, so that membership sees the whole fault at once. It is longer while no other path
+ * is impaired, since only such a path can show which end is at fault.
  */
 function hasTimedOut({ state, now, self }: StepContext, peer: NodeName, idleMs: Millis): boolean {
   const { membership, settings } = state;
@@ -148,7 +153,10 @@ function hasTimedOut({ state, now, self }: StepContext, peer: NodeName, idleMs: 
   );
 }
 
-/** Each additional link adds one token timeout, to allow for link failover. */
+/**
+ * Returns how long a connection may normally make no progress. Each additional link adds one token timeout, to allow
+ * for link failover.
+ */
 export function baseConnectionTimeout(state: NodeState): Millis {
   return scaledTimeout(CONNECTION_TIMEOUT_MS, state) + (state.peers.links.count - 1) * state.settings.tokenMs;
 }
@@ -157,7 +165,7 @@ export function scaledTimeout(floorMs: Millis, { settings }: NodeState): Millis 
   return Math.max(floorMs, MIN_TIMEOUT_TOKENS * settings.tokenMs);
 }
 
-/** The reachable peers that have yet to confirm a delayed message. */
+/** Returns the reachable peers that have yet to confirm a delayed message. */
 export function delayedPeers({ membership, peers }: NodeState): readonly NodeName[] {
   return membership.reachable.flatMap(({ node }) =>
     (peers.progress.connections[node]?.stuckMs ?? 0) >= DELAYED_MS ? node : [],

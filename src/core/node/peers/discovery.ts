@@ -1,4 +1,4 @@
-/** What a node without a configuration has heard of an existing cluster. config/adoption.ts acts on it. */
+/** Tracks what a node without a configuration has heard of an existing cluster. config/adoption.ts acts on it. */
 
 import type { Millis } from "../../model/duration.js";
 import { LISTEN_MS } from "../../protocol/announcement.js";
@@ -23,22 +23,25 @@ export function listeningDeadline(state: NodeState): number {
   return isListening(state) ? state.peers.listening.at + MAX_INTERVAL_MS : Number.POSITIVE_INFINITY;
 }
 
-/** Whether it is too early to load quorate.yaml. */
+/** Returns whether it is too early to load quorate.yaml. */
 export function isListening(state: NodeState): boolean {
   return !hasConfiguration(state) && state.peers.listening.elapsedMs < LISTEN_MS;
 }
 
-/** Whether it is too early for any first revision. */
+/** Returns whether it is too early for any first revision. */
 export function hasJustStartedListening(state: NodeState): boolean {
   return !hasConfiguration(state) && state.peers.listening.elapsedMs < LISTEN_BEFORE_WRITE_MS;
 }
 
-/** The cluster that this node has heard, until the node has a configuration. */
+/** Returns the cluster that this node has heard, until the node has a configuration. */
 export function foundCluster(state: NodeState): FoundCluster | undefined {
   return hasConfiguration(state) ? undefined : state.peers.foundCluster;
 }
 
-/** Whether this node has no configuration, and knows of a cluster that it cannot join. It must not start another. */
+/**
+ * Returns whether this node has no configuration, and knows of a cluster that it cannot join. It must not start
+ * another.
+ */
 export function isOutsideCluster(state: NodeState): boolean {
   if (hasConfiguration(state)) return false;
   const { foundCluster: found, retiredKeyDigest } = state.peers;

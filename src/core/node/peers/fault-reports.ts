@@ -90,12 +90,15 @@ function formatFault({ settings, peers: { progress } }: NodeState, node: NodeNam
   return describeFault(node, fault, isOwnConnection ? progress.connections[peer]?.diagnosis : undefined);
 }
 
-/** Whether the other end of the connection reports the fault too. */
+/** Returns whether the other end of the connection reports the fault too. */
 export function isMutual({ peers: { progress } }: NodeState, node: NodeName, fault: NodeFault): boolean {
   return progress.faults[fault.subject]?.some(({ kind, subject }) => kind === fault.kind && subject === node) ?? false;
 }
 
-/** The faults to show in the status. Faults of a node that has since gone down stay: they explain why it was fenced. */
+/**
+ * Returns the faults to show in the status. Faults of a node that has since gone down stay: they explain why it was
+ * fenced.
+ */
 export function faultReports(state: NodeState): readonly FaultReport[] {
   const { faults, silent } = state.peers.progress;
   const nodes = sortedKeys(faults).filter((node) => Object.hasOwn(state.nodeIds, node));

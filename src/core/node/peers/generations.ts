@@ -23,7 +23,10 @@ export function recordGeneration(context: StepContext, from: NodeName, { revisio
   setPeersState(context, { generations: { ...generations, [from]: { own, heard } } });
 }
 
-/** A survivor that has removed this node or retired its key sends no usable heartbeats, only rejections. */
+/**
+ * Records the generation of a peer's announcement. A survivor that has removed this node or retired its key sends no
+ * usable heartbeats, only rejections.
+ */
 export function recordAnnouncedGeneration(context: StepContext, { from, revision }: Announcement): void {
   const { generations } = context.state.peers;
   const own = generationOf(revision);
@@ -31,7 +34,7 @@ export function recordAnnouncedGeneration(context: StepContext, { from, revision
   setPeersState(context, { generations: { ...generations, [from]: { own, heard: generations[from]?.heard } } });
 }
 
-/** The highest generation among the revisions of the peers; undefined if none has been forced. */
+/** Returns the highest generation among the revisions of the peers; undefined if none has been forced. */
 export function heardGeneration({ peers, nodeIds }: NodeState): HeardGeneration | undefined {
   let highest: HeardGeneration | undefined;
   for (const node in peers.generations) {
@@ -41,7 +44,10 @@ export function heardGeneration({ peers, nodeIds }: NodeState): HeardGeneration 
   return highest;
 }
 
-/** The highest generation that any member of this node's view has, or has heard from a node that is still listed. */
+/**
+ * Returns the highest generation that any member of this node's view has, or has heard from a node that is still
+ * listed.
+ */
 export function highestGeneration(state: NodeState): number {
   const heardByMembers = memberNames(state.membership.view).map((node) => state.peers.generations[node]?.heard);
   const heard = [heardGeneration(state), ...heardByMembers].map((each) =>
@@ -50,7 +56,7 @@ export function highestGeneration(state: NodeState): number {
   return Math.max(generationOf(newestRevision(state).version), ...heard);
 }
 
-/** Whether quorum was forced in another partition, whose revisions this node lacks. */
+/** Returns whether quorum was forced in another partition, whose revisions this node lacks. */
 export function isOverruled(state: NodeState): boolean {
   const highest = highestGeneration(state);
   if (highest === generationOf(newestRevision(state).version)) return false;

@@ -55,7 +55,7 @@ export function updateCarrier(context: StepContext, linksWithoutCarrier: readonl
   recordLocalEvent(context, { kind: "fault", peer: context.self, message, publicMessage: message });
 }
 
-/** True if none of this node's links has a carrier, which suggests that this node is the isolated one. */
+/** Returns true if none of this node's links has a carrier, which suggests that this node is the isolated one. */
 export function hasNoCarrier({
   membershipConfig,
   settings,

@@ -98,7 +98,10 @@ function findMissingHeartbeats({ state, now, self }: StepContext, peer: NodeName
   return receivesHeartbeatsOf(self, { reachable, faults }) ? undefined : "outbound";
 }
 
-/** An unexpected source address is harmless, as with NAT, if the peer receives this node's heartbeats. */
+/**
+ * Returns whether the heartbeats disprove a suspected mismatch. An unexpected source address is harmless, as with NAT,
+ * if the peer receives this node's heartbeats.
+ */
 function isRefuted(context: StepContext, node: NodeName, hint: HeartbeatHint): boolean {
   if (hint.setting === "firewall") return findMissingHeartbeats(context, node) !== hint.direction;
   const { state, now, self } = context;
@@ -120,7 +123,10 @@ export function recordKeyFile(context: StepContext, path: Name, content: KeyFile
   });
 }
 
-/** A rejection is authenticated and names the cause, so it replaces what is only suspected of that node. */
+/**
+ * Returns the rejections and mismatched settings to show in the status. A rejection is authenticated and names the
+ * cause, so it replaces what is only suspected of that node.
+ */
 export function mismatchReports(state: NodeState): readonly Mismatch[] {
   const rejections = rejectionReports(state);
   if (isRemoved(state)) return rejections;
@@ -129,7 +135,7 @@ export function mismatchReports(state: NodeState): readonly Mismatch[] {
   return [...rejections, ...settingMismatches(state).filter((each) => !isExplained(each))];
 }
 
-/** Sorted by node name. */
+/** Returns the mismatches in the nodes' settings and files, sorted by node name. */
 function settingMismatches(state: NodeState): readonly Mismatch[] {
   const { settings, fileTokenMs } = state;
   const { hints, peerInfo } = state.peers;
@@ -185,7 +191,9 @@ function describeHint(state: NodeState, node: NodeName, hint: HeartbeatHint): Pu
   }
 }
 
-/** The node that is alone with its key presumably has the wrong one. */
+/**
+ * Returns the advice for a key mismatch with `node`. The node that is alone with its key presumably has the wrong one.
+ */
 function keyRemedy({ membership, settings: { self }, peers: { hints } }: NodeState, node: NodeName): PublicText {
   const copy = (from: NodeName, to: NodeName) =>
     publicText`copy the key file from ${from} to ${to} and restart quorated on ${to}`;

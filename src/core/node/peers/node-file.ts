@@ -13,7 +13,7 @@ import { foundCluster, isOutsideCluster } from "./discovery.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
-/** Whether quorate.yaml has resources, and the cluster has never had a configuration. */
+/** Returns whether quorate.yaml has resources, and the cluster has never had a configuration. */
 export function awaitsFirstConfiguration(state: NodeState): boolean {
   return state.peers.file.content !== undefined && !hasConfiguration(state);
 }
@@ -29,7 +29,7 @@ function isMember({ membership }: NodeState, node: NodeName): boolean {
 
 type FileInfo = Pick<PeerInfo, "fileDigest" | "fileProblem">;
 
-/** The fields that this node's heartbeats carry. */
+/** Returns the fields that this node's heartbeats carry. */
 export function localFileInfo(state: NodeState): FileInfo {
   const { problem, content } = state.peers.file;
   if (problem) return { fileProblem: problem };
@@ -40,7 +40,7 @@ function fileInfoOf(state: NodeState, node: NodeName): FileInfo {
   return node === state.settings.self ? localFileInfo(state) : (state.peers.peerInfo[node]?.file ?? {});
 }
 
-/** Whether every node of the cluster is a member and has this node's file, and no other node is heard. */
+/** Returns whether every node of the cluster is a member and has this node's file, and no other node is heard. */
 export function allNodesAgreeOnFile(state: NodeState): boolean {
   if (Object.keys(state.peers.rejections).length > 0) return false;
   const digest = state.peers.file.content?.digest;
@@ -49,8 +49,8 @@ export function allNodesAgreeOnFile(state: NodeState): boolean {
 }
 
 /**
- * The problem of a node's file, if any. The message names all nodes that have it. What an absent node reported last may
- * be out of date, and is ignored.
+ * Returns the problem of a node's file, if any. The message names all nodes that have it. What an absent node reported
+ * last may be out of date, and is ignored.
  */
 export function fileMismatches(state: NodeState, node: NodeName): readonly Mismatch[] {
   const problemOf = (each: NodeName) =>

@@ -113,7 +113,10 @@ export function advancePendingTasks(
   return { warned, expired };
 }
 
-/** Only the oldest write is timed, so a backlog is not a fault. A slow journal write only causes a warning. */
+/**
+ * Returns the disk writes to time. Only the oldest write is timed, so a backlog is not a fault. A slow journal write
+ * only causes a warning.
+ */
 function pendingDiskWrites(state: NodeState): readonly PendingTask[] {
   const limitMs = scaledTimeout(DISK_TIMEOUT_MS, state);
   return [false, true].flatMap((isJournal): PendingTask[] => {
@@ -123,7 +126,7 @@ function pendingDiskWrites(state: NodeState): readonly PendingTask[] {
   });
 }
 
-/** The operations of a resource run one after another, so only the first is timed. */
+/** Returns the agent runs to time. The operations of a resource run one after another, so only the first is timed. */
 function pendingAgentRuns(state: NodeState, isUrgent: boolean): readonly PendingTask[] {
   const graceMs = scaledTimeout(isUrgent ? EVACUATION_TIMEOUT_MS : AGENT_GRACE_MS, state);
   const firstByQueue = new Map<string, PendingTask>();
@@ -135,7 +138,10 @@ function pendingAgentRuns(state: NodeState, isUrgent: boolean): readonly Pending
   return [...firstByQueue.values()];
 }
 
-/** A single late acknowledgement is no fault: it follows every stall of the peer. */
+/**
+ * Returns a task to time for each peer whose acknowledgements are late. A single late acknowledgement is no fault: it
+ * follows every stall of the peer.
+ */
 function pendingAcks({ settings: { tokenMs } }: NodeState, { lateAcks }: ProgressInputs): readonly PendingTask[] {
   return lateAcks.map((subject) => ({
     key: `slow ${subject}`,
@@ -145,7 +151,7 @@ function pendingAcks({ settings: { tokenMs } }: NodeState, { lateAcks }: Progres
   }));
 }
 
-/** The oldest reply that the DC is still waiting for from each member. */
+/** Returns the oldest reply that the DC is still waiting for from each member. */
 function pendingMemberReplies(state: NodeState, { isUrgent, broadcasts }: ProgressInputs): readonly PendingTask[] {
   const { dc, settings } = state;
   const { progress } = state.peers;

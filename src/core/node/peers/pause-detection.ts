@@ -65,7 +65,7 @@ export function journalStall(context: StepContext): void {
   recordLocalEvent(context, { kind: "stall", lateMs: last.lateMs, tokenMs, suggestedTokenMs });
 }
 
-/** This node's longest stall within the window. `now` is monotonic time. */
+/** Returns this node's longest stall within the window. `now` is monotonic time. */
 export function worstStall({ peers: { stalls } }: Pick<NodeState, "peers">, now: number): Stall | undefined {
   const worst = stalls.own.find((stall) => isRecent(stall, now));
   return worst && { lateMs: worst.lateMs, time: worst.time };
@@ -80,7 +80,7 @@ export function recordPeerStall(context: StepContext, from: NodeName, { stall }:
   });
 }
 
-/** The longest recent stall of this node and of each peer, sorted by node name. */
+/** Returns the longest recent stall of this node and of each peer, sorted by node name. */
 export function stallReports(state: Pick<NodeState, "peers" | "settings" | "nodeIds" | "steppedAt">): StallReport[] {
   const { self, tokenMs } = state.settings;
   const own = worstStall(state, state.steppedAt);

@@ -85,7 +85,7 @@ export function recordPeerInfo(
   });
 }
 
-/** One report for each peer that has sent a heartbeat, sorted by node name. */
+/** Returns one report for each peer that has sent a heartbeat, sorted by node name. */
 export function peerReports(state: Pick<NodeState, "peers" | "nodeIds" | "steppedAt">): PeerReport[] {
   const peers = sortedKeys(state.peers.peerInfo).filter((node) => Object.hasOwn(state.nodeIds, node));
   return peers.map((node) => {

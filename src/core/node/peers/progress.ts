@@ -45,7 +45,7 @@ export function observePeer(context: StepContext, input: Extract<NodeInput, { ki
   return connection !== undefined && sampleConnection(context, from, heartbeat, connection);
 }
 
-/** True about once per heartbeat interval. */
+/** Returns true about once per heartbeat interval. */
 export function isCheckDue({ state, now }: StepContext): boolean {
   return now.mono - state.peers.progress.checkedAt >= state.settings.tokenMs / (2 * HEARTBEATS_PER_TOKEN);
 }
@@ -94,7 +94,10 @@ function makeFaults(kind: NodeFault["kind"], subjects: readonly string[]): reado
   return subjects.map((subject) => ({ kind, subject }));
 }
 
-/** Nothing signals the recovery of an unresponsive peer, so its exclusion expires after a while. */
+/**
+ * Excludes the peers that have not replied in time, and returns all peers that are excluded now. Nothing signals the
+ * recovery of an unresponsive peer, so its exclusion expires after a while.
+ */
 function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]): readonly NodeName[] {
   const { state, now } = context;
   for (const { subject } of expired.filter(isPeerFault)) {
@@ -107,9 +110,10 @@ function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]
 }
 
 /**
- * A stuck node stays if the healthy nodes would have no quorum: when shared storage hangs for all of them, leaving
- * would only stop the services. Otherwise it forms a view of its own, to apply `no-quorum-policy`, unless that view
- * could fence the healthy nodes. In that case it forms none and relies on being fenced.
+ * Returns whether and how this node withdraws from the view when it is stuck. A stuck node stays if the healthy nodes
+ * would have no quorum: when shared storage hangs for all of them, leaving would only stop the services. Otherwise it
+ * forms a view of its own, to apply `no-quorum-policy`, unless that view could fence the healthy nodes. In that case it
+ * forms none and relies on being fenced.
  *
  * A node in maintenance stays too. No other node would take its services over, and its watchdog would reset it.
  */

@@ -9,7 +9,7 @@ import { foundCluster } from "./discovery.js";
 import { isRemoved } from "./removal.js";
 import type { NodeState, Rejection } from "./state.js";
 
-/** One report for each node that needs a repair, which may be this one. */
+/** Returns one report for each node that needs a repair, which may be this one. */
 export function rejectionReports(state: NodeState): readonly Mismatch[] {
   const { self, cluster } = state.settings;
   if (isRemoved(state)) return [{ node: self, setting: "node-list", message: describeRemoval(state) }];

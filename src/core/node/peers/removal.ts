@@ -16,7 +16,7 @@ import { currentMembershipConfig, hasConfiguration, newestRevision } from "../co
 import type { AnnouncedList, NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
-/** Whether this node has been told that it was removed from the cluster. */
+/** Returns whether this node has been told that it was removed from the cluster. */
 export function isRemoved(state: NodeState): boolean {
   return state.peers.removalNotice !== undefined;
 }
@@ -43,7 +43,10 @@ export function recordAnnouncedList(context: StepContext, { from, revision, cont
   setRemovalNotice(context, undefined);
 }
 
-/** Whether this node's own revision lists it in spite of that removal, which was cancelled or followed by a join. */
+/**
+ * Returns whether this node's own revision lists it in spite of that removal, which was cancelled or followed by a
+ * join.
+ */
 function isListedAgain(state: NodeState, removedAt: number): boolean {
   const { self } = state.settings;
   const known = removalTime(credentialsOf(newestRevision(state)), self);

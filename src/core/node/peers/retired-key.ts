@@ -15,7 +15,10 @@ import { describeRetiredKey } from "./rejection-reports.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
-/** Whether the key proves that a sender is a node. A node without a configuration first gives the members time to object. */
+/**
+ * Returns whether the key proves that a sender is a node. A node without a configuration first gives the members time
+ * to object.
+ */
 export function trustsKey(state: NodeState): boolean {
   if (state.peers.retiredKeyDigest !== undefined) return false;
   return state.settings.clusterKey === undefined || !hasJustStartedListening(state);

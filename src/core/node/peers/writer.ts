@@ -7,7 +7,7 @@ export const setPeersStateUntracked = untrackedWriter<"peers", PeersSlice>("peer
 export const setSharedState = sharedWriter<"membership">();
 export const untrackedSharedState = untrackedSharedWriter<"membership">();
 
-/** Does not set `hasChanged`, so that most heartbeats stay on the fast path. */
+/** Updates the progress state without setting `hasChanged`, so that most heartbeats stay on the fast path. */
 export function updateProgress(context: StepContext, changes: Partial<ProgressState>): void {
   setPeersStateUntracked(context, { progress: { ...context.state.peers.progress, ...changes } });
 }

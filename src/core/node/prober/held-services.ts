@@ -34,7 +34,10 @@ export function updateHeldServices(context: StepContext): void {
       recordEnd(context, service);
 }
 
-/** A failure on record lasts until a round disproves it, so that a restart of the daemon does not hide an outage. */
+/**
+ * Returns the initial state for probing a service that this node holds. A failure on record lasts until a round
+ * disproves it, so that a restart of the daemon does not hide an outage.
+ */
 function begin(context: StepContext, plan: ProbePlan): HeldService {
   const tracker = startTracker(plan, recordedPorts(context, plan), recordedFailures(context, plan.service));
   return { tracker, phase: { kind: "waiting" }, due: alignedAfter(context, FIRST_ROUND_MS) };

@@ -79,7 +79,7 @@ function record(context: StepContext, event: EventOf<"address-probe">): void {
   recordLocalEvent(context, event);
 }
 
-/** Includes the events that are still on their way to the DC. */
+/** Returns the service's latest address probe event, which may still be on its way to the DC. */
 function lastEvent({ state, entries: unsent }: StepContext, service: ResourceId): EventOf<"address-probe"> | undefined {
   const { entries, notes } = state.journal;
   const last = [...probeEntries(entries), ...unsent, ...notes].findLast(

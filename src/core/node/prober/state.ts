@@ -35,13 +35,13 @@ export interface HeldService {
 }
 
 export interface ProberSlice {
-  /** Of all services, because this node also tries the ports of the others. */
+  /** The plans of all services, because this node also tries the ports of those that it does not hold. */
   readonly plans: readonly ProbePlan[];
   readonly held: readonly HeldService[];
   /** The inputs from which the two lists were derived. */
   readonly services: ServingSlice["services"];
   readonly running: readonly ResourceId[];
-  /** What the status should show of `held`. */
+  /** The results that the status should show for `held`. */
   readonly results: ProbeResults;
 }
 

@@ -5,7 +5,7 @@ import { strandedMembers } from "../../quorum/stranded-members.js";
 import { currentMembershipConfig, isQuorate } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 
-/** The members with an armed watchdog that have quorum now, but not without `leaving`. */
+/** Returns the members with an armed watchdog that have quorum now, but not without `leaving`. */
 export function strandedBy(
   { state, dc }: StepContext,
   leaving: readonly NodeName[],
@@ -21,7 +21,10 @@ export function strandedBy(
   });
 }
 
-/** Counts on a witness that has not failed: a vote that is merely late must not stop the resources. */
+/**
+ * Returns the members with an armed watchdog that the shutdowns in progress will leave without quorum. It counts on a
+ * witness that has not failed: a vote that is merely late must not stop the resources.
+ */
 export function strandedByShutdowns(context: StepContext): readonly NodeName[] {
   const witnessVotes = context.state.quorum.witness.lastError ? 0 : Number.POSITIVE_INFINITY;
   return strandedBy(context, membersShuttingDown(context), witnessVotes);

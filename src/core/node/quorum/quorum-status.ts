@@ -33,7 +33,7 @@ export function computeQuorumStatus(context: StepContext): QuorumStatus {
   return { view: view.id, ...result };
 }
 
-/** With `except`, the votes of that member do not count. */
+/** Returns whether the DC's view is quorate. With `except`, the votes of that member do not count. */
 export function hasQuorum(context: StepContext, except?: NodeName): boolean {
   const { previousMembership } = newestRevision(context.state);
   return evaluateViewQuorum(context, currentMembershipConfig(context.state), previousMembership, except).quorate;
@@ -68,7 +68,7 @@ export function evaluateViewQuorum(
   };
 }
 
-/** The inputs of the evaluation that can change within a view. */
+/** Returns the inputs of the evaluation that can change within a view. */
 function collectQuorumInputs(context: StepContext): QuorumInputs {
   return {
     revision: newestRevision(context.state),
@@ -103,7 +103,10 @@ export function updateQuorum(context: StepContext): void {
     context.abortTransition(cause("forced-elsewhere", [], "quorum was forced on other nodes"));
 }
 
-/** When quorum began (monotonic). Reset at a view's first evaluation, because quorum may have lapsed in the join. */
+/**
+ * Returns the monotonic time at which quorum began, or undefined without quorum. It is reset at a view's first
+ * evaluation, because quorum may have lapsed in the join.
+ */
 function quorateSince({ dc, now }: StepContext, quorate: boolean): number | undefined {
   if (!quorate) return undefined;
   return dc.quorum.quorumInputs ? (dc.quorum.quorateSince ?? now.mono) : now.mono;

@@ -54,7 +54,8 @@ function isOnEveryDisk(context: StepContext, node: NodeName): boolean {
 }
 
 /**
- * The membership configuration that a member would load after a power failure; undefined if the DC does not know it.
+ * Returns the membership configuration that a member would load after a power failure; undefined if the DC does not
+ * know it.
  */
 function membershipConfigOnDisk(context: StepContext, member: NodeName): MembershipConfig | undefined {
   const newest = [...storedVersionsOf(context, member)].sort(compareVersions).at(-1);

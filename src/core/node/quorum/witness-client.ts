@@ -56,7 +56,7 @@ export function driveWitnessClient(context: StepContext, input: WitnessClientInp
   }
 }
 
-/** Whether this node has a witness, or has had one. */
+/** Returns whether this node has a witness, or has had one. */
 export function usesWitness(state: NodeState): boolean {
   return witnessToQuery(state) !== undefined || state.quorum.witness !== INITIAL_WITNESS_CLIENT;
 }
@@ -73,7 +73,10 @@ export function handleWitnessOutcome(context: StepContext, queryNumber: number, 
   );
 }
 
-/** The witness's votes for this DC's view: 0, or Infinity, meaning as many as the membership configuration allows. */
+/**
+ * Returns the witness's votes for this DC's view: 0, or Infinity, meaning as many as the membership configuration
+ * allows.
+ */
 export function grantedWitnessVotes(context: StepContext): number {
   if (!context.state.quorum.witness.lease) return 0;
   const { view, change, strict } = buildEnvironment(context.state);
@@ -86,33 +89,39 @@ export function grantedWitnessVotes(context: StepContext): number {
   return Number.POSITIVE_INFINITY;
 }
 
-/** The remaining time of the witness's lease, if this DC's quorum depends on it; otherwise undefined. */
+/** Returns the remaining time of the witness's lease, if this DC's quorum depends on it; otherwise undefined. */
 export function witnessLeaseRemainingMs({ state, now }: StepContext): Millis | undefined {
   const { lease } = state.quorum.witness;
   return lease && dependsOnWitness(state) ? Math.max(0, Math.floor(lease.until - now.mono)) : undefined;
 }
 
-/** Monotonic time until which the witness's acknowledgements let nodes outside this DC's view hold leased addresses. */
+/**
+ * Returns the monotonic time until which the witness's acknowledgements let nodes outside this DC's view hold leased
+ * addresses.
+ */
 export function witnessClaimsEndAt(state: NodeState): number {
   const endAt = state.quorum.witness.lease?.otherClaimsEndAt;
   // A view that is quorate on its own shares a node with every quorum of acknowledgements.
   return endAt !== undefined && dependsOnWitness(state) ? endAt : Number.NEGATIVE_INFINITY;
 }
 
-/** Whether quorum depends on the witness and its first answer is still outstanding. */
+/** Returns whether quorum depends on the witness and its first answer is still outstanding. */
 export function awaitsWitness(context: StepContext): boolean {
   const environment = buildEnvironment(context.state);
   if (!environment.witness || !awaitsVotes(context.state.quorum.witness, environment, context.now.mono)) return false;
   return dependsOnWitness(context.state);
 }
 
-/** Whether the witness answers, and has not refused its votes to this node's view. Of a view, only the DC knows that. */
+/**
+ * Returns whether the witness answers, and has not refused its votes to this node's view. Of a view, only the DC knows
+ * that.
+ */
 export function countsOnWitness({ quorum: { witness }, dc, membership }: NodeState): boolean {
   if (witness.lastError !== "" || (membership.acting && !dc)) return false;
   return witness.lastVerdict?.verdict !== "refused";
 }
 
-/** Whether this DC's view is quorate with the witness's votes, but not without them. */
+/** Returns whether this DC's view is quorate with the witness's votes, but not without them. */
 function dependsOnWitness(state: NodeState): boolean {
   const { dc, membership } = state;
   if (!dc) return false;
@@ -128,13 +137,19 @@ function dependsOnWitness(state: NodeState): boolean {
   return !quorateWith(0) && quorateWith(Number.POSITIVE_INFINITY);
 }
 
-/** Whether the newest revision is safe: either quorum does not depend on the witness, or the witness has stored it. */
+/**
+ * Returns whether the newest revision is safe: either quorum does not depend on the witness, or the witness has stored
+ * it.
+ */
 export function isWitnessUpToDate(context: StepContext): boolean {
   const { view, change } = buildEnvironment(context.state);
   return !dependsOnWitness(context.state) || holdsVotes(context.state.quorum.witness, view, change, context.now.mono);
 }
 
-/** Whether the witness has yet to renew its votes for a joint configuration. The previous result stands until then. */
+/**
+ * Returns whether the witness has yet to renew its votes for a joint configuration. The previous result stands until
+ * then.
+ */
 export function awaitsWitnessRenewal(context: StepContext): boolean {
   const { view, strict } = buildEnvironment(context.state);
   return (
@@ -142,13 +157,13 @@ export function awaitsWitnessRenewal(context: StepContext): boolean {
   );
 }
 
-/** Monotonic time at which the witness client's next timer expires; Infinity without a witness. */
+/** Returns the monotonic time at which the witness client's next timer expires, or Infinity without a witness. */
 export function witnessDeadline(state: NodeState, now: Millis): Millis {
   if (!witnessToQuery(state)) return Number.POSITIVE_INFINITY;
   return witnessClientDeadline(state.quorum.witness, buildEnvironment(state), now);
 }
 
-/** Undefined for a cluster without a witness. */
+/** Returns the witness's contact and votes for the status, or undefined for a cluster without a witness. */
 export function witnessStatus(state: NodeState): WitnessStatus | undefined {
   const { witness: client } = state.quorum;
   const { membershipConfig, membership, steppedAt } = state;
@@ -204,7 +219,10 @@ function witnessToQuery(state: NodeState): WitnessOptions | undefined {
   return isRemoved(state) ? undefined : witnessConfig(state).quorum.witness;
 }
 
-/** The previous configuration if the witness is being removed, because the joint one still needs its votes. */
+/**
+ * Returns the membership configuration that names the witness. That is the previous one while the witness is being
+ * removed, because the joint configuration still needs its votes.
+ */
 function witnessConfig(state: NodeState): MembershipConfig {
   const config = state.membershipConfig;
   return config.quorum.witness ? config : (newestRevision(state).previousMembership ?? config);
@@ -215,7 +233,7 @@ export function isWitnessBeingReplaced(state: NodeState): boolean {
   return previousMembership !== undefined && replacesWitness(previousMembership, currentMembershipConfig(state));
 }
 
-/** Whether the change swaps one witness for another. Neither witness's votes count during such a change. */
+/** Returns whether the change swaps one witness for another. Neither witness's votes count during such a change. */
 export function replacesWitness(before: MembershipConfig, after: MembershipConfig): boolean {
   const oldWitness = witnessIdentity(before);
   const newWitness = witnessIdentity(after);

@@ -65,7 +65,10 @@ export function storeReadiness(
   else requestRevalidation(context, reason);
 }
 
-/** The status must fit into one message, so an oversized report can only remove problems. */
+/**
+ * Returns the problems to store after a node's report. The status must fit into one message, so an oversized report can
+ * only remove problems.
+ */
 function boundProblems(stored: ReadinessProblems, reported: ReadinessProblems): ReadinessProblems {
   if (estimateBytes(reported) <= LIMITS.attributeBytes) return reported;
   return Object.fromEntries(Object.entries(stored).filter(([resource]) => Object.hasOwn(reported, resource)));
@@ -75,7 +78,10 @@ function changedKeys<T>(before: Readonly<Record<string, T>>, after: Readonly<Rec
   return Object.keys({ ...after, ...before }).filter((key) => !deepEqual(getOwn(before, key), getOwn(after, key)));
 }
 
-/** A probe that reports "not installed" bans the node. It is repeated when the node has become ready. */
+/**
+ * Returns the keys of the probes to repeat because the node has become ready. They reported "not installed", which bans
+ * the node.
+ */
 export function obsoleteProbes(
   { operations }: NodeStatus,
   before: ReadinessProblems,
@@ -88,7 +94,7 @@ export function obsoleteProbes(
   });
 }
 
-/** Has every member repeat its tests, and answers the client when all members have the results. */
+/** Asks every member to repeat its tests, and answers the client when all members have the results. */
 export function checkReadiness(context: StepContext, client: RequestOrigin): void {
   const waitingFor = memberNames(context.dc.view);
   const request = {
@@ -100,7 +106,10 @@ export function checkReadiness(context: StepContext, client: RequestOrigin): voi
   setReadinessDcState(context, { requests: [...context.dc.readiness.requests, request] });
 }
 
-/** An administrator who cleans up has probably repaired something. */
+/**
+ * Asks the members with a readiness problem to repeat their tests. An administrator who cleans up has probably repaired
+ * something.
+ */
 export function retestUnreadyNodes(context: StepContext): void {
   const hasProblem = (node: NodeName) =>
     resourcesWithProblems(context.state.status.nodes[node]?.conditions).some((resource) => resource !== WHOLE_NODE);

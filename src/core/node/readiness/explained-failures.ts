@@ -16,7 +16,10 @@ import { primitiveId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 
-/** `problems` are about to replace those in `status`. */
+/**
+ * Returns the records of failed starts to clear, because the readiness problem that explains them has ended. `problems`
+ * are about to replace those in `status`.
+ */
 export function explainedFailures(
   configuration: Configuration,
   status: NodeStatus,
@@ -44,7 +47,10 @@ export function explainedFailures(
   return { attributes, operations };
 }
 
-/** A warning counts too, because that is the result of a test that times out. */
+/**
+ * Returns whether a readiness problem has gone, or no longer prevents a start. A warning counts too, because that is
+ * the result of a test that times out.
+ */
 export function hasEnded(before: ReadinessProblem | undefined, after: ReadinessProblem | undefined): boolean {
   return before !== undefined && (after === undefined || (preventsStart(before) && !preventsStart(after)));
 }

@@ -43,7 +43,10 @@ export function updatePlan(context: StepContext): void {
   setTests(context, Object.fromEntries(tests));
 }
 
-/** Planning costs about half a scheduler run. Many revisions change only managed files, keys or the timing. */
+/**
+ * Returns whether the plan is still valid. Planning costs about half a scheduler run. Many revisions change only
+ * managed files, keys or the timing.
+ */
 function hasSameTargets({ state, now, self }: StepContext, { revision, attributes, expiresAt }: TestPlan): boolean {
   const newest = newestRevision(state);
   return (
@@ -55,7 +58,7 @@ function hasSameTargets({ state, now, self }: StepContext, { revision, attribute
   );
 }
 
-/** A result for other parameters no longer applies. */
+/** Returns the state of a resource's test under a new plan. A result for other parameters no longer applies. */
 function carryOver(
   test: ReadinessTest | undefined,
   due: number,
@@ -67,7 +70,10 @@ function carryOver(
   return previous?.revision === plan.revision ? test : { ...test, due: Math.min(test.due, due) };
 }
 
-/** Whether the passing of time will make `updatePlan` plan again: it has postponed a change, or a rule has a date. */
+/**
+ * Returns whether the passing of time will make `updatePlan` plan again: it has postponed a change, or a rule has a
+ * date.
+ */
 export function isPlanPending(state: NodeState): boolean {
   const { plan } = state.readiness;
   const attributes = state.status.nodes[state.settings.self]?.attributes;

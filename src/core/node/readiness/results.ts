@@ -121,7 +121,10 @@ export function handleTestResult(context: StepContext, correlationId: number, re
   releaseFailures(context, isHeld, explainsFailure && preventsStart(problem));
 }
 
-/** A monitor that fails again before the resource has been stopped does not lengthen the block. */
+/**
+ * Returns the block after another failure, which doubles in length up to a limit. A monitor that fails again before the
+ * resource has been stopped does not lengthen the block.
+ */
 function nextBlock({ block }: ReadinessTest, now: number): ReadinessTest["block"] {
   if (block && now < block.until) return block;
   const count = block?.count ?? 0;

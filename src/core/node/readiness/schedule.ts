@@ -48,7 +48,7 @@ export function setTests(context: StepContext, tests: Tests): void {
   if (!deepEqual(problems, context.state.readiness.problems)) setReadinessState(context, { problems });
 }
 
-/** Like `setTests`, if no problem has changed. */
+/** Stores the tests, and when the next one is due. Use `setTests` instead if a problem has changed. */
 function setSchedule(context: StepContext, tests: Tests): void {
   let due = Infinity;
   let runningCount = 0;
@@ -69,8 +69,8 @@ export function trackImpairment(context: StepContext): void {
 }
 
 /**
- * Why this node would serve clients badly. Either end may cause the loss on a single path, so that counts only if the
- * node also loses pings to its gateway.
+ * Returns why this node would serve clients badly. Either end may cause the loss on a single path, so that counts only
+ * if the node also loses pings to its gateway.
  */
 function findImpairment({ state, self, now }: StepContext): string | undefined {
   if (state.readiness.resultDue <= now.mono) return "its executor does not respond";
@@ -113,7 +113,10 @@ export function retest(
   if (Object.keys(hastened).length > 0) setSchedule(context, { ...tests, ...hastened });
 }
 
-/** A move leaves the networks as they are. It must not make each node test all other addresses. */
+/**
+ * Schedules new tests of the resources that have a problem and, if the networks have changed, of all addresses. A move
+ * leaves the networks as they are, and must not make each node test all other addresses.
+ */
 export function handleNetworkChange(context: StepContext, hasSameNetworks = false): void {
   retest(context, context.now.mono + NETWORK_SETTLE_MS, (resource, { problem }) => {
     const target = context.state.readiness.plan?.targets[resource];
@@ -155,7 +158,7 @@ function isUnit({ state }: StepContext, resource: ResourceId): boolean {
   return target !== undefined && mayBeUnit(target.spec.agent);
 }
 
-/** Whether the resource has been probed here, and the cluster has neither found nor started it. */
+/** Returns whether the resource has been probed here, and the cluster has neither found nor started it. */
 function isKnownStopped({ state, self }: StepContext, id: ResourceId): boolean {
   const records = Object.values(state.status.nodes[self]?.operations ?? {}).filter(
     ({ resource }) => primitiveId(resource) === id,
@@ -174,7 +177,10 @@ export function nextDue(context: StepContext, resource: ResourceId, problem: Rea
   return context.now.mono + Math.min(intervalMs, PROBLEM_INTERVAL_MS, backoffMs);
 }
 
-/** A service may be down until a block ends, so the wait for the next test adds at most a tenth to a long outage. */
+/**
+ * Returns the delay before a blocked resource is tested again. A service may be down until a block ends, so the wait
+ * for the next test adds at most a tenth to a long outage.
+ */
 function blockedBackoff({ state, now }: StepContext, { since }: ReadinessProblem): Millis {
   const blocked = Object.values(state.readiness.tests).filter(({ problem }) => problem?.state === "blocked");
   const ageMs = now.wall - since * 1000;

@@ -55,7 +55,7 @@ export function startTrial(context: StepContext, { view, node, id, operation }: 
   context.emit({ kind: "check-readiness", correlationId, operation: withOtherUnits(context.state, operation) });
 }
 
-/** Ignores the results of other trials. */
+/** Handles the result of a trial that this module has started, and ignores those of other trials. */
 export function finishTrial(context: StepContext, correlationId: number, result: ReadinessResult): void {
   const { trials } = context.state.readiness;
   const trial = trials.find((each) => each.correlationId === correlationId);

@@ -13,14 +13,15 @@ import { getOwn } from "../../model/records.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
 import type { NodeState } from "./state.js";
 
-/** The resources that may be active on this node. Instances of a unique clone count as their primitive. */
+/** Returns the resources that may be active on this node. Instances of a unique clone count as their primitive. */
 export function activeResources({ executor: { execution } }: NodeState): ReadonlySet<ResourceId> {
   return new Set(Object.keys(execution.active).map(primitiveId));
 }
 
 /**
- * Undefined if the resource is ready, or if the result is inconclusive. `hasJustFailed` means that the resource has
- * failed here although its dependencies had started. If they are absent now, the same fault has stopped them.
+ * Returns the problem that a test's result shows, or undefined if the resource is ready or the result is inconclusive.
+ * `hasJustFailed` means that the resource has failed here although its dependencies had started. If they are absent
+ * now, the same fault has stopped them.
  */
 export function interpretResult(
   state: NodeState,
@@ -43,12 +44,12 @@ export function interpretResult(
   return { state: "unready", reason };
 }
 
-/** Whether a test that fails during a start cannot be the fault of a dependency. */
+/** Returns whether a test that fails during a start cannot be the fault of a dependency. */
 export function isSelfContained(state: NodeState, resource: ResourceId): boolean {
   return !dependenciesOf(state, resource).some(({ agent, dependent }) => mayProvideFor(agent, dependent));
 }
 
-/** The direct and indirect dependencies, each with its agent and that of the resource. */
+/** Returns the direct and indirect dependencies, each with its agent and that of the resource. */
 function dependenciesOf(
   { readiness: { plan } }: NodeState,
   resource: ResourceId,

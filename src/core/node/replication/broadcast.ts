@@ -73,7 +73,10 @@ export function changeStatus(context: StepContext, changes: readonly StatusChang
   replicate(context, memberNames(context.dc.view), { kind: "change-status", changes }, continuation);
 }
 
-/** Like `changeStatus` without a continuation, but the results that follow each other in one step share a broadcast. */
+/**
+ * Applies and replicates the changes, like `changeStatus` without a continuation. Results that follow each other in one
+ * step share a broadcast.
+ */
 export function broadcastResult(context: StepContext, changes: readonly StatusChange[]): void {
   const last = context.lastUnhandledMessage();
   if (last?.kind === "change-status" && [...last.changes, ...changes].every(({ kind }) => kind === "operation")) {
@@ -118,7 +121,7 @@ export function takeContinuation(context: StepContext, sequence: number, pending
   return pending.then;
 }
 
-/** Monotonic time at which the first pending revision write times out; Infinity if there is none. */
+/** Returns the monotonic time at which the first pending revision write times out, or Infinity if there is none. */
 export function replicationDeadline(pendingBroadcasts: DcState["replication"]["pendingBroadcasts"]): number {
   let deadline = Number.POSITIVE_INFINITY;
   for (const sequence in pendingBroadcasts)

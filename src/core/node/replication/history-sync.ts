@@ -30,7 +30,7 @@ export function syncHistory(context: StepContext): void {
   }
 }
 
-/** Whether the DC knows every revision that a member has, up to the history limit. */
+/** Returns whether the DC knows every revision that a member has, up to the history limit. */
 export function hasCompleteHistory(context: StepContext): boolean {
   return versionsToSync(context).every((version) => findRevision(context.state.revisions, version));
 }
@@ -39,7 +39,9 @@ function isTransferInFlight(context: StepContext): boolean {
   return Object.values(context.dc.replication.pendingBroadcasts).some(({ then }) => then.kind === "history-sync");
 }
 
-/** The versions that any member has, that are within the history limit and not being written now, newest first. */
+/**
+ * Returns the versions that any member has, that are within the history limit and not being written now, newest first.
+ */
 function versionsToSync(context: StepContext): readonly RevisionVersion[] {
   const versions = [
     versionsOnDisk(context.state),
@@ -53,7 +55,10 @@ function versionsToSync(context: StepContext): readonly RevisionVersion[] {
     .reverse();
 }
 
-/** A member gets the current revision before any other: an older one alone could be a change that was reverted. */
+/**
+ * Returns the members that lack the version and may be sent it now. A member gets the current revision before any
+ * other: an older one alone could be a change that was reverted.
+ */
 function membersLacking(context: StepContext, version: RevisionVersion): readonly NodeName[] {
   const { version: current } = context.dc.replication.revision;
   const comparison = compareVersions(version, current);
@@ -63,14 +68,14 @@ function membersLacking(context: StepContext, version: RevisionVersion): readonl
   );
 }
 
-/** The versions on a member's disk, according to its report and acknowledgements. Exact for this node. */
+/** Returns the versions on a member's disk, according to its report and acknowledgements. Exact for this node. */
 export function storedVersionsOf(context: StepContext, node: NodeName): readonly RevisionVersion[] {
   return node === context.self
     ? versionsOnDisk(context.state)
     : (context.dc.replication.memberStores[node]?.versions ?? []);
 }
 
-/** The versions that a member can send. It may still have been writing its newest revision when it reported. */
+/** Returns the versions that a member can send. It may still have been writing its newest revision when it reported. */
 function availableVersionsOf(context: StepContext, node: NodeName): readonly RevisionVersion[] {
   const newest = context.dc.reports[node]?.revision;
   return [...storedVersionsOf(context, node), ...(newest && !isEmptyVersion(newest) ? [newest] : [])];
@@ -128,7 +133,7 @@ export function startBackoff(context: StepContext, node: NodeName): void {
   });
 }
 
-/** Monotonic time at which a fetch times out or a backoff ends; Infinity if neither is pending. */
+/** Returns the monotonic time at which a fetch times out or a backoff ends, or Infinity if neither is pending. */
 export function historySyncDeadline(
   { replication: { pendingFetch, backoffUntil } }: StepContext["dc"],
   steppedAt: number,

@@ -15,7 +15,7 @@ export function addStoredVersion(context: StepContext, node: NodeName, version: 
   if (store) setStore(context, node, { ...store, versions: [...store.versions, version] });
 }
 
-/** For a member that reported a revision but did not send it when asked. */
+/** Forgets that a member has a revision, because it reported the revision but did not send it when asked. */
 export function removeStoredVersion(context: StepContext, node: NodeName, version: RevisionVersion): void {
   const store = context.dc.replication.memberStores[node];
   if (!store) return;

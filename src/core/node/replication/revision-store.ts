@@ -126,7 +126,10 @@ export function writeRevision(context: StepContext, message: MessageOf<"write-re
   else context.setWritePurpose(correlationId, purpose);
 }
 
-/** The writes of `revision` in flight. A DC that retries after a timeout is answered when the first write completes. */
+/**
+ * Returns the writes of `revision` in flight. A DC that retries after a timeout is answered when the first write
+ * completes.
+ */
 function writesInFlight(context: StepContext, revision: Revision): readonly number[] {
   return Object.entries(context.state.writes)
     .filter(([, write]) => write.kind === "revision" && isSameVersion(write.revision.version, revision.version))

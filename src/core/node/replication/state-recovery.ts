@@ -40,7 +40,9 @@ import { markStoreIntact } from "./member-stores.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setReplicationState } from "./writer.js";
 
-/** The members whose votes do not count under the given configuration. Requires the join reports of all members. */
+/**
+ * Returns the members whose votes do not count under the given configuration. Requires the join reports of all members.
+ */
 export function nonVotingMembers(context: StepContext, config: MembershipConfig): readonly NodeName[] {
   const { memberStores } = context.dc.replication;
   const { view } = context.dc;
@@ -107,7 +109,7 @@ export function onRecoveryPersisted(
   acknowledge(context, purpose, error ?? "");
 }
 
-/** Whether this node is the DC, and `restoreVotes` has yet to repair the state directory of a member. */
+/** Returns whether this node is the DC, and `restoreVotes` has yet to repair the state directory of a member. */
 export function hasDamagedStore({ dc }: NodeState): boolean {
   return (
     dc !== undefined && memberNames(dc.view).some((node) => dc.replication.memberStores[node]?.health !== "intact")

@@ -86,7 +86,10 @@ export function updateNodeList(context: StepContext, before: MembershipConfig, a
   setSharedState(context, { status: withNodeList(context.state.status, before, after) });
 }
 
-/** An added node has never run a resource of this cluster, so it starts as `left` and is not fenced. */
+/**
+ * Returns the status adjusted to the node list of `after`. An added node has never run a resource of this cluster, so
+ * it starts as `left` and is not fenced.
+ */
 function withNodeList(status: ClusterStatus, before: MembershipConfig, after: MembershipConfig): ClusterStatus {
   const added = sortedKeys(after.nodes).filter((node) => !before.nodes[node] && !status.nodes[node]);
   const addedEntries = added.map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);

@@ -53,7 +53,10 @@ export function setAttributes(
   return undefined;
 }
 
-/** A node is the authority on its own attributes, so agents that repeat a value at every monitor cost no round trip. */
+/**
+ * Replies to an update that `absorbAttributeUpdate` has absorbed. A node is the authority on its own attributes, so
+ * agents that repeat a value at every monitor cost no round trip.
+ */
 export function confirmAttributes(context: StepContext, client: RequestOrigin, node: NodeName): void {
   if (client.node === node) replyToClient(context, client, { kind: "done", message: "" });
   else changeStatus(context, [], { kind: "reply", to: client, message: "" });

@@ -28,7 +28,10 @@ export function requestClient({ from, id }: QueuedRequest): RequestOrigin {
   return { node: from, id };
 }
 
-/** Uses `hasOwn` because the name is user input and could be `constructor`. */
+/**
+ * Returns whether the cluster has this node. It uses `hasOwn` because the name is user input and could be
+ * `constructor`.
+ */
 export function isNode(context: StepContext, name: string): boolean {
   return Object.hasOwn(context.state.nodeIds, name);
 }

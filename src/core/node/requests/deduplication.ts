@@ -53,8 +53,8 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
 }
 
 /**
- * The outcome of the request that wrote `revision`. `later` holds its descendants, oldest first. A membership change
- * writes a joint revision J and then a final one F. "undo" is a revision that reverts its parent.
+ * Returns the outcome of the request that wrote `revision`. `later` holds its descendants, oldest first. A membership
+ * change writes a joint revision J and then a final one F. "undo" is a revision that reverts its parent.
  *
  *     R, undo             reverted: a member could not write R
  *     R, ...              applied
@@ -80,8 +80,8 @@ export function recordRequest(request: Request): readonly StatusChange[] {
 }
 
 /**
- * True if a client read a configuration that took effect and was not stale. Newer revisions from the reader's own view
- * do not make it stale: they cannot have been acknowledged before the reader's node had them.
+ * Returns true if a client read a configuration that took effect and was not stale. Newer revisions from the reader's
+ * own view do not make it stale: they cannot have been acknowledged before the reader's node had them.
  */
 export function isValidRead(context: StepContext, { version, epoch }: RequestOf<"confirm-configuration">): boolean {
   const { revision: current } = context.dc.replication;

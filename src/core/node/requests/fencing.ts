@@ -21,8 +21,8 @@ import { addOneShotRequest } from "./one-shot.js";
 import type { StepContext } from "./state.js";
 
 /**
- * Fencing becomes a one-shot request, so that the scheduler orders the recovery around it. Unfencing disturbs no
- * resource and starts at once.
+ * Accepts a request to fence or unfence a node, or returns why it is refused. Fencing becomes a one-shot request, so
+ * that the scheduler orders the recovery around it. Unfencing disturbs no resource and starts at once.
  */
 export function fenceNode(
   context: StepContext,
@@ -44,7 +44,10 @@ export function fenceNode(
   return undefined;
 }
 
-/** A request that cannot succeed would keep its node unclean for ever. */
+/**
+ * Returns why the node cannot be fenced, or undefined if it can. A request that cannot succeed would keep its node
+ * unclean for ever.
+ */
 function findFencingObstacle(context: StepContext, node: NodeName): string | undefined {
   const view = tryView(currentSchedulerInput(context));
   const fencing = view && nodeFencing(view, node);

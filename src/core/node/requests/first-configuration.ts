@@ -49,7 +49,7 @@ export function loadFirstConfiguration(context: StepContext): void {
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));
 }
 
-/** Monotonic time of the next attempt; Infinity if none is due. */
+/** Returns the monotonic time of the next attempt to load the first configuration, or Infinity if none is due. */
 export function firstConfigurationDeadline(state: NodeState, steppedAt: number): number {
   const dueAt = state.dc?.requests.nextLoadAt ?? 0;
   return dueAt > steppedAt && awaitsFirstConfiguration(state) ? dueAt : Number.POSITIVE_INFINITY;

@@ -76,7 +76,7 @@ function findObstacle(
   return undefined;
 }
 
-/** A member, or the witness, that has a recent sign of life from the node. Unusable heartbeats count too. */
+/** Returns a member, or the witness, that has a recent sign of life from the node. Unusable heartbeats count too. */
 function findObserver({ state, dc, self, now }: StepContext, node: NodeName): string | undefined {
   const { membership, peers, quorum, settings } = state;
   // The holder of a retired key can announce itself under any name.

@@ -32,7 +32,10 @@ export function relayResponse(context: StepContext, id: number, response: Respon
   setRequestsState(context, { forwardedRequests: forwardedRequests.filter((other) => other !== id) });
 }
 
-/** Called when the view ends: its DC will not answer, and may or may not have applied the requests. */
+/**
+ * Answers all forwarded requests with `outcome-unknown` when the view ends. Its DC will not answer, and may or may not
+ * have applied them.
+ */
 export function failForwardedRequests(context: StepContext): void {
   const { forwardedRequests } = context.state.requests;
   setRequestsState(context, { forwardedRequests: [] });

@@ -12,7 +12,10 @@ import { setServingState } from "./writer.js";
 
 const MAX_NAMED = 10;
 
-/** A proxy that has stopped reports no backends, and so raises no alert. */
+/**
+ * Sends an alert for each local proxy whose backend failures have changed. A proxy that has stopped reports no
+ * backends, and so raises no alert.
+ */
 export function alertOnBackends(context: StepContext, status: NodeStatus): void {
   const { state, self: node, now } = context;
   const { configuration } = newestRevision(state);

@@ -79,7 +79,10 @@ export function updatePeriods(context: StepContext): void {
   if (!deepEqual(running, before.running)) setServingState(context, { running });
 }
 
-/** The service ended with its last port, on average half an interval before the probe noticed that. */
+/**
+ * Returns a `down` state if the address probe finds that the service serves nobody. The service ended with its last
+ * port, on average half an interval before the probe noticed that.
+ */
 function probeStates({ state }: StepContext, { id }: Service, status: NodeStatus): PartState[] {
   const faults = probeFaultsOf(newestRevision(state).configuration, status, id);
   if (!faults.some(({ effect }) => effect === "serves-nobody")) return [];
@@ -88,7 +91,10 @@ function probeStates({ state }: StepContext, { id }: Service, status: NodeStatus
   return [{ kind: "down", end: { time, errorMs, reason: "unreachable", resource: id } }];
 }
 
-/** The service ended with the first failed attempt, before `fall` was reached. */
+/**
+ * Returns a `down` state for each failing check, and an `unknown` one for each awaited check. The service ended with
+ * the first failed attempt, before `fall` was reached.
+ */
 function checkStates({ state, now }: StepContext, { parts }: Service, status: NodeStatus): PartState[] {
   const { configuration } = newestRevision(state);
   const failing = clientFaults(configuration, status, parts).filter(({ kind }) => kind === "check");
@@ -104,7 +110,10 @@ function checkStates({ state, now }: StepContext, { parts }: Service, status: No
   ];
 }
 
-/** A service that depends on a ticket may run at another site, so this cluster cannot tell whether it is down. */
+/**
+ * Returns the services whose outages are recorded. A service that depends on a ticket may run at another site, so this
+ * cluster cannot tell whether it is down.
+ */
 function measuredServices(context: StepContext): Service[] | undefined {
   const compileContext = idleView(context);
   if (!compileContext) return undefined;
@@ -116,7 +125,10 @@ function measuredServices(context: StepContext): Service[] | undefined {
   );
 }
 
-/** The DC adds an empty period, which ends an outage of a service that no node provides. */
+/**
+ * Ends the period of a service that is no longer meant to run. The DC adds an empty period, which ends an outage of a
+ * service that no node provides.
+ */
 function retire(context: StepContext, service: ResourceId): void {
   const time = context.now.wall;
   const open = findOpenPeriod(context, service);
@@ -148,7 +160,9 @@ function updatePeriod(
   }
 }
 
-/** Whether the parts that started last came with their connections. A replica of a clone was there before them. */
+/**
+ * Returns whether the parts that started last came with their connections. A replica of a clone was there before them.
+ */
 function arrivedByMigration(starts: readonly OperationRecord[]): boolean {
   const sorted = starts.toSorted((a, b) => a.callId - b.callId);
   const latest = [...new Map(sorted.map((record) => [record.resource, record])).values()];
@@ -156,12 +170,18 @@ function arrivedByMigration(starts: readonly OperationRecord[]): boolean {
   return sorted.at(-1)?.operation === "migrate_from" && migrations.every(keptConnections);
 }
 
-/** An agent that falls back to a plain move succeeds, but gives an exit reason (docs/internals/handover.md). */
+/**
+ * Returns whether the record is of a migration that kept the connections. An agent that falls back to a plain move
+ * succeeds, but gives an exit reason (docs/internals/handover.md).
+ */
 function keptConnections({ operation, exitReason }: OperationRecord): boolean {
   return (operation === "migrate_to" || operation === "migrate_from") && !exitReason;
 }
 
-/** The executor logs a stop or a migration, and the lease subsystem the end of a lease. */
+/**
+ * Logs that a service is down on this node, unless that is logged elsewhere. The executor logs a stop or a migration,
+ * and the lease subsystem the end of a lease.
+ */
 function logServiceEnd(context: StepContext, service: ResourceId, end: ServingEnd): void {
   if (end.reason === "stopped" || end.reason === "migrated" || end.reason === "lease-ended") return;
   const text = `service ${service} is down on this node: ${describeServingEnd(end)}`;
@@ -198,14 +218,20 @@ function partState(
   return { kind: record ? "up" : "unknown" };
 }
 
-/** The proxy's health checks and its monitor both take time, so the proxy's own estimate replaces the current time. */
+/**
+ * Returns the part's state, dated to the change of its servers. The proxy's health checks and its monitor both take
+ * time, so the proxy's own estimate replaces the current time.
+ */
 function withServerChange(part: PartState, change: EstimatedTime | undefined, now: number): PartState {
   if (!change || change.time > now) return part;
   if (part.kind === "up") return { kind: "up", since: change.time };
   return part.kind === "down" && part.end.reason === "no-server" ? { ...part, end: { ...part.end, ...change } } : part;
 }
 
-/** A fault that only a recurring monitor has noticed began half an interval before that monitor, on average. */
+/**
+ * Returns when a failure probably began, and the margin of error. A fault that only a recurring monitor has noticed
+ * began half an interval before that monitor, on average.
+ */
 function estimateFailureTime(
   { state }: StepContext,
   { lastRcChange, execMs, interval }: OperationRecord,

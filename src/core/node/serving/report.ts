@@ -32,8 +32,8 @@ export function reportPeriods(context: StepContext): void {
 }
 
 /**
- * True if the last report came from a previous daemon, if a view has lost this node since, or if the report will soon
- * be dropped from the journal.
+ * Returns true if the last report came from a previous daemon, if a view has lost this node since, or if the report
+ * will soon be dropped from the journal.
  */
 function isJournalOutdated({ state, self }: StepContext, open: readonly ServingPeriod[]): boolean {
   const { entries } = state.journal;

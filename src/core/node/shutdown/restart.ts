@@ -90,7 +90,7 @@ function announceRestart(context: StepContext, view: View): void {
   context.send([view.id.node], { kind: "request-restart", view: view.id, timeoutMs });
 }
 
-/** Why the resources cannot keep running, or undefined if they can. */
+/** Returns why the resources cannot keep running, or undefined if they can. */
 function findObstacle(context: StepContext): Cause | undefined {
   if (restartTimeoutMs(context) === 0) return cause("disabled", [], "daemon-restart-timeout is 0");
   // An armed watchdog would reset a slow node. Without it, the peers could not recover from a failed restart.
@@ -100,7 +100,10 @@ function findObstacle(context: StepContext): Cause | undefined {
   return usesWatchdog ? cause("watchdog", [], "this node relies on watchdog fencing") : undefined;
 }
 
-/** Once a leased address has expired the service is down, so its holder asks the peers to wait no longer than that. */
+/**
+ * Returns how long the peers should wait for this daemon to restart. Once a leased address has expired the service is
+ * down, so its holder asks the peers to wait no longer than that.
+ */
 function restartTimeoutMs(context: StepContext): Millis {
   const { state, self } = context;
   const { configuration } = newestRevision(state);
@@ -109,7 +112,10 @@ function restartTimeoutMs(context: StepContext): Millis {
   return holdsLease && !isInMaintenance(state, self) ? Math.min(timeoutMs, EXTENDED_LEASE_MS) : timeoutMs;
 }
 
-/** Agents are killed when the daemon exits. That is harmless only for recurring monitors. */
+/**
+ * Returns whether the daemon may exit for its restart now. Agents are killed when the daemon exits. That is harmless
+ * only for recurring monitors.
+ */
 function mayExit(context: StepContext, grantedAt: number): boolean {
   const { execution, forcedOperations } = context.state.executor;
   const { fenceRuns } = context.state.fencer;
@@ -171,9 +177,10 @@ function isLeavingOrAwaited({ state, attributes, awaited, restartTimeoutMs }: No
 }
 
 /**
- * A restart that costs members with an armed watchdog their quorum stops all resources, so it first waits for more
- * nodes. It cannot be refused: systemd would eventually kill the daemon, and then every node would be reset. Only
- * maintenance prolongs the wait, because resources that keep running would get their node reset.
+ * Returns whether the DC must postpone the restart. A restart that costs members with an armed watchdog their quorum
+ * stops all resources, so it first waits for more nodes. It cannot be refused: systemd would eventually kill the
+ * daemon, and then every node would be reset. Only maintenance prolongs the wait, because resources that keep running
+ * would get their node reset.
  */
 function mustWaitForNodes(context: StepContext, { node, receivedAt }: RestartRequest): boolean {
   const stranded = strandedBy(context, [node], grantedWitnessVotes(context));

@@ -114,8 +114,9 @@ export function grantNextShutdown(context: StepContext): void {
 }
 
 /**
- * Once every member is shutting down, none will fence this node or take over, so waiting would only hold up the
- * machine's shutdown. To its peers the exit is a crash. An armed watchdog stays armed, and resets the machine.
+ * Exits the daemon if a stop has failed here while the whole cluster shuts down. Once every member is shutting down,
+ * none will fence this node or take over, so waiting would only hold up the machine's shutdown. To its peers the exit
+ * is a crash. An armed watchdog stays armed, and resets the machine.
  */
 function exitIfStopFailed(context: StepContext): void {
   const leaving = membersShuttingDown(context);
@@ -154,8 +155,9 @@ function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {
 }
 
 /**
- * Whether no managed resource can be active on the node. One may be active even in an idle cluster, if its stop failed
- * and the node cannot be fenced. Unmanaged resources may keep running, but an operation in flight must end first.
+ * Returns whether no managed resource can be active on the node. One may be active even in an idle cluster, if its stop
+ * failed and the node cannot be fenced. Unmanaged resources may keep running, but an operation in flight must end
+ * first.
  */
 function isDrained(context: StepContext, node: NodeName): boolean {
   const view = tryView(currentSchedulerInput(context));
@@ -176,7 +178,10 @@ function isDrained(context: StepContext, node: NodeName): boolean {
   return activeInstances.length === 0 && !records.some(({ outcome }) => outcome === "pending");
 }
 
-/** The records of the resources that are still active on a drained node. Leaving does not prove that they have stopped. */
+/**
+ * Returns the records of the resources that are still active on a drained node. Leaving does not prove that they have
+ * stopped.
+ */
 function recordsLeftRunning(
   context: StepContext,
   node: NodeName,
@@ -192,7 +197,7 @@ function activeInstancesOn({ resources }: ClusterView, node: NodeName): Instance
     .filter(({ agent, on }) => agent.class !== "stonith" && on.some((active) => active.node === node));
 }
 
-/** The instances that have migrated away from the node, and still need their stop there. */
+/** Returns the instances that have migrated away from the node, and still need their stop there. */
 function awaitingCleanupOn(
   { resources, observation: { instances, nodes } }: ClusterView,
   node: NodeName,

@@ -34,7 +34,10 @@ import { setTicketsState } from "./writer.js";
 /** The displayed end of a wait is derived from two clocks, and is not replicated again for a smaller difference. */
 const DISPLAY_TOLERANCE_MS: Millis = 1000;
 
-/** Called in every reconciliation pass, before the scheduler may run. */
+/**
+ * Advances the automatic tickets on the DC, queries their leases on a member, and checks for overdue stops. Called in
+ * every reconciliation pass, before the scheduler may run.
+ */
 export function maintainTickets(context: StepContext): void {
   const { state } = context;
   if (!state.membershipConfig.tickets && !state.status.tickets && stopCheckDeadline(state) > context.now.mono) return;
@@ -64,7 +67,10 @@ export function storeArbitration(context: StepContext, ticket: string, arbitrati
     setTicketsState(context, { arbitrations: { ...arbitrations, [ticket]: arbitration } });
 }
 
-/** The record stays in etcd, so that another site waits as it would for a lost one. */
+/**
+ * Revokes the automatic tickets that are no longer configured. The record stays in etcd, so that another site waits as
+ * it would for a lost one.
+ */
 function dropRemovedTickets(context: StepContext): void {
   const { state } = context;
   for (const [ticket, { arbitration, ...status }] of Object.entries(state.status.tickets ?? {})) {
@@ -87,7 +93,10 @@ function continueFromEarlierView(context: StepContext): void {
   setTicketsState(context, { arbitrations: Object.fromEntries(arbitrations), view: dc.view.id });
 }
 
-/** The status says whether the site still has its tenure, and the lease says for how long. */
+/**
+ * Returns the tenure that a new DC continues, if any. The status says whether the site still has its tenure, and the
+ * lease says for how long.
+ */
 function inheritedTenure({ status, tickets }: NodeState, ticket: string): Tenure | undefined {
   const { granted, arbitration } = findTicket(status.tickets, ticket) ?? {};
   const lease = findTicket(tickets.leases, ticket);
@@ -98,7 +107,7 @@ function inheritedTenure({ status, tickets }: NodeState, ticket: string): Tenure
   return granted ? { ...lease, phase: { kind: "holding" }, unsettled: true } : undefined;
 }
 
-/** Why the DC must not talk to etcd, or undefined. */
+/** Returns why the DC must not talk to etcd, or undefined. */
 export function findOutage(state: NodeState): string | undefined {
   return isQuorate(state) ? findEtcdObstacle(state) : "this partition has no quorum";
 }
@@ -116,7 +125,7 @@ function advance(context: StepContext, ticket: string, options: TicketOptions): 
   if (!isGranted(arbitration)) resetIfStopFailed(context, ticket);
 }
 
-/** Does nothing if the result belongs to another subsystem, or to a request that was abandoned. */
+/** Handles etcd's answer to a ticket request, unless it belongs to another subsystem or the request was abandoned. */
 export function handleTicketResult(context: StepContext, correlationId: number, result: EtcdResult): void {
   const { state, now } = context;
   const found = automaticTickets(state).find(
@@ -191,7 +200,7 @@ function logChanges(
     );
 }
 
-/** Monotonic time at which `maintainTickets` has work to do, or Infinity. */
+/** Returns the monotonic time at which `maintainTickets` has work to do, or Infinity. */
 export function ticketsDeadline(state: NodeState): number {
   return Math.min(arbitrationDeadline(state), stopCheckDeadline(state));
 }

@@ -28,7 +28,10 @@ export function recordLease(context: StepContext, ticket: string, lease: TicketL
   if (!known || lease.until > known.until) setTicketsState(context, { leases: { ...leases, [ticket]: lease } });
 }
 
-/** `since` is a monotonic time before the sender measured the leases. */
+/**
+ * Records the ticket leases that another node has reported. `since` is a monotonic time before the sender measured the
+ * leases.
+ */
 export function mergeLeases(context: StepContext, leases: RemainingTicketLeases, since: number): void {
   for (const [ticket, { nonce, remainingMs }] of Object.entries(leases))
     recordLease(context, ticket, { nonce, until: since + remainingMs });
@@ -52,7 +55,10 @@ export function queryLeases(context: StepContext): void {
   context.send([view.id.node], { kind: "fetch-ticket-leases", view: view.id, sentAt: now.mono });
 }
 
-/** Infinity unless this node is a member, but not the DC, of a site that holds an automatic ticket. */
+/**
+ * Returns the monotonic time of the next query for ticket leases. It is Infinity unless this node is a member, but not
+ * the DC, of a site that holds an automatic ticket.
+ */
 export function leaseQueryDeadline(state: NodeState): number {
   const isNeeded = !state.dc && actingView(state.membership) && Number.isFinite(shortestGrantedLeaseMs(state));
   return isNeeded ? state.tickets.nextQueryAt : Number.POSITIVE_INFINITY;
@@ -65,7 +71,10 @@ function shortestGrantedLeaseMs({ membershipConfig, status }: NodeState): number
   return Math.min(...granted.map(([, { leaseMs }]) => leaseMs));
 }
 
-/** Whether the site has just lost an automatic ticket, and may be unable to tell the other sites what still runs here. */
+/**
+ * Returns whether the site has just lost an automatic ticket, and may be unable to tell the other sites what still runs
+ * here.
+ */
 export function isEvacuating({ tickets, status }: NodeState, now: number): boolean {
   return Object.entries(tickets.leases).some(([ticket, { until }]) => {
     const { problem, waitMs = 0 } = findTicket(status.tickets, ticket)?.arbitration ?? {};

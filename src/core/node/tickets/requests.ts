@@ -12,7 +12,10 @@ import { arbitrationOf, automaticTickets, findOutage, maintainTickets, storeArbi
 import { currentExamination, currentSite, examine, guaranteeFor } from "./site.js";
 import type { StepContext } from "./state.js";
 
-/** Replies when the switchover has been requested. The ticket's status then shows the progress. */
+/**
+ * Requests a switchover, or returns why it is refused. The reply does not wait for its end: the ticket's status shows
+ * the progress.
+ */
 export function switchTicket(
   context: StepContext,
   client: RequestOrigin,
@@ -81,7 +84,7 @@ export function prepareTicketsFor(context: StepContext, configuration: Configura
   return { code: "try-again", message };
 }
 
-/** Whether a daemon may be away for `restartMs`. If not, has the longer time recorded in etcd. */
+/** Returns whether a daemon may be away for `restartMs`. If not, starts recording the longer time in etcd. */
 export function prepareTicketsForRestart(context: StepContext, restartMs: Millis): boolean {
   const results = automaticTickets(context.state).map(([ticket, options]) => {
     const report = currentExamination(context, ticket);
@@ -95,7 +98,7 @@ export function prepareTicketsForRestart(context: StepContext, restartMs: Millis
   return results.every(Boolean);
 }
 
-/** Whether no other site can be relying on less than `needed`. */
+/** Reserves the guarantee `needed`, and returns whether no other site can be relying on a weaker one. */
 function secure(context: StepContext, ticket: string, current: Guarantee, needed: Guarantee): boolean {
   const { state, now } = context;
   if (covers(current, needed)) return true;

@@ -52,7 +52,7 @@ export function resetIfStopOverdue(context: StepContext): void {
   }
 }
 
-/** Monotonic time at which `resetIfStopOverdue` has work to do, or Infinity. */
+/** Returns the monotonic time at which `resetIfStopOverdue` has work to do, or Infinity. */
 export function stopCheckDeadline({ tickets }: NodeState): number {
   return Math.min(...Object.values(tickets.stopChecks).map(({ dueAt }) => dueAt));
 }
@@ -63,8 +63,8 @@ function isGrantedByHand({ status }: NodeState, ticket: string): boolean {
 }
 
 /**
- * Whether another site has the ticket before this node has finished with its own grant. That site has waited for the
- * whole stop time, so this is evidence that the local clock has stopped, as in a paused virtual machine.
+ * Returns whether another site has the ticket before this node has finished with its own grant. That site has waited
+ * for the whole stop time, so this is evidence that the local clock has stopped, as in a paused virtual machine.
  */
 function wasOvertaken({ status }: NodeState, ticket: string, { grantId, wasSuspended, dueAt }: StopCheck): boolean {
   if (grantId === undefined || wasSuspended || !Number.isFinite(dueAt)) return false;

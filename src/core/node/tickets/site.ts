@@ -43,7 +43,7 @@ export function examine(context: StepContext, ticket: string, configuration?: Co
   });
 }
 
-/** The cluster as this node last saw it. */
+/** Returns the cluster as this node last saw it. */
 function replicaSnapshot({ state, self, now }: StepContext): ScheduleInput {
   const { status, nodeIds, membershipConfig } = state;
   const { configuration, previousMembership } = newestRevision(state);
@@ -59,12 +59,15 @@ function replicaSnapshot({ state, self, now }: StepContext): ScheduleInput {
   };
 }
 
-/** The longest time for which a daemon that has announced a restart may be away; 0 if there is none. */
+/** Returns the longest time for which a daemon that has announced a restart may be away; 0 if there is none. */
 export function announcedRestartMs({ status }: NodeState): Millis {
   return Math.max(0, ...Object.values(status.nodes).map(({ restartTimeoutMs = 0 }) => restartTimeoutMs));
 }
 
-/** `restartMs` is the time for which a daemon that is about to restart could not stop anything. */
+/**
+ * Returns how long another site must wait before it takes the ticket, and what blocks that takeover, if anything.
+ * `restartMs` is the time for which a daemon that is about to restart could not stop anything.
+ */
 export function guaranteeFor(
   context: StepContext,
   { stopMs, misconfiguration, suspension, fencingGap, unclean }: DependentsReport,
@@ -92,7 +95,7 @@ function isUnfenceable({ state: { status }, dc, self }: StepContext, node: NodeN
 /** Rules can depend on the time, so even an idle cluster is examined again after this long. */
 const EXAMINATION_LIFETIME_MS: Millis = 60_000;
 
-/** The current examination, which is repeated only if its inputs have changed. */
+/** Returns the current examination, which is repeated only if its inputs have changed. */
 export function currentExamination(context: StepContext, ticket: string): DependentsReport {
   const { state, dc, now } = context;
   const inputs = [dc.replication.revision, state.status.nodes, state.status.leases, state.timing];
@@ -108,7 +111,7 @@ export function currentExamination(context: StepContext, ticket: string): Depend
   return examination.report;
 }
 
-/** The site as of its last examination, which is recent enough for display, but not for a decision. */
+/** Returns the site as of its last examination, which is recent enough for display, but not for a decision. */
 export function lastKnownSite(context: StepContext, ticket: string, options: TicketOptions): Site {
   const report = findTicket(context.state.tickets.examinations, ticket)?.report ?? currentExamination(context, ticket);
   return describeSite(context, ticket, options, report);
