@@ -26,13 +26,19 @@ export function assertWithinLimits({ configuration }: ScheduleInput): void {
   if (issue) throw new RangeError(issue.message);
 }
 
-/** Throws if the configuration exceeds a limit or the scheduler fails. */
+/**
+ * Returns the scheduler's view of the current state. Throws if the configuration exceeds a limit or the scheduler
+ * fails.
+ */
 export function checkedView(snapshot: ScheduleInput): ClusterView {
   assertWithinLimits(snapshot);
   return currentView(snapshot);
 }
 
-/** Like `checkedView`, but returns undefined on error. The DC's scheduler run hits the same error and reports it. */
+/**
+ * Returns the result of `checkedView`, or undefined if that throws. The DC's scheduler run hits the same error and
+ * reports it.
+ */
 export function tryView(snapshot: ScheduleInput): ClusterView | undefined {
   return unlessThrown(() => checkedView(snapshot));
 }
@@ -45,7 +51,7 @@ export function trySettings(input: ScheduleInput): ClusterView["settings"] | und
   });
 }
 
-/** The resources that availability mode lets both nodes run. */
+/** Returns the resources that availability mode lets both nodes run. */
 export function sharedResources(input: ScheduleInput) {
   return trySettings(input)?.primitives.filter((each) => each.availability) ?? [];
 }

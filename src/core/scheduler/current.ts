@@ -52,18 +52,18 @@ export function observedView({
   };
 }
 
-/** The primitive instances at or below a resource. */
+/** Returns the primitive instances at or below a resource. */
 export function instanceViews(resource: ResourceView): readonly InstanceView[] {
   if (resource.kind === "clone") return resource.replicas.flatMap(instanceViews);
   return resource.kind === "group" ? resource.members : [resource];
 }
 
-/** The nodes on which any part of a resource is or may be active, sorted by name. */
+/** Returns the nodes on which any part of a resource is or may be active, sorted by name. */
 export function activeNodeNames(resource: ResourceView): NodeName[] {
   return sortedNames(new Set(instanceViews(resource).flatMap(({ on }) => on.map(({ node }) => node))));
 }
 
-/** The flags that status displays put in parentheses after an instance. */
+/** Returns the flags that status displays put in parentheses after an instance. */
 export function instanceFlags(instance: InstanceView, on: ActiveView | undefined): string[] {
   const { disabled, targetRole, blocked, maintenance, managed } = instance;
   const flags = {
@@ -131,7 +131,10 @@ function cloneView(observed: ObservedCluster, clone: CloneSettings, orphans: rea
   };
 }
 
-/** Positions in `instancesOf`, by instance number. Anonymous replicas are numbered in node order, active ones first. */
+/**
+ * Returns the replicas' positions in `instancesOf`, by instance number. Anonymous replicas are numbered in node order,
+ * active ones first.
+ */
 function replicaPositions({ nodes, instancesOf }: Observation, clone: CloneSettings): readonly number[] {
   if (clone.unique) return Array.from({ length: clone.cloneMax }, (_, number) => number);
   const isActive = ({ index }: ObservedNode) =>

@@ -142,7 +142,7 @@ export interface ExplainedLine extends SummaryLine {
   readonly causes: readonly Cause[];
 }
 
-/** The change for trace events: `start:db@lb1`, `move:db@lb1>lb2`, `fence:lb1`. */
+/** Returns the change for trace events: `start:db@lb1`, `move:db@lb1>lb2`, `fence:lb1`. */
 export function changeCode({ change, subject, from, to }: SummaryLine): string {
   const route = [...new Set([from, to])].filter(Boolean).join(">");
   return `${change}:${subject}${route && `@${route}`}`;

@@ -40,9 +40,9 @@ export interface ScheduleInput {
 }
 
 /**
- * The state of the leases as the DC reports it. Leases are unusable with `two_node`, where both partitions can have
- * quorum. While `two_node` is being switched (`previous` is the other half of a joint configuration), neither leases nor
- * availability mode apply. A CIB file does not say whether leases can be relied on.
+ * Returns the state of the leases as the DC reports it. Leases are unusable with `two_node`, where both partitions can
+ * have quorum. While `two_node` is being switched (`previous` is the other half of a joint configuration), neither
+ * leases nor availability mode apply. A CIB file does not say whether leases can be relied on.
  */
 export function leaseInput(
   { leases, imported }: ClusterStatus,
@@ -58,7 +58,10 @@ export function leaseInput(
   };
 }
 
-/** Whether the node shut down cleanly. In a CIB file, `left` also describes a node that was merely not expected to be up. */
+/**
+ * Returns whether the node shut down cleanly. In a CIB file, `left` also describes a node that was merely not expected
+ * to be up.
+ */
 export function hasLeftCleanly({ status }: ScheduleInput, node: NodeName): boolean {
   return !status.imported && getOwn(status.nodes, node)?.state === "left";
 }
@@ -67,14 +70,17 @@ export function withStatus(input: ScheduleInput, change: Partial<ClusterStatus>)
   return { ...input, status: { ...input.status, ...change } };
 }
 
-/** All nodes, in the order that breaks ties between them. */
+/** Returns all nodes, in the order that breaks ties between them. */
 export const clusterNodes = memoize(
   ({ status, nodeIds }: ScheduleInput): ImportedCluster["nodes"] =>
     status.imported?.nodes ??
     sortedKeys({ ...nodeIds, ...status.nodes }).map((name) => ({ name, id: String(getOwn(nodeIds, name) ?? name) })),
 );
 
-/** Setting `stonith-watchdog-timeout` enables watchdog fencing. Imported configurations may have `have-watchdog`. */
+/**
+ * Returns whether the cluster has watchdog fencing. Setting `stonith-watchdog-timeout` enables watchdog fencing.
+ * Imported configurations may have `have-watchdog`.
+ */
 export function hasWatchdog({ assumeWatchdog, status, configuration }: ScheduleInput): boolean {
   return (
     assumeWatchdog ??
@@ -84,7 +90,10 @@ export function hasWatchdog({ assumeWatchdog, status, configuration }: ScheduleI
   );
 }
 
-/** Whether call ids come from one cluster-wide sequence. Otherwise only clocks can order the records of two nodes. */
+/**
+ * Returns whether call ids come from one cluster-wide sequence. Otherwise only clocks can order the records of two
+ * nodes.
+ */
 export function hasGlobalCallIds({ status }: ScheduleInput): boolean {
   return status.imported === undefined;
 }

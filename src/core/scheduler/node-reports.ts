@@ -31,7 +31,10 @@ export interface OperationHistory extends OperationRecord {
   readonly changedAt: number;
 }
 
-/** A node that has never been seen has no entry. The reports of a CIB file are complete and in document order. */
+/**
+ * Returns each node's state and resource histories. A node that has never been seen has no entry. The reports of a CIB
+ * file are complete and in document order.
+ */
 export const nodeReports = memoize((input: ScheduleInput): ReadonlyMap<NodeName, NodeReport> => {
   const { nodes, imported } = input.status;
   const reports = new Map<NodeName, NodeReport>();
@@ -73,7 +76,10 @@ function groupByResource(records: readonly OperationHistory[]): readonly Resourc
   });
 }
 
-/** The agent in use is that of the latest non-recurring operation. */
+/**
+ * Returns a rank that is highest for the record that names the current agent. The agent in use is that of the latest
+ * non-recurring operation.
+ */
 function agentRank({ interval, callId }: OperationRecord): number {
   return interval > 0 ? -1 : callId;
 }

@@ -38,7 +38,10 @@ const STAGES = { observe, compile, solve: (model: Model) => solve(model.problem)
 
 export type Stages = typeof STAGES;
 
-/** Throws if the configuration is unsupported. The verifier's tests replace stages with faulty ones. */
+/**
+ * Runs all stages of the scheduler, and returns their results. Throws if the configuration is unsupported. The
+ * verifier's tests replace stages with faulty ones.
+ */
 export function runScheduler(input: ScheduleInput, replacements: Partial<Stages> = {}): SchedulerRun {
   const stages = { ...STAGES, ...replacements };
   const settings = resolve(input);

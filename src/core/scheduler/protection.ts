@@ -58,27 +58,30 @@ export interface ProtectionScope {
   readonly settings: Settings;
 }
 
-/** The resource need not be active on the node. Maintenance changes no answer: it only suspends recovery. */
+/**
+ * Returns what keeps the resource from running twice if the node is lost. The resource need not be active on the node.
+ * Maintenance changes no answer: it only suspends recovery.
+ */
 export function protectionOf(scope: ProtectionScope, resource: PrimitiveSettings, node: NodeName): Protection {
   if (resource.availability === "address") return { kind: "availability-mode" };
   if (resource.requires === "lease") return { kind: "lease" };
   return resource.isExclusive ? nodeFencing(scope, node) : { kind: "not-needed" };
 }
 
-/** Whether the cluster never activates the resource elsewhere while it may be active on the node. */
+/** Returns whether the cluster never activates the resource elsewhere while it may be active on the node. */
 export function excludesSecondInstance(protection: Protection): boolean {
   if (protection.kind === "nothing") return GAPS[protection.cause].recovery === "blocked";
   return protection.kind !== "not-needed" && protection.kind !== "availability-mode";
 }
 
-/** Whether the resource can be recovered from the lost node without an administrator, given quorum. */
+/** Returns whether the resource can be recovered from the lost node without an administrator, given quorum. */
 export function allowsFailover(protection: Protection): boolean {
   return protection.kind !== "nothing" || GAPS[protection.cause].recovery === "unproven";
 }
 
 /**
- * The remedies for a resource that waits for a fence device only because two nodes have no majority. Undefined for
- * any other resource.
+ * Returns the remedies for a resource that waits for a fence device only because two nodes have no majority. Undefined
+ * for any other resource.
  */
 export function pairRemedies({ input }: ProtectionScope, { agent, meta }: PrimitiveSettings): PublicText | undefined {
   const requires = meta.requires?.toLowerCase() ?? defaultRequires(agent);
@@ -140,8 +143,8 @@ export function describeGap(cause: keyof typeof GAPS): PublicText {
 }
 
 /**
- * Whether the node is a virtual machine that only a watchdog or SBD fences. Both act from inside the machine, so they
- * cannot stop one that is paused: when it resumes, its resources run beside their successors until it is reset.
+ * Returns whether the node is a virtual machine that only a watchdog or SBD fences. Both act from inside the machine,
+ * so they cannot stop one that is paused: when it resumes, its resources run beside their successors until it is reset.
  */
 export function survivesFencingIfPaused(scope: ProtectionScope, node: NodeName): boolean {
   if (!getOwn(scope.input.status.nodes, node)?.conditions?.machine?.virtual) return false;

@@ -35,7 +35,10 @@ const LOCATION_BANS: readonly Source["kind"][] = ["constraint", "opt-in", "exclu
 /** `now` omits resources that are stopped, unmanaged or in maintenance. `eventually` includes them. */
 export type ReadinessScope = "now" | "eventually";
 
-/** Omits fence devices. Throws if the scheduler cannot read the input. */
+/**
+ * Returns the resources whose readiness the node should test, without fence devices. Throws if the scheduler cannot
+ * read the input.
+ */
 export function planReadiness(input: ScheduleInput, name: NodeName, scope: ReadinessScope = "now"): ReadinessPlan {
   assertWithinLimits(input);
   const settings = resolve(input);
@@ -78,7 +81,7 @@ function allowedResources(model: Model, node: number, bans: readonly Source["kin
   return new Set([...allowed].map((instance) => at(instances, instance).resource));
 }
 
-/** For each primitive, those that it is colocated with or ordered after. */
+/** Returns, for each primitive, those that it is colocated with or ordered after. */
 export function directDependencies({ observation, orders, problem }: Model): Map<PrimitiveSettings, ResourceId[]> {
   const dependencies = new Map<PrimitiveSettings, ResourceId[]>();
   const resourcesOf = (instances: readonly number[]) =>

@@ -93,7 +93,7 @@ function futureRetries({ plan, settings, observation }: SchedulerRun): Scheduled
     });
 }
 
-/** One line about the violations of a run, or undefined if it has none. */
+/** Returns one line about the violations of a run, or undefined if it has none. */
 export function verificationError({ violations: [first, ...others] }: SchedulerRun): string | undefined {
   return first && `the verifier found that ${first.message}${others.length > 0 ? `, and ${others.length} more` : ""}`;
 }

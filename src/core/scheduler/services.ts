@@ -38,7 +38,7 @@ interface Dependency {
   readonly whilePromoted: boolean;
 }
 
-/** Whether the primitive serves the cluster and not its clients: a fence device, a check or a notify script. */
+/** Returns whether the primitive serves the cluster and not its clients: a fence device, a check or a notify script. */
 export function isHelper({ agent, isFenceDevice }: PrimitiveSettings): boolean {
   return isFenceDevice || isHelperAgent(agent);
 }
@@ -105,7 +105,7 @@ function needsPromotion(resource: ResourceSettings): boolean {
   return resource.kind === "clone" && resource.promotedMax > 0 && resource.targetRole === "Started";
 }
 
-/** The root and its direct and indirect primaries, each with whether it must be promoted. */
+/** Returns the root and its direct and indirect primaries, each with whether it must be promoted. */
 function neededResources(
   root: ResourceSettings,
   dependencies: ReadonlyMap<ResourceSettings, readonly Dependency[]>,
@@ -120,14 +120,19 @@ function neededResources(
   return needed;
 }
 
-/** Omits helpers. A disabled member of a group also stops the members after it. */
+/**
+ * Returns the primitives that are meant to run, without helpers. A disabled member of a group also stops the members
+ * after it.
+ */
 function enabledPrimitives(resource: ResourceSettings): readonly PrimitiveSettings[] {
   const primitives = primitivesIn(resource);
   const firstDisabled = primitives.findIndex(({ targetRole }) => targetRole === "Stopped");
   return (firstDisabled < 0 ? primitives : primitives.slice(0, firstDisabled)).filter((each) => !isHelper(each));
 }
 
-/** A critical member of a group needs the members before it. */
+/**
+ * Returns the enabled primitives up to the last critical one. A critical member of a group needs the members before it.
+ */
 function criticalPrimitives(resource: ResourceSettings): readonly PrimitiveSettings[] {
   const primitives = enabledPrimitives(resource);
   return primitives.slice(0, primitives.findLastIndex(({ critical }) => critical) + 1);

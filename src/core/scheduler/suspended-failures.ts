@@ -42,14 +42,17 @@ export function repairableFailures(context: CompileContext): RepairableFailure[]
   });
 }
 
-/** The failures that were suspended in `before`, and are due for recovery in `after`. */
+/** Returns the failures that were suspended in `before`, and are due for recovery in `after`. */
 export function resumedFailures(before: readonly RepairableFailure[], after: readonly RepairableFailure[]) {
   const wasSuspended = ({ resource, node }: RepairableFailure) =>
     before.some((each) => each.isSuspended && each.resource === resource && each.node === node);
   return after.filter((each) => !each.isSuspended && wasSuspended(each));
 }
 
-/** A failure with `on-fail=block` still waits for the administrator's own cleanup. */
+/**
+ * Returns whether the records end in failures that the cluster would recover from. A failure with `on-fail=block` still
+ * waits for the administrator's own cleanup.
+ */
 function awaitsRecovery({ resource }: ObservedInstance, records: readonly OperationHistory[] = []): boolean {
   if (!records.some(isFailedOperation)) return false;
   const lastAction = Math.max(...records.map(({ interval, callId }) => (interval === 0 ? callId : 0)));

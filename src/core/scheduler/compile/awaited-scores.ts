@@ -17,7 +17,10 @@ const SCORE_WAIT_MS: Millis = 300_000;
 /** Outweighs any ordinary preference, but not a ban or a requested move. */
 const HOLD_SCORE = INFINITY / 2;
 
-/** `recheckAt` is the wall-clock time (ms) at which the first wait that holds a resource ends. */
+/**
+ * Returns the instances, with a preference to stay for those whose move would restart an instance that awaits its
+ * promotion score. `recheckAt` is the wall-clock time (ms) at which the first wait that holds a resource ends.
+ */
 export function withAwaitedScores(
   context: CompileContext,
   original: readonly CompiledInstance[],
@@ -50,7 +53,7 @@ function findWait(context: CompileContext, { observed, current, preferences }: C
   return until !== undefined && until > context.input.now ? { index: observed.index, until } : undefined;
 }
 
-/** The instances whose restart would restart one of `dependents`, directly or indirectly. */
+/** Returns the instances whose restart would restart one of `dependents`, directly or indirectly. */
 function prerequisitesOf(dependents: readonly number[], orders: readonly InstanceOrder[]): number[] {
   const reached = new Set(dependents);
   // A set visits the elements that are added while it is iterated.

@@ -43,7 +43,7 @@ export class Candidates {
     });
   }
 
-  /** The score terms of one instance on one node, in the given role. Implements `Model.termsOf`. */
+  /** Returns the score terms of one instance on one node, in the given role. Implements `Model.termsOf`. */
   terms(index: number, node: number, promoted: boolean): Term[] {
     const instance = this.instances[index];
     const observedNode = this.nodes[node];
@@ -75,8 +75,9 @@ export class Candidates {
   }
 
   /**
-   * A negative total rules a node out (Pacemaker Explained, "Scores"). Colocations belong to that total, but their
-   * effect is known only after solving, so the node stays a candidate if they could make up the deficit.
+   * Returns whether the node is a candidate with this total score. A negative total rules a node out (Pacemaker
+   * Explained, "Scores"). Colocations belong to that total, but their effect is known only after solving, so the node
+   * stays a candidate if they could make up the deficit.
    */
   #mayRun({ observed }: CompiledInstance, node: number, total: Score): boolean {
     if (total >= 0 || total <= -INFINITY) return total >= 0;
@@ -102,8 +103,9 @@ export class Candidates {
   }
 
   /**
-   * Promotion needs a reason (Pacemaker Explained, "Determining Which Instance is Promoted"): a score from the agent
-   * that is not negative, a positive total, or a mandatory colocation of the promoted role.
+   * Returns the score terms for promoting the instance on the node. Promotion needs a reason (Pacemaker Explained,
+   * "Determining Which Instance is Promoted"): a score from the agent that is not negative, a positive total, or a
+   * mandatory colocation of the promoted role.
    */
   #promotionTerms({ observed, preferences }: CompiledInstance, node: number): Term[] {
     const terms = termsOn(preferences, node, true);
@@ -125,7 +127,10 @@ export class Candidates {
   }
 }
 
-/** A preference for a node is also a preference for promotion there, unless it only concerns moving the instance. */
+/**
+ * Returns whether a term for running on a node also counts for promotion. A preference for a node is also a preference
+ * for promotion there, unless it only concerns moving the instance.
+ */
 function countsForPromotion({ score, source }: Term): boolean {
   return score > -INFINITY && source.kind !== "stickiness" && source.kind !== "rebalance";
 }

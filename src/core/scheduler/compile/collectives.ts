@@ -10,8 +10,9 @@ import { OPPOSITE_ACTION } from "./order-links.js";
 import type { CloneOption, Source } from "./source.js";
 
 /**
- * Each member runs, and is promoted, only with the previous one (Pacemaker Explained, "Groups - A Syntactic Shortcut").
- * Members have no influence from the first noncritical one on (Pacemaker Explained, "Colocation Influence").
+ * Returns the relations between the members of a group. Each member runs, and is promoted, only with the previous one
+ * (Pacemaker Explained, "Groups - A Syntactic Shortcut"). Members have no influence from the first noncritical one on
+ * (Pacemaker Explained, "Colocation Influence").
  */
 export function groupRelations(context: CompileContext, group: GroupSettings): Relation<Source>[] {
   const source: Source = { kind: "group", id: group.id };
@@ -60,7 +61,10 @@ export function groupOrders(context: CompileContext, group: GroupSettings): Inst
   });
 }
 
-/** Pacemaker Explained, "Clone Options". Limits that the instances cannot exceed are left out. */
+/**
+ * Returns the limits on a clone's instances (Pacemaker Explained, "Clone Options"), without those that the instances
+ * cannot exceed.
+ */
 export function cloneLimits(context: CompileContext, clone: CloneSettings): Limit<Source>[] {
   return primitivesIn(clone).flatMap((primitive) => {
     const variables = instanceIndexes(instancesIn(context, primitive));

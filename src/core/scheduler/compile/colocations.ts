@@ -54,7 +54,10 @@ function plainLinks(context: CompileContext, constraint: ColocationConstraint): 
   return [{ dependents, role, primaries: resourcesNamed(context, constraint.with), withRole, score }];
 }
 
-/** Pacemaker Explained, "Colocating Sets of Resources": a member follows the previous one, and a set the next set. */
+/**
+ * Returns the links of a colocation with sets: a member follows the previous one, and a set the next set (Pacemaker
+ * Explained, "Colocating Sets of Resources").
+ */
 function setLinks(context: CompileContext, { sets, score }: ColocationSetConstraint): ColocationLink[] {
   const expanded = expandSets(context, sets);
   const betweenSets = adjacentPairs(expanded).map(([set, next]) => ({
@@ -67,7 +70,10 @@ function setLinks(context: CompileContext, { sets, score }: ColocationSetConstra
   return [...expanded.flatMap((set) => linksWithin(set, set.score ?? score)), ...betweenSets];
 }
 
-/** Being apart is not transitive, so with a negative score each member avoids all earlier ones. */
+/**
+ * Returns the links between the members of one set. Being apart is not transitive, so with a negative score each member
+ * avoids all earlier ones.
+ */
 function linksWithin({ members, role, sequential, ordering }: ExpandedSet, score: Score): ColocationLink[] {
   if (sequential === false) return [];
   const inPlacementOrder = ordering === "listed" ? members.toReversed() : members;
@@ -109,7 +115,10 @@ function linkToRelations(
   });
 }
 
-/** A mandatory dependent needs the whole of a group, except for the disabled members of a cloned one. */
+/**
+ * Returns the primitives of `primary` that a colocation with this score refers to. A mandatory dependent needs the
+ * whole of a group, except for the disabled members of a cloned one.
+ */
 function targetsIn(context: RelationContext, primary: ResourceSettings, score: Score): readonly PrimitiveSettings[] {
   if (score <= -INFINITY) return occupyingPrimitives(context, primary);
   if (score < INFINITY) return leadingPrimitives(primary);
@@ -120,7 +129,10 @@ function targetsIn(context: RelationContext, primary: ResourceSettings, score: S
     : trailingPrimitives(primary);
 }
 
-/** Quorate rule: dependents leave a replica that has failed and is blocked, because another replica can serve them. */
+/**
+ * Returns the instances of `primary` that count for a colocation. Quorate rule: dependents leave a replica that has
+ * failed and is blocked, because another replica can serve them.
+ */
 function usableInstances(
   context: CompileContext,
   primary: PrimitiveSettings,
@@ -132,7 +144,10 @@ function usableInstances(
 
 const SELECTED_ROLES: Partial<Record<Role, Selector["role"]>> = { Promoted: "promoted", Unpromoted: "unpromoted" };
 
-/** Roles matter only for promotable clones (Pacemaker Explained, "Colocation Properties"). */
+/**
+ * Returns a selector for the instances in a role. Roles matter only for promotable clones (Pacemaker Explained,
+ * "Colocation Properties").
+ */
 function buildSelector(
   resource: ResourceSettings,
   instances: readonly ObservedInstance[],
@@ -144,7 +159,10 @@ function buildSelector(
   };
 }
 
-/** Pacemaker Explained, "Colocation by Node Attribute". The nodes that lack the attribute form one class. */
+/**
+ * Returns a class for each node, shared by nodes with the same value of the attribute, or undefined for a colocation by
+ * node (Pacemaker Explained, "Colocation by Node Attribute"). The nodes that lack the attribute form one class.
+ */
 function nodeClasses({ settings }: CompileContext, attribute: string | undefined): number[] | undefined {
   if (attribute === undefined || attribute === "#uname") return undefined;
   const values = settings.nodes.map(({ attributes }) => attributes[attribute]?.toLowerCase());

@@ -23,8 +23,9 @@ import { compileTickets, withTicketFencing } from "./tickets.js";
 import { withTwoNodeRules } from "./two-node.js";
 
 /**
- * Constraints that name an unknown resource or node have no effect; validation reports them. `held` gives, by instance,
- * a further reason to leave it as it is.
+ * Returns the model of the cluster: the placement problem, and the orders between instances. Constraints that name an
+ * unknown resource or node have no effect; validation reports them. `held` gives, by instance, a further reason to
+ * leave it as it is.
  */
 export function compile(
   input: ScheduleInput,
@@ -78,7 +79,7 @@ export function compile(
   };
 }
 
-/** One relation per utilization attribute (Pacemaker Explained, "Placement Strategy"). */
+/** Returns one relation per utilization attribute (Pacemaker Explained, "Placement Strategy"). */
 function capacityRelations({ settings, observation }: CompileContext): Capacity<Source>[] {
   if (settings.options["placement-strategy"] === "default") return [];
   // An attribute that nothing demands still counts when the balanced strategy compares free capacity.

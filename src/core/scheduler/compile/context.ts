@@ -18,8 +18,8 @@ export interface CompileContext {
 }
 
 /**
- * The resources that a resource, template or tag id stands for (Pacemaker Explained, "Using Templates in Constraints";
- * Pacemaker Explained, "Using Tags in Constraints and Resource Sets"). Empty for an unknown id.
+ * Returns the resources that a resource, template or tag id stands for (Pacemaker Explained, "Using Templates in
+ * Constraints"; Pacemaker Explained, "Using Tags in Constraints and Resource Sets"). Empty for an unknown id.
  */
 export function resourcesNamed({ input, settings }: CompileContext, id: string): readonly ResourceSettings[] {
   const resource = settings.resourcesById.get(id);
@@ -50,39 +50,41 @@ export function instanceIndexes(instances: readonly ObservedInstance[]): number[
   return instances.map(({ index }) => index);
 }
 
-/** The instances of a resource by replica, each in start order. A resource outside a clone has one replica. */
+/** Returns the instances of a resource by replica, each in start order. A resource outside a clone has one replica. */
 export function replicasOf(context: CompileContext, resource: ResourceSettings): ObservedInstance[][] {
   const members = primitivesIn(resource).map((primitive) => instancesIn(context, primitive));
   return (members[0] ?? []).map((_, replica) => members.flatMap((instances) => instances[replica] ?? []));
 }
 
-/** The clone that the resource is or belongs to. */
+/** Returns the clone that the resource is or belongs to. */
 export function cloneOf(resource: ResourceSettings): CloneSettings | undefined {
   return resource.kind === "clone" ? resource : resource.clone;
 }
 
-/** The group that the resource is or clones. */
+/** Returns the group that the resource is or clones. */
 export function groupIn(resource: ResourceSettings): GroupSettings | undefined {
   const inner = resource.kind === "clone" ? resource.child : resource;
   return inner.kind === "group" ? inner : undefined;
 }
 
-/** The primitives that decide where a resource runs. The other members of a colocated group follow the first. */
+/**
+ * Returns the primitives that decide where a resource runs. The other members of a colocated group follow the first.
+ */
 export function leadingPrimitives(resource: ResourceSettings): readonly PrimitiveSettings[] {
   return groupIn(resource)?.colocated ? primitivesIn(resource).slice(0, 1) : primitivesIn(resource);
 }
 
-/** False for a primitive that follows an earlier member of its group. */
+/** Returns false for a primitive that follows an earlier member of its group. */
 export function leadsGroup(primitive: PrimitiveSettings): boolean {
   return !primitive.group?.colocated || primitive.group.members[0] === primitive;
 }
 
-/** The primitives that are active only if the whole resource is. */
+/** Returns the primitives that are active only if the whole resource is. */
 export function trailingPrimitives(resource: ResourceSettings): readonly PrimitiveSettings[] {
   return groupIn(resource)?.colocated ? primitivesIn(resource).slice(-1) : primitivesIn(resource);
 }
 
-/** Whether the two are the same resource, or one contains the other. */
+/** Returns whether the two are the same resource, or one contains the other. */
 export function overlap(one: ResourceSettings, other: ResourceSettings): boolean {
   return contains(one, other) || contains(other, one);
 }
@@ -103,7 +105,7 @@ export function isActiveOn(instance: ObservedInstance, node: number): boolean {
   return instance.active.some((activity) => activity.node === node);
 }
 
-/** Whether the instance is active without a failure, and is neither starting nor stopping. */
+/** Returns whether the instance is active without a failure, and is neither starting nor stopping. */
 export function isRunning({ active }: ObservedInstance): boolean {
   return active.some(({ failure, pending }) => !failure && pending !== "start" && pending !== "stop");
 }

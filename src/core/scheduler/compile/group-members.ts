@@ -18,7 +18,7 @@ function isFixed({ policies }: RelationContext, instance: ObservedInstance | und
   return instance !== undefined && policies[instance.index]?.fixed !== undefined;
 }
 
-/** The instances that must satisfy a relation so that every movable instance of the resource does. */
+/** Returns the instances that must satisfy a relation so that every movable instance of the resource does. */
 export function leadingInstances(context: RelationContext, resource: ResourceSettings): ObservedInstance[] {
   const leading = leadingPrimitives(resource).flatMap((primitive) => instancesIn(context, primitive));
   const afterFixed = replicasOf(context, resource).flatMap((replica) =>
@@ -27,7 +27,7 @@ export function leadingInstances(context: RelationContext, resource: ResourceSet
   return [...new Set([...leading, ...afterFixed])];
 }
 
-/** The primitives that must be absent from a node so that the whole resource is. */
+/** Returns the primitives that must be absent from a node so that the whole resource is. */
 export function occupyingPrimitives(context: RelationContext, resource: ResourceSettings): PrimitiveSettings[] {
   const staysAlone = (member: ObservedInstance, previous: ObservedInstance | undefined) =>
     isFixed(context, member) &&

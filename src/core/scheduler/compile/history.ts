@@ -13,12 +13,15 @@ export function findNodeState({ input, settings }: CompileContext, node: number)
   return nodeReports(input).get(settings.nodes[node]?.name ?? "");
 }
 
-/** The call id of the latest start or incoming migration: Infinity while it is pending, -Infinity if there is none. */
+/**
+ * Returns the call id of the latest start or incoming migration: Infinity while it is pending, -Infinity if there is
+ * none.
+ */
 export function lastStartCallId(context: CompileContext, instance: ObservedInstance, node: number): number {
   return lastCallId(context, instance, node, ["start", "migrate_from"]);
 }
 
-/** What `compareHolders` needs to know of a node. A service goes by the node's first address. */
+/** Returns the facts about a node that `compareHolders` needs. A service uses those of the node's first address. */
 export function describeHolder(context: CompileContext, instance: ObservedInstance, node: number) {
   const { addresses } = at(context.settings.nodes, node).conditions;
   const findings =
@@ -28,7 +31,7 @@ export function describeHolder(context: CompileContext, instance: ObservedInstan
   return { index: node, ...findings, startCallId: lastStartCallId(context, instance, node) };
 }
 
-/** Like `lastStartCallId`, for any of these operations. */
+/** Returns the call id of the latest of these operations: Infinity while one is pending, -Infinity if there is none. */
 export function lastCallId(
   context: CompileContext,
   instance: ObservedInstance,
@@ -40,9 +43,9 @@ export function lastCallId(
 }
 
 /**
- * The call id with which the cluster gave the instance this role on the node; -Infinity if it has only found it there.
- * A restart of the daemon or a refresh erases that record. The recurring monitor then takes its place, because the
- * cluster starts one only where it keeps the instance.
+ * Returns the call id with which the cluster gave the instance this role on the node; -Infinity if it has only found it
+ * there. A restart of the daemon or a refresh erases that record. The recurring monitor then takes its place, because
+ * the cluster starts one only where it keeps the instance.
  */
 export function assignmentCallId(
   context: CompileContext,

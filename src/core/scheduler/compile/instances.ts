@@ -69,7 +69,7 @@ export function compileInstances(context: CompileContext, tickets: TicketRestric
   });
 }
 
-/** Why the instance must restart even if it stays where it is. */
+/** Returns why the instance must restart even if it stays where it is. */
 function findRestartReason(context: CompileContext, instance: ObservedInstance): InstancePolicy["restart"] {
   if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
   return requestedRestarts(context).has(instance) ? "requested" : undefined;
@@ -97,8 +97,9 @@ function currentActivity(context: CompileContext, instance: ObservedInstance): A
 }
 
 /**
- * Quorate rule: if two holders are found, the one that the cluster started or promoted last serves the clients, so the
- * other gives way whatever the constraints prefer. They apply again once it has stopped or been demoted.
+ * Returns the bans that end a duplicate start or promotion. Quorate rule: if two holders are found, the one that the
+ * cluster started or promoted last serves the clients, so the other gives way whatever the constraints prefer. They
+ * apply again once it has stopped or been demoted.
  */
 function duplicateBans(
   context: CompileContext,
@@ -117,7 +118,7 @@ function duplicateBans(
   return stale.length > 0 ? [ban(source, (node) => stale.includes(node))] : [];
 }
 
-/** Whether `promoted-max` healthy instances were promoted after this one. */
+/** Returns whether `promoted-max` healthy instances were promoted after this one. */
 function isSupersededPromotion(context: CompileContext, instance: ObservedInstance, own: Activity): boolean {
   const { id, clone } = instance.resource;
   if (own.role !== "Promoted" || !clone?.promotedMax) return false;
@@ -136,13 +137,19 @@ function isSupersededPromotion(context: CompileContext, instance: ObservedInstan
   return later.length >= clone.promotedMax;
 }
 
-/** Quorate rule: negative stickiness counts as 0, because it would move the resource in every transition. */
+/**
+ * Returns the instance's stickiness, or 0 if `multiple-active` restarts it anyway. Quorate rule: negative stickiness
+ * counts as 0, because it would move the resource in every transition.
+ */
 function effectiveStickiness(context: CompileContext, instance: ObservedInstance): Score {
   const restartsAnyway = multipleActivePolicy(context, instance) === "stop_start";
   return restartsAnyway ? 0 : Math.max(0, instance.resource.stickiness);
 }
 
-/** Pacemaker Explained, "Resource Meta-Attributes"; Pacemaker Explained, "Cluster Options". */
+/**
+ * Returns the bans that follow from the instance's state and options, such as `target-role` (Pacemaker Explained,
+ * "Resource Meta-Attributes"; Pacemaker Explained, "Cluster Options").
+ */
 function stateBans(context: CompileContext, instance: ObservedInstance): Preference[] {
   const { lockedTo } = instance;
   const role = instance.resource.targetRole;
@@ -163,7 +170,7 @@ function stateBans(context: CompileContext, instance: ObservedInstance): Prefere
   return bans;
 }
 
-/** Pacemaker Explained, "Failure Response". */
+/** Returns the preference that enforces a failure's ban (Pacemaker Explained, "Failure Response"). */
 function failureBan(failure: FailureBan): Preference {
   const source: Source =
     failure.kind === "threshold"
@@ -176,7 +183,10 @@ function ticketBan({ source, effect }: TicketRestriction): Preference {
   return effect === "demote" ? promotionBan(source) : ban(source);
 }
 
-/** Quorate rule: a requested move acts as a location constraint and suspends stickiness until it is done. */
+/**
+ * Returns the preferences for the requests to move the instance. Quorate rule: a requested move acts as a location
+ * constraint and suspends stickiness until it is done.
+ */
 function requestedMoves({ input, settings }: CompileContext, instance: ObservedInstance): Preference[] {
   const moves: Preference[] = [];
   for (const request of input.status.oneShotRequests) {
@@ -190,8 +200,10 @@ function requestedMoves({ input, settings }: CompileContext, instance: ObservedI
 }
 
 /**
- * Pacemaker Explained, "Node Health Strategy"; Pacemaker Explained, "Exempting a Resource from Health Restrictions".
- * Like any location score, health counts once for a group.
+ * Returns the preference that applies each node's health score. Like any location score, it counts once for a group.
+ *
+ * See Pacemaker Explained, "Node Health Strategy";
+ * Pacemaker Explained, "Exempting a Resource from Health Restrictions".
  */
 function nodeHealth({ settings }: CompileContext, { resource }: ObservedInstance): Preference {
   const leads = leadsGroup(resource);
@@ -204,8 +216,8 @@ function nodeHealth({ settings }: CompileContext, { resource }: ObservedInstance
 }
 
 /**
- * The score from `crm_attribute --promotion` (Pacemaker Explained, "Determining Which Instance is Promoted").
- * A group is promoted as a whole, so its first member carries the sum.
+ * Returns the score from `crm_attribute --promotion` (Pacemaker Explained, "Determining Which Instance is Promoted"). A
+ * group is promoted as a whole, so its first member carries the sum.
  */
 function promotionScore({ settings }: CompileContext, { resource, historyId }: ObservedInstance): Preference {
   // `:1` for an instance that its node knows by number.
@@ -221,7 +233,7 @@ function promotionScore({ settings }: CompileContext, { resource, historyId }: O
   return { source: { kind: "promotion-score" }, promotion: true, scoreOn };
 }
 
-/** The restrictions that `no-quorum-policy` puts on an instance (Pacemaker Explained, "Cluster Options"). */
+/** Returns the restrictions that `no-quorum-policy` puts on an instance (Pacemaker Explained, "Cluster Options"). */
 function quorumRestriction(context: CompileContext, instance: ObservedInstance): QuorumRestriction {
   const { requires, clone } = instance.resource;
   if (context.input.quorate || requires === "nothing") return UNRESTRICTED;
@@ -245,8 +257,9 @@ function quorumRestriction(context: CompileContext, instance: ObservedInstance):
 }
 
 /**
- * Quorate rule: cloned checks and proxies keep running without quorum, because only they can tell the witness whether this
- * partition could serve an address. An explicit `requires` or `no-quorum-policy` wins.
+ * Returns whether the instance is needed for the fitness report to the witness. Quorate rule: cloned checks and proxies
+ * keep running without quorum, because only they can tell the witness whether this partition could serve an address. An
+ * explicit `requires` or `no-quorum-policy` wins.
  */
 function informsWitness({ input, settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
   const { role, requires } = traitsOf(resource.agent);
@@ -257,7 +270,10 @@ function informsWitness({ input, settings }: CompileContext, { kind, resource }:
   return isDefaultPolicy && !resource.meta.requires && settings.primitives.some((each) => each.requires === "lease");
 }
 
-/** Quorate rule: an instance that only a probe found may also be active in the other partition. */
+/**
+ * Returns whether the cluster started the instance, and it is active only on online nodes. Quorate rule: an instance
+ * that only a probe found may also be active in the other partition.
+ */
 function ownedByPartition(context: CompileContext, instance: ObservedInstance): boolean {
   return (
     instance.active.every(({ node }) => context.observation.nodes[node]?.presence === "online") &&

@@ -52,7 +52,10 @@ export function compileLocations(context: CompileContext): ReadonlyMap<Primitive
   );
 }
 
-/** The scores that a constraint now gives, as one plain constraint for each resource, rule and node that it matches. */
+/**
+ * Returns the scores that a constraint now gives, as one plain constraint for each resource, rule and node that it
+ * matches.
+ */
 export function expandLocation(context: CompileContext, constraint: LocationRuleConstraint): LocationConstraint[] {
   const { id } = constraint;
   if (!inEffect(constraint, context.settings.now)) return [];
@@ -83,7 +86,10 @@ function resolveSubjects(context: CompileContext, constraint: AnyLocation): Loca
   );
 }
 
-/** Pacemaker Explained, "Specifying locations using pattern matching". Only top-level resources are matched. */
+/**
+ * Returns the top-level resources that match the pattern, with its captures (Pacemaker Explained, "Specifying locations
+ * using pattern matching").
+ */
 function matchPattern({ settings }: CompileContext, text: string): LocationSubject[] {
   const negated = text.startsWith("!");
   const pattern = compilePattern(negated ? text.slice(1) : text);
@@ -120,7 +126,10 @@ function evaluateLocation(
   });
 }
 
-/** A group's score must count once, so later members only learn which nodes the constraint enables or bans. */
+/**
+ * Adds a location preference to each primitive of the resource. A group's score must count once, so later members only
+ * learn which nodes the constraint enables or bans.
+ */
 function addToPrimitives(
   byPrimitive: Map<PrimitiveSettings, LocationPreference[]>,
   resource: ResourceSettings,

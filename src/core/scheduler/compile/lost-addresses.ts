@@ -54,14 +54,20 @@ export function withRestoration(context: CompileContext, instance: CompiledInsta
   return { ...instance, fixed, startBlocked, restoreOn: node.index };
 }
 
-/** A probe fails if only some of the addresses are left. A start would not cure the other failures of a monitor. */
+/**
+ * Returns whether the failure of a monitor or probe may just mean that an address is missing. A probe fails if only
+ * some of the addresses are left. A start would not cure the other failures of a monitor.
+ */
 function mayBeMissing({ failure, pending, drift }: Activity): boolean {
   // A start with changed parameters would lose track of the addresses that are left.
   if (pending || drift || failure?.record.operation !== "monitor") return false;
   return failure.record.interval === 0 || failure.record.rc === OcfRc.notRunning;
 }
 
-/** Every ban counts for a clone, because an instance that cannot serve would draw clients away from the others. */
+/**
+ * Returns whether a lost address may be restored on the node. Every ban counts for a clone, because an instance that
+ * cannot serve would draw clients away from the others.
+ */
 function mayRunOn({ observed, preferences, undiscovered }: CompiledInstance, node: ObservedNode): boolean {
   if (node.unclean || node.standby || node.shutdown || undiscovered.has(node.index)) return false;
   return !termsOn(preferences, node.index, false).some(
@@ -69,7 +75,10 @@ function mayRunOn({ observed, preferences, undiscovered }: CompiledInstance, nod
   );
 }
 
-/** After a failed start, the node decides when to try again, by asking for a probe (node/executor/lost-addresses.ts). */
+/**
+ * Returns whether the instance must be probed on the node before it is restored. After a failed start, the node decides
+ * when to try again, by asking for a probe (node/executor/lost-addresses.ts).
+ */
 function awaitsProbe(context: CompileContext, instance: ObservedInstance, node: number): boolean {
   if (instance.unprobed.includes(node) || instance.probing.includes(node)) return true;
   const latest = recordsOn(context, instance, node)

@@ -26,11 +26,11 @@ export interface Model {
   readonly served: readonly ServedAddress[];
   /** The earliest wall-clock time (ms) at which a score expires. */
   readonly recheckAt: number | undefined;
-  /** The instances of a primitive, group or clone. Empty for an unknown id. */
+  /** Returns the instances of a primitive, group or clone. Empty for an unknown id. */
   instancesOf(resource: ResourceId): readonly number[];
   /**
-   * Every score and ban of an instance on a node, whether or not the node is a candidate. With `promoted`, the terms
-   * that apply to promotion follow those for running there. Computed on demand.
+   * Returns every score and ban of an instance on a node, whether or not the node is a candidate. With `promoted`, the
+   * terms that apply to promotion follow those for running there. Computed on demand.
    */
   termsOf(instance: number, node: number, promoted: boolean): readonly Term[];
 }

@@ -24,7 +24,10 @@ export interface OrderLink {
   readonly source: Source;
 }
 
-/** `kind=Serialize` has no direction, and yields no links. */
+/**
+ * Returns the links of the order constraints, including the reverse of each symmetrical one. `kind=Serialize` has no
+ * direction, and yields no links.
+ */
 export function orderLinks(
   context: CompileContext,
   constraints: readonly (OrderConstraint | OrderSetConstraint)[],
@@ -44,7 +47,11 @@ function plainLink(context: CompileContext, constraint: OrderConstraint): OrderL
   return { first, then, kind, symmetrical, source: { kind: "constraint", id } };
 }
 
-/** Pacemaker Explained, "Ordering Sets of Resources"; Pacemaker Explained, "Resource Set OR Logic". */
+/**
+ * Returns the links within and between the sets of an order.
+ *
+ * See Pacemaker Explained, "Ordering Sets of Resources"; Pacemaker Explained, "Resource Set OR Logic".
+ */
 function setLinks(context: CompileContext, { id, orderKind, symmetrical, sets }: OrderSetConstraint): OrderLink[] {
   const source: Source = { kind: "constraint", id };
   const link = (first: OrderLinkSide, then: OrderLinkSide, kind = orderKind): OrderLink => ({
@@ -105,8 +112,9 @@ export function activates({ action }: OrderLinkSide): boolean {
 }
 
 /**
- * Pacemaker Explained, "Symmetric and asymmetric ordering". The reverse of an order between stops or demotions only
- * sorts the starts: neither resource needs the other (observed with `crm_simulate`).
+ * Returns the reverse of a symmetrical link (Pacemaker Explained, "Symmetric and asymmetric ordering"). The reverse of
+ * an order between stops or demotions only sorts the starts: neither resource needs the other (observed with
+ * `crm_simulate`).
  */
 function reverseLink(link: OrderLink): OrderLink {
   const opposite = ({ resources, action }: OrderLinkSide): OrderLinkSide => ({

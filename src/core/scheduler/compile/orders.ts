@@ -52,7 +52,10 @@ function instancesOf(context: CompileContext, resources: readonly ResourceSettin
   return [...new Set(resources.flatMap((resource) => instancesIn(context, resource)))];
 }
 
-/** All uncloned primitives are needed, but only one instance of a clone (Pacemaker Explained, "Clone Constraints"). */
+/**
+ * Returns the sets of instances on the first side of an order, each with how many are needed. All uncloned primitives
+ * are needed, but only one instance of a clone (Pacemaker Explained, "Clone Constraints").
+ */
 function prerequisites(
   context: CompileContext,
   first: OrderLinkSide,
@@ -82,8 +85,8 @@ function prerequisites(
 }
 
 /**
- * Quorate rule: a served address is ordered only with the replica on its own node, so it does not wait for the restart
- * of the replica that it has left.
+ * Returns whether the link is between clones and the addresses that they serve. Quorate rule: a served address is
+ * ordered only with the replica on its own node, so it does not wait for the restart of the replica that it has left.
  */
 function ordersServedAddress({ first, then }: OrderLink, served: readonly ServedAddress[]): boolean {
   if (first.action !== then.action || (first.action !== "start" && first.action !== "stop")) return false;
@@ -121,7 +124,10 @@ function instancesPossibleOn(instances: readonly ObservedInstance[], node: numbe
   );
 }
 
-/** Under an asymmetrical order an instance that has already performed its action no longer needs the first side. */
+/**
+ * Returns the placement relations that a mandatory order implies. Under an asymmetrical order an instance that has
+ * already performed its action no longer needs the first side.
+ */
 function buildRelations(context: RelationContext, link: OrderLink): Relation<Source>[] {
   const { first, then, source } = link;
   if (link.kind !== "Mandatory" || !activates(first) || !activates(then)) return [];
@@ -144,7 +150,10 @@ function buildSelector(instances: readonly ObservedInstance[], { action }: Order
   return { variables: instanceIndexes(instances), role: action === "promote" ? "promoted" : undefined };
 }
 
-/** The members of a sequential set exclude each other; an unordered set only excludes the other sets. */
+/**
+ * Returns the serializations of a constraint with `kind=Serialize`. The members of a sequential set exclude each other;
+ * an unordered set only excludes the other sets.
+ */
 function buildSerializations(
   context: CompileContext,
   constraint: OrderConstraint | OrderSetConstraint,

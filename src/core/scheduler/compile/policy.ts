@@ -9,7 +9,7 @@ import { needsFencing, type PrimitiveSettings, type Settings } from "../resolve/
 import type { CompileContext } from "./context.js";
 import type { Source } from "./source.js";
 
-/** Cluster-wide conditions that the policy of each instance depends on. */
+/** Returns the cluster-wide conditions that the policy of each instance depends on. */
 const clusterConditions = memoize((context: CompileContext) => ({
   blockedGroups: new Set(
     context.observation.instances
@@ -18,7 +18,7 @@ const clusterConditions = memoize((context: CompileContext) => ({
   ),
 }));
 
-/** Why no action may change the instance (Pacemaker Explained, "Resource Meta-Attributes"). */
+/** Returns why no action may change the instance (Pacemaker Explained, "Resource Meta-Attributes"). */
 export function findFixedReason(context: CompileContext, instance: ObservedInstance): Source | undefined {
   const { resource, active } = instance;
   const { blockedGroups } = clusterConditions(context);
@@ -38,9 +38,10 @@ export function findFixedReason(context: CompileContext, instance: ObservedInsta
 }
 
 /**
- * Quorate rule: only the resources that need fencing wait for a device, except in a pair without availability mode. A
- * stateless agent never has to. A deleted resource is stopped wherever leases or availability mode are possible,
- * because it may have been the last address.
+ * Returns whether the instance is left as it is until a fence device is configured. Quorate rule: only the resources
+ * that need fencing wait for a device, except in a pair without availability mode. A stateless agent never has to. A
+ * deleted resource is stopped wherever leases or availability mode are possible, because it may have been the last
+ * address.
  */
 function waitsForFenceDevice({ input, settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
   if (!settings.options["stonith-enabled"] || settings.hasFenceDevice) return false;
@@ -48,7 +49,10 @@ function waitsForFenceDevice({ input, settings }: CompileContext, { kind, resour
   return needsFencing(resource) || !(settings.runsWithoutDevice || isStateless(resource.agent));
 }
 
-/** `stop-orphan-resources` overrides `is-managed`, but not maintenance (Pacemaker Explained, "Cluster Options"). */
+/**
+ * Returns whether the cluster may start and stop the instance. `stop-orphan-resources` overrides `is-managed`, but not
+ * maintenance (Pacemaker Explained, "Cluster Options").
+ */
 function isManaged({ settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
   return kind === "orphan" ? settings.options["stop-orphan-resources"] && !resource.maintenance : resource.managed;
 }
@@ -62,7 +66,7 @@ function findNodeFixedReason({ input }: CompileContext, node: ObservedNode | und
   return undefined;
 }
 
-/** The instance's `multiple-active` setting, if it applies now. */
+/** Returns the instance's `multiple-active` setting, if it applies now. */
 export function multipleActivePolicy(
   { observation, settings }: CompileContext,
   { resource, active, migration }: ObservedInstance,
@@ -91,14 +95,15 @@ export function effectiveMultipleActive(
 }
 
 /**
- * Quorate rule: an address or a proxy that is recovered without fencing is expected on two nodes when the old one
- * returns. The second instance has done no harm, so the one that serves the clients is not restarted.
+ * Returns whether the resource keeps running when a second instance is found. Quorate rule: an address or a proxy that
+ * is recovered without fencing is expected on two nodes when the old one returns. The second instance has done no harm,
+ * so the one that serves the clients is not restarted.
  */
 export function survivesDuplicate({ recoversBeforeFencing }: Settings, resource: PrimitiveSettings): boolean {
   return resource.availability !== undefined || (recoversBeforeFencing && !needsFencing(resource));
 }
 
-/** Whether `id` names the instance's primitive, group or clone. */
+/** Returns whether `id` names the instance's primitive, group or clone. */
 export function belongsTo({ resource }: ObservedInstance, id: ResourceId): boolean {
   return resource.id === id || resource.group?.id === id || resource.clone?.id === id;
 }

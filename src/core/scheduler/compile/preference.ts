@@ -6,7 +6,7 @@ export interface Preference {
   readonly source: Source;
   /** Whether it decides where the instance may be promoted, instead of where it may run. */
   readonly promotion: boolean;
-  /** Undefined where the preference does not apply. */
+  /** Returns the score on the node, or undefined where the preference does not apply. */
   scoreOn(node: number): Score | undefined;
 }
 
@@ -24,7 +24,7 @@ export function preferNode(source: Source, preferred: number | undefined, score:
   return { source, promotion: false, scoreOn: (node) => (node === preferred ? score : undefined) };
 }
 
-/** The sum of the preferences for running, or of those for promotion (Pacemaker Explained, "Scores"). */
+/** Returns the sum of the preferences for running, or of those for promotion (Pacemaker Explained, "Scores"). */
 export function totalOn(preferences: readonly Preference[], node: number, promotion: boolean): Score {
   let total = 0;
   for (const preference of preferences) {
@@ -34,7 +34,7 @@ export function totalOn(preferences: readonly Preference[], node: number, promot
   return total;
 }
 
-/** The terms that `totalOn` adds up. */
+/** Returns the terms that `totalOn` adds up. */
 export function termsOn(preferences: readonly Preference[], node: number, promotion: boolean): Term[] {
   return preferences.flatMap((preference) => {
     const score = preference.promotion === promotion ? preference.scoreOn(node) : undefined;

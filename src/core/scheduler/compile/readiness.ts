@@ -90,7 +90,7 @@ function isHealthyOn({ active }: ObservedInstance, node: number): boolean {
   return active.some((activity) => activity.node === node && !activity.failure);
 }
 
-/** Whether a penalty on this node would drive the instance away, or override an administrator's forced move. */
+/** Returns whether a penalty on this node would drive the instance away, or override an administrator's forced move. */
 function holdsNode({ observed, current, preferences }: CompiledInstance, node: number): boolean {
   const wouldMove = observed.kind !== "anonymous" || current?.role === "Promoted";
   return (wouldMove && isHealthyOn(observed, node)) || termsOn(preferences, node, false).some(isRequestedMove);
@@ -100,7 +100,7 @@ export function isRequestedMove({ source, score }: Term): boolean {
   return score > 0 && (source.kind === "move" || (source.kind === "constraint" && source.id.startsWith("cli-prefer-")));
 }
 
-/** For each instance, those that a mandatory colocation ties it to, in either direction. */
+/** Returns, for each instance, those that a mandatory colocation ties it to, in either direction. */
 function colocatedPartners(relations: readonly Relation<Source>[]): ReadonlyMap<number, readonly number[]> {
   const partners = new Map<number, number[]>();
   for (const relation of relations) {
@@ -115,7 +115,7 @@ function colocatedPartners(relations: readonly Relation<Source>[]): ReadonlyMap<
   return partners;
 }
 
-/** The instance and all its direct and indirect partners. */
+/** Returns the instance and all its direct and indirect partners. */
 function colocatedSet(partners: ReadonlyMap<number, readonly number[]>, instance: number): number[] {
   return [...reachable([instance], (each) => partners.get(each) ?? [])];
 }

@@ -70,7 +70,10 @@ export function withReplicaPenalties(
   return { instances, recheckAt: expiries.length > 0 ? Math.min(...expiries) : undefined };
 }
 
-/** Empty unless a replica has failed, restarts or is being stopped, and another node has a sound one. */
+/**
+ * Returns the nodes that the address should avoid, each with the problem of its replica. The list is empty unless a
+ * replica has failed, restarts or is being stopped, and another node has a sound one.
+ */
 function nodesToAvoid(
   context: CompileContext,
   instances: readonly CompiledInstance[],
@@ -110,7 +113,10 @@ function nodesToAvoid(
   });
 }
 
-/** `members` are the instances of the replica whose failures count. */
+/**
+ * Returns why a replica should not get the address, or undefined if it is sound. `members` are the instances of the
+ * replica whose failures count.
+ */
 function findProblem(
   server: ObservedInstance,
   members: readonly ObservedInstance[],
@@ -139,8 +145,8 @@ function hasMandatoryPreference({ preferences }: CompiledInstance, node: number)
 }
 
 /**
- * The address and the instances that must move with it. Undefined if the move would interrupt a service that a restart
- * in place leaves alone, such as a database.
+ * Returns the address and the instances that must move with it. Undefined if the move would interrupt a service that a
+ * restart in place leaves alone, such as a database.
  */
 function findCompanions(
   instances: readonly CompiledInstance[],

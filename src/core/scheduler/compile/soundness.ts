@@ -34,9 +34,9 @@ const LOSS = { up: 0, backup: 0.5, down: 1 } as const;
 interface Criterion {
   readonly id: ResourceId;
   readonly problem: "failing-check" | "empty-backend";
-  /** Empty on a sound node. */
+  /** Returns the weights of the node's faults, or none for a sound node. */
   weightsOn(node: NodeSettings): Weight[];
-  /** Whether the node may only seem to be better than the holder, or as good. */
+  /** Returns whether the node may only seem to be better than the holder, or as good. */
   isUnconfirmed(node: NodeSettings, holder: NodeSettings): boolean;
 }
 
@@ -98,7 +98,10 @@ function ownPenalties(criteria: readonly Criterion[], node: NodeSettings): Penal
   return criteria.flatMap((each) => each.weightsOn(node).map((weight) => toPenalty(each, each.problem, node, weight)));
 }
 
-/** A standby gets no credit for an unconfirmed advantage, and no preference draws the address to an equally broken one. */
+/**
+ * Returns the penalties of a node that does not hold the address. A standby gets no credit for an unconfirmed
+ * advantage, and no preference draws the address to an equally broken one.
+ */
 function standbyPenalties(criteria: readonly Criterion[], node: NodeSettings, holder: NodeSettings): Penalty[] {
   const unconfirmed = criteria.filter((each) => each.isUnconfirmed(node, holder));
   const confirmed = criteria.filter((each) => !unconfirmed.includes(each));
@@ -119,7 +122,10 @@ function toPenalty({ id }: Criterion, problem: Unsoundness, node: NodeSettings, 
   return { ...weight, node: node.index, source: { kind: "unsound", id, problem } };
 }
 
-/** A check with a weight adds no score, because its rules say what a failure is worth. */
+/**
+ * Returns the criterion by which a fail-open or preference check ranks nodes, or undefined for any other check. A check
+ * with a weight adds no score, because its rules say what a failure is worth.
+ */
 function checkCriterion(
   configuration: Configuration,
   check: ConfiguredCheck,

@@ -43,7 +43,7 @@ export function compileTickets(context: CompileContext): TicketRestrictions {
   return restrictions;
 }
 
-/** The instances that a constraint ties to its ticket. With `promotedOnly`, they need it only for that role. */
+/** Returns the instances that a constraint ties to its ticket. With `promotedOnly`, they need it only for that role. */
 export function dependentsOf(context: CompileContext, { id, resource, role, sets }: TicketConstraint) {
   return expandSets(context, resource === undefined ? (sets ?? []) : [{ id, members: [resource], role }]).flatMap(
     (set) =>
@@ -76,8 +76,9 @@ export function withTicketFencing(
 }
 
 /**
- * Quorate rule: a node never fences itself, so the last one stops its resources instead. If it is unclean for another
- * reason, such as a failed stop, the dependents of a lost ticket must not wait for its fencing either.
+ * Returns the observation without the fencing of the last node, if a ticket's dependents must leave it. Quorate rule: a
+ * node never fences itself, so the last one stops its resources instead. If it is unclean for another reason, such as a
+ * failed stop, the dependents of a lost ticket must not wait for its fencing either.
  */
 function withoutSelfFencing(observation: Observation, last: ObservedNode, restrictions: TicketRestrictions) {
   const mustLeave = ([instance, each]: readonly [ObservedInstance, readonly TicketRestriction[]]) =>

@@ -37,8 +37,9 @@ export function withTwoNodeRules(
 }
 
 /**
- * A node takes over from a peer in maintenance that it cannot reach. The peer's instance must not be stopped when they
- * meet again, so the node gives up its own.
+ * Returns the instance, with its duplicate marked for a stop if the other holder is in maintenance. A node takes over
+ * from a peer in maintenance that it cannot reach. The peer's instance must not be stopped when they meet again, so the
+ * node gives up its own.
  */
 function withHolderInMaintenance(
   { settings, observation }: CompileContext,

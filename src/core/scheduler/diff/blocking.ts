@@ -42,14 +42,20 @@ function policyBlocker(model: Model, { instance, operation }: LifeCycleStep): Bl
   return source && mayActivate ? { kind: "policy", source } : undefined;
 }
 
-/** A running instance is not banned from a node with outdated files, so the placement alone would let it restart there. */
+/**
+ * Returns a blocker if the step starts a resource on a node where its files are outdated. A running instance is not
+ * banned from a node with outdated files, so the placement alone would let it restart there.
+ */
 function outdatedBlocker(model: Model, { instance, operation, node }: LifeCycleStep): Blocker | undefined {
   if (operation !== "start") return undefined;
   const problem = getOwn(at(model.settings.nodes, node).conditions.outdated, instanceAt(model, instance).resource.id);
   return problem && { kind: "policy", source: { kind: "not-ready", reason: problem.reason } };
 }
 
-/** Quorate rule: an instance whose demote has failed counts towards `promoted-max` for as long as it is not stopped. */
+/**
+ * Returns a blocker if a failed demote leaves no room for this promotion. Quorate rule: an instance whose demote has
+ * failed counts towards `promoted-max` for as long as it is not stopped.
+ */
 function failedDemoteBlocker(model: Model, steps: readonly LifeCycleStep[], step: LifeCycleStep): Blocker | undefined {
   if (step.operation !== "promote") return undefined;
   const { id, clone } = instanceAt(model, step.instance).resource;
@@ -67,7 +73,7 @@ function failedDemoteBlocker(model: Model, steps: readonly LifeCycleStep[], step
   return promoted.length > (clone?.promotedMax ?? 0) ? { kind: "occupied", instance: first.index } : undefined;
 }
 
-/** The first blocker of a step is kept, because it is the closest to the root cause. */
+/** Marks the steps as blocked. The first blocker of a step is kept, because it is the closest to the root cause. */
 function block(blocked: Map<LifeCycleStep, Blocker>, steps: readonly LifeCycleStep[], blocker: Blocker): void {
   for (const step of steps) if (!blocked.has(step)) blocked.set(step, blocker);
 }
@@ -89,7 +95,9 @@ function propagate(blocked: Map<LifeCycleStep, Blocker>, dependencies: readonly 
   }
 }
 
-/** Quorate rule: no execution can satisfy a cycle of mandatory orders, so its steps are blocked. */
+/**
+ * Blocks the steps in each cycle of mandatory orders. This is a Quorate rule: no execution can satisfy such a cycle.
+ */
 function blockCycles(
   blocked: Map<LifeCycleStep, Blocker>,
   allSteps: readonly LifeCycleStep[],

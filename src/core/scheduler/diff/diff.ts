@@ -26,8 +26,9 @@ export function diff(model: Model, { placement }: Solution): Plan {
 }
 
 /**
- * Plans again when blocked steps show that the plan relied on something impossible. Quorate rule: a migration that
- * cannot be completed is not begun, and becomes a stop and a start. The obstacles only grow, so the loop ends.
+ * Returns the steps that reach the placement, and their dependencies. Plans again when blocked steps show that the plan
+ * relied on something impossible. Quorate rule: a migration that cannot be completed is not begun, and becomes a stop
+ * and a start. The obstacles only grow, so the loop ends.
  */
 function planLifeCycles(model: Model, placement: Placement): Pick<Plan, "steps" | "dependencies"> {
   const unmigratable = new Set<number>();
@@ -53,7 +54,10 @@ function planLifeCycles(model: Model, placement: Placement): Pick<Plan, "steps" 
   }
 }
 
-/** A step follows all previous steps of its instance, except that stops on different nodes are independent. */
+/**
+ * Returns the dependencies between the steps of one instance. A step follows all previous steps of its instance, except
+ * that stops on different nodes are independent.
+ */
 function lifeCycleDependencies(steps: readonly LifeCycleStep[]): Dependency[] {
   return steps.slice(1).map((step, index) => ({
     earlier: steps
@@ -67,9 +71,10 @@ function lifeCycleDependencies(steps: readonly LifeCycleStep[]): Dependency[] {
 }
 
 /**
- * Quorate rule: a replica stops only after the address that leaves it is active elsewhere. After a failure, clients
- * wait for that start, which should not compete with the recovery for the DC or for a shared host. In a planned move,
- * the replica must serve until its connections have been handed over.
+ * Returns the dependencies of replicas' stops on the moves of their addresses. Quorate rule: a replica stops only after
+ * the address that leaves it is active elsewhere. After a failure, clients wait for that start, which should not
+ * compete with the recovery for the DC or for a shared host. In a planned move, the replica must serve until its
+ * connections have been handed over.
  */
 function servedAddressDependencies(model: Model, steps: StepsByInstance): Dependency[] {
   return model.served.flatMap(({ address, clone }) => {

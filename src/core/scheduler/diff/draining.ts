@@ -14,9 +14,9 @@ import type { LifeCycleStep, Plan } from "./plan.js";
 import { handoverFault } from "./service-faults.js";
 
 /**
- * Quorate rule: a move does not begin while it would have to wait for a stop with the service down. So the instance,
- * and everything active that is tied to it, stays until that stop has finished, unless one of them must go at once.
- * Returns the model to solve again, or undefined if the plan stands.
+ * Returns the model to solve again with some instances held in place, or undefined if the plan stands. Quorate rule: a
+ * move does not begin while it would have to wait for a stop with the service down. So the instance, and everything
+ * active that is tied to it, stays until that stop has finished, unless one of them must go at once.
  */
 export function holdWhileDraining(model: Model, { placement }: Solution, { steps }: Plan): Model | undefined {
   const sources = steps.map((own): Source | undefined =>
@@ -38,7 +38,7 @@ export function holdWhileDraining(model: Model, { placement }: Solution, { steps
   return withFixed(model, sources);
 }
 
-/** Whether the steps take an instance or its promotion away from another node, and bring it to this one. */
+/** Returns whether the steps take an instance or its promotion away from another node, and bring it to this one. */
 function movesServiceTo(model: Model, steps: readonly LifeCycleStep[], node: number | undefined): boolean {
   const resourceOf = ({ instance }: LifeCycleStep) => instanceAt(model, instance).resource;
   const arriving = steps.filter((step) => step.node === node && isActivation(step.operation)).map(resourceOf);
@@ -53,8 +53,9 @@ function movesServiceTo(model: Model, steps: readonly LifeCycleStep[], node: num
 }
 
 /**
- * Quorate rule: on a node in standby, a health check keeps running during the drains of its addresses, so that its
- * failure ends them. It need not if it could be testing a part of the service that stops there.
+ * Returns whether the steps would stop a health check that a drain still needs. Quorate rule: on a node in standby, a
+ * health check keeps running during the drains of its addresses, so that its failure ends them. It need not if it could
+ * be testing a part of the service that stops there.
  */
 function watchesDrain(model: Model, steps: Plan["steps"], [step]: readonly LifeCycleStep[]): boolean {
   if (step?.operation !== "stop" || step.cause.kind !== "placement") return false;
@@ -82,7 +83,10 @@ const relatedByInstance = memoize(
     new Map(relatedInstances(model).flatMap((related) => related.map((index) => [index, related] as const))),
 );
 
-/** An instance cannot migrate again before its old source has stopped. */
+/**
+ * Returns whether the steps would move an instance that could migrate if it waited. An instance cannot migrate again
+ * before its old source has stopped.
+ */
 function movesTooEarly(model: Model, steps: readonly LifeCycleStep[]): boolean {
   const [first] = steps;
   if (first?.cause.kind !== "migration-cleanup" || steps.some(({ blocked }) => blocked)) return false;
@@ -92,7 +96,10 @@ function movesTooEarly(model: Model, steps: readonly LifeCycleStep[]): boolean {
   return active.every((activity) => activity.node !== start.node && isFitToMigrate(model, activity));
 }
 
-/** Whether the instance needs recovery, or has lost the right to run. Another partition or site may be about to start it. */
+/**
+ * Returns whether the instance needs recovery, or has lost the right to run. Another partition or site may be about to
+ * start it.
+ */
 function mustGoAtOnce(model: Model, index: number): boolean {
   const { active, migration } = instanceAt(model, index);
   if (migration || active.length > 1 || handoverFault(model, index)) return true;

@@ -31,7 +31,7 @@ const UNFENCING_REASONS = {
   "device-changed": "the definition of a fence device has changed",
 } as const;
 
-/** See `priority-fencing-delay` in Pacemaker Explained, "Cluster Options". */
+/** Returns the `priority-fencing-delay` if it applies to the target (Pacemaker Explained, "Cluster Options"). */
 function priorityDelay({ settings, observation }: Model, target: ObservedNode): Pick<Fencing, "delayMs"> {
   const delayMs = settings.options["priority-fencing-delay"];
   const online = observation.nodes.filter(({ presence }) => presence === "online");
@@ -41,7 +41,7 @@ function priorityDelay({ settings, observation }: Model, target: ObservedNode): 
   return targetPriority === Math.max(...priorities) && targetPriority > Math.min(...priorities) ? { delayMs } : {};
 }
 
-/** The total priority of the instances on a node. A promoted instance with a priority counts one more. */
+/** Returns the total priority of the instances on a node. A promoted instance with a priority counts one more. */
 export function nodePriority({ instances }: Observation, node: number): number {
   return instances.reduce((total, instance) => {
     const { priority } = instance.resource;
@@ -50,13 +50,16 @@ export function nodePriority({ instances }: Observation, node: number): number {
   }, 0);
 }
 
-/** Whether the node must be unfenced before the instance is probed or started (Pacemaker Explained, "Unfencing"). */
+/**
+ * Returns whether the node must be unfenced before the instance is probed or started (Pacemaker Explained,
+ * "Unfencing").
+ */
 export function needsUnfencing(model: Model, { resource }: ObservedInstance, node: number): boolean {
   const { unfence } = at(model.observation.nodes, node);
   return unfence !== undefined && (resource.requires === "unfencing" || resource.isFenceDevice);
 }
 
-/** Whether a stop or demote on the node is left to fencing instead of being executed by the agent. */
+/** Returns whether a stop or demote on the node is left to fencing instead of being executed by the agent. */
 export function isStopImplied(model: Model, instance: ObservedInstance, index: number): boolean {
   const node = at(model.observation.nodes, index);
   if (node.presence !== "online") return true;
@@ -65,7 +68,10 @@ export function isStopImplied(model: Model, instance: ObservedInstance, index: n
   return node.fence && node.unclean?.kind !== "no-quorum";
 }
 
-/** Whether the step is an implied stop that nothing has to confirm, because the instance does not require fencing. */
+/**
+ * Returns whether the step is an implied stop that nothing has to confirm, because the instance does not require
+ * fencing.
+ */
 export function isAbandoned(model: Model, step: LifeCycleStep): boolean {
   if (!step.implied) return false;
   const instance = instanceAt(model, step.instance);
@@ -74,7 +80,7 @@ export function isAbandoned(model: Model, step: LifeCycleStep): boolean {
   return node.presence === "offline" && !requiresFencing(model, instance, node);
 }
 
-/** Whether only the fencing of the node would prove now that the instance has stopped there. */
+/** Returns whether only the fencing of the node would prove now that the instance has stopped there. */
 function requiresFencing(model: Model, instance: ObservedInstance, node: ObservedNode): boolean {
   return isLeased(model, instance, node) ? model.input.leases !== "over" : needsFencing(instance.resource);
 }
@@ -100,7 +106,7 @@ const findSuspectNodes = memoize((model: Model): SuspectNode[] =>
   }),
 );
 
-/** The nodes whose fencing the step waits for. */
+/** Returns the nodes whose fencing the step waits for. */
 export function awaitedFencing(model: Model, step: LifeCycleStep): number[] {
   if (step.implied) return isAbandoned(model, step) ? [] : [step.node];
   if (!isActivation(step.operation) || step.operation === "reload") return [];
@@ -114,7 +120,7 @@ export function awaitedFencing(model: Model, step: LifeCycleStep): number[] {
     .map(({ node }) => node.index);
 }
 
-/** Whether the step waits for the fencing of a node whose last finished attempt has failed. */
+/** Returns whether the step waits for the fencing of a node whose last finished attempt has failed. */
 export function awaitsFailedFencing(model: Model, step: LifeCycleStep): boolean {
   const finished = model.input.status.fencing.filter(({ state }) => state !== "pending");
   const hasFailed = (node: number) =>
@@ -125,7 +131,7 @@ export function awaitsFailedFencing(model: Model, step: LifeCycleStep): boolean 
   return finished.length > 0 && awaitedFencing(model, step).some(hasFailed);
 }
 
-/** Why a node that is neither reachable nor fenced rules out the step. */
+/** Returns why a node that is neither reachable nor fenced rules out the step. */
 export function safetyBlocker(model: Model, step: LifeCycleStep): Blocker | undefined {
   if (step.implied) {
     const node = at(model.observation.nodes, step.node);
@@ -143,7 +149,10 @@ function fencingBlocker(model: Model, step: LifeCycleStep, node: ObservedNode): 
   return { kind: unclean && presence !== "awaited" ? "unfenced" : "unreachable", node: index };
 }
 
-/** Quorate rule: a resource that could be active on a suspect node is not started or promoted elsewhere. */
+/**
+ * Returns whether the step's resource could be active on the suspect node. Quorate rule: it is then not started or
+ * promoted elsewhere.
+ */
 function mayRunUnnoticed(model: Model, step: LifeCycleStep, { node, reported }: SuspectNode): boolean {
   const instance = instanceAt(model, step.instance);
   const { requires, isFenceDevice } = instance.resource;
@@ -164,8 +173,9 @@ function mayRunUnnoticed(model: Model, step: LifeCycleStep, { node, reported }: 
 }
 
 /**
- * Whether an online node holds the role that the step leads to. A failed probe or migration does not count. An unclean
- * node counts only in a frozen partition, which recovers its own resources although it cannot fence the other side.
+ * Returns whether an online node holds the role that the step leads to. A failed probe or migration does not count. An
+ * unclean node counts only in a frozen partition, which recovers its own resources although it cannot fence the other
+ * side.
  */
 function isHeldByPartition(model: Model, instance: ObservedInstance, { operation }: LifeCycleStep): boolean {
   const isFrozen = !model.input.quorate && model.settings.options["no-quorum-policy"] === "freeze";
@@ -179,7 +189,7 @@ function isHeldByPartition(model: Model, instance: ObservedInstance, { operation
   return holders?.some(({ active }) => active.some(holds)) ?? false;
 }
 
-/** Whether the step starts an instance of a clone that may be active on all nodes at once. */
+/** Returns whether the step starts an instance of a clone that may be active on all nodes at once. */
 function mayRunEverywhere(model: Model, { kind, resource }: ObservedInstance, { operation }: LifeCycleStep): boolean {
   return (
     kind === "anonymous" && operation === "start" && (resource.clone?.cloneMax ?? 0) >= model.settings.nodes.length

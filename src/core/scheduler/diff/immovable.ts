@@ -6,8 +6,8 @@ import { isActivation } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
 
 /**
- * Quorate rule: if the plan strands a resource, the instances that an order keeps from stopping become fixed.
- * Returns the model to solve again, or undefined if the plan stands.
+ * Returns the model to solve again, or undefined if the plan stands. Quorate rule: if the plan strands a resource, the
+ * instances that an order keeps from stopping become fixed.
  */
 export function fixImmovable(model: Model, { steps }: Plan): Model | undefined {
   const byResource = groupBy(steps.flat(), ({ instance }) => at(model.problem.variables, instance).resource);
@@ -21,7 +21,10 @@ export function withFixed(model: Model, sources: readonly (Source | undefined)[]
   return sources.some(Boolean) ? compile(model.input, model.settings, model.observation, sources) : undefined;
 }
 
-/** The resource is stopped or demoted, and cannot resume because another instance does not reach its placement. */
+/**
+ * Returns whether the resource is stopped or demoted, and cannot resume because another instance does not reach its
+ * placement.
+ */
 function isStranded(steps: readonly LifeCycleStep[]): boolean {
   return (
     steps.some(({ operation, blocked }) => !isActivation(operation) && !blocked) &&

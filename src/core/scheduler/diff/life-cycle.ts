@@ -29,7 +29,7 @@ interface InstanceGoal {
 const PLACEMENT: StepCause = { kind: "placement" };
 const UNFINISHED_MIGRATION: StepCause = { kind: "unfinished-migration" };
 
-/** The steps of one instance in execution order. None of them is marked as blocked yet. */
+/** Returns the steps of one instance in execution order. None of them is marked as blocked yet. */
 export function lifeCycleSteps(goal: InstanceGoal): LifeCycleStep[] {
   const { model, instance } = goal;
   const { fixed, restoreOn, duplicateOn } = at(model.instances, instance.index);
@@ -51,7 +51,10 @@ function buildStep(
   return { instance: instance.index, node, operation, cause, ...(implied ? { implied } : {}) };
 }
 
-/** Undefined unless the instance moves and can do so live (Pacemaker Explained, "Migrating Resources"). */
+/**
+ * Returns the steps of a live migration, or undefined if the instance stays or cannot migrate (Pacemaker Explained,
+ * "Migrating Resources").
+ */
 function migrationSteps(goal: InstanceGoal): LifeCycleStep[] | undefined {
   const { model, instance, target, demands } = goal;
   const { active, migration } = instance;
@@ -69,7 +72,10 @@ function migrationSteps(goal: InstanceGoal): LifeCycleStep[] | undefined {
   ];
 }
 
-/** Quorate rule: a changed definition rules out a migration, which would record it as applied without applying it. */
+/**
+ * Returns whether the instance's state on a node allows a live migration. Quorate rule: a changed definition rules out
+ * a migration, which would record it as applied without applying it.
+ */
 export function isFitToMigrate(model: Model, { node, role, failure, pending, drift, agent }: Activity): boolean {
   const { presence, unclean } = at(model.observation.nodes, node);
   const isSteady = pending === undefined || pending.startsWith("migrate_");
@@ -96,7 +102,7 @@ function ordinarySteps(goal: InstanceGoal): LifeCycleStep[] {
   return steps;
 }
 
-/** Why the instance must stop everywhere, including the node on which it is placed. */
+/** Returns why the instance must stop everywhere, including the node on which it is placed. */
 function restartCause(
   { model, instance, target, demands }: InstanceGoal,
   onTarget: Activity | undefined,
@@ -118,8 +124,8 @@ function restartCause(
 }
 
 /**
- * The steps of an instance that stays on its node. A pending start or promote is planned again so that other steps can
- * wait for it. After a pending stop, the next transition decides.
+ * Returns the steps of an instance that stays on its node. A pending start or promote is planned again so that other
+ * steps can wait for it. After a pending stop, the next transition decides.
  */
 function stepsInPlace(
   goal: InstanceGoal,

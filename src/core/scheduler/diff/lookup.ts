@@ -18,7 +18,7 @@ export function activityOn(instance: ObservedInstance, node: number | undefined)
   return instance.active.find((activity) => activity.node === node);
 }
 
-/** Whether the operation raises the role of an instance, rather than lowering it. */
+/** Returns whether the operation raises the role of an instance, rather than lowering it. */
 export function isActivation(operation: StepOperation | OrderAction): boolean {
   return operation !== "stop" && operation !== "demote";
 }
@@ -42,7 +42,7 @@ export function isOnSide(side: OrderSide, { node }: { readonly node: number }): 
   return side.node === undefined || side.node === node;
 }
 
-/** The steps that perform the action of one side of an order. A live migration counts as a start. */
+/** Returns the steps that perform the action of one side of an order. A live migration counts as a start. */
 export function findStepsOnSide(steps: StepsByInstance, side: OrderSide): LifeCycleStep[] {
   const operations: StepOperation[] = side.action === "start" ? ["start", "migrate_from"] : [side.action];
   return findSteps(steps, side.instances, ...operations).filter((step) => isOnSide(side, step));
@@ -52,7 +52,7 @@ export function isMigrating(steps: StepsByInstance, instance: number): boolean {
   return at(steps, instance).some(({ operation }) => operation === "migrate_from");
 }
 
-/** The step with which an activation begins: `migrate_to` for a live migration, otherwise the step itself. */
+/** Returns the step with which an activation begins: `migrate_to` for a live migration, otherwise the step itself. */
 export function firstActivationStep(steps: StepsByInstance, step: LifeCycleStep): LifeCycleStep {
   return step.operation === "migrate_from" ? (findSteps(steps, [step.instance], "migrate_to")[0] ?? step) : step;
 }
@@ -73,8 +73,9 @@ export function relatedInstances({ observation: { instances }, clones, orders, p
 // Instance numbers of clones. Those of an anonymous clone are only labels, for people and for `CRM_meta_clone`.
 
 /**
- * Active replicas are numbered in node order, as in the status. A new replica takes over the number of one that stops,
- * which reads as a move, or else gets the next free number. A replica that stays stopped has none.
+ * Returns the clone number of each instance. Active replicas are numbered in node order, as in the status. A new
+ * replica takes over the number of one that stops, which reads as a move, or else gets the next free number. A replica
+ * that stays stopped has none.
  */
 export function instanceNumbers(model: Model, placement: Placement): (number | undefined)[] {
   const numbers = model.observation.instances.map(({ number }) => number);
@@ -94,7 +95,7 @@ export function instanceNumbers(model: Model, placement: Placement): (number | u
   return numbers;
 }
 
-/** The name of an instance for people, as in `vip` or `api:1`. */
+/** Returns the name of an instance for people, as in `vip` or `api:1`. */
 export function instanceLabel(model: Model, plan: Plan, index: number): string {
   const { kind, resource, historyId } = at(model.observation.instances, index);
   const number = plan.numbers[index];

@@ -7,7 +7,10 @@ import type { OperationSettings } from "../resolve/settings.js";
 import { activityOn, type StepsByInstance } from "./lookup.js";
 import type { LifeCycleStep, MonitorChange, Probe, StepOperation } from "./plan.js";
 
-/** `usable` nodes can execute operations. A pending probe is planned again so that steps can wait for it. */
+/**
+ * Returns the probes to run on the nodes that can execute operations. A pending probe is planned again so that steps
+ * can wait for it.
+ */
 export function planProbes(model: Model): Probe[] {
   if (!model.settings.options["enable-startup-probes"]) return [];
   const usable = usableNodes(model);
@@ -20,7 +23,10 @@ export function planProbes(model: Model): Probe[] {
   });
 }
 
-/** The recurring operations to start and cancel, so that each node monitors the role that its instances end up in. */
+/**
+ * Returns the recurring operations to start and cancel, so that each node monitors the role that its instances end up
+ * in.
+ */
 export function planMonitors(model: Model, steps: StepsByInstance): MonitorChange[] {
   const usable = usableNodes(model);
   return model.observation.instances.flatMap((instance) => {
@@ -39,7 +45,10 @@ function usableNodes({ observation }: Model): ReadonlySet<number> {
   return new Set(healthy.map(({ index }) => index));
 }
 
-/** A shortcut for the common case: exactly the configured operations are armed, and all suit the current role. */
+/**
+ * Returns whether exactly the configured operations are armed, and all suit the current role. This is a shortcut for
+ * the common case.
+ */
 function isFullyMonitored(model: Model, instance: ObservedInstance): boolean {
   const { active, monitors, resource } = instance;
   const soleActivity = active.length === 1 ? active[0] : undefined;

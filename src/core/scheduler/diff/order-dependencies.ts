@@ -53,8 +53,9 @@ function constraintRules(model: Model, steps: StepsByInstance, order: InstanceOr
 }
 
 /**
- * Dependents restart after `multiple-active=stop_unexpected` too (Pacemaker Explained, "Resource Meta-Attributes").
- * Quorate rule: not so where a second instance does no harm to the first.
+ * Returns the stops of duplicate instances that restart their dependents. Dependents restart after
+ * `multiple-active=stop_unexpected` too (Pacemaker Explained, "Resource Meta-Attributes"). Quorate rule: not so where a
+ * second instance does no harm to the first.
  */
 export function unexpectedStops(model: Model, steps: StepsByInstance, { instances }: OrderSide): LifeCycleStep[] {
   return findSteps(steps, instances, "stop").filter(
@@ -65,7 +66,10 @@ export function unexpectedStops(model: Model, steps: StepsByInstance, { instance
   );
 }
 
-/** To an instance that does not migrate, a migration is a stop and a start that both last from beginning to end. */
+/**
+ * Returns the additional rules of an order whose instances migrate. To an instance that does not migrate, a migration
+ * is a stop and a start that both last from beginning to end.
+ */
 function migrationRules(
   steps: StepsByInstance,
   { first, then }: InstanceOrder,
@@ -85,7 +89,10 @@ function migrationRules(
   ];
 }
 
-/** Quorate rule: a partition without quorum stops its resources without waiting for dependents beyond its control. */
+/**
+ * Returns whether the partition lacks quorum, and its policy does not ignore that. Quorate rule: a partition without
+ * quorum stops its resources without waiting for dependents beyond its control.
+ */
 function isMinority({ input, settings }: Model): boolean {
   return !input.quorate && settings.options["no-quorum-policy"] !== "ignore";
 }
@@ -111,13 +118,19 @@ function orderTolerance(
   return tolerance < 0 ? { tolerance, instance: first.instances.find(isMissing) } : { tolerance };
 }
 
-/** All planned stops are needed, but an instance that is meant to keep running is no obstacle. */
+/**
+ * Returns a tolerance of 0 for the side's stops, or of -1 with an instance that cannot stop. All planned stops are
+ * needed, but an instance that is meant to keep running is no obstacle.
+ */
 function stopTolerance(model: Model, order: InstanceOrder, side: OrderSide): Tolerance {
   const instance = side.instances.find((index) => isStuck(model, order, side, index));
   return instance === undefined ? { tolerance: 0 } : { tolerance: -1, instance };
 }
 
-/** Quorate rule: a group stops before it starts, so a member never starts underneath later members that are active. */
+/**
+ * Returns the rule that orders a group member's start after the stops of later members. Quorate rule: a group stops
+ * before it starts, so a member never starts underneath later members that are active.
+ */
 function groupRestartRules(model: Model, steps: StepsByInstance, order: InstanceOrder): DependencyRule[] {
   if (!isGroupStart(order)) return [];
   const later = findSteps(steps, order.first.instances, "start").filter(({ cause }) => cause.kind !== "lost-address");
@@ -131,7 +144,7 @@ function isGroupStart({ source, first }: InstanceOrder): boolean {
   return source.kind === "group" && first.action === "start";
 }
 
-/** By group member: the next member that is active, and all active ones after it that are fixed. */
+/** Returns, by group member, the next member that is active, and all active ones after it that are fixed. */
 const laterActiveMembers = memoize((model: Model) => {
   const members = new Map<number, readonly number[]>();
   const isFixed = (index: number) => at(model.instances, index).fixed !== undefined;
@@ -147,9 +160,9 @@ const laterActiveMembers = memoize((model: Model) => {
 });
 
 /**
- * Whether the instance is active and cannot be stopped, so that the resources it depends on must keep running. Quorate
- * rule: an instance that is merely unmanaged blocks only its own group, because the operator has taken responsibility
- * for it.
+ * Returns whether the instance is active and cannot be stopped, so that the resources it depends on must keep running.
+ * Quorate rule: an instance that is merely unmanaged blocks only its own group, because the operator has taken
+ * responsibility for it.
  */
 function isStuck(model: Model, order: InstanceOrder, side: OrderSide, index: number): boolean {
   const { fixed } = at(model.instances, index);
@@ -172,8 +185,9 @@ function isStuck(model: Model, order: InstanceOrder, side: OrderSide, index: num
 }
 
 /**
- * Whether the instance is one of Quorate's addresses, on a node that lacks the earlier group member of this order. Quorate
- * rule: such an address lets that member return. A partition would otherwise separate them until the maintenance ends.
+ * Returns whether the instance is one of Quorate's addresses, on a node that lacks the earlier group member of this
+ * order. Quorate rule: such an address lets that member return. A partition would otherwise separate them until the
+ * maintenance ends.
  */
 function isStrandedAddress(model: Model, { first, then }: InstanceOrder, index: number, node: number): boolean {
   if (!implementsLease(instanceAt(model, index).resource.agent)) return false;
@@ -181,7 +195,7 @@ function isStrandedAddress(model: Model, { first, then }: InstanceOrder, index: 
   return earlier.instances.every((member) => instanceAt(model, member).active.every((each) => each.node !== node));
 }
 
-/** How many instances of the side are started or promoted already, and stay so without a step. */
+/** Returns how many instances of the side are started or promoted already, and stay so without a step. */
 export function countSatisfied(model: Model, steps: StepsByInstance, side: OrderSide): number {
   const changes = side.action === "promote" ? ["stop", "demote", "promote"] : ["stop", "start", "migrate_from"];
   return side.instances.filter((index) =>

@@ -37,7 +37,7 @@ export function placementDependencies(context: PlannedPlacement): Dependency[] {
   });
 }
 
-/** The steps after which an instance matches the selector. */
+/** Returns the steps after which an instance matches the selector. */
 function arrivals({ steps, placement }: PlannedPlacement, { variables, role }: Selector): LifeCycleStep[] {
   if (role === "promoted") return findSteps(steps, variables, "promote");
   if (role === undefined) return findSteps(steps, variables, "start", "migrate_from");
@@ -46,7 +46,7 @@ function arrivals({ steps, placement }: PlannedPlacement, { variables, role }: S
   );
 }
 
-/** The steps after which an instance no longer matches the selector. */
+/** Returns the steps after which an instance no longer matches the selector. */
 function departures({ model, steps }: PlannedPlacement, { variables, role }: Selector): LifeCycleStep[] {
   if (role === "unpromoted") return findSteps(steps, variables, "stop", "promote");
   if (role === undefined) return findSteps(steps, variables, "stop");
@@ -56,7 +56,7 @@ function departures({ model, steps }: PlannedPlacement, { variables, role }: Sel
   );
 }
 
-/** The node of each instance that matches the selector in the final placement. */
+/** Returns the node of each instance that matches the selector in the final placement. */
 function placedNodes({ placement }: PlannedPlacement, { variables, role }: Selector): number[] {
   return variables.flatMap((index) => {
     const value = placement[index];
@@ -64,7 +64,10 @@ function placedNodes({ placement }: PlannedPlacement, { variables, role }: Selec
   });
 }
 
-/** A dependent does not start where its primary cannot (Pacemaker Explained, "Mandatory Placement"). */
+/**
+ * Returns the dependencies of a mandatory colocation. A dependent does not start where its primary cannot (Pacemaker
+ * Explained, "Mandatory Placement").
+ */
 function colocationDependencies(
   context: PlannedPlacement,
   { dependent, primary, classes }: Colocation<Source>,
@@ -85,7 +88,10 @@ function colocationDependencies(
   }));
 }
 
-/** Quorate rule: instances that must not share a node do not share it during the transition either. */
+/**
+ * Returns the dependencies of a mandatory anti-colocation. Quorate rule: instances that must not share a node do not
+ * share it during the transition either.
+ */
 function antiColocationDependencies(
   context: PlannedPlacement,
   { dependent, primary, classes }: Colocation<Source>,
@@ -96,13 +102,16 @@ function antiColocationDependencies(
   ];
 }
 
-/** Quorate rule: instances leave a node before others take up its capacity. */
+/**
+ * Returns the dependencies of a utilization attribute. Quorate rule: instances leave a node before others take up its
+ * capacity.
+ */
 function capacityDependencies(context: PlannedPlacement, { demands }: Capacity<Source>): Dependency[] {
   const consumers = { variables: [...demands].flatMap(([index, demand]) => (demand > 0 ? [index] : [])) };
   return departBeforeArrival(context, departures(context, consumers), arrivals(context, consumers));
 }
 
-/** On each node, or each class of nodes, the arriving steps wait for the departing ones. */
+/** Returns dependencies that make the arriving steps wait for the departing ones, on each node or class of nodes. */
 function departBeforeArrival(
   { steps }: PlannedPlacement,
   departing: LifeCycleStep[],
@@ -121,7 +130,10 @@ function departBeforeArrival(
   }));
 }
 
-/** `clone-max`, `promoted-max` and their limits per node hold throughout (Pacemaker Explained, "Clone Options"). */
+/**
+ * Returns the dependencies that uphold `clone-max`, `promoted-max` and their limits per node throughout the transition
+ * (Pacemaker Explained, "Clone Options").
+ */
 function limitDependencies(context: PlannedPlacement, { members, total, perNode }: Limit<Source>): Dependency[] {
   const { model, placement } = context;
   const earlier = departures(context, members.role === "promoted" ? withOrphans(model, members) : members);

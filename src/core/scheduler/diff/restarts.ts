@@ -80,7 +80,7 @@ export function planSteps(
   return steps;
 }
 
-/** The indexes of the orders that propagate restarts, by first instance. */
+/** Returns the indexes of the orders that propagate restarts, by first instance. */
 function restartingOrders(model: Model): Map<number, number[]> {
   const orders = new Map<number, number[]>();
   model.orders.forEach(({ restarts, first }, index) => {
@@ -112,7 +112,10 @@ function findDisruption(
   };
 }
 
-/** Quorate rule: the unit of a set-up keeps running when an address of the other family joins the one that it serves. */
+/**
+ * Returns whether the step adds an address to a set-up that keeps another one on that node. Quorate rule: the unit of a
+ * set-up keeps running when an address of the other family joins the one that it serves.
+ */
 function isAddedAddress(model: Model, steps: StepsByInstance, step: LifeCycleStep): boolean {
   const { resource, active } = instanceAt(model, step.instance);
   const setup = listSetups(model.input.configuration).find(({ vips }) => vips.some(({ id }) => id === resource.id));

@@ -55,7 +55,10 @@ function mayRetry(model: Model, steps: StepsByInstance, { index, resource, retry
   return !fixed && !startBlocked && at(steps, index).length === 0;
 }
 
-/** An anonymous clone is down if it has no instance, or if it should have a promoted one and has none. */
+/**
+ * Returns whether the placement leaves the instance's resource down. An anonymous clone is down if it has no instance,
+ * or if it should have a promoted one and has none.
+ */
 function isDown(model: Model, placement: Placement, { index, kind, resource }: ObservedInstance): boolean {
   if (placement[index] || kind === "orphan") return false;
   if (kind !== "anonymous") return true;
@@ -69,8 +72,8 @@ function isAdvisory(relation: Relation<unknown>): boolean {
 }
 
 /**
- * For each instance, the nodes of the placed primitives that must move with it. Addresses do not count, because an
- * address alone serves nobody.
+ * Returns, for each instance, the nodes of the placed primitives that must move with it. Addresses do not count,
+ * because an address alone serves nobody.
  */
 function nodesOfColocated({ observation, problem }: Model, placement: Placement): Map<number, number[]> {
   const { instances } = observation;
@@ -92,13 +95,16 @@ function bansEverywhere({ observation }: Model, { instance, node }: Retry): bool
   return at(observation.instances, instance).bans.some((ban) => ban.node === node && ban.everywhere);
 }
 
-/** A fatal error of one instance of an anonymous clone bans all of them. */
+/**
+ * Returns the instances whose ban the retry lifts. A fatal error of one instance of an anonymous clone bans all of
+ * them.
+ */
 function affectedInstances(model: Model, retry: Retry): readonly number[] {
   const { kind, resource } = at(model.observation.instances, retry.instance);
   return kind === "anonymous" && bansEverywhere(model, retry) ? model.instancesOf(resource.id) : [retry.instance];
 }
 
-/** The problem without the bans of these retries. The only scores are the prices of using them. */
+/** Returns the problem without the bans of these retries. The only scores are the prices of using them. */
 function relaxedProblem(model: Model, retries: readonly Retry[]): Problem<unknown> {
   const { input, settings, observation } = model;
   const byInstance = new Map<number, Retry[]>();
@@ -147,7 +153,10 @@ function reindexed({ observation }: Model, instances: readonly ObservedInstance[
 
 const PRICE_WHEN_DUE = 10_000;
 
-/** Falls as the retry becomes due and then overdue, so that every node gets its turn, even one with several bans. */
+/**
+ * Returns the score that using a retry costs. It falls as the retry becomes due and then overdue, so that every node
+ * gets its turn, even one with several bans.
+ */
 function price({ dueAt }: Retry, now: number): number {
   const waitSeconds = (dueAt - now) / 1000;
   return Math.ceil(PRICE_WHEN_DUE * (waitSeconds > 0 ? 1 + waitSeconds : 1 / (1 - waitSeconds)));
@@ -158,8 +167,8 @@ function isMoved(instances: readonly ObservedInstance[], from: Placement, to: Pl
 }
 
 /**
- * These instances, and all whose placement decides whether they can run. That includes the other dependents of a
- * primary that must move, because the solver would not stop one of them to start another.
+ * Returns these instances, and all whose placement decides whether they can run. That includes the other dependents of
+ * a primary that must move, because the solver would not stop one of them to start another.
  */
 function withPrerequisites(
   { relations }: Problem<unknown>,

@@ -21,7 +21,10 @@ export interface Retry {
   readonly dueAt: number;
 }
 
-/** Everything is read from node attributes, so a new DC continues where the previous one stopped. */
+/**
+ * Returns the number and due time of the next retry on a node. Everything is read from node attributes, so a new DC
+ * continues where the previous one stopped.
+ */
 export function nextRetry(
   { nodes, options, now }: Settings,
   { index, historyId, resource }: ObservedInstance,

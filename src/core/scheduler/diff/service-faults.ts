@@ -24,24 +24,30 @@ import type { ObservedInstance } from "../observe/observation.js";
 import { activityOn, findSteps, instanceAt } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
 
-/** Why the service that the instance belongs to is not sound on the node. Undefined if it is sound. */
+/** Returns why the service that the instance belongs to is not sound on the node. Undefined if it is sound. */
 function serviceFault(model: Model, instance: number, node: number): ServiceFault | undefined {
   return at(faultsByNode(model), node).get(instance);
 }
 
-/** Whether the agent is one of our addresses or proxies, which take time to spare their clients in a planned move. */
+/**
+ * Returns whether the agent is one of our addresses or proxies, which take time to spare their clients in a planned
+ * move.
+ */
 export function hasHandover(agent: AgentName): boolean {
   return implementsLease(agent) || waitsForDrain(agent);
 }
 
-/** The fault that keeps an address or a proxy from handing over its connections. A virtual machine still migrates. */
+/**
+ * Returns the fault that keeps an address or a proxy from handing over its connections. A virtual machine still
+ * migrates.
+ */
 export function handoverFault(model: Model, index: number): ServiceFault | undefined {
   const { resource, active, migration } = instanceAt(model, index);
   if (migration || !hasHandover(resource.agent)) return undefined;
   return active.map(({ node }) => serviceFault(model, index, node)).find(Boolean);
 }
 
-/** The fault from which the step recovers. The stop that ends a migration was planned before any fault. */
+/** Returns the fault from which the step recovers. The stop that ends a migration was planned before any fault. */
 export function recoveredFault(model: Model, { instance, node, operation, cause }: LifeCycleStep) {
   const isLeaving = (operation === "stop" || operation === "demote") && cause.kind !== "migration-cleanup";
   return isLeaving && !instanceAt(model, instance).migration ? serviceFault(model, instance, node) : undefined;
@@ -54,8 +60,8 @@ export interface Drain {
 }
 
 /**
- * The drains that must end: the service has failed on the draining node, or its recovery on the new holder rules them
- * out. A recovery waits for the stops that wait for a drain, and a third node does not know the connections.
+ * Returns the drains that must end: the service has failed on the draining node, or its recovery on the new holder
+ * rules them out. A recovery waits for the stops that wait for a drain, and a third node does not know the connections.
  */
 export function failedDrains(model: Model, { steps }: Plan): Drain[] {
   return model.observation.instances.flatMap((instance) => {
@@ -94,7 +100,10 @@ function delaysTakeover({ input, observation, served }: Model, address: Observed
   return servers.some((server) => activityOn(server, node)?.pending === "stop");
 }
 
-/** Whether the check fails open, and no node is confirmed to be better. Clients would gain nothing by reconnecting. */
+/**
+ * Returns whether the check fails open, and no node is confirmed to be better. Clients would gain nothing by
+ * reconnecting.
+ */
 function mayFailEverywhere({ input, settings, observation }: Model, id: ResourceId, node: number): boolean {
   if (!findCheck(input.configuration, id)?.dependents.some(({ kind }) => kind === "fail-open")) return false;
   const results = settings.nodes.map(({ name, conditions }) => ({ node: name, result: getOwn(conditions.checks, id) }));
@@ -103,7 +112,10 @@ function mayFailEverywhere({ input, settings, observation }: Model, id: Resource
     .some((other) => isConfirmedDifference(other, at(results, node)));
 }
 
-/** A proxy closes its listeners in a graceful stop. A check of it then fails, although its connections are served. */
+/**
+ * Returns whether a sound proxy is stopping on the node, or is about to. A proxy closes its listeners in a graceful
+ * stop. A check of it then fails, although its connections are served.
+ */
 function stopsSoundProxy(model: Model, steps: Plan["steps"], node: number): boolean {
   return model.observation.instances.some((instance) => {
     if (!waitsForDrain(instance.resource.agent) || serviceFault(model, instance.index, node)) return false;
@@ -123,7 +135,10 @@ const faultsByNode = memoize((model: Model) =>
   }),
 );
 
-/** The failure of one address says nothing about the service behind the others. */
+/**
+ * Returns the faults that instances themselves have on the node, by instance. The failure of one address says nothing
+ * about the service behind the others.
+ */
 function ownFaults(model: Model, node: number): Map<number, ServiceFault> {
   const faults = new Map<number, ServiceFault>();
   const facts = at(model.settings.nodes, node);
@@ -143,7 +158,10 @@ function ownFaults(model: Model, node: number): Map<number, ServiceFault> {
   return faults;
 }
 
-/** A proxy that has no server, while that of another node has, is like a failed check of its addresses. */
+/**
+ * Returns whether the proxy has no server while that of another node has. This counts as a failed check of its
+ * addresses.
+ */
 function lacksServers({ input, settings, observation }: Model, proxy: ResourceId, node: number): boolean {
   const own = at(settings.nodes, node);
   if (!lacksAllServers(input.configuration, own, proxy)) return false;
@@ -159,8 +177,9 @@ interface FaultLink {
 }
 
 /**
- * A fault reaches what is colocated with or ordered after an instance. It also reaches what the instance takes along
- * when it moves, such as the address before it in a group, but not a clone, which other services may share.
+ * Returns, by instance, the instances that its fault reaches. A fault reaches what is colocated with or ordered after
+ * an instance. It also reaches what the instance takes along when it moves, such as the address before it in a group,
+ * but not a clone, which other services may share.
  */
 const faultLinks = memoize((model: Model) => {
   const links = new Map<number, FaultLink[]>();

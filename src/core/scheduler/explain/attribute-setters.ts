@@ -11,7 +11,9 @@ import type { ExplainContext, ExplanationPoint } from "./context.js";
 /** The default attribute of the ping agents. */
 const PING_ATTRIBUTE = "pingd";
 
-/** The attribute that a known agent publishes. Its name comes from the parameter `name`, as its metadata says. */
+/**
+ * Returns the attribute that a known agent publishes. Its name comes from the parameter `name`, as its metadata says.
+ */
 function publishedAttribute(resource: PrimitiveSettings, node: NodeSettings): string | undefined {
   const { name, interface: device } = resource.parametersOn(node);
   switch (resource.agent.type) {
@@ -29,7 +31,10 @@ function publishedAttribute(resource: PrimitiveSettings, node: NodeSettings): st
   }
 }
 
-/** Undefined if the check has no result on the node. `now` is in milliseconds since 1970. */
+/**
+ * Returns a description of the check's result on the node, or undefined if it has none. `now` is in milliseconds since
+ * 1970.
+ */
 export function describeCheckResult(id: Name, node: NodeSettings, now: number): ExplanationPoint | undefined {
   const result = getOwn(node.conditions.checks, id);
   if (!result) return undefined;

@@ -35,7 +35,7 @@ export interface InstanceChange {
   readonly blocked: boolean;
 }
 
-/** The changes to an instance, followed by those that are blocked. Empty if the instance needs none. */
+/** Returns the changes to an instance, followed by those that are blocked. Empty if the instance needs none. */
 export function instanceChanges(context: ExplainContext, instance: number): InstanceChange[] {
   return [false, true].flatMap((blocked) => {
     const steps = context.steps(instance).filter((step) => (step.blocked !== undefined) === blocked);
@@ -47,7 +47,10 @@ export function instanceChanges(context: ExplainContext, instance: number): Inst
   });
 }
 
-/** A move away from a failed check is a recovery, like one away from a failed operation. */
+/**
+ * Returns the kind of change that the steps make, its nodes, and any fault behind it. A move away from a failed check
+ * is a recovery, like one away from a failed operation.
+ */
 function classifyChange({ model }: ExplainContext, steps: readonly LifeCycleStep[]) {
   const { change, from, to } = classifySteps(steps);
   const leaving = change === "migrate" ? [] : steps.filter(({ node }) => node === from);
@@ -74,7 +77,7 @@ function classifySteps(steps: readonly LifeCycleStep[]): Pick<InstanceChange, "c
   return { change, from: steps[0]?.node, to: steps[0]?.node };
 }
 
-/** Why a change is made or, if it is blocked, why it cannot be made. */
+/** Returns why a change is made or, if it is blocked, why it cannot be made. */
 export function whyChanged(context: ExplainContext, change: InstanceChange): ExplanationPoint[] {
   const { instance, steps } = change;
   if (change.blocked)
@@ -105,7 +108,10 @@ function describeFailedCheck(context: ExplainContext, { fault, from }: InstanceC
   return [{ code: causeCode("check-failed", fault.id, name), text }];
 }
 
-/** Why the placement differs from the current state: first why the instance leaves, then why it goes where it goes. */
+/**
+ * Returns why the placement differs from the current state: first why the instance leaves, then why it goes where it
+ * goes.
+ */
 export function whyPlaced(
   context: ExplainContext,
   { instance, from, to, steps }: InstanceChange,

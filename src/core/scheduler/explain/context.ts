@@ -79,7 +79,7 @@ export class ExplainContext {
     this.model = run.model;
   }
 
-  /** Whether the solver may run once more. Counts the run. */
+  /** Returns whether the solver may run once more. Counts the run. */
   takeSolverRun(): boolean {
     return this.solverRunsLeft-- > 0;
   }
@@ -105,7 +105,7 @@ export class ExplainContext {
     return this.run.plan.steps[instance] ?? [];
   }
 
-  /** The instances of an anonymous clone share their name. */
+  /** Returns the instance's name in explanations. The instances of an anonymous clone share their name. */
   name(instance: number): ResourceId {
     const { kind, resource, historyId } = this.observed(instance);
     return kind === "anonymous" ? resource.id : historyId;
@@ -115,31 +115,31 @@ export class ExplainContext {
     return at(this.model.observation.nodes, node).name;
   }
 
-  /** The nodes on which an instance could run: all, or the one to which an anonymous instance belongs. */
+  /** Returns the nodes on which an instance could run: all, or the one to which an anonymous instance belongs. */
   nodesFor(instance: number): readonly number[] {
     const { node } = this.observed(instance);
     return node === undefined ? this.model.observation.nodes.map(({ index }) => index) : [node];
   }
 
-  /** The instance that would take over on `node`: the same one, except in an anonymous clone. */
+  /** Returns the instance that would take over on `node`: the same one, except in an anonymous clone. */
   counterpart(instance: number, node: number): number {
     const { kind, resource } = this.observed(instance);
     if (kind !== "anonymous") return instance;
     return this.model.observation.instancesOf.get(resource.id)?.[node]?.index ?? instance;
   }
 
-  /** The score of an assignment, or undefined if it is banned. */
+  /** Returns the score of an assignment, or undefined if it is banned. */
   score({ instance, node, promoted }: Assignment): number | undefined {
     return this.variable(instance).candidates.find((each) => each.node === node && each.promoted === promoted)?.score;
   }
 
-  /** The configured constraint behind a source, if it is one. */
+  /** Returns the configured constraint behind a source, if it is one. */
   constraint(source: Source): Constraint | undefined {
     this.constraints ??= new Map(this.model.input.configuration.constraints.map((each) => [each.id, each]));
     return source.kind === "constraint" ? this.constraints.get(source.id) : undefined;
   }
 
-  /** The relations in which an instance takes part, on either side. */
+  /** Returns the relations in which an instance takes part, on either side. */
   relationsOf(instance: number): readonly Relation<Source>[] {
     this.relations ??= indexRelations(this.model);
     return this.relations[instance] ?? [];
@@ -159,7 +159,7 @@ function participants(relation: Relation<Source>): Iterable<number> {
   return new Set([...relation.dependent.variables, ...relation.primary.variables]);
 }
 
-/** Whether a value is active in the role that the selector asks for. */
+/** Returns whether a value is active in the role that the selector asks for. */
 export function hasRole({ role }: Selector, value: NodeAndRole | undefined): value is NodeAndRole {
   return value !== undefined && (role === undefined || value.promoted === (role === "promoted"));
 }
@@ -170,7 +170,7 @@ export function selects(selector: Selector, assignment: Assignment): boolean {
 
 const MAX_LISTED = 5;
 
-/** `a, b and c`, without duplicates. A long list ends in `and 7 more`. */
+/** Returns the items as `a, b and c`, without duplicates. A long list ends in `and 7 more`. */
 export function formatList<T extends string>(
   items: readonly T[] & Public<readonly T[]>,
   conjunction: "and" | "or" = "and",

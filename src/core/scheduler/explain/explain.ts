@@ -25,7 +25,7 @@ interface StateParagraph extends Paragraph {
   readonly staysStopped: boolean;
 }
 
-/** The state of each instance of a resource, what happens to it next, and why. */
+/** Returns the state of each instance of a resource, what happens to it next, and why. */
 export function explainState(run: ExplainedRun, resource: ResourceId): StateParagraph[] {
   const context = new ExplainContext(run, true);
   const instances = instancesNamed(context, resource);
@@ -47,7 +47,7 @@ export function explainState(run: ExplainedRun, resource: ResourceId): StatePara
   });
 }
 
-/** One line for each primitive of a resource, except fence devices. */
+/** Returns one line for each primitive of a resource, except fence devices. */
 export function explainProtection({ model }: ExplainedRun, resource: ResourceId): Paragraph[] {
   const settings = model.settings.resourcesById.get(resource);
   return (settings ? primitivesIn(settings) : [])
@@ -55,7 +55,10 @@ export function explainProtection({ model }: ExplainedRun, resource: ResourceId)
     .map((each) => ({ heading: `Protection of ${each.id}: ${summarizeProtection(model, each).text}.`, points: [] }));
 }
 
-/** One paragraph for each health check that the resource is, has or depends on, with its result on each online node. */
+/**
+ * Returns one paragraph for each health check that the resource is, has or depends on, with its result on each online
+ * node.
+ */
 export function explainChecks({ model }: ExplainedRun, resource: ResourceId): Paragraph[] {
   const { input, settings, observation } = model;
   const found = settings.resourcesById.get(resource);
@@ -74,7 +77,7 @@ export function explainChecks({ model }: ExplainedRun, resource: ResourceId): Pa
   });
 }
 
-/** Why a resource is, or is not, placed on a node. */
+/** Returns why a resource is, or is not, placed on a node. */
 export function explainNode(run: ExplainedRun, resource: ResourceId, name: NodeName): Paragraph[] {
   const context = new ExplainContext(run, true);
   const node = run.model.settings.nodesByName.get(name)?.index;
@@ -87,20 +90,20 @@ export function explainNode(run: ExplainedRun, resource: ResourceId, name: NodeN
   return [...paragraphs, ...explainAbsence(context, resource, node)];
 }
 
-/** `explainState`, followed by the reasons against every other node. */
+/** Returns the paragraphs of `explainState`, followed by the reasons against every other node. */
 export function explainPlacement(run: ExplainedRun, resource: ResourceId): Paragraph[] {
   const context = new ExplainContext(run, true);
   const absences = run.model.observation.nodes.flatMap(({ index }) => explainAbsence(context, resource, index));
   return [...explainState(run, resource), ...absences];
 }
 
-/** Why a resource is placed where it is or, with `notOn`, why it is not placed on that node. */
+/** Returns why a resource is placed where it is or, with `notOn`, why it is not placed on that node. */
 export function placementReasons(run: ExplainedRun, resource: ResourceId, notOn?: NodeName): Reason[] {
   const paragraphs = notOn === undefined ? explainState(run, resource) : explainNode(run, resource, notOn);
   return [...new Set(paragraphs.flatMap(({ points }) => points.map(fullText)))];
 }
 
-/** Also finds orphans and single instances of a unique clone. */
+/** Returns the instances that `id` names. It may also name an orphan, or a single instance of a unique clone. */
 function instancesNamed({ model }: ExplainContext, id: ResourceId): readonly number[] {
   const configured = model.instancesOf(id);
   if (configured.length > 0) return configured;
@@ -128,7 +131,7 @@ function explainAbsence(context: ExplainContext, resource: ResourceId, node: num
   return [{ heading, points: withRootCauses([...preference, ...whyNot(context, candidate)]) }];
 }
 
-/** Whether the node could run every part of the instance's services, and passes their checks. */
+/** Returns whether the node could run every part of the instance's services, and passes their checks. */
 function wouldServe(context: ExplainContext, instance: number, node: number): boolean {
   const { model } = context;
   const { id } = context.observed(instance).resource;
@@ -199,7 +202,7 @@ function describeChange(context: ExplainContext, { instance, change, from, to, b
   return isRetry ? `will be tried${where}, but may fail again until it is repaired` : `will ${action}`;
 }
 
-/** Whether the primitive works nowhere, and has failed repeatedly. A failed start counts as INFINITY. */
+/** Returns whether the primitive works nowhere, and has failed repeatedly. A failed start counts as INFINITY. */
 function keepsFailing(context: ExplainContext, instance: number): boolean {
   const { id } = context.observed(instance).resource;
   const active = context.model.instancesOf(id).flatMap((each) => context.observed(each).active);

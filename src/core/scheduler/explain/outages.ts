@@ -36,7 +36,9 @@ interface TimeSpan {
   readonly end: Millis;
 }
 
-/** The section that `plan` and `crm_simulate --why` print, with a blank line before it. Empty without outages. */
+/**
+ * Returns the section that `plan` and `crm_simulate --why` print, with a blank line before it. Empty without outages.
+ */
 export function outageLines(run: ExplainedRun, before?: Configuration): string[] {
   const lines = outages(run, before).map(outageLine);
   return lines.length === 0 ? [] : ["", "Expected downtime:", ...lines];
@@ -50,8 +52,9 @@ function outageLine({ resource, duration, fencing }: Outage): string {
 }
 
 /**
- * Live migrations, fence devices, checks and clones that keep an instance in service cause no outage. Given the
- * configuration `before` a change, a renamed primitive is back when it has started under its new id.
+ * Returns the outages that the transition is expected to cause. Live migrations, fence devices, checks and clones that
+ * keep an instance in service cause no outage. Given the configuration `before` a change, a renamed primitive is back
+ * when it has started under its new id.
  */
 export function outages(run: ExplainedRun, before = run.model.input.configuration): Outage[] {
   const context = new ExplainContext(run, false);
@@ -119,12 +122,14 @@ function interruptions(context: ExplainContext): Interruption[] {
   });
 }
 
-/** The instances of a clone share their measurements. */
+/** Returns the key of an operation's measured duration. The instances of a clone share their measurements. */
 function durationKey(resource: ResourceId, operation: string): string {
   return `${primitiveId(resource)} ${operation}`;
 }
 
-/** The longest successful run of each operation in the history of any node. Simulated records have no duration. */
+/**
+ * Returns the longest successful run of each operation in the history of any node. Simulated records have no duration.
+ */
 function measuredDurations(input: ScheduleInput, renamed: ReadonlyMap<ResourceId, ResourceId>): Map<string, Millis> {
   const durations = new Map<string, Millis>();
   for (const { resource, operations } of [...nodeReports(input).values()].flatMap(({ histories }) => histories)) {
@@ -139,7 +144,7 @@ function measuredDurations(input: ScheduleInput, renamed: ReadonlyMap<ResourceId
   return durations;
 }
 
-/** When each operation first runs, if every action begins as soon as its predecessors have ended. */
+/** Returns when each operation first runs, if every action begins as soon as its predecessors have ended. */
 function operationSpans(actions: readonly Action[], durations: ReadonlyMap<string, Millis>): Map<string, TimeSpan> {
   const states = new Map(
     actions.map((action) => [action.id, { action, begin: 0, waiting: action.after.length, next: [] as number[] }]),

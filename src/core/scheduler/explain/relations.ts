@@ -7,7 +7,7 @@ import { type Assignment, type ExplainContext, type ExplanationPoint, formatList
 import { describeSource, removalCommand, sourceId } from "./sources.js";
 import { type DependencyRelation, isDependency, Trial, totalDemand } from "./trial.js";
 
-/** `db`, or `promoted db`. */
+/** Returns a name for the selected instances, such as `db` or `promoted db`. */
 export function selectorName(context: ExplainContext, { variables, role }: Selector): PublicText {
   const names = variables.map((each) =>
     variables.length > 1 ? context.observed(each).resource.id : context.name(each),
@@ -15,7 +15,7 @@ export function selectorName(context: ExplainContext, { variables, role }: Selec
   return publicText`${role ? publicText`${role} ` : ""}${formatList(names, "or") || "a resource without instances"}`;
 }
 
-/** `web is in group g with vip`, or `constraint c keeps vip with db`. */
+/** Returns a phrase such as `web follows vip in group g` or `constraint c keeps vip with db`. */
 export function describeColocation(context: ExplainContext, relation: Colocation<Source>): PublicText {
   const dependent = selectorName(context, relation.dependent);
   const primary = selectorName(context, relation.primary);
@@ -54,7 +54,7 @@ export function describeDependency(
   return { code, text: publicText`${rule}, ${outcome}`, command };
 }
 
-/** `runs on lb1`, `will be promoted on lb2`, `will stop`... */
+/** Returns a phrase for where the selected instances end up, such as `runs on lb1` or `will be promoted on lb2`. */
 function describeOutcome(context: ExplainContext, { variables, role }: Selector, missingOn?: number): PublicText {
   const placed = new Trial(context).matching({ variables, role });
   const state = role ? publicText`be ${role}` : "run";

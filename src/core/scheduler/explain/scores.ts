@@ -10,7 +10,9 @@ import { describeColocation, selectorName } from "./relations.js";
 import { describeSource, describeTerm, removalCommand, sourceId } from "./sources.js";
 import { Trial } from "./trial.js";
 
-/** One line per instance, node and role, with the terms of the score. Colocations are not part of these scores. */
+/**
+ * Returns one line per instance, node and role, with the terms of the score. Colocations are not part of these scores.
+ */
 export function scoreLines(run: ExplainedRun): string[] {
   const context = new ExplainContext(run, false);
   return run.model.observation.instances.flatMap(({ index: instance, resource }) => {
@@ -29,7 +31,9 @@ function scoreLine(context: ExplainContext, assignment: Assignment): string {
   return `${subject}: ${formatScore(context.score(assignment) ?? -INFINITY)}${parts && ` (${parts})`}`;
 }
 
-/** The score terms of an assignment. `subject.promoted` is true only for the terms that apply to the promotion. */
+/**
+ * Returns the score terms of an assignment. `subject.promoted` is true only for the terms that apply to the promotion.
+ */
 export function scoreTerms(
   { model }: ExplainContext,
   assignment: Assignment,
@@ -39,7 +43,7 @@ export function scoreTerms(
   return terms.map((term, index) => ({ ...term, subject: { ...assignment, promoted: index >= running.length } }));
 }
 
-/** By how much the solution's score exceeds that of a trial. */
+/** Returns by how much the solution's score exceeds that of a trial. */
 export function scoreLost(context: ExplainContext, trial: Trial): number {
   const total = (placement: Trial) =>
     trial.changed(placement).reduce((sum, assignment) => sum + (context.score(assignment) ?? 0), 0) +
@@ -57,7 +61,9 @@ interface ScoredPoint extends ExplanationPoint {
   readonly key: string;
 }
 
-/** The terms that favor the solution over a trial, largest first. A detailed explanation adds those that do not. */
+/**
+ * Returns the terms that favor the solution over a trial, largest first. A detailed explanation adds those that do not.
+ */
 export function scoreDifferences(context: ExplainContext, trial: Trial): ExplanationPoint[] {
   const actual = scoredPoints(context, new Trial(context), trial);
   const tried = scoredPoints(context, trial, trial);
@@ -116,7 +122,7 @@ function scoredPoints(context: ExplainContext, placement: Trial, trial: Trial): 
   return [...instancePoints, ...advisory];
 }
 
-/** The advisory colocations that add to the score of `placement`, among those that `trial` can affect. */
+/** Returns the advisory colocations that add to the score of `placement`, among those that `trial` can affect. */
 function advisoryTerms(
   context: ExplainContext,
   placement: Trial,

@@ -21,7 +21,7 @@ import { classifyResult as classify } from "../observe/results.js";
 import { pairRemedies } from "../protection.js";
 import { type Assignment, type ExplainContext, type ExplanationPoint, formatList, withSuffix } from "./context.js";
 
-/** A short name for a source, such as `constraint c-web` or `group g-web`. */
+/** Returns a short name for a source, such as `constraint c-web` or `group g-web`. */
 export function describeSource(source: Source): PublicText {
   if (source.kind === "clone") return publicText`${source.option} of ${source.id}`;
   if (source.kind === "capacity") return publicText`${source.attribute} capacity`;
@@ -29,12 +29,12 @@ export function describeSource(source: Source): PublicText {
   return "id" in source ? publicText`${source.kind} ${source.id}` : publicText`${source.kind}`;
 }
 
-/** The id of the constraint, group or clone, if the source is one. */
+/** Returns the id of the constraint, group or clone, if the source is one. */
 export function sourceId(source: Source): string | undefined {
   return "id" in source ? source.id : undefined;
 }
 
-/** The command that removes a constraint. Undefined for other sources. */
+/** Returns the command that removes a constraint. Undefined for other sources. */
 export function removalCommand(context: ExplainContext, source: Source): string | undefined {
   const constraint = context.constraint(source);
   if (constraint?.kind === "location" && isCliConstraint(constraint))
@@ -85,7 +85,7 @@ function attributesIn(rule: Rule): Name[] {
   return rule.scoreAttribute === undefined ? tested : [...tested, rule.scoreAttribute];
 }
 
-/** The attributes that the rules of a location constraint read. Empty for other sources. */
+/** Returns the attributes that the rules of a location constraint read. Empty for other sources. */
 export function ruleAttributes(context: ExplainContext, source: Source): readonly Name[] {
   const constraint = context.constraint(source);
   if (constraint?.kind !== "location-rule") return [];

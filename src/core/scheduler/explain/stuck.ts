@@ -2,7 +2,7 @@
 import type { ExplainContext, ExplanationPoint } from "./context.js";
 import { describeFailure, describeNode, describeRestriction } from "./sources.js";
 
-/** Whether an active instance is blocked for a reason that the transition summary should report. */
+/** Returns whether an active instance is blocked for a reason that the transition summary should report. */
 export function isStuck(context: ExplainContext, instance: number): boolean {
   const fixed = context.model.instances[instance]?.fixed;
   if (!fixed || fixed.kind === "draining") return false;

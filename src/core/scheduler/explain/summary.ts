@@ -17,7 +17,7 @@ const MAX_REASONS = 6;
 /** How often a report may solve again to explain resources that have no node. */
 const MAX_SOLVER_RUNS = 4;
 
-/** The transition's changes, without blocked ones. Only the first `MAX_EXPLAINED_LINES` lines have reasons. */
+/** Returns the transition's changes, without blocked ones. Only the first `MAX_EXPLAINED_LINES` lines have reasons. */
 export function summarize(run: ExplainedRun): ExplainedLine[] {
   const context = new ExplainContext(run, false);
 
@@ -49,8 +49,8 @@ export function summarize(run: ExplainedRun): ExplainedLine[] {
 }
 
 /**
- * One line per fencing action and change. With `why`, each change is followed by indented `because:` lines, and the
- * resources that are stuck, or that should run but have no node, are listed too.
+ * Returns one line per fencing action and change. With `why`, each change is followed by indented `because:` lines, and
+ * the resources that are stuck, or that should run but have no node, are listed too.
  */
 export function transitionSummary(run: ExplainedRun, { why = false } = {}): string[] {
   const context = new ExplainContext(run, false, 0, why);
@@ -92,7 +92,9 @@ function stuckInstances({ run }: ExplainContext): UnchangedResource[] {
   });
 }
 
-/** The enabled, managed primitives that neither run nor will start. Contradictory constraints are named here. */
+/**
+ * Returns the enabled, managed primitives that neither run nor will start. Contradictory constraints are named here.
+ */
 function unplacedResources({ run }: ExplainContext): UnchangedResource[] {
   const context = new ExplainContext(run, true, MAX_SOLVER_RUNS);
   const unplaced = [...run.model.observation.instancesOf].filter(
@@ -164,7 +166,10 @@ function fencingLine(context: ExplainContext, { node, action, reason }: Fencing)
   return `  * Fence (${action}) ${context.nodeName(node)} '${reason}'`;
 }
 
-/** `lb1 -> lb2`; in a promotable clone with roles, as in `Unpromoted -> Promoted lb1`. */
+/**
+ * Returns the nodes of a change, as in `lb1 -> lb2`. A promotable clone also has roles, as in `Unpromoted -> Promoted
+ * lb1`.
+ */
 function formatRoute(context: ExplainContext, { instance, change, from, to, steps }: InstanceChange): string {
   const path = (parts: readonly (string | undefined)[]) => [...new Set(parts)].filter(Boolean).join(" -> ");
   const nodes = path([from, to].map((node) => (node === undefined ? undefined : context.nodeName(node))));

@@ -8,7 +8,10 @@ import { scoreDifferences, scoreLost } from "./scores.js";
 import { describeSource } from "./sources.js";
 import { Trial } from "./trial.js";
 
-/** Empty unless the explanation is detailed, because solving again would delay a failover. */
+/**
+ * Returns what the assignment would cost, or which relations rule it out. The list is empty unless the explanation is
+ * detailed, because solving again would delay a failover.
+ */
 export function explainTradeOff(context: ExplainContext, { instance, node, promoted }: Assignment): ExplanationPoint[] {
   if (!context.takeSolverRun()) return [];
   const role = promoted ? "promoted" : undefined;
@@ -47,7 +50,7 @@ function describeCost(
   return [{ text: publicText`${text}, and lower the total score` }, ...scoreDifferences(context, trial)];
 }
 
-/** The instances that a trial stops or demotes, unless another instance of the same clone takes over. */
+/** Returns the instances that a trial stops or demotes, unless another instance of the same clone takes over. */
 function findDisplaced(context: ExplainContext, trial: Trial): number[] {
   const rank = (value: Placement[number]) => (value ? 1 + Number(value.promoted) : 0);
   const gain = (instance: number) => rank(trial.value(instance)) - rank(context.placed(instance));

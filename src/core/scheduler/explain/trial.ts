@@ -34,12 +34,15 @@ export class Trial {
     return value && { instance, node: value.node, promoted: value.promoted };
   }
 
-  /** The assignments that the instances changed by this trial have in `placement`, by default in this trial itself. */
+  /**
+   * Returns the assignments that the instances changed by this trial have in `placement`, by default in this trial
+   * itself.
+   */
   changed(placement: Trial = this): Assignment[] {
     return [...this.changes.keys()].flatMap((instance) => placement.assignment(instance) ?? []);
   }
 
-  /** The instances that a selector matches, on any node or on those of the same class as `node`. */
+  /** Returns the instances that a selector matches, on any node or on those of the same class as `node`. */
   matching(selector: Selector, node?: number, classes?: readonly number[]): number[] {
     return selector.variables.filter((instance) => {
       const value = this.value(instance);
@@ -52,12 +55,12 @@ export class Trial {
     return this.matching(primary, node, classes).length > 0;
   }
 
-  /** The mandatory relations that forbid an assignment of this trial. */
+  /** Returns the mandatory relations that forbid an assignment of this trial. */
   violatedBy(assignment: Assignment): Relation<Source>[] {
     return this.context.relationsOf(assignment.instance).filter((relation) => this.violates(relation, assignment));
   }
 
-  /** The violated relations in which the assignment lacks a primary. */
+  /** Returns the violated relations in which the assignment lacks a primary. */
   unmetDependencies(assignment: Assignment): DependencyRelation[] {
     const relations = this.context.relationsOf(assignment.instance);
     return relations.filter(
@@ -65,7 +68,7 @@ export class Trial {
     );
   }
 
-  /** The instances that use a capacity on a node. */
+  /** Returns the instances that use a capacity on a node. */
   consumers({ demands }: Capacity<Source>, node: number): number[] {
     const staying = this.context.placedOn(node).filter((each) => !this.changes.has(each));
     const arriving = [...this.changes.keys()].filter((each) => this.value(each)?.node === node);
@@ -88,7 +91,7 @@ export class Trial {
     }
   }
 
-  /** The instances on the other side of a colocation that share a node with the assignment. */
+  /** Returns the instances on the other side of a colocation that share a node with the assignment. */
   avoided({ dependent, primary, classes }: Colocation<Source>, assignment: Assignment): number[] {
     const other = selects(dependent, assignment) ? primary : selects(primary, assignment) ? dependent : undefined;
     return other ? this.matching(other, assignment.node, classes).filter((each) => each !== assignment.instance) : [];
@@ -131,7 +134,7 @@ export function tryAssignment(context: ExplainContext, assignment: Assignment, r
   return trial;
 }
 
-/** The dependents that lose their primary through an arrival, or the only primary of an arriving dependent. */
+/** Returns the dependents that lose their primary through an arrival, or the only primary of an arriving dependent. */
 function findRequiredCompanions(trial: Trial, via: Colocation<Source>, arrival: Arrival): Assignment[] {
   const unchanged = (selector: Selector) =>
     trial.matching(selector).flatMap((each) => (trial.changes.has(each) ? [] : (trial.assignment(each) ?? [])));

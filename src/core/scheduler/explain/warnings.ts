@@ -70,7 +70,7 @@ function contradictions({ relations }: Problem<Source>): Chain[] {
   });
 }
 
-/** The shortest chain of colocations from each direct or indirect dependent to `target`. */
+/** Returns the shortest chain of colocations from each direct or indirect dependent to `target`. */
 function chainsTo(target: Selector, byPrimary: ReadonlyMap<string, Chain>): Map<string, Chain> {
   const chains = new Map<string, Chain>([[selectorKey(target), []]]);
   for (const [key, chain] of chains) {

@@ -24,7 +24,7 @@ export function whyHere(context: ExplainContext, assignment: Assignment): readon
   return compareNodes(context, assignment);
 }
 
-/** The mandatory colocation that leaves the instance no choice. Its group takes precedence over constraints. */
+/** Returns the mandatory colocation that leaves the instance no choice. Its group takes precedence over constraints. */
 function followedPrimary(context: ExplainContext, assignment: Assignment): ExplanationPoint | undefined {
   const solution = new Trial(context);
   const relations = context.relationsOf(assignment.instance);
@@ -66,7 +66,7 @@ function compareNodes(context: ExplainContext, assignment: Assignment): readonly
   return [...better, describeTie(context, assignment, tied)];
 }
 
-/** The assignments that could have been chosen instead. */
+/** Returns the assignments that could have been chosen instead. */
 function alternatives(context: ExplainContext, { instance, node, promoted }: Assignment): Assignment[] {
   const { kind, resource } = context.observed(instance);
   if (kind === "unique" && promoted) {

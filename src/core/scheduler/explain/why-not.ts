@@ -37,8 +37,8 @@ export interface Rejection {
 }
 
 /**
- * `neededBy` is a dependent that cannot run without the assignment. Keeping a resource running outranks all scores, so
- * scores are then never the cause.
+ * Returns the reasons why the assignment was not chosen, or none if it was. `neededBy` is a dependent that cannot run
+ * without the assignment. Keeping a resource running outranks all scores, so scores are then never the cause.
  */
 export function whyNot(
   context: ExplainContext,
@@ -57,7 +57,10 @@ export function whyNot(
   ];
 }
 
-/** In a clone that is at its limit, the assignment is tried in exchange for the instance with the lowest score. */
+/**
+ * Tries an assignment, and returns why the solver rejected it. In a clone that is at its limit, the assignment is tried
+ * in exchange for the instance with the lowest score.
+ */
 export function evaluateCandidate(context: ExplainContext, candidate: Assignment, neededBy?: Assignment): Rejection {
   if (isBanned(context, candidate)) return forbidden(() => describeBans(context, candidate));
   const limit = exhaustedLimit(context, candidate);
@@ -130,7 +133,7 @@ export function describeTie(
   };
 }
 
-/** The trial is valid and better, so a criterion that outranks scores must have decided. */
+/** Returns why a valid trial with a better score was not chosen. A criterion that outranks scores must have decided. */
 function whyBetterTrialLost(context: ExplainContext, trial: Trial, candidate: Assignment): readonly ExplanationPoint[] {
   const name = context.name(candidate.instance);
   const anchored = trial.arrivals.find(({ replaces }) => context.variable(replaces).anchored);
@@ -190,7 +193,7 @@ function describeBan(context: ExplainContext, subject: Assignment, term: Term): 
   return setters.length === 0 ? point : { ...point, next: { instance, node, points: () => setters } };
 }
 
-/** Why a dependent could not come along: its bans, or the other primaries that it would lose. */
+/** Returns why a dependent could not come along: its bans, or the other primaries that it would lose. */
 function whyCannotFollow(context: ExplainContext, trial: Trial, dependent: Arrival): ExplanationPoint[] {
   const link = dependent.via ? [{ text: describeColocation(context, dependent.via) }] : [];
   if (isBanned(context, dependent)) return [...describeBans(context, dependent), ...link];
@@ -269,7 +272,7 @@ function narrowDependency(
   return { ...relation, dependent, primary };
 }
 
-/** The total limit of a clone that has no room for one more instance. */
+/** Returns the total limit of a clone that has no room for one more instance. */
 function exhaustedLimit(context: ExplainContext, candidate: Assignment): Limit<Source> | undefined {
   return context.relationsOf(candidate.instance).find((relation): relation is Limit<Source> => {
     if (relation.kind !== "limit" || relation.total === undefined || !selects(relation.members, candidate))
@@ -286,7 +289,7 @@ function lowestScoringHolder(context: ExplainContext, { members }: Limit<Source>
   return movable.sort((a, b) => (context.score(a) ?? 0) - (context.score(b) ?? 0))[0]?.instance;
 }
 
-/** Why an instance runs, or is promoted, on no node. The node on which it is active now comes first. */
+/** Returns why an instance runs, or is promoted, on no node. The node on which it is active now comes first. */
 export function whyNowhere(context: ExplainContext, instance: number, promoted: boolean): readonly ExplanationPoint[] {
   const { current, fixed, candidates } = context.variable(instance);
   const nodes = context

@@ -16,7 +16,8 @@ import type { Activity } from "./observation.js";
 const DEFAULT_SENSITIVE_NAMES: readonly string[] = ["user", "password", "passwd"];
 
 /**
- * How to apply the current parameters of a recorded operation. Undefined if they are unchanged or were not recorded.
+ * Returns how to apply the current parameters of a recorded operation. Undefined if they are unchanged or were not
+ * recorded.
  */
 export function detectDrift(
   record: OperationHistory,
@@ -38,12 +39,15 @@ export function detectDrift(
   return restartDigest === computeNamedDigest(parameters, restartNames) ? "reload" : "restart";
 }
 
-/** Status displays do not get the values of secrets, so there a different digest does not prove a change. */
+/**
+ * Returns whether the value of a parameter is masked. Status displays do not get the values of secrets, so there a
+ * different digest does not prove a change.
+ */
 export function hasHiddenValues(parameters: Values): boolean {
   return Object.values(parameters).some((value) => value === SECRET_PLACEHOLDER || value === OBSCURED);
 }
 
-/** The digest of the parameters that are not sensitive. */
+/** Returns the digest of the parameters that are not sensitive. */
 export function publicDigest(parameters: Values, sensitive = DEFAULT_SENSITIVE_NAMES): string {
   return computeDigest(Object.fromEntries(Object.entries(parameters).filter(([name]) => !sensitive.includes(name))));
 }

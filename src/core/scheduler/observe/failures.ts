@@ -28,7 +28,7 @@ export interface CountedFailures {
 
 const FAIL_COUNT = /^fail-count-(([^#]+)(?:#(.+)_(\d+))?)$/;
 
-/** The counters above zero among a node's attributes. */
+/** Returns the counters above zero among a node's attributes. */
 export function readCounters(attributes: Values): readonly FailCounter[] {
   return Object.keys(attributes).flatMap((name) => {
     const [, key, resource, operation = "monitor", interval = 0] = FAIL_COUNT.exec(name) ?? [];
@@ -43,7 +43,7 @@ export function totalCount(counters: readonly FailCounter[]): Score {
   return counters.reduce((sum, { count }) => addScores(sum, count), 0);
 }
 
-/** When (ms) all counters of a resource on a node expire together. Infinity if they never do. */
+/** Returns when (ms) all counters of a resource on a node expire together. Infinity if they never do. */
 export function countExpiry({ resource, counters }: CountedFailures, records: readonly OperationHistory[]): number {
   const failures = records.filter((record) => classifyResult(record) === "failure");
   if (failures.some((record) => blocksUntilCleanup(resource, record))) return Infinity;
@@ -55,7 +55,9 @@ export function countExpiry({ resource, counters }: CountedFailures, records: re
   return expiryAfter(resource, isConflict, latestFailure(counters));
 }
 
-/** When (ms) a failed operation expires: not before the fail count that includes it. Infinity if it never does. */
+/**
+ * Returns when (ms) a failed operation expires: not before the fail count that includes it. Infinity if it never does.
+ */
 export function recordExpiry({ resource, counters }: CountedFailures, record: OperationHistory): number {
   if (blocksUntilCleanup(resource, record)) return Infinity;
   const counted = counters.some(
@@ -65,7 +67,7 @@ export function recordExpiry({ resource, counters }: CountedFailures, record: Op
   return expiryAfter(resource, record.isAddressConflict === true, failedAt);
 }
 
-/** The time of the latest failure in seconds since the epoch; 0 if unknown. */
+/** Returns the time of the latest failure in seconds since the epoch; 0 if unknown. */
 export function latestFailure(counters: readonly FailCounter[]): number {
   return Math.max(0, ...counters.map(({ lastFailure }) => lastFailure));
 }
@@ -78,12 +80,18 @@ function expiryAfter({ failureTimeout }: PrimitiveSettings, isConflict: boolean,
   return failedAtSeconds > 0 ? failedAtSeconds * 1000 + Math.min(failureTimeout || Infinity, limitMs) : Infinity;
 }
 
-/** Quorate rule: an explicit `on-fail=block` asks for an administrator's attention, so it does not time out. */
+/**
+ * Returns whether the operation's failure lasts until a cleanup. Quorate rule: an explicit `on-fail=block` asks for an
+ * administrator's attention, so it does not time out.
+ */
 function blocksUntilCleanup(resource: PrimitiveSettings, { operation, interval }: OperationHistory): boolean {
   return resource.operation(operation, interval).meta["on-fail"] === "block";
 }
 
-/** Pacemaker Explained, "Resource Meta-Attributes": ignored failures do not count towards the threshold. */
+/**
+ * Returns a ban if the fail count has reached `migration-threshold`. Ignored failures do not count (Pacemaker
+ * Explained, "Resource Meta-Attributes").
+ */
 export function thresholdBans({ resource, counters }: CountedFailures, node: NodeIndex): FailureBan[] {
   const needsRecovery = ({ operation, interval }: FailCounter) => {
     const { onFail } = resource.operation(operation, interval);
@@ -94,7 +102,10 @@ export function thresholdBans({ resource, counters }: CountedFailures, node: Nod
   return threshold > 0 && count >= threshold ? [{ kind: "threshold", node, everywhere: false, count, threshold }] : [];
 }
 
-/** The ban that lasts until this failure is cleaned up. A node that cannot stop a resource must not run it again. */
+/**
+ * Returns the ban that lasts until this failure is cleaned up. A node that cannot stop a resource must not run it
+ * again.
+ */
 export function failureBans({ record, recovery }: Failure, node: NodeIndex): FailureBan[] {
   const severity = failureSeverity(record);
   if (severity === "fatal") return [{ kind: "fatal-error", node, everywhere: true, record }];

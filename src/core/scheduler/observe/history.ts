@@ -93,7 +93,7 @@ export function foldHistory(records: readonly OperationHistory[], policy: Histor
   return state;
 }
 
-/** The bookkeeping that does not depend on whether the operation succeeded. */
+/** Updates the parts of the state that do not depend on whether the operation succeeded. */
 function trackOperation(state: LocalState, record: OperationHistory, pending: boolean): void {
   const { operation } = record;
   if (record.interval > 0) {
@@ -111,7 +111,10 @@ function trackOperation(state: LocalState, record: OperationHistory, pending: bo
   if (replacesDefinition(state.definition, record)) state.definition = record;
 }
 
-/** A CIB keeps only the last successful operation, so a probe or a role change may have to stand in for the start. */
+/**
+ * Returns whether `record` replaces `current` as the evidence of the parameters in use. A CIB keeps only the last
+ * successful operation, so a probe or a role change may have to stand in for the start.
+ */
 function replacesDefinition(current: OperationHistory | undefined, record: OperationHistory): boolean {
   if (APPLIES_PARAMETERS.has(record.operation)) return true;
   if (record.operation !== "monitor" && record.operation !== "promote" && record.operation !== "demote") return false;
@@ -148,7 +151,9 @@ function provesRecovery(success: OperationHistory, failure: Failure, last: Opera
   return isProbe(failure.record) || (last !== undefined && last.callId > failure.record.callId);
 }
 
-/** Pacemaker Explained, "Operation Properties" (`on-fail`). */
+/**
+ * Applies a failed operation to the state, according to its `on-fail` (Pacemaker Explained, "Operation Properties").
+ */
 function applyFailure(state: LocalState, record: OperationHistory, { resource }: HistoryPolicy): void {
   const operation = resource.operation(record.operation, record.interval);
   // Quorate rule: fencing cannot repair a definition. Every node would be fenced, and again after its reboot.
@@ -187,7 +192,10 @@ function applyInactive(state: LocalState, failure: Failure): void {
   state.failures = [...state.failures, failure];
 }
 
-/** An expired failure needs no recovery, but the state that it left behind must be checked again. */
+/**
+ * Marks the state as unknown if an expired failure leaves it in doubt. Such a failure needs no recovery, but the state
+ * that it left behind must be checked again.
+ */
 function applyExpiredFailure(state: LocalState, record: OperationHistory): void {
   if (record.interval === 0 && (record.operation !== "stop" || state.role === "Stopped")) state.known = false;
 }

@@ -25,7 +25,7 @@ export interface ReportingNode {
 const NUMBERED_ID = /^(.+):(\d+)$/;
 const NO_COUNTERS: readonly FailCounter[] = [];
 
-/** The configured instances in configuration order, then the orphans, active or not. */
+/** Returns the configured instances in configuration order, then the orphans, active or not. */
 export function reportedInstances(
   input: ScheduleInput,
   settings: Settings,
@@ -37,7 +37,9 @@ export function reportedInstances(
   return registry.all();
 }
 
-/** For these resources, even the time of a probe matters (migration.ts). */
+/**
+ * Returns the resources that have a record of `migrate_to`. For these, even the time of a probe matters (migration.ts).
+ */
 function migratedResources(nodes: readonly ReportingNode[]): ReadonlySet<ResourceId> {
   const isDeparture = ({ operation }: OperationHistory) => operation === "migrate_to";
   const histories = nodes.flatMap(
@@ -102,7 +104,7 @@ class InstanceRegistry {
     return counters;
   }
 
-  /** The configured instance that a node knows by this id. */
+  /** Returns the configured instance that a node knows by this id. */
   private find(id: ResourceId, node: number): ReportedInstance | undefined {
     const exact = this.configured.get(id);
     const numbered = exact ? null : NUMBERED_ID.exec(id);
@@ -113,7 +115,10 @@ class InstanceRegistry {
     return exact?.[0];
   }
 
-  /** A surplus clone instance keeps the settings of its primitive, so that it is stopped with the right parameters. */
+  /**
+   * Returns the orphan instance for a history, and creates it if necessary. A surplus clone instance keeps the settings
+   * of its primitive, so that it is stopped with the right parameters.
+   */
   private orphan({ resource: id, agent }: ResourceHistory): ReportedInstance {
     const existing = this.orphans.get(id);
     if (existing) return existing;
@@ -145,7 +150,10 @@ function newInstance(
   return { kind, resource, historyId, number, node, statuses: [], neverStarted: [] };
 }
 
-/** Nodes are added in order, so only the last status can be this node's. */
+/**
+ * Returns the instance's status on the node that is being added, if any. Nodes are added in order, so only the last
+ * status can be this node's.
+ */
 function statusOn({ statuses }: ReportedInstance, node: ObservedNode): LocalStatus | undefined {
   const last = statuses[statuses.length - 1];
   return last?.report.node === node ? last : undefined;

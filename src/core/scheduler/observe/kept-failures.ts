@@ -22,15 +22,19 @@ export function keepFailures(
   });
 }
 
-/** Whether Quorate has written the `failure-timeout`. Any other is the administrator's, and applies as in Pacemaker. */
+/**
+ * Returns whether Quorate has written the `failure-timeout`. Any other is the administrator's, and applies as in
+ * Pacemaker.
+ */
 function hasInitialFailureTimeout({ resource }: ReportedInstance): boolean {
   const isInherited = resource.originOf("failure-timeout") === "rsc_defaults";
   return isInherited && resource.meta["failure-timeout"] === INITIAL_FAILURE_TIMEOUT;
 }
 
 /**
- * Quorate rule: a failed start does not expire while the resource works elsewhere, as each retry would be an outage.
- * The rule must not revive a failure that would stop the working instance, or affect the node's other resources.
+ * Returns the instance with its failed starts kept from expiring. Quorate rule: a failed start does not expire while
+ * the resource works elsewhere, as each retry would be an outage. The rule must not revive a failure that would stop
+ * the working instance, or affect the node's other resources.
  */
 function keepStartFailures(instance: ReportedInstance, nowMs: number): ReportedInstance {
   const failedToStart = ({ activity, report }: LocalStatus) =>
@@ -43,7 +47,10 @@ function keepStartFailures(instance: ReportedInstance, nowMs: number): ReportedI
   return { ...instance, statuses };
 }
 
-/** Quorate rule: a ban expires only while the replica has a primary to catch up with (cib/promotion-guard.ts). */
+/**
+ * Returns the instance with the bans of its stopped replicas kept from expiring. Quorate rule: a ban expires only while
+ * the replica has a primary to catch up with (cib/promotion-guard.ts).
+ */
 function keepGuardingBans(instance: ReportedInstance, nowMs: number): ReportedInstance {
   const statuses = instance.statuses.map((each) => {
     if (each.activity) return each;

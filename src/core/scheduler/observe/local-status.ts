@@ -54,7 +54,10 @@ interface Penalties {
   readonly expiresAt: number;
 }
 
-/** `nowMs` is wall-clock time. It decides which failures have expired. */
+/**
+ * Returns the state of an instance on one node, from its history and fail counts. `nowMs` is wall-clock time. It
+ * decides which failures have expired.
+ */
 export function computeLocalStatus(report: InstanceReport, nowMs: number): LocalStatus {
   const { resource, node, nodeSettings, history, counters } = report;
   const isExpired = (record: OperationHistory) =>
@@ -78,7 +81,9 @@ export function computeLocalStatus(report: InstanceReport, nowMs: number): Local
   };
 }
 
-/** Whether a history only says that a probe found the resource stopped. Most histories of a large cluster do. */
+/**
+ * Returns whether a history only says that a probe found the resource stopped. Most histories of a large cluster do.
+ */
 export function isNeverStarted(
   resource: PrimitiveSettings,
   { operations, agent, shutdownLock }: ResourceHistory,
@@ -93,13 +98,15 @@ function isReplaced(resource: PrimitiveSettings, agent: AgentName): boolean {
   return !resource.orphan && !isSameAgent(resource.agent, agent);
 }
 
-/** Whether the operation is known to have run with other parameters than the current ones. */
+/** Returns whether the operation is known to have run with other parameters than the current ones. */
 function isOutdated({ resource, nodeSettings }: InstanceReport, record: OperationHistory | undefined): boolean {
   if (!record || record.operation === "stop" || hasHiddenValues(resource.parametersOn(nodeSettings))) return false;
   return detectDrift(record, resource, nodeSettings) !== undefined;
 }
 
-/** Whether the resource is blocked by parameters that its agent rejects, and has since been changed or deleted. */
+/**
+ * Returns whether the resource is blocked by parameters that its agent rejects, and has since been changed or deleted.
+ */
 export function isRejectionOutdated({ report: { resource, nodeSettings }, state }: LocalStatus): boolean {
   const stop = state.failure?.record;
   if (!stop?.neverStarted || state.pending) return false;
@@ -126,7 +133,10 @@ function buildActivity(report: InstanceReport, state: Readonly<LocalState>, agen
   };
 }
 
-/** Quorate rule: a changed definition may have fixed the cause of a failure, so the resource gets another attempt. */
+/**
+ * Returns the bans that an instance's failures cause on a node, and when its fail counts are reset. Quorate rule: a
+ * changed definition may have fixed the cause of a failure, so the resource gets another attempt.
+ */
 function computePenalties(report: InstanceReport, state: Readonly<LocalState>, nowMs: number): Penalties {
   const { resource, node, history, counters } = report;
   const current = state.failures.filter(({ record }) => !isOutdated(report, record));
@@ -152,7 +162,10 @@ function computePenalties(report: InstanceReport, state: Readonly<LocalState>, n
   };
 }
 
-/** Never after a failed stop, or a failure whose `on-fail` is `block`, `stop`, `standby` or `fence`. */
+/**
+ * Returns the failure that bans the resource from the node, if it may be retried. It may not after a failed stop, or if
+ * `on-fail` is `block`, `stop`, `standby` or `fence`.
+ */
 export function retryableFailure(
   resource: PrimitiveSettings,
   { report: { node, counters }, state, activity, penalties }: LocalStatus,

@@ -12,7 +12,9 @@ import type { NodeReport } from "../node-reports.js";
 import { protectionOf } from "../protection.js";
 import { needsFencing, type PrimitiveSettings, type Settings } from "../resolve/settings.js";
 
-/** Whether the history of a resource on an offline node is disregarded. A start still waits for running leases. */
+/**
+ * Returns whether the history of a resource on an offline node is disregarded. A start still waits for running leases.
+ */
 export function isHistoryObsolete(
   input: ScheduleInput,
   settings: Settings,
@@ -31,8 +33,8 @@ export function isHistoryObsolete(
 }
 
 /**
- * Whether a lost or unseen node counts as cleanly offline: it cannot be fenced, and it has reported the state of every
- * resource that needs fencing. If one of those is active there, observe.ts makes the node unclean after all.
+ * Returns whether a lost or unseen node counts as cleanly offline: it cannot be fenced, and it has reported the state
+ * of every resource that needs fencing. If one of those is active there, observe.ts makes the node unclean after all.
  */
 export function isExemptFromFencing(settings: Settings, state: NodeReport | undefined): boolean {
   if (!settings.runsWithoutDevice) return false;

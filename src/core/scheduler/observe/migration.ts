@@ -24,7 +24,7 @@ type InstanceLocation = Pick<ObservedInstance, "active" | "migration" | "danglin
  */
 type MigrationProgress = "arrived" | "waiting" | "diverged" | "unknown";
 
-/** Where an instance is active once migrations are taken into account. */
+/** Returns where an instance is active once migrations are taken into account. */
 export function locateInstance(
   resource: PrimitiveSettings,
   statuses: readonly LocalStatus[],
@@ -50,7 +50,9 @@ export function locateInstance(
   return result;
 }
 
-/** Whether the instance has arrived on `target`, although the records of one node no longer show the migration. */
+/**
+ * Returns whether the instance has arrived on `target`, although the records of one node no longer show the migration.
+ */
 function isCleaningUp(
   resource: PrimitiveSettings,
   source: LocalStatus,
@@ -100,8 +102,8 @@ function happenedAfter(record: OperationHistory, departure: OperationHistory, gl
 }
 
 /**
- * The source only has to clean up. After a failure that a stop cannot recover from, the resource still counts as active
- * there, but not as a second instance.
+ * Returns the location after a migration has reached its target. The source only has to clean up. After a failure that
+ * a stop cannot recover from, the resource still counts as active there, but not as a second instance.
  */
 function afterArrival(location: InstanceLocation, { activity, report }: LocalStatus): InstanceLocation {
   if (!activity) return location;

@@ -13,7 +13,7 @@ interface Membership {
   readonly unclean?: UncleanCause;
 }
 
-/** A node's state according to its membership and attributes. Resource failures may make it worse. */
+/** Returns a node's state according to its membership and attributes. Resource failures may make it worse. */
 export function observeNode(
   input: ScheduleInput,
   settings: Settings,
@@ -52,7 +52,7 @@ export function observeNode(
   };
 }
 
-/** Whether a special node attribute is true or a nonzero number, such as a timestamp. */
+/** Returns whether a special node attribute is true or a nonzero number, such as a timestamp. */
 export function isAttributeSet(value: string | undefined): boolean {
   return value !== undefined && (parseBoolean(value) ?? Boolean(Number.parseInt(value, 10)));
 }
@@ -83,14 +83,18 @@ function partialMembership(settings: Settings, partial: PartialMembership): Memb
 }
 
 /**
- * Pacemaker Explained, "Cluster Options" (`stonith-enabled`): a node that does not respond counts as running nothing.
+ * Returns a node's presence when `stonith-enabled` is false: a node that does not respond counts as running nothing
+ * (Pacemaker Explained, "Cluster Options").
  */
 function membershipWithoutFencing(report: NodeReport | undefined): Membership {
   if (report?.state === "lost" && report.awaited) return { presence: "awaited" };
   return { presence: (report?.imported?.joined ?? report?.state === "member") ? "online" : "offline" };
 }
 
-/** When (ms) `node-pending-timeout` ends for a member whose daemon has not appeared. Infinity if it does not apply. */
+/**
+ * Returns when (ms) `node-pending-timeout` ends for a member whose daemon has not appeared. Infinity if it does not
+ * apply.
+ */
 export function joinDeadline({ options }: Settings, partial: PartialMembership | undefined): number {
   const timeoutMs = options["node-pending-timeout"];
   return partial?.kind === "joining" && partial.waitingSince && timeoutMs > 0
@@ -99,7 +103,8 @@ export function joinDeadline({ options }: Settings, partial: PartialMembership |
 }
 
 /**
- * Quorate rule: a node that never had quorum has started nothing, and fencing it would keep the cluster from forming.
+ * Returns whether `no-quorum-policy` requires the node to be fenced now. Quorate rule: a node that never had quorum has
+ * started nothing, and fencing it would keep the cluster from forming.
  */
 function fencesOnQuorumLoss(input: ScheduleInput, { options }: Settings, state: NodeReport | undefined): boolean {
   if (input.quorate || !options["stonith-enabled"] || options["maintenance-mode"]) return false;
@@ -111,7 +116,7 @@ function isFencingRequested({ status }: ScheduleInput, name: string): boolean {
   return status.oneShotRequests.some((request) => request.kind === "fence" && request.node === name);
 }
 
-/** Whether this partition may fence a node now (Pacemaker Explained, "Fencing and Quorum"). */
+/** Returns whether this partition may fence a node now (Pacemaker Explained, "Fencing and Quorum"). */
 export function canFence(
   input: ScheduleInput,
   { options, hasFenceDevice }: Settings,

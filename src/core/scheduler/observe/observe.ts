@@ -116,7 +116,10 @@ function decideFencing(
   });
 }
 
-/** The instances of an anonymous clone are identical, so a failure that bans one from every node bans them all. */
+/**
+ * Returns the bans that apply to whole anonymous clones, by primitive. The instances of an anonymous clone are
+ * identical, so a failure that bans one from every node bans them all.
+ */
 function cloneWideBans(instances: readonly ReportedInstance[]): ReadonlyMap<ResourceId, FailureBan> {
   const bans = new Map<ResourceId, FailureBan>();
   for (const { kind, resource, statuses } of instances) {
@@ -219,7 +222,8 @@ function nextTimeout({ input, settings }: ObserveContext, instances: readonly Re
 }
 
 /**
- * Ties resources to a node that was shut down cleanly (Pacemaker Explained, "Cluster Options", `shutdown-lock`).
+ * Returns the lock that ties the instance to a node that was shut down cleanly, if any (Pacemaker Explained, "Cluster
+ * Options", `shutdown-lock`).
  *
  * An active resource is locked while its node shuts down. A stopped one is locked if its history says so.
  */
@@ -232,16 +236,15 @@ function findShutdownLock({ options }: Settings, instance: ReportedInstance): Sh
   return { node: holder.report.node, expiresAt: limitMs > 0 ? lockedSinceSeconds(holder) * 1000 + limitMs : Infinity };
 }
 
-/** Seconds since the epoch; 0 if this node holds no lock. */
+/** Returns when the lock began, in seconds since the epoch, or 0 if this node holds none. */
 function lockedSinceSeconds({ activity, report: { node, nodeSettings, history } }: LocalStatus): number {
   if (!activity) return history?.shutdownLock ?? 0;
   return node.presence === "online" ? Number(nodeSettings.attributes.shutdown) || 0 : 0;
 }
 
 /**
- * Which nodes must be unfenced (Pacemaker Explained, "Unfencing" and "Special node attributes").
- *
- * `instances`: those of the fence devices that provide unfencing.
+ * Returns why the node must be unfenced, or undefined if it need not be (Pacemaker Explained, "Unfencing" and "Special
+ * node attributes"). `instances` are those of the fence devices that provide unfencing.
  */
 function observeUnfencing(node: NodeSettings, instances: readonly ObservedInstance[]): Unfencing | undefined {
   const devices = [...new Set(instances.map(({ resource }) => resource))];

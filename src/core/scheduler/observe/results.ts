@@ -39,7 +39,7 @@ export function classifyResult(record: OperationHistory): ResultClass {
   return rc === record.expectedRc ? "success" : "failure";
 }
 
-/** Whether a failure rules out its node (`hard`), all nodes (`fatal`) or none (`soft`). */
+/** Returns whether a failure rules out its node (`hard`), all nodes (`fatal`) or none (`soft`). */
 export function failureSeverity({ status, rc, interval, notReady }: OperationHistory): "soft" | "hard" | "fatal" {
   // Quorate rule: a missing precondition rules out the node only while it lasts (compile/readiness.ts).
   if (notReady) return "soft";
@@ -63,7 +63,10 @@ export function sortChronologically(records: readonly OperationHistory[]): reado
   return [...records].sort((a, b) => position(a) - position(b) || a.changedAt - b.changedAt || failed(a) - failed(b));
 }
 
-/** A record without a call id belongs just before the first operation that a later transition requested. */
+/**
+ * Returns a sort position for a record without a call id: just before the first operation that a later transition
+ * requested.
+ */
 function estimateCallId(record: OperationHistory, records: readonly OperationHistory[]): number {
   const isLater = (other: OperationHistory) =>
     other.imported?.transitionOwner === record.imported?.transitionOwner

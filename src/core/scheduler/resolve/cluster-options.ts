@@ -7,7 +7,7 @@ import { optionReader } from "./typed-values.js";
 
 const readProperties = optionReader(CLUSTER_PROPERTIES);
 
-/** The cluster options in effect at `now` (milliseconds since the epoch). */
+/** Returns the cluster options in effect at `now` (milliseconds since the epoch). */
 export function clusterOptions({ properties }: Configuration, now: number): ClusterOptions {
   return readProperties(evaluateSets(properties, { now }));
 }

@@ -6,7 +6,10 @@ type ValueType = NonNullable<AttributeCondition["type"]>;
 /** For each operator, the results of `compare` that satisfy it. */
 const ACCEPTED_ORDERINGS = { lt: [-1], lte: [-1, 0], eq: [0], ne: [-1, 1], gte: [0, 1], gt: [1] };
 
-/** Quorate rule: a missing value equals only another missing value, and is neither less nor greater than anything. */
+/**
+ * Returns whether an attribute's value satisfies the condition. Quorate rule: a missing value equals only another
+ * missing value, and is neither less nor greater than anything.
+ */
 export function comparisonHolds(
   { operation, type }: AttributeCondition,
   actual: string | undefined,
@@ -20,7 +23,10 @@ export function comparisonHolds(
   return ACCEPTED_ORDERINGS[operation].includes(compareAs(type ?? defaultType, actual, reference));
 }
 
-/** Quorate rule: strings are compared without regard to case, as existing configurations expect. */
+/**
+ * Returns -1, 0 or 1 as `left` is less than, equal to or greater than `right`. Quorate rule: strings are compared
+ * without regard to case, as existing configurations expect.
+ */
 function compareAs(type: ValueType, left: string, right: string): number {
   if (type === "version") return compareVersions(left, right);
   const [a, b] = type === "string" ? [] : [left, right].map((text) => leadingNumber(type, text));
@@ -31,7 +37,7 @@ function compare<T>(a: T, b: T): number {
   return Number(a > b) - Number(a < b);
 }
 
-/** Ignores a suffix such as a unit. Undefined if there is no number or it does not fit in 64 bits. */
+/** Returns the number before any suffix such as a unit, or undefined if there is none or it does not fit in 64 bits. */
 function leadingNumber(type: "integer" | "number", text: string): bigint | number | undefined {
   if (type === "number") {
     const number = Number.parseFloat(text);

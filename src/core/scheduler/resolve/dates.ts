@@ -19,8 +19,8 @@ import { memoize } from "../../model/records.js";
 const FOREVER = Number.POSITIVE_INFINITY;
 
 /**
- * False if a date or range that the condition needs is missing or invalid.
- * `now` is in milliseconds since the epoch.
+ * Returns whether the condition holds at `now` (milliseconds since the epoch). It does not if a date or range that it
+ * needs is missing or invalid.
  */
 export function dateHolds(condition: DateCondition, now: number): boolean {
   if (condition.operation === "date_spec") return condition.spec !== undefined && matchesSpec(condition.spec, now);
@@ -29,8 +29,8 @@ export function dateHolds(condition: DateCondition, now: number): boolean {
 }
 
 /**
- * A time after `now` before which the condition keeps its value; infinite if it never changes.
- * Times are in milliseconds since the epoch.
+ * Returns a time after `now` before which the condition keeps its value; infinite if it never changes. Times are in
+ * milliseconds since the epoch.
  */
 export function nextDateChange(condition: DateCondition, now: number): number {
   if (condition.operation === "date_spec") return nextSpecChange(condition.spec ?? {}, now);
@@ -38,7 +38,7 @@ export function nextDateChange(condition: DateCondition, now: number): number {
   return from < until ? Math.min(...[from, until].filter((time) => time > now)) : FOREVER;
 }
 
-/** The half-open interval in which a condition holds. An invalid bound is NaN, which fails every comparison. */
+/** Returns the half-open interval in which a condition holds. An invalid bound is NaN, which fails every comparison. */
 export const periodOf = memoize(({ operation, start, end, duration }: DateCondition) => {
   const first = parseTime(start ?? "") ?? Number.NaN;
   const last = parseTime(end ?? "") ?? Number.NaN;
@@ -50,7 +50,7 @@ export const periodOf = memoize(({ operation, start, end, duration }: DateCondit
 
 const CLOCK_UNITS = { hours: HOUR, minutes: MINUTE, seconds: SECOND };
 
-/** Pacemaker Explained, "Date Specifications". */
+/** Returns whether `time` matches every field of `spec` (Pacemaker Explained, "Date Specifications"). */
 function matchesSpec(spec: Values, time: number): boolean {
   return Object.entries(calendarFields(time)).every(([field, value]) => {
     const range = spec[field];
@@ -58,7 +58,7 @@ function matchesSpec(spec: Values, time: number): boolean {
   });
 }
 
-/** A range is `5`, `4-6`, `3-` or `-5`. */
+/** Returns whether the value is in a range such as `5`, `4-6`, `3-` or `-5`. */
 function inRange(value: number, range: string): boolean {
   const [low = "", high = low] = range.split("-").map((bound) => bound.trim());
   return low + high !== "" && value >= Number(low) && (high === "" || value <= Number(high));
@@ -67,7 +67,10 @@ function inRange(value: number, range: string): boolean {
 /** Covers a full cycle of the seconds, minutes and hours. A change that is more days away is found by a later run. */
 const LOOKAHEAD_STEPS = 60;
 
-/** Quorate rule: date specifications take effect on time instead of waiting for `cluster-recheck-interval`. */
+/**
+ * Returns the earliest time after `now` at which `spec` can begin or cease to match. Quorate rule: date specifications
+ * take effect on time instead of waiting for `cluster-recheck-interval`.
+ */
 function nextSpecChange(spec: Values, now: number): number {
   const fields = Object.entries(spec).map(([field, range]) => {
     const step = field === "seconds" || field === "minutes" || field === "hours" ? CLOCK_UNITS[field] : DAY;

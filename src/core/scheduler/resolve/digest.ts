@@ -19,7 +19,7 @@ const ESCAPES: Values = {
   "\r": "&#x0D;",
 };
 
-/** 32 hexadecimal digits. */
+/** Returns the MD5 digest of the parameters, as 32 hexadecimal digits. */
 export function computeDigest(parameters: Values): string {
   const attributes = Object.keys(parameters)
     .sort()
@@ -27,16 +27,16 @@ export function computeDigest(parameters: Values): string {
   return md5(` <parameters${attributes.join("")}/>\n`);
 }
 
-/** The digest of only the named parameters, such as those that cannot be reloaded. */
+/** Returns the digest of only the named parameters, such as those that cannot be reloaded. */
 export function computeNamedDigest(parameters: Values, names: readonly string[]): string {
   return computeDigest(pick(parameters, ...names.filter((name) => Object.hasOwn(parameters, name))));
 }
 
-/** The digests of one parameter record, keyed by the operation options that they also cover. */
+/** Returns the digests of one parameter record, keyed by the operation options that they also cover. */
 const cachedDigests = memoize((_parameters: Values) => new Map<string, string>());
 
 /**
- * The digest to record for an operation on a node. For a recurring operation it also covers the timeout and the
+ * Returns the digest to record for an operation on a node. For a recurring operation it also covers the timeout and the
  * failure tolerances, so that changing them re-arms the operation.
  */
 export function operationDigest(operation: OperationSettings, node: NodeSettings): string {

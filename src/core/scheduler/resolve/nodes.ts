@@ -9,7 +9,10 @@ import { evaluateSets } from "./attribute-sets.js";
 import type { ClusterOptions, NodeSettings } from "./settings.js";
 import { lenientScore, readUtilization } from "./typed-values.js";
 
-/** Quorate rule: a transient value overrides a permanent one of the same name, because it is the more recent. */
+/**
+ * Returns the settings of each node, including its attributes. Quorate rule: a transient value overrides a permanent
+ * one of the same name, because it is the more recent.
+ */
 export function resolveNodes(input: ScheduleInput, options: ClusterOptions): readonly NodeSettings[] {
   const { configuration, now, dc } = input;
   const states = nodeReports(input);
@@ -38,7 +41,7 @@ export function resolveNodes(input: ScheduleInput, options: ClusterOptions): rea
   });
 }
 
-/** Pacemaker Explained, "Node Attribute Expressions". */
+/** Returns the attributes that the cluster defines for a node (Pacemaker Explained, "Node Attribute Expressions"). */
 function builtInAttributes(name: string, id: string, isDc: boolean, cluster?: string, site = cluster): Values {
   return {
     "#uname": name,
@@ -51,8 +54,9 @@ function builtInAttributes(name: string, id: string, isDc: boolean, cluster?: st
 }
 
 /**
- * Pacemaker Explained, "Node Health Strategy". Quorate rule: the scores also count under `custom`. The manual says
- * otherwise, but existing clusters behave this way, and ignoring them would move resources onto unhealthy nodes.
+ * Returns a node's total health score (Pacemaker Explained, "Node Health Strategy"). Quorate rule: the scores also
+ * count under `custom`. The manual says otherwise, but existing clusters behave this way, and ignoring them would move
+ * resources onto unhealthy nodes.
  */
 function healthScore(attributes: Values, options: ClusterOptions): Score {
   const strategy = options["node-health-strategy"];

@@ -38,8 +38,8 @@ const readOperationOptions = optionReader(OPERATION_OPTIONS);
 const STATE_CHANGES = new Set(["start", "stop", "promote", "demote", "migrate_to", "migrate_from", "reload-agent"]);
 
 /**
- * A primitive's operation replaces those of its template that have the same name and role, whatever their intervals
- * (Pacemaker Explained, "Configuring Resources with Templates").
+ * Returns a primitive's own and inherited operations. A primitive's operation replaces those of its template that have
+ * the same name and role, whatever their intervals (Pacemaker Explained, "Configuring Resources with Templates").
  */
 export function withTemplateOperations(own: readonly OperationConfig[], template: readonly OperationConfig[]) {
   if (template.length === 0) return own;
@@ -95,7 +95,10 @@ function buildDefinition(config: OperationConfig, { now, agent, splitOptions }: 
 /** Separates an operation's properties from its agent parameters, which the configuration keeps in one record. */
 export type OptionSplitter = (options: Values) => { readonly properties: Values; readonly parameters: Values };
 
-/** Equal options share one result, so that they are parsed once however many resources repeat them. */
+/**
+ * Returns a function that splits an operation's options into properties and agent parameters. Equal options share one
+ * result, so that they are parsed once however many resources repeat them.
+ */
 export function optionSplitter(): OptionSplitter {
   const results = new Map<string, ReturnType<OptionSplitter>>();
   return (options) => {
@@ -152,14 +155,20 @@ function resolveParameters(
   };
 }
 
-/** Quorate rule: a probe does the same work as the most frequent monitor, so it gets the same timeout by default. */
+/**
+ * Returns the default options of a probe. Quorate rule: a probe does the same work as the most frequent monitor, so it
+ * gets the same timeout by default.
+ */
 function probeDefaults(definitions: readonly OperationDefinition[]): Values {
   const monitors = definitions.filter(({ name, interval }) => name === "monitor" && interval > 0);
   const timeout = monitors.sort((a, b) => a.interval - b.interval)[0]?.meta.timeout;
   return timeout === undefined ? NO_VALUES : { timeout };
 }
 
-/** Quorate rule: `stop` and `standby` are invalid for a stop, because they would only repeat what has just failed. */
+/**
+ * Returns whether the operation may have this `on-fail`. Quorate rule: `stop` and `standby` are invalid for a stop,
+ * because they would only repeat what has just failed.
+ */
 function isValidOnFail(onFail: OnFail, name: string, interval: Millis, role: Role | undefined): boolean {
   if (onFail === "demote") return name === "promote" || (name === "monitor" && interval > 0 && role === "Promoted");
   return (onFail !== "stop" && onFail !== "standby") || name !== "stop";
@@ -175,7 +184,8 @@ function defaultOnFail(name: string, definitions: readonly OperationDefinition[]
 }
 
 /**
- * Quorate rule: if the node cannot be fenced, the resource is stopped instead, or blocked if the stop is what failed.
+ * Returns the `on-fail` policy with `fence` replaced. Quorate rule: if the node cannot be fenced, the resource is
+ * stopped instead, or blocked if the stop is what failed.
  */
 function withoutFencing(policy: OnFail, name: string): OnFail {
   if (policy !== "fence") return policy;

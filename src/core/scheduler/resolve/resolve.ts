@@ -10,7 +10,10 @@ import { hasDateRules, nextRuleChange } from "./rule-changes.js";
 import { needsFencing, primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
 import { refuseRemote, refuseRemoteNodes } from "./unsupported.js";
 
-/** An invalid option counts as its default. Throws `UnsupportedConfigurationError` for remote and guest nodes. */
+/**
+ * Returns the effective settings of the cluster, its nodes and its resources. An invalid option counts as its default.
+ * Throws `UnsupportedConfigurationError` for remote and guest nodes.
+ */
 export function resolve(input: ScheduleInput): Settings {
   const { configuration, now } = input;
   const options = clusterOptions(configuration, now);
@@ -48,7 +51,10 @@ export function resolve(input: ScheduleInput): Settings {
   };
 }
 
-/** A fault or a standby changes none of these, so the runs of a failover reuse the resources and their digests. */
+/**
+ * Returns a cached `resolveResources`. A fault or a standby does not change the cache key, so the runs of a failover
+ * reuse the resources and their digests.
+ */
 const resolveResourcesOnce = memoizeRecent(({ input, isAvailabilityMode }: ClusterScope) => {
   const { configuration, leases, now } = input;
   const { resources, templates, properties, rscDefaults, opDefaults } = configuration;
@@ -57,8 +63,9 @@ const resolveResourcesOnce = memoizeRecent(({ input, isAvailabilityMode }: Clust
 }, resolveResources);
 
 /**
- * Unfencing changes the default of `requires`, and running without a device that of `on-fail`, but only the resolved
- * resources show whether either applies. If so, the resources are resolved a second time.
+ * Returns the settings of all resources, and the scope in which they were resolved. Unfencing changes the default of
+ * `requires`, and running without a device that of `on-fail`, but only the resolved resources show whether either
+ * applies. If so, the resources are resolved a second time.
  */
 function resolveResources(scope: ClusterScope): Pick<Settings, "resources" | "primitives"> & { scope: ClusterScope } {
   const resources = scope.input.configuration.resources.map((resource) => resolveResource(resource, scope));

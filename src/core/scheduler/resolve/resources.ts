@@ -90,13 +90,19 @@ function buildLayer(resource: Resource, { templates, input: { now } }: ClusterSc
   };
 }
 
-/** Old CIBs use the value `#default` for a meta-attribute that is not set. */
+/**
+ * Returns the set without its placeholder values. Old CIBs use the value `#default` for a meta-attribute that is not
+ * set.
+ */
 function withoutPlaceholders(set: AttributeSet): AttributeSet {
   if (!Object.values(set.values).includes("#default")) return set;
   return { ...set, values: Object.fromEntries(Object.entries(set.values).filter(([, value]) => value !== "#default")) };
 }
 
-/** `layers` ends with the resource's own. `clone` is the clone that contains it. */
+/**
+ * Returns the settings that every kind of resource has. `layers` ends with the resource's own. `clone` is the clone
+ * that contains it.
+ */
 function resolveCommon(resource: Resource, layers: readonly OptionLayer[], scope: ClusterScope, clone?: CloneSettings) {
   const { now } = scope.input;
   const agent = resource.kind === "primitive" ? resource.agent : undefined;
@@ -132,7 +138,10 @@ function findOptionOrigin(name: string, layers: readonly OptionLayer[]): string 
   return layer.template && layer.metaWithoutTemplate[name] !== layer.meta[name] ? layer.template.id : layer.id;
 }
 
-/** A deleted address gets no lease by default: it may have been started without one. */
+/**
+ * Returns the settings of a resource that is no longer configured. A deleted address gets no lease by default: it may
+ * have been started without one.
+ */
 export function resolveOrphan(id: string, agent: Primitive["agent"], scope: ClusterScope): PrimitiveSettings {
   const meta = implementsLease(agent) ? optionsOf({ requires: "fencing" }) : [];
   return {
@@ -197,8 +206,9 @@ function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ancestors =
 }
 
 /**
- * Pacemaker Explained, "Resource Meta-Attributes". Quorate rule: a requirement that the cluster cannot meet is replaced
- * with the closest one that it can, and a fence device never waits for the unfencing that it may have to perform.
+ * Returns the `requires` that applies (Pacemaker Explained, "Resource Meta-Attributes"). Quorate rule: a requirement
+ * that the cluster cannot meet is replaced with the closest one that it can, and a fence device never waits for the
+ * unfencing that it may have to perform.
  */
 function effectiveRequires(configured: Requires | undefined, isFenceDevice: boolean, scope: ClusterScope): Requires {
   if (configured === "nothing" || configured === "quorum") return configured;
@@ -232,7 +242,10 @@ function resolveGroup(config: Group, scope: ClusterScope, { layers: outer, clone
   return group;
 }
 
-/** Pacemaker Explained, "Clone Options". Quorate rule: an explicit `clone-max=0` means no instances. */
+/**
+ * Returns the settings of a clone (Pacemaker Explained, "Clone Options"). Quorate rule: an explicit `clone-max=0` means
+ * no instances.
+ */
 function resolveClone(config: Clone, scope: ClusterScope): CloneSettings {
   const layers = [buildLayer(config, scope)];
   const common = resolveCommon(config, layers, scope);

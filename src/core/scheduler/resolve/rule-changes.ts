@@ -14,9 +14,8 @@ import { nextDateChange } from "./dates.js";
 import { leafConditions } from "./rules.js";
 
 /**
- * The first time after `now` at which a date condition can change or a timed constraint expires, or undefined if there
- * is none.
- * Times are in milliseconds since the epoch.
+ * Returns the first time after `now` at which a date condition can change or a timed constraint expires, or undefined
+ * if there is none. Times are in milliseconds since the epoch.
  */
 export function nextRuleChange(configuration: Configuration, now: number): number | undefined {
   const next = [

@@ -26,7 +26,7 @@ export function ruleHolds(rule: Rule, context: RuleContext): boolean {
 }
 
 /**
- * The score that a top-level location rule gives `context.node`, or undefined if the rule does not hold there
+ * Returns the score that a top-level location rule gives `context.node`, or undefined if the rule does not hold there
  * (Pacemaker Explained, "Using Rules to Determine Resource Location").
  *
  * Quorate rule: a matching node that lacks the `score-attribute` is banned, as existing configurations expect.
@@ -37,7 +37,7 @@ export function locationRuleScore(rule: Rule, context: RuleContext): Score | und
   return context.node?.attributeScore(expandCaptures(rule.scoreAttribute, context)) ?? -INFINITY;
 }
 
-/** The conditions of a rule and its nested rules, without the rules themselves. */
+/** Returns the conditions of a rule and its nested rules, without the rules themselves. */
 export function leafConditions(rule: Rule | undefined): readonly Exclude<Condition, Rule>[] {
   return rule?.conditions.flatMap((each) => (each.kind === "rule" ? leafConditions(each) : each)) ?? [];
 }
@@ -62,14 +62,19 @@ function conditionHolds(condition: Condition, context: RuleContext): boolean {
   }
 }
 
-/** Pacemaker Explained, "Node Attribute Expressions": `value-source`. */
+/**
+ * Returns the value to compare with, according to `value-source` (Pacemaker Explained, "Node Attribute Expressions").
+ */
 function referenceValue({ value, valueSource }: AttributeCondition, { resource, node }: RuleContext) {
   if (value === undefined || valueSource === undefined || valueSource === "literal") return value;
   const values: Values | undefined = valueSource === "meta" ? resource?.meta : node && resource?.parametersOn(node);
   return getOwn(values, value);
 }
 
-/** Pacemaker Explained, "Specifying location scores using pattern submatches". */
+/**
+ * Returns `name` with `%0` to `%9` replaced by the captures of the resource pattern (Pacemaker Explained, "Specifying
+ * location scores using pattern submatches").
+ */
 function expandCaptures(name: string, { captures }: RuleContext): string {
   return captures ? name.replace(/%(\d)/g, (_, digit) => captures[Number(digit)] ?? "") : name;
 }

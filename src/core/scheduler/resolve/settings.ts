@@ -43,7 +43,7 @@ export interface Settings {
    * expires.
    */
   readonly nextRuleChange: number | undefined;
-  /** Settings for a resource that has history but is no longer configured. Only defaults apply to it. */
+  /** Returns the settings for a resource that has history but is no longer configured. Only defaults apply to it. */
   orphan(id: ResourceId, agent: AgentName): PrimitiveSettings;
 }
 
@@ -68,7 +68,7 @@ export interface NodeSettings {
   readonly capacity: Utilization;
   /** The location score that `node-health-strategy` gives every resource on this node. */
   readonly health: Score;
-  /** An attribute read as a score, which may be a health color. Undefined if it is not set. */
+  /** Returns an attribute read as a score, which may be a health color. Undefined if it is not set. */
   attributeScore(name: string): Score | undefined;
 }
 
@@ -89,9 +89,12 @@ export interface CommonSettings {
   readonly critical: boolean;
   readonly multipleActive: "stop_start" | "stop_only" | "block" | "stop_unexpected";
   readonly allowUnhealthyNodes: boolean;
-  /** Instance attributes, including inherited ones. Returns one shared object unless a rule depends on the node. */
+  /**
+   * Returns the instance attributes, including inherited ones. All nodes share one object unless a rule depends on the
+   * node.
+   */
   parametersOn(node: NodeSettings): Values;
-  /** The id of the resource or template, or `rsc_defaults`, that sets a meta-attribute. For explanations. */
+  /** Returns the id of the resource or template, or `rsc_defaults`, that sets a meta-attribute. For explanations. */
   originOf(metaAttribute: string): string | undefined;
 }
 
@@ -125,7 +128,7 @@ export interface PrimitiveSettings extends CommonSettings {
   readonly utilization: Utilization;
   /** The enabled recurring operations, one per name and interval. */
   readonly recurring: readonly OperationSettings[];
-  /** Effective options of any operation, configured or not. A probe is `("monitor", 0)`. Cached. */
+  /** Returns the effective options of any operation, configured or not. A probe is `("monitor", 0)`. Cached. */
   operation(name: string, interval: Millis): OperationSettings;
 }
 
@@ -171,19 +174,22 @@ export interface OperationSettings {
   readonly onFail: OnFail;
   /** All effective meta-attributes as text. */
   readonly meta: Values;
-  /** The resource's parameters together with this operation's own, such as `OCF_CHECK_LEVEL`. */
+  /** Returns the resource's parameters together with this operation's own, such as `OCF_CHECK_LEVEL`. */
   parametersOn(node: NodeSettings): Values;
-  /** The same as recorded digests cover them: where both set a parameter, the resource's value counts. */
+  /**
+   * Returns the parameters that recorded digests cover. Where the resource and the operation both set one, the
+   * resource's value counts.
+   */
   digestedParametersOn(node: NodeSettings): Values;
 }
 
-/** The primitives at or below a resource, in start order. */
+/** Returns the primitives at or below a resource, in start order. */
 export function primitivesIn(resource: ResourceSettings): readonly PrimitiveSettings[] {
   if (resource.kind === "clone") return primitivesIn(resource.child);
   return resource.kind === "group" ? resource.members : [resource];
 }
 
-/** Whether the resource may be recovered from a lost node only after that node has been fenced. */
+/** Returns whether the resource may be recovered from a lost node only after that node has been fenced. */
 export function needsFencing({ requires }: PrimitiveSettings): boolean {
   return requires === "fencing" || requires === "unfencing";
 }

@@ -38,13 +38,15 @@ function modernSpelling(spec: OptionSpec, text: string): string {
   return currentValue(spec, text);
 }
 
-/** Like `parseScore`, but ignores whatever follows the digits, as in `2.0`. */
+/** Returns the score in `text`, if any. Unlike `parseScore`, it ignores whatever follows the digits, as in `2.0`. */
 export function lenientScore(text: string): Score | undefined {
   const integer = Number.parseInt(text, 10);
   return Number.isNaN(integer) ? parseScore(text) : clipScore(integer);
 }
 
-/** Pacemaker Explained, "Utilization attributes". A value that is not a number counts as 0. */
+/**
+ * Returns the values as integers (Pacemaker Explained, "Utilization attributes"). One that is not a number counts as 0.
+ */
 export const readUtilization = memoize(
   (values: Values): Utilization => mapValues(values, (text) => Number.parseInt(text, 10) || 0),
 );

@@ -48,7 +48,10 @@ export function resourceAction(model: Model, plan: Plan, call: InstanceCall): Ac
   };
 }
 
-/** An implied step becomes a barrier, so that orderings still pass through it. */
+/**
+ * Returns the action that carries out a step. An implied step becomes a barrier, so that orderings still pass through
+ * it.
+ */
 export function stepAction(
   model: Model,
   plan: Plan,
@@ -77,13 +80,16 @@ export function stepAction(
   return running ? { ...action, agent: running.agent } : action;
 }
 
-/** Pacemaker Explained, "Cluster Options" (`shutdown-lock`). */
+/** Returns the `shutdown-lock` that a stop takes, if any (Pacemaker Explained, "Cluster Options"). */
 function lockTakenBy(model: Model, { instance, node, operation }: LifeCycleStep): Pick<ResourceAction, "shutdownLock"> {
   if (operation !== "stop" || instanceAt(model, instance).lockedTo !== node) return {};
   return { shutdownLock: Number(at(model.settings.nodes, node).attributes.shutdown) };
 }
 
-/** The steps of a migration end with `migrate_from` on the target and `stop` on the source. */
+/**
+ * Returns the source and target of the instance's planned migration. The steps of a migration end with `migrate_from`
+ * on the target and `stop` on the source.
+ */
 function findMigration(model: Model, plan: Plan, instance: number): AgentCall["migration"] {
   const nodes = at(plan.steps, instance)
     .slice(-2)
@@ -91,7 +97,10 @@ function findMigration(model: Model, plan: Plan, instance: number): AgentCall["m
   return { target: at(nodes, 0), source: at(nodes, 1) };
 }
 
-/** A probe expects what the plan assumed, so that any other result aborts the transition. */
+/**
+ * Returns the action for a probe. A probe expects what the plan assumed, so that any other result aborts the
+ * transition.
+ */
 export function probeAction(model: Model, plan: Plan, { instance, node }: Probe): ActionDraft {
   const expectedRc = expectedRcForRole(activityOn(instanceAt(model, instance), node)?.role ?? "Stopped");
   return resourceAction(model, plan, { instance, node, operation: "monitor", expectedRc });
@@ -115,11 +124,12 @@ export function fenceAction(model: Model, fencing: Fencing): ActionDraft<FenceAc
 }
 
 /**
+ * Returns the time to add to the step's timeout. It is 0 for a recovery, and where another node may be waiting for the
+ * stop.
+ *
  * Quorate rule: the stop of a server waits for the connections that its node still drains after an address has moved
  * away (docs/internals/handover.md). The address's `drain_timeout` is the only deadline, so the stop gets that much
  * time in addition to its own timeout.
- *
- * Returns the time to add to the step's timeout. It is 0 for a recovery, and where another node may be waiting for the stop.
  */
 function drainTimeMs(model: Model, step: LifeCycleStep): Millis {
   const instance = instanceAt(model, step.instance);
@@ -138,7 +148,9 @@ function drainTimeMs(model: Model, step: LifeCycleStep): Millis {
   return Math.max(0, ...timeouts);
 }
 
-/** A site must have stopped such a resource before its ticket expires. */
+/**
+ * Returns whether the instance depends on a ticket. A site must have stopped such a resource before its ticket expires.
+ */
 function needsTicket(model: Model, instance: ObservedInstance): boolean {
   return model.input.configuration.constraints.some(
     (each) => each.kind === "ticket" && dependentsOf(model, each).some(({ instances }) => instances.includes(instance)),

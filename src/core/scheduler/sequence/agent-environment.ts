@@ -20,7 +20,7 @@ export interface AgentCall {
   readonly notification?: Values | undefined;
 }
 
-/** The value of `ResourceAction.params`. The executor adds the `OCF_RESKEY_` prefix. */
+/** Returns the value of `ResourceAction.params`. The executor adds the `OCF_RESKEY_` prefix. */
 export function agentEnvironment(call: AgentCall): Values {
   const { primitive, operation, node, expectedRc, instanceNumber, migration, notification } = call;
   const variables: Record<string, string> = Object.assign({}, operation.parametersOn(node), notification);

@@ -25,7 +25,10 @@ export function orderClonePhases(transition: TransitionBuilder): void {
   }
 }
 
-/** Each phase is announced to the instances that are active before it, and confirmed to those that are active after. */
+/**
+ * Adds the notify actions of all clones that ask for them. Each phase is announced to the instances that are active
+ * before it, and confirmed to those that are active after.
+ */
 export function addNotifications(transition: TransitionBuilder): void {
   for (const clone of transition.model.clones) if (clone.notify) notifyClone(transition, clone);
 }
@@ -66,7 +69,10 @@ function recipientsOf(model: Model, instance: number): Recipient[] {
   });
 }
 
-/** A confirmation is sent even if the transition is aborted, because no later transition would send it. */
+/**
+ * Adds one notify action, and returns its vertex. A confirmation is sent even if the transition is aborted, because no
+ * later transition would send it.
+ */
 function notify(
   transition: TransitionBuilder,
   { instance, node }: Recipient,
@@ -79,7 +85,7 @@ function notify(
   return graph.add(type === "post" ? { ...action, urgent: true } : action);
 }
 
-/** The notification variables of each instance whose clone has notifications and changes in this transition. */
+/** Returns the notification variables of each instance whose clone has notifications and changes in this transition. */
 export function variablesByInstance(model: Model, plan: Plan): Map<number, Values> {
   const variables = new Map<number, Values>();
   const allNodes = model.settings.nodes.map(({ name }) => name);
@@ -98,7 +104,10 @@ export function variablesByInstance(model: Model, plan: Plan): Map<number, Value
   return variables;
 }
 
-/** Agents know instances by number, up to `clone-max`. A replica that stops and its replacement share theirs. */
+/**
+ * Returns a clone's instances as notifications describe them. Agents know instances by number, up to `clone-max`. A
+ * replica that stops and its replacement share theirs.
+ */
 function notifiedInstances(model: Model, plan: Plan, { replicas }: CloneScope): NotifiedInstance[] {
   const byLabel = groupBy(
     replicas.flat().filter((index) => plan.numbers[index] !== undefined),

@@ -21,19 +21,22 @@ export class GraphBuilder {
     return this.drafts.push(draft) - 1;
   }
 
-  /** A vertex that does nothing, and is reached when all of `after` are done. */
+  /** Adds and returns a vertex that does nothing, and is reached when all of `after` are done. */
   barrier(task: string, after: Vertices = []): Vertex {
     const vertex = this.add({ kind: "pseudo", task });
     this.inputs[vertex] = [...after];
     return vertex;
   }
 
-  /** Each later vertex waits for all earlier ones. Required orderings must not form a cycle. */
+  /** Makes each later vertex wait for all earlier ones. Required orderings must not form a cycle. */
   require(earlier: Vertices, later: Vertices): void {
     for (const input of this.join(earlier, later)) for (const vertex of later) at(this.inputs, vertex).push(input);
   }
 
-  /** Like `require`, but an ordering is dropped if it would form a cycle with required or earlier preferred ones. */
+  /**
+   * Orders the vertices like `require`, but drops an ordering that would form a cycle with required or earlier
+   * preferred ones.
+   */
   prefer(earlier: Vertices, later: Vertices): void {
     for (const input of this.join(earlier, later))
       for (const vertex of later) if (input !== vertex) this.preferences.push({ earlier: input, later: vertex });
@@ -45,7 +48,7 @@ export class GraphBuilder {
     for (let index = 1; index < nonEmpty.length; index++) this.prefer(at(nonEmpty, index - 1), at(nonEmpty, index));
   }
 
-  /** Vertices of different lists never run at the same time. The lists run in the given order if possible. */
+  /** Keeps vertices of different lists from running at the same time. The lists run in the given order if possible. */
   serialize(lists: readonly Vertices[]): void {
     this.preferChain(lists);
     this.exclusions.push(lists);
@@ -58,12 +61,18 @@ export class GraphBuilder {
     return this.withoutNeedlessBarriers(order);
   }
 
-  /** A barrier keeps the number of edges linear when many vertices wait for many. */
+  /**
+   * Returns the vertices for `later` to wait for: `earlier`, or a barrier after them. A barrier keeps the number of
+   * edges linear when many vertices wait for many.
+   */
   private join(earlier: Vertices, later: Vertices): Vertices {
     return earlier.length > 2 && later.length > 2 ? [this.barrier("barrier", earlier)] : earlier;
   }
 
-  /** Only an edge inside a strongly connected component can close a cycle, so only those need a search. */
+  /**
+   * Adds the preferred orderings that close no cycle. Only an edge inside a strongly connected component can close a
+   * cycle, so only those need a search.
+   */
   private applyPreferences(): void {
     if (this.preferences.length === 0) return;
     const withPreferences = this.inputs.map((inputs) => [...inputs]);
@@ -77,7 +86,7 @@ export class GraphBuilder {
     }
   }
 
-  /** Edges that follow a topological order cannot close a cycle. */
+  /** Adds the edges that `serialize` has asked for. Edges that follow a topological order cannot close a cycle. */
   private applyExclusions(order: Vertices): void {
     if (this.exclusions.length === 0) return;
     const positions = new Map(order.map((vertex, position) => [vertex, position]));
@@ -96,7 +105,10 @@ export class GraphBuilder {
     }
   }
 
-  /** A barrier stays only if it joins several inputs and a real action waits for it. */
+  /**
+   * Returns the graph's actions, numbered consecutively. A barrier stays only if it joins several inputs and a real
+   * action waits for it.
+   */
   private withoutNeedlessBarriers(order: Vertices): Action[] {
     const { drafts, inputs } = this;
     const kept = drafts.map(({ kind }) => kind !== "pseudo");

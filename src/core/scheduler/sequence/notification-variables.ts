@@ -42,7 +42,7 @@ const NOTIFY_LISTS: Readonly<Record<string, NodeSelector>> = {
   slave: unpromoted,
 };
 
-/** The variables that all actions of a clone share within one transition. */
+/** Returns the variables that all actions of a clone share within one transition. */
 export function notificationVariables({ promotable, instances, availableNodes, allNodes }: CloneTransition): Values {
   const sorted = [...instances].sort((a, b) => Number(a.label > b.label) - Number(a.label < b.label));
   const inactive = sorted.filter(({ current }) => current.length === 0);
@@ -59,12 +59,12 @@ export function notificationVariables({ promotable, instances, availableNodes, a
   return variables;
 }
 
-/** The variables of a `notify` action that is sent before or after `operation`. */
+/** Returns the variables of a `notify` action that is sent before or after `operation`. */
 export function notifyVariables(shared: Values, type: "pre" | "post", operation: string): Values {
   return { ...shared, CRM_meta_notify_type: type, CRM_meta_notify_operation: operation };
 }
 
-/** Agents expect an empty list to be a single space. */
+/** Returns the words separated by spaces. Agents expect an empty list to be a single space. */
 function formatList(words: readonly string[]): string {
   return words.join(" ") || " ";
 }

@@ -11,7 +11,10 @@ import type { LifeCycleStep } from "../diff/plan.js";
 import { classifyResult } from "../observe/results.js";
 import type { TransitionBuilder } from "./transition.js";
 
-/** A start waits for the probes on all nodes (Pacemaker Explained, "Monitoring Resources for Failure"). */
+/**
+ * Orders each resource's steps after its own probes. A start waits for the probes on all nodes (Pacemaker Explained,
+ * "Monitoring Resources for Failure").
+ */
 export function orderOwnProbes(transition: TransitionBuilder): void {
   if (transition.plan.probes.length === 0) return;
   for (const replicas of groupBy(transition.model.observation.instances, ({ resource }) => resource).values()) {
@@ -32,8 +35,9 @@ export function orderOwnProbes(transition: TransitionBuilder): void {
 }
 
 /**
- * Quorate rule: a part of a set-up is probed after the deleted resources of the same agent have stopped on that node. A
- * renamed set-up would otherwise find its predecessor's address or unit, and fail when that stops.
+ * Orders the probes of set-ups after the stops of deleted resources. Quorate rule: a part of a set-up is probed after
+ * the deleted resources of the same agent have stopped on that node. A renamed set-up would otherwise find its
+ * predecessor's address or unit, and fail when that stops.
  */
 export function orderProbesAfterPredecessors(transition: TransitionBuilder): void {
   const { model, plan } = transition;
@@ -49,8 +53,9 @@ export function orderProbesAfterPredecessors(transition: TransitionBuilder): voi
 }
 
 /**
- * Quorate rule: a step waits for the probes of all related instances, whose results could make it unnecessary or wrong.
- * Recovery does not wait, because a slow probe would prolong the outage.
+ * Orders steps after the probes of other resources. Quorate rule: a step waits for the probes of all related instances,
+ * whose results could make it unnecessary or wrong. Recovery does not wait, because a slow probe would prolong the
+ * outage.
  */
 export function orderRelatedProbes(transition: TransitionBuilder): void {
   const { model, plan, steps } = transition;
@@ -65,8 +70,8 @@ export function orderRelatedProbes(transition: TransitionBuilder): void {
 }
 
 /**
- * Whether the step recovers a migration whose target has yet to be probed. The source stops in either case, but the
- * probe may show that the migration has succeeded, and that dependents need no restart.
+ * Returns whether the step recovers a migration whose target has yet to be probed. The source stops in either case, but
+ * the probe may show that the migration has succeeded, and that dependents need no restart.
  */
 function mayHaveArrived(model: Model, { instance, cause }: LifeCycleStep): boolean {
   if (cause.kind !== "failure") return false;

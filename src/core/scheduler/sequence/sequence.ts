@@ -42,7 +42,10 @@ export function sequence(model: Model, plan: Plan): TransitionGraph {
   };
 }
 
-/** Quorate rule: the DC is fenced last, because that ends the transition. */
+/**
+ * Orders the fencing actions among themselves, and before the steps that wait for them. Quorate rule: the DC is fenced
+ * last, because that ends the transition.
+ */
 function orderFencing(transition: TransitionBuilder): void {
   const { model, plan, graph, steps } = transition;
   const fencing = plan.fencing.filter(({ action }) => action !== "on");
@@ -60,7 +63,10 @@ function orderFencing(transition: TransitionBuilder): void {
   }
 }
 
-/** Pacemaker Explained, "Unfencing". Instances that used the previous access stop before it is renewed. */
+/**
+ * Orders unfencing before the probes and starts that need it (Pacemaker Explained, "Unfencing"). Instances that used
+ * the previous access stop before it is renewed.
+ */
 function orderUnfencing(transition: TransitionBuilder): void {
   const { model, plan, steps } = transition;
   for (const unfencing of plan.fencing.filter(({ action }) => action === "on")) {
@@ -81,7 +87,10 @@ function orderUnfencing(transition: TransitionBuilder): void {
   }
 }
 
-/** Making room comes before optional orders, because it upholds a mandatory relation. */
+/**
+ * Adds the plan's dependencies to the graph. Making room comes before optional orders, because it upholds a mandatory
+ * relation.
+ */
 function orderDependencies(transition: TransitionBuilder): void {
   const { dependencies } = transition.plan;
   const makingRoom = dependencies.filter(({ origin }) => origin.kind === "occupied");
@@ -92,7 +101,10 @@ function orderDependencies(transition: TransitionBuilder): void {
   }
 }
 
-/** Quorate rule: in a chain of orders such as a group, a stopped member does not lift the order between the others. */
+/**
+ * Carries orders across the instances that stay stopped. Quorate rule: in a chain of orders such as a group, a stopped
+ * member does not lift the order between the others.
+ */
 function orderAcrossStoppedInstances(transition: TransitionBuilder): void {
   const { model, graph, steps } = transition;
   if (steps.every((instanceSteps) => instanceSteps.length === 0)) return;
@@ -119,7 +131,10 @@ function orderAcrossStoppedInstances(transition: TransitionBuilder): void {
   }
 }
 
-/** For other resources, a step of a clone is complete only when its instances have been notified. */
+/**
+ * Orders the dependents of a clone after its notifications. For other resources, a step of a clone is complete only
+ * when its instances have been notified.
+ */
 function orderAfterNotifications(transition: TransitionBuilder): void {
   const { model, plan, graph, notified } = transition;
   if (notified.size === 0) return;
@@ -129,7 +144,10 @@ function orderAfterNotifications(transition: TransitionBuilder): void {
   }
 }
 
-/** A monitor is cancelled before the role changes, and started once the role is reached and announced. */
+/**
+ * Adds the actions that start and cancel monitors. A monitor is cancelled before the role changes, and started once the
+ * role is reached and announced.
+ */
 function addMonitors(transition: TransitionBuilder): void {
   const { model, plan, graph, notified } = transition;
   for (const monitor of plan.monitors) {
@@ -153,8 +171,8 @@ function addMonitors(transition: TransitionBuilder): void {
 }
 
 /**
- * Failures are cleared before anything new is recorded. History is cleared only after the stop, because until then it
- * is the evidence that the resource is active.
+ * Adds the actions that clear failures and history. Failures are cleared before anything new is recorded. History is
+ * cleared only after the stop, because until then it is the evidence that the resource is active.
  */
 function addCleanups(transition: TransitionBuilder): void {
   const { model, plan, graph } = transition;
@@ -172,7 +190,10 @@ function addCleanups(transition: TransitionBuilder): void {
   }
 }
 
-/** A retry clears the history, so that the next scheduler run probes the node and may place the resource there. */
+/**
+ * Adds an action for each retry that is due. A retry clears the history, so that the next scheduler run probes the node
+ * and may place the resource there.
+ */
 function addRetries({ model: { settings, observation }, plan, graph }: TransitionBuilder): void {
   for (const { instance, node, attempt, dueAt } of plan.retries) {
     if (dueAt > settings.now) continue;
@@ -182,7 +203,9 @@ function addRetries({ model: { settings, observation }, plan, graph }: Transitio
   }
 }
 
-/** See `Serialize` in Pacemaker Explained, "Ordering Properties". */
+/**
+ * Keeps the steps of serialized resources from overlapping (`Serialize` in Pacemaker Explained, "Ordering Properties").
+ */
 function orderSerializations(transition: TransitionBuilder): void {
   for (const { members } of transition.model.serializations)
     transition.graph.serialize(members.map((instances) => transition.vertices(transition.executedSteps(instances))));

@@ -36,7 +36,7 @@ export class TransitionBuilder {
     }
   }
 
-  /** Blocked steps have no vertex and are skipped. */
+  /** Returns the vertices of the entries. Blocked steps have no vertex and are skipped. */
   vertices(entries: readonly PlanEntry[]): Vertex[] {
     return entries.map((entry) => this.vertexOf.get(entry)).filter((vertex) => vertex !== undefined);
   }
@@ -45,7 +45,7 @@ export class TransitionBuilder {
     return instances.flatMap((instance) => this.probes.get(instance) ?? []);
   }
 
-  /** The unblocked steps of the instances that an agent executes. */
+  /** Returns the unblocked steps of the instances that an agent executes. */
   executedSteps(instances: readonly number[]): LifeCycleStep[] {
     return instances.flatMap((instance) => this.steps[instance] ?? []).filter(({ implied }) => !implied);
   }

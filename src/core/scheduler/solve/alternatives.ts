@@ -53,7 +53,9 @@ function solveWithAssumption(problem: Problem<unknown>, assumption: Assumption):
   return exhausted.includes(index) ? "unknown" : "impossible";
 }
 
-/** The part of the problem that the assumed variables depend on. All other variables are stopped, unless fixed. */
+/**
+ * Returns the part of the problem that the assumed variables depend on. All other variables are stopped, unless fixed.
+ */
 function upstreamProblem<TSource>(problem: Problem<TSource>, assumption: Assumption): Problem<TSource> {
   const bySubject = new Map<number, Relation<TSource>[]>();
   for (const relation of problem.relations)

@@ -10,9 +10,9 @@ export interface BlockIndex {
   /** In placement order. */
   readonly blocks: readonly Block[];
   blockOf(vertex: Vertex): Block;
-  /** The variables of some blocks, primaries first. */
+  /** Returns the variables of some blocks, primaries first. */
   scopeOf(blocks: Iterable<Block>): Vertex[];
-  /** The sets of blocks that no constraint connects with each other, each in placement order. */
+  /** Returns the sets of blocks that no constraint connects with each other, each in placement order. */
   components(): Block[][];
 }
 
@@ -61,8 +61,9 @@ function membersOf({ kind, subjects, counted }: Constraint): readonly Vertex[] {
 }
 
 /**
- * Pacemaker Explained, "Order of Resource Assignment". Its criteria about scores belong to placement by utilization:
- * with the default strategy, observed outcomes follow priority and configuration order alone.
+ * Returns the vertices in placement order (Pacemaker Explained, "Order of Resource Assignment"). The manual's criteria
+ * about scores belong to placement by utilization: with the default strategy, observed outcomes follow priority and
+ * configuration order alone.
  */
 function byImportance(vertices: readonly Vertex[], byScore: boolean): Vertex[] {
   if (!byScore) return vertices.toSorted((a, b) => b.priority - a.priority);

@@ -74,7 +74,7 @@ export class Bound {
     return this.sum;
   }
 
-  /** The best utility of a variable and its descendants, for each option in its domain. */
+  /** Returns the best utility of a variable and its descendants, for each option in its domain. */
   estimates(vertex: Vertex): readonly bigint[] {
     const subtree = this.subtrees.get(vertex) as Subtree;
     const { link } = subtree;
@@ -83,7 +83,7 @@ export class Bound {
     return this.domains.of(vertex).map((option, position) => at(table, position) + this.domains.reward(link, option));
   }
 
-  /** Whether an option lowers the bound by at least as much as its estimate is below the best one. */
+  /** Returns whether an option lowers the bound by at least as much as its estimate is below the best one. */
   isAdditive(vertex: Vertex): boolean {
     const { parent, term } = this.subtrees.get(vertex) as Subtree;
     return parent ? this.domains.of(parent.vertex).length === 1 : term.limits.length === 0;
@@ -93,7 +93,9 @@ export class Bound {
     return this.subtrees.get(vertex)?.parent !== undefined;
   }
 
-  /** Must be called when the domain or the rewards of a variable change. */
+  /**
+   * Marks the estimates of a variable and its ancestors as stale. Call it when the variable's domain or rewards change.
+   */
   invalidate(vertex: Vertex): void {
     for (let subtree = this.subtrees.get(vertex); subtree && !subtree.stale; subtree = subtree.parent) {
       subtree.stale = true;
@@ -106,7 +108,7 @@ export class Bound {
     return mandatory.find((link) => link.attracts && usable(link)) ?? advisory.find(usable) ?? mandatory.find(usable);
   }
 
-  /** The term of a root with these limits. A term keeps only the limits that all of its roots have. */
+  /** Returns the term of a root with these limits. A term keeps only the limits that all of its roots have. */
   private termFor(limits: readonly Constraint[]): Summand {
     const [limit] = limits;
     const sibling = limit?.subjects.find((vertex) => this.subtrees.has(vertex));
@@ -125,7 +127,7 @@ export class Bound {
     return root.table;
   }
 
-  /** Requires the tables of the children to be up to date. */
+  /** Recomputes and returns the subtree's table of utilities. The tables of its children must be up to date. */
   private compute(subtree: Subtree): readonly bigint[] {
     const { vertex, link, children } = subtree;
     const domain = this.domains.of(vertex);
@@ -159,7 +161,10 @@ export class Bound {
     });
   }
 
-  /** Starts from all undecided roots stopped, and adds the largest gains from starting and from promoting them. */
+  /**
+   * Returns the bound of a term under its limits. It starts from all undecided roots stopped, and adds the largest
+   * gains from starting and from promoting them.
+   */
   private limitedValue(term: Summand): bigint {
     const { roots } = term;
     let value = 0n;
@@ -177,7 +182,7 @@ export class Bound {
     return value + this.sumOfLargest(starts, term, undefined) + this.sumOfLargest(promotions, term, "promoted");
   }
 
-  /** The sum of as many gains as the limits on a role admit. */
+  /** Returns the sum of as many gains as the limits on a role admit. */
   private sumOfLargest(gains: bigint[], { roots, limits }: Summand, role: "promoted" | undefined): bigint {
     let count = gains.length;
     if (count === 0) return 0n;
@@ -187,7 +192,7 @@ export class Bound {
     return gains.reduce((a, b) => a + b, 0n);
   }
 
-  /** How many more variables a limit admits in the classes that the undecided roots can reach. */
+  /** Returns how many more variables a limit admits in the classes that the undecided roots can reach. */
   private remainingSlots(limit: Constraint, roots: readonly Subtree[]): number {
     if (limit.maximum.length === 1) return Math.max(0, this.domains.remaining(limit, 0));
     const byClass: number[] = [];
@@ -203,7 +208,10 @@ export class Bound {
   }
 }
 
-/** The base is the last option of the domain: the only one if the variable is decided, and otherwise STOPPED. */
+/**
+ * Returns a variable's base utility, and what a start and a promotion add to it. The base is the last option of the
+ * domain: the only one if the variable is decided, and otherwise STOPPED.
+ */
 function computeGains(domain: Domain, table: readonly bigint[]): Gains {
   const base = table[table.length - 1] as bigint;
   let unpromoted = base;
@@ -216,7 +224,7 @@ function computeGains(domain: Domain, table: readonly bigint[]): Gains {
   return { base, start: unpromoted - base, promotion: best - unpromoted };
 }
 
-/** The larger of two utilities, where undefined means impossible. */
+/** Returns the larger of two utilities, where undefined means impossible. */
 function maxDefined(a: bigint | undefined, b: bigint | undefined): bigint | undefined {
   return a === undefined || (b !== undefined && b > a) ? b : a;
 }

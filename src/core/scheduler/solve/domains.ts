@@ -40,7 +40,7 @@ export class Domains {
     return this.domains[vertex.index] as Domain;
   }
 
-  /** The option of a decided variable. */
+  /** Returns the option of a decided variable. */
   chosen(vertex: Vertex): DomainOption {
     return this.of(vertex)[0] as DomainOption;
   }
@@ -59,17 +59,17 @@ export class Domains {
     for (const [position, vertex] of vertices.entries()) this.set(vertex, [at(options, position)]);
   }
 
-  /** The count of the class that `node` belongs to. */
+  /** Returns the count of the class that `node` belongs to. */
   count(constraint: Constraint, node: number): number {
     return this.counters[constraint.offset + (constraint.classes[node] as number)] as number;
   }
 
-  /** The remainder of a quota in the class that `node` belongs to. */
+  /** Returns the remainder of a quota in the class that `node` belongs to. */
   remaining(quota: Constraint, node: number): number {
     return (quota.maximum[quota.classes[node] as number] as number) - this.count(quota, node);
   }
 
-  /** Whether a mandatory constraint can still hold if its subject takes this option from its domain. */
+  /** Returns whether a mandatory constraint can still hold if its subject takes this option from its domain. */
   allows(constraint: Constraint, subject: Vertex, option: DomainOption): boolean {
     if (!matches(option, constraint.subjectRole)) return true;
     if (constraint.kind === "need") return this.count(constraint, option.node) >= constraint.minimum;
@@ -78,12 +78,12 @@ export class Domains {
     return uncounted <= this.remaining(constraint, option.node);
   }
 
-  /** The most that an advisory constraint can add to an option of its subject. */
+  /** Returns the most that an advisory constraint can add to an option of its subject. */
   reward(constraint: Constraint, option: DomainOption): bigint {
     return matches(option, constraint.subjectRole) && this.count(constraint, option.node) > 0 ? constraint.reward : 0n;
   }
 
-  /** The most that an option can be worth, including its advisory constraints other than `except`. */
+  /** Returns the most that an option can be worth, including its advisory constraints other than `except`. */
   utility(vertex: Vertex, option: DomainOption, except?: Constraint): bigint {
     let utility = option.utility;
     if (vertex.advisory.length === 0) return utility;
@@ -91,13 +91,13 @@ export class Domains {
     return utility;
   }
 
-  /** The total utility of decided variables. */
+  /** Returns the total utility of decided variables. */
   total(vertices: readonly Vertex[]): bigint {
     this.meter.steps += vertices.length;
     return vertices.reduce((sum, vertex) => sum + this.utility(vertex, this.chosen(vertex)), 0n);
   }
 
-  /** The options of a subject that a constraint allows, or undefined if it allows them all. */
+  /** Returns the options of a subject that a constraint allows, or undefined if it allows them all. */
   revise(constraint: Constraint, subject: Vertex): Domain | undefined {
     const domain = this.of(subject);
     this.meter.steps += domain.length;
@@ -149,7 +149,7 @@ export class Domains {
   }
 }
 
-/** Whether a counter that has just gone up or down to `count` can forbid an option or change a reward. */
+/** Returns whether a counter that has just gone up or down to `count` can forbid an option or change a reward. */
 function crossesThreshold(constraint: Constraint, nodeClass: number, count: number, sign: 1 | -1): boolean {
   switch (constraint.kind) {
     case "need":
@@ -163,7 +163,7 @@ function crossesThreshold(constraint: Constraint, nodeClass: number, count: numb
   }
 }
 
-/** The next lower role on the same node. */
+/** Returns the next lower role on the same node. */
 function stepDown(vertex: Vertex, option: DomainOption): DomainOption {
   if (!option.promoted) return STOPPED;
   return vertex.options.find(({ node, promoted }) => node === option.node && !promoted) ?? STOPPED;

@@ -41,7 +41,7 @@ function rearrangeNeighbors(incumbent: Incumbent, block: Block): void {
   }
 }
 
-/** Where a dependent of a promotable clone is stopped, tries each other promotion with all dependents following. */
+/** Tries each other promotion, with all dependents following, where a dependent of a promotable clone is stopped. */
 function tryPromotions(incumbent: Incumbent, component: readonly Block[], budget: number): void {
   const { possible, placed, meter } = incumbent;
   const deadline = meter.steps + budget;

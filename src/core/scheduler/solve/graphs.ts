@@ -2,8 +2,8 @@
 import { append, at } from "../../model/collections.js";
 
 /**
- * The strongly connected components (Tarjan's algorithm). Each is listed after those that it has an edge to, and
- * otherwise in the order of `vertices`.
+ * Returns the strongly connected components (Tarjan's algorithm). Each is listed after those that it has an edge to,
+ * and otherwise in the order of `vertices`.
  */
 export function strongComponents<T>(vertices: Iterable<T>, successors: (vertex: T) => readonly T[]): T[][] {
   const components: T[][] = [];
@@ -63,7 +63,7 @@ export function connectedComponents<T extends { readonly index: number }>(
   return [...components.values()];
 }
 
-/** `roots` and everything that can be reached from them. */
+/** Returns `roots` and everything that can be reached from them. */
 export function reachable<T>(roots: Iterable<T>, successors: (vertex: T) => Iterable<T>): Set<T> {
   const found = new Set(roots);
   for (const vertex of found) for (const successor of successors(vertex)) found.add(successor);

@@ -37,7 +37,7 @@ export class Incumbent {
     this.placed.enforce(vertices);
   }
 
-  /** Whether a block could not do better even if all other blocks made way for it. */
+  /** Returns whether a block could not do better even if all other blocks made way for it. */
   isIdeal(block: Block): boolean {
     if (block.every((vertex) => this.hasBestOption(vertex)) || this.fillsLimit(block)) return true;
     const ceiling = this.ceilings.get(block) ?? new Bound(this.possible, block).value();
@@ -45,7 +45,7 @@ export class Incumbent {
     return this.placed.total(block) >= ceiling;
   }
 
-  /** Whether a variable is stopped although it might be able to run. */
+  /** Returns whether a variable is stopped although it might be able to run. */
   isUnplaced(vertex: Vertex): boolean {
     return this.placed.chosen(vertex) === STOPPED && this.possible.of(vertex).length > 1;
   }
@@ -94,7 +94,10 @@ export class Incumbent {
     else for (const vertex of scope) if (placed.of(vertex).length > 1) placed.set(vertex, [STOPPED]);
   }
 
-  /** A shortcut for a block that is one clone: `clone-max` instances run, and no stopped one would be worth more. */
+  /**
+   * Returns whether the block is one clone of which `clone-max` instances run, and no stopped one would be worth more.
+   * This is a shortcut for `isIdeal`.
+   */
   private fillsLimit(block: Block): boolean {
     const { placed, possible } = this;
     const limit = at(block, 0).mandatory.find(({ relation }) => relation.kind === "limit");

@@ -15,7 +15,10 @@ import type { Colocation, Placement, Problem, Relation } from "./problem.js";
  */
 const MAX_ROUNDS = 3;
 
-/** The problem with each such primary restricted to the value that `place` gives it without those colocations. */
+/**
+ * Returns the problem with each running primary of a colocation without influence restricted to the value that `place`
+ * gives it without those colocations.
+ */
 export function holdPrimaries<TSource>(
   problem: Problem<TSource>,
   place: (problem: Problem<TSource>) => Placement,
@@ -47,7 +50,7 @@ export function holdPrimaries<TSource>(
   return { ...problem, variables };
 }
 
-/** The dependents of the `roots` colocations, and the variables that are colocated with them in turn. */
+/** Returns the dependents of the `roots` colocations, and the variables that are colocated with them in turn. */
 function transitiveDependents<TSource>(
   roots: readonly Colocation<TSource>[],
   colocations: readonly Colocation<TSource>[],

@@ -75,7 +75,7 @@ export interface Network {
   readonly counterCount: number;
 }
 
-/** Whether an option is active, and in `role` if one is given. */
+/** Returns whether an option is active, and in `role` if one is given. */
 export function matches(option: NodeAndRole, role: Selector["role"]): boolean {
   return option.node >= 0 && (role === undefined || option.promoted === (role === "promoted"));
 }
@@ -147,7 +147,10 @@ class NetworkBuilder {
     if (score < 0) this.add("avoid", relation, this.select(primary, "free"), free, { classes });
   }
 
-  /** Omits limits that cannot be exceeded, which makes the instances of most clones independent of each other. */
+  /**
+   * Adds the constraints of a limit, except those that cannot be exceeded. That makes the instances of most clones
+   * independent of each other.
+   */
   private addLimit(relation: Limit<unknown>): void {
     const { members, total = Infinity, perNode = Infinity } = relation;
     const onNode = this.oneClass.slice();

@@ -7,11 +7,11 @@ import { strongComponents } from "./graphs.js";
 import { type Candidate, MANDATORY_SCORE, type Problem, type Selector, type Variable } from "./problem.js";
 
 export interface Objective {
-  /** The utility of a candidate. That of being stopped is zero. */
+  /** Returns the utility of a candidate. Being stopped has a utility of zero. */
   utility(variable: number, candidate: Candidate): bigint;
   /** The utility of one point of score. */
   readonly point: bigint;
-  /** The priority of a variable, including what it inherits from its dependents. */
+  /** Returns the priority of a variable, including what it inherits from its dependents. */
   priority(variable: number): number;
 }
 
@@ -33,7 +33,7 @@ interface ResourceGoals {
   promoted?: Goal;
 }
 
-/** Whether the instance is active on a node where it may stay. */
+/** Returns whether the instance is active on a node where it may stay. */
 export function isRunning({ current, candidates }: Variable): boolean {
   return current !== undefined && candidates.some(({ node }) => node === current.node);
 }
@@ -69,7 +69,7 @@ export function buildObjective(problem: Problem<unknown>): Objective {
   };
 }
 
-/** The resource of each variable. */
+/** Returns the resource of each variable. */
 function resourcesByVariable(variables: readonly Variable[]): ResourceGoals[] {
   const byKey = new Map<Variable["resource"], ResourceGoals>();
   const goal = (priority: number, needs: Goal[]): Goal => ({
@@ -95,8 +95,8 @@ function resourcesByVariable(variables: readonly Variable[]): ResourceGoals[] {
 }
 
 /**
- * The clones in which one instance may have to stop so that another can start. That is a move, so both instances must
- * have the same weight, or no score could ever cause it.
+ * Returns the clones in which one instance may have to stop so that another can start. That is a move, so both
+ * instances must have the same weight, or no score could ever cause it.
  */
 function interchangeableResources(
   { relations }: Problem<unknown>,
@@ -167,7 +167,7 @@ function assignWeights(goals: readonly Goal[], lowest: bigint, factor: bigint): 
   }
 }
 
-/** An upper bound on the absolute value of the total score. */
+/** Returns an upper bound on the absolute value of the total score. */
 function scoreRange({ variables, relations }: Problem<unknown>): number {
   let range = 0;
   for (const { candidates } of variables) range += candidates.reduce((max, c) => Math.max(max, Math.abs(c.score)), 0);

@@ -71,7 +71,10 @@ function merge(merged: readonly Region[], regions: Map<Block, Region>, queue: Se
   return largest;
 }
 
-/** Searching a large region again for each new obstacle is expensive, so it grows by up to its own size at once. */
+/**
+ * Returns a large region together with its neighbors, or nothing for a small one. Searching a large region again for
+ * each new obstacle is expensive, so it grows by up to its own size at once.
+ */
 function neighborsOf({ blockIndex }: Incumbent, region: readonly Block[]): Block[] {
   if (region.length < LARGE_REGION) return [];
   const found = new Set(region);
@@ -109,7 +112,9 @@ export function findObstacles(incumbent: Incumbent, scope: readonly Vertex[], bu
   return obstacles.size > 0 ? [...obstacles] : undefined;
 }
 
-/** The variables outside `scope` that keep it from taking `options` at their full utility, or that would suffer. */
+/**
+ * Returns the variables outside `scope` that keep it from taking `options` at their full utility, or that would suffer.
+ */
 function conflictsWith(incumbent: Incumbent, scope: readonly Vertex[], options: readonly DomainOption[]): Vertex[] {
   const { placed } = incumbent;
   const inside = new Set(scope);
@@ -140,7 +145,7 @@ function isSatisfied({ placed }: Incumbent, constraint: Constraint, subject: Ver
   return !matches(option, constraint.subjectRole) || placed.count(constraint, option.node) > 0 === constraint.attracts;
 }
 
-/** The variables outside that could satisfy a constraint by entering or leaving a class of nodes. */
+/** Returns the variables outside that could satisfy a constraint by entering or leaving a class of nodes. */
 function findInterferingVariables(
   incumbent: Incumbent,
   constraint: Constraint,

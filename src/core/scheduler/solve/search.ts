@@ -39,7 +39,7 @@ export function search(domains: Domains, request: SearchRequest): SearchResult {
   return new Search(domains, request).run();
 }
 
-/** The variables outside `scope` whose advisory colocations depend on it. */
+/** Returns the variables outside `scope` whose advisory colocations depend on it. */
 export function findAdvisoryDependents(scope: readonly Vertex[]): Vertex[] {
   const observers = new Set<Vertex>();
   for (const vertex of scope) {
@@ -147,7 +147,7 @@ class Search {
     return this.floor === undefined || ceiling > this.floor;
   }
 
-  /** The order of the scope, except that the instances of a clone with the best options come first. */
+  /** Returns the order of the scope, except that the instances of a clone with the best options come first. */
   private branchingOrder(): Vertex[] {
     const resources = new Map<unknown, Vertex[]>();
     for (const vertex of this.request.scope) append(resources, vertex.variable.resource, vertex);
@@ -226,9 +226,8 @@ interface Choice {
 }
 
 /**
- * The choice between nodes that are equally good by the objective (Pacemaker Explained, "Placement Strategy").
- *
- * Negative if `vertex` should rather be on node `a` than on node `b`, given the variables decided so far.
+ * Returns a negative number if `vertex` should rather be on node `a` than on node `b`, given the variables decided so
+ * far. This chooses between nodes that are equally good by the objective (Pacemaker Explained, "Placement Strategy").
  */
 function compareNodes(domains: Domains, vertex: Vertex, a: number, b: number): number {
   const { strategy } = domains.network.problem;
@@ -241,7 +240,10 @@ function compareNodes(domains: Domains, vertex: Vertex, a: number, b: number): n
   );
 }
 
-/** A promotion adds no resource to a node, so load decides it only if others follow it. Otherwise promotions are spread. */
+/**
+ * Returns a negative number if `vertex` should rather be promoted on node `a` than on `b`. A promotion adds no resource
+ * to a node, so load decides it only if others follow it. Otherwise promotions are spread.
+ */
 function comparePromotions(domains: Domains, vertex: Vertex, a: number, b: number): number {
   const isFollowed = vertex.countedBy.some(
     ({ relation, attracts, countedRole }) => relation.kind === "colocation" && attracts && countedRole === "promoted",
@@ -250,7 +252,10 @@ function comparePromotions(domains: Domains, vertex: Vertex, a: number, b: numbe
   return at(domains.promotions, a) - at(domains.promotions, b) || a - b;
 }
 
-/** Quorate rule: spread the instances of a clone, so that losing a node takes out as few of them as possible. */
+/**
+ * Returns a negative number if node `a` has fewer instances of the clone than `b`. Quorate rule: spread the instances
+ * of a clone, so that losing a node takes out as few of them as possible.
+ */
 function compareSiblings(domains: Domains, vertex: Vertex, a: number, b: number): number {
   let difference = 0;
   for (const limit of vertex.mandatory)
@@ -258,7 +263,10 @@ function compareSiblings(domains: Domains, vertex: Vertex, a: number, b: number)
   return difference;
 }
 
-/** Each utilization attribute has one vote (Pacemaker Explained, "How Multiple Capacities Combine"). */
+/**
+ * Returns a negative number if node `a` has more free capacity than `b`. Each utilization attribute has one vote
+ * (Pacemaker Explained, "How Multiple Capacities Combine").
+ */
 function compareFreeCapacity(domains: Domains, a: number, b: number): number {
   return domains.network.capacities.reduce(
     (votes, capacity) => votes + Math.sign(domains.remaining(capacity, b) - domains.remaining(capacity, a)),

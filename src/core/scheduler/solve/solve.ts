@@ -29,7 +29,10 @@ const STEPS_PER_OPTION = 150;
 const HEURISTIC_SHARE = 1 / 4;
 const MAX_RERUNS = 10;
 
-/** Deterministic. Never fails: contradictory relations stop the variables that are subject to them. */
+/**
+ * Returns the best placement found within the budget. It is deterministic, and never fails: contradictory relations
+ * stop the variables that are subject to them.
+ */
 export function solve<TSource>(problem: Problem<TSource>, options: SolveOptions = {}): Solution {
   const meter: StepCounter = { steps: 0 };
   const held = holdPrimaries(problem, (partial) => solveToFixedPoint(partial, options, meter).placement);
@@ -37,8 +40,9 @@ export function solve<TSource>(problem: Problem<TSource>, options: SolveOptions 
 }
 
 /**
- * If the budget ran out, the next run of the scheduler could find a further improvement and move resources a second
- * time. So that run is anticipated, until it changes nothing.
+ * Returns a solution that the next scheduler run should leave as it is. If the budget ran out, the next run of the
+ * scheduler could find a further improvement and move resources a second time. So that run is anticipated, until it
+ * changes nothing.
  */
 function solveToFixedPoint(problem: Problem<unknown>, options: SolveOptions, meter: StepCounter): Solution {
   const first = solveOnce(problem, options, meter);
@@ -100,10 +104,11 @@ function solveComponent(incumbent: Incumbent, component: readonly Block[], optio
 }
 
 /**
- * The exception to infinite stickiness. Quorate rule: resources that must share a node leave it together when one of
- * them cannot run there. Otherwise a group with infinite stickiness would not fail over when its last member fails.
+ * Returns the problem without the anchors that must give way, or undefined if there are none. This is the exception to
+ * infinite stickiness.
  *
- * Returns the problem without the anchors that the exception applies to, or undefined if there are none.
+ * Quorate rule: resources that must share a node leave it together when one of them cannot run there. Otherwise a
+ * group with infinite stickiness would not fail over when its last member fails.
  */
 function releaseAnchors(possible: Domains): Problem<unknown> | undefined {
   const { problem, vertices, constraints } = possible.network;

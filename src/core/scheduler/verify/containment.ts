@@ -9,7 +9,7 @@ import { verify } from "./verify.js";
 /** Removing actions can make others unsafe, such as the start of a colocated resource. This limits the rounds. */
 const MAX_ROUNDS = 10;
 
-/** The part of the graph that is safe to execute in spite of `violations`. */
+/** Returns the part of the graph that is safe to execute in spite of `violations`. */
 export function safeSubgraph(model: Model, graph: TransitionGraph, violations: readonly Violation[]): TransitionGraph {
   let remaining = graph;
   let remainingViolations = violations;
@@ -25,8 +25,8 @@ export function safeSubgraph(model: Model, graph: TransitionGraph, violations: r
 }
 
 /**
- * The unsafe actions, the actions that wait for them, and the other operations of the same top-level resources. Stops
- * that only prepare for one of these are included, because they would take a service down for nothing.
+ * Returns the unsafe actions, the actions that wait for them, and the other operations of the same top-level resources.
+ * Stops that only prepare for one of these are included, because they would take a service down for nothing.
  */
 function affectedActions(model: Model, graph: TransitionGraph, unsafe: readonly Action[]): ReadonlySet<Action> {
   const precedence = new Precedence(graph);
@@ -48,7 +48,7 @@ function affectedActions(model: Model, graph: TransitionGraph, unsafe: readonly 
   return affected;
 }
 
-/** Operations other than probes, by history id. The instances of one top-level resource share one list. */
+/** Returns the operations other than probes, by history id. The instances of one top-level resource share one list. */
 function operationsByResource({ observation }: Model, graph: TransitionGraph): ReadonlyMap<string, Action[]> {
   const lists = new Map<string, Action[]>();
   for (const { historyId, resource } of observation.instances) {

@@ -29,8 +29,8 @@ export function* checkSingleActivity(replay: Replay): Iterable<Violation> {
 }
 
 /**
- * The online nodes whose latest record says that an instance runs, by history id. This reads the input instead of the
- * observation, so that an instance that the observe stage has missed is not started twice.
+ * Returns the online nodes whose latest record says that an instance runs, by history id. This reads the input instead
+ * of the observation, so that an instance that the observe stage has missed is not started twice.
  */
 function recordedAsRunning({ model }: Replay, timelines: readonly Timeline[]): ReadonlyMap<string, readonly number[]> {
   const running = new Map(timelines.map(({ instance }) => [instance.historyId, [] as number[]]));
@@ -43,7 +43,10 @@ function recordedAsRunning({ model }: Replay, timelines: readonly Timeline[]): R
   return running;
 }
 
-/** Only the unambiguous case: the last one-time operation is a successful start or probe, and nothing failed since. */
+/**
+ * Returns whether the records clearly show a running instance: the last one-time operation is a successful start or
+ * probe, and nothing has failed since.
+ */
 function endsRunning(records: readonly OperationHistory[]): boolean {
   const showsRunning = ({ operation, rc, status }: OperationHistory) =>
     (operation === "start" || operation === "monitor") && status === 0 && rc === OcfRc.ok;
@@ -51,7 +54,7 @@ function endsRunning(records: readonly OperationHistory[]): boolean {
   return last >= 0 && records.every((record) => (record.callId >= 0 && record.callId < last) || showsRunning(record));
 }
 
-/** Whether the instance has certainly given up its role on `node` when `action`, a start or promote, begins. */
+/** Returns whether the instance has certainly given up its role on `node` when `action`, a start or promote, begins. */
 function isReleased(replay: Replay, { instance, changes }: Timeline, node: number, action: Action): boolean {
   const { model, precedence, fencing } = replay;
   const demoteSuffices = action.kind === "resource" && action.operation === "promote";
@@ -65,7 +68,10 @@ function isReleased(replay: Replay, { instance, changes }: Timeline, node: numbe
   );
 }
 
-/** Pacemaker Explained, "Clone Options". */
+/**
+ * Yields a violation for each promotion that can exceed `promoted-max` or `promoted-node-max` (Pacemaker Explained,
+ * "Clone Options").
+ */
 export function* checkPromotionLimits(replay: Replay): Iterable<Violation> {
   const { observation } = replay.model;
   const promoting = replay.changing.filter(({ changes }) => changes.some(({ effect }) => effect === "promote"));
@@ -83,7 +89,7 @@ export function* checkPromotionLimits(replay: Replay): Iterable<Violation> {
   }
 }
 
-/** The nodes on which the instance can be promoted by the time that `promotion` completes. */
+/** Returns the nodes on which the instance can be promoted by the time that `promotion` completes. */
 function promotedDuring(replay: Replay, timeline: Timeline, promotion: Action): number[] {
   const stillPromoted = timeline.instance.active.filter(
     ({ node, role, demoteFailed }) =>

@@ -30,7 +30,9 @@ export function* checkFencing(replay: Replay): Iterable<Violation> {
   }
 }
 
-/** Reads the input, because such a node need not be unclean. */
+/**
+ * Returns the offline nodes that are not known to be down. It reads the input, because such a node need not be unclean.
+ */
 function possibleLeaseHolders({ input, observation }: Replay["model"]): ObservedNode[] {
   return observation.nodes.filter((node) => node.presence === "offline" && !isDown(input.status.nodes[node.name]));
 }

@@ -49,7 +49,7 @@ function lifeCycleProblem(
   return unprobedNode === undefined ? undefined : `has no probe on ${nodeName(replay, unprobedNode)}`;
 }
 
-/** A node on which the instance could be running unnoticed. */
+/** Returns a node on which the instance could be running unnoticed. */
 function missingProbe({ model }: Replay, { instance, probes }: Timeline): number | undefined {
   if (!model.settings.options["enable-startup-probes"]) return undefined;
   const probed = new Set(probes.map(({ node }) => node));

@@ -26,7 +26,10 @@ export function* checkOrders(replay: Replay): Iterable<Violation> {
   }
 }
 
-/** A live migration neither starts nor stops the service, so its actions are left out. */
+/**
+ * Returns the actions on one side of an order. A live migration neither starts nor stops the service, so its actions
+ * are left out.
+ */
 function actionsOf(replay: Replay, side: OrderSide): Action[] {
   return timelinesOf(replay, side.instances)
     .filter(({ changes }) => !changes.some(({ action }) => action.operation === "migrate_from"))
@@ -37,7 +40,7 @@ function actionsOf(replay: Replay, side: OrderSide): Action[] {
     .map(({ action }) => action);
 }
 
-/** The name of the first resource, if too few of its instances are in the required role or reach it. */
+/** Returns the name of the first resource, if too few of its instances are in the required role or reach it. */
 function missingPrerequisite(replay: Replay, { first, needed }: MandatoryOrder): string | undefined {
   if (first.action === "stop" || first.action === "demote") return undefined;
   const timelines = timelinesOf(replay, first.instances);
@@ -47,7 +50,10 @@ function missingPrerequisite(replay: Replay, { first, needed }: MandatoryOrder):
   return ready.length < needed ? (timelines[0]?.instance.resource.id ?? "another resource") : undefined;
 }
 
-/** The orders in groups and between two primitives, derived again from the configuration to check the compile stage. */
+/**
+ * Yields the orders in groups and between two primitives, derived again from the configuration to check the compile
+ * stage.
+ */
 function* configuredOrders(model: Model): Iterable<MandatoryOrder> {
   for (const group of model.settings.resources) {
     if (group.kind !== "group" || !group.ordered) continue;

@@ -19,8 +19,9 @@ interface PlacedInstance extends NodeAndRole {
 }
 
 /**
- * No action may create a violation. An existing violation must be repaired, unless an instance that takes part in it is
- * fixed, is in `blocked` or has an operation in flight.
+ * Yields the violations of bans and mandatory relations in the final placement. No action may create a violation. An
+ * existing violation must be repaired, unless an instance that takes part in it is fixed, is in `blocked` or has an
+ * operation in flight.
  */
 export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): Iterable<Violation> {
   const { variables, relations } = replay.model.problem;
@@ -45,7 +46,10 @@ export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): I
   }
 }
 
-/** The solver relies on group members following each other. The verifier checks each of them. */
+/**
+ * Returns the relation, extended to all members of a dependent group. The solver relies on group members following each
+ * other. The verifier checks each of them.
+ */
 function withWholeGroups(relation: Relation<Source>): Relation<Source> {
   return relation.kind === "colocation" && relation.bound ? { ...relation, dependent: relation.bound } : relation;
 }
@@ -79,7 +83,10 @@ function selectInstances(replay: Replay, { variables, role }: Selector): PlacedI
   return placedInstances;
 }
 
-/** The candidates should already reflect target-role and node state. Checking both again tests the compile stage. */
+/**
+ * Returns what forbids the instance's node or role, or undefined if nothing does. The candidates should already reflect
+ * target-role and node state. Checking both again tests the compile stage.
+ */
 function findBan({ model }: Replay, { timeline, node, promoted }: PlacedInstance): string | undefined {
   const { index, resource } = timeline.instance;
   if (resource.targetRole === "Stopped" || (promoted && resource.targetRole === "Unpromoted")) return "its target-role";
@@ -89,7 +96,10 @@ function findBan({ model }: Replay, { timeline, node, promoted }: PlacedInstance
   return candidates.some((value) => value.node === node && (value.promoted || !promoted)) ? undefined : "a ban";
 }
 
-/** Unconditional bans, read from the configuration to check the compile stage. Yields the constraint's id as well. */
+/**
+ * Yields each instance that is placed in spite of an unconditional ban, with the constraint's id. The bans are read
+ * from the configuration to check the compile stage.
+ */
 function* bannedByLocation(replay: Replay): Iterable<readonly [PlacedInstance, string]> {
   for (const ban of replay.model.input.configuration.constraints) {
     if (ban.kind !== "location" || ban.score > -INFINITY || ban.role || ban.until) continue;

@@ -51,8 +51,8 @@ export class Precedence {
   }
 
   /**
-   * One of `candidates` that `then` does not wait for, if any. The search goes backwards, breadth first, and ends when it
-   * has found them all. In a correct graph that usually takes one or two levels.
+   * Returns one of `candidates` that `then` does not wait for, if any. The search goes backwards, breadth first, and
+   * ends when it has found them all. In a correct graph that usually takes one or two levels.
    */
   firstNotPreceding(candidates: readonly Action[], then: Action): Action | undefined {
     if (candidates.length === 0) return undefined;

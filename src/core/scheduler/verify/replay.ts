@@ -85,7 +85,10 @@ export function replayGraph(model: Model, graph: TransitionGraph): Replay {
   return { model, precedence, timelines, changing, fencing, unfencing, undeliverable };
 }
 
-/** Instances of an anonymous clone share their history id, and differ by node. */
+/**
+ * Returns a function that finds an instance's index by history id and node. Instances of an anonymous clone share their
+ * history id, and differ by node.
+ */
 function instanceFinder(instances: readonly ObservedInstance[]): (id: string, node: number) => number | undefined {
   const byId = new Map<string, Map<number | undefined, number>>();
   for (const { historyId, node, index } of instances)
@@ -99,7 +102,7 @@ function applyChange(placements: NodeAndRole[], { node, effect }: RoleChange): N
 }
 
 /**
- * Whether the instance may be recovered from a node without a stop or fencing: its lease has expired, or its
+ * Returns whether the instance may be recovered from a node without a stop or fencing: its lease has expired, or its
  * protection does not ask for fencing (Pacemaker Explained, "Resource Meta-Attributes").
  */
 export function isPresumedStopped(
@@ -114,7 +117,7 @@ export function isPresumedStopped(
   return node.unclean !== undefined && !excludesSecondInstance(protection);
 }
 
-/** The changes that start or promote the instance. */
+/** Returns the changes that start or promote the instance. */
 export function activations({ changes }: Timeline): RoleChange[] {
   return changes.filter(({ effect }) => effect === "start" || effect === "promote");
 }
@@ -140,7 +143,7 @@ export interface Violation {
   readonly action?: Action;
 }
 
-/** `problem` continues a sentence whose subject is the action. */
+/** Returns a violation that blames the action. `problem` continues a sentence whose subject is the action. */
 export function unsafeAction(property: SafetyProperty, action: Action, problem: string): Violation {
   return { property, action, message: `"${describeAction(action)}" ${problem}` };
 }

@@ -15,8 +15,8 @@ import { checkPlacement } from "./placement.js";
 import { replayGraph, type Violation } from "./replay.js";
 
 /**
- * `blocked` lists the instances that are reported as unable to reach their placement. That excuses a missing action,
- * never an unsafe one.
+ * Returns the graph's violations of the safety properties, or none if it is safe. `blocked` lists the instances that
+ * are reported as unable to reach their placement. That excuses a missing action, never an unsafe one.
  */
 export function verify(model: Model, graph: TransitionGraph, blocked: ReadonlySet<number>): readonly Violation[] {
   const replay = replayGraph(model, graph);
