@@ -116,7 +116,7 @@ export function recordAbsences(state: AckState, view: View, peers: readonly Node
 }
 
 /**
- * The absences that a heartbeat must report. The clock of a paused machine shows its lease as running, so no
+ * Returns the absences that a heartbeat must report. The clock of a paused machine shows its lease as running, so no
  * acknowledgement may reach that machine without this evidence.
  */
 export function unconfirmedAbsences(state: AckState, peers: readonly NodeName[]): readonly Absence[] {
@@ -126,34 +126,42 @@ export function unconfirmedAbsences(state: AckState, peers: readonly NodeName[])
   });
 }
 
-/** A peer knows of its absence once it has acknowledged a heartbeat that reported it. */
+/**
+ * Returns whether the peer has an absence that it may not know of yet. A peer knows of its absence once it has
+ * acknowledged a heartbeat that reported it.
+ */
 export function isAbsenceUnconfirmed({ absences, peers }: AckState, node: NodeName): boolean {
   const absence = absences[node];
   return absence !== undefined && (peers[node]?.acknowledgedSentAt ?? Number.NEGATIVE_INFINITY) <= absence.since;
 }
 
 /**
- * Whether the peer may have told the DC of its view when this node's claim ends. A peer that is between views reports
- * what it has acknowledged when it joins the next one.
+ * Returns whether the peer may have told the DC of its view when this node's claim ends. A peer that is between views
+ * reports what it has acknowledged when it joins the next one.
  */
 function isInViewWithoutSelf({ view, attempt }: MembershipState, heartbeat: Heartbeat): boolean {
   if (!heartbeat.inView || sameViewId(heartbeat.view, view?.id)) return false;
   return attempt.kind === "none" || !sameViewId(heartbeat.view, attempt.view.id);
 }
 
-/** The time at which the peer's claim ends. An earlier daemon on this node may have acknowledged one. */
+/** Returns the time at which the peer's claim ends. An earlier daemon on this node may have acknowledged one. */
 export function peerClaimEnd(state: AckState, peer: NodeName, { startedAt, timing }: AckEnvironment): Millis {
   const expiredAt = state.mayHaveForgottenExtension ? forgottenClaimsExpiredAt : leaseExpiredAt;
   const claimEndsAt = state.peers[peer]?.claimEndsAt ?? expiredAt(startedAt, timing.maxMs);
   return Math.max(claimEndsAt, state.firstLeasesEndAt ?? claimEndsAt);
 }
 
-/** Call it when a change of protection takes effect. The peers began their leases earlier, when it was prepared. */
+/**
+ * Returns the state with the latest time at which the peers' first leases end. Call it when a change of protection
+ * takes effect. The peers began their leases earlier, when the change was prepared.
+ */
 export function assumeFirstLeases(state: AckState, timing: Timing, now: Millis): AckState {
   return { ...state, firstLeasesEndAt: leaseExpiredAt(now, timing.maxMs) };
 }
 
-/** The reachable peers whose latest heartbeat, when it arrived, acknowledged one that was more than a token old. */
+/**
+ * Returns the reachable peers whose latest heartbeat, when it arrived, acknowledged one that was more than a token old.
+ */
 export function peersWithLateAcks({ peers }: AckState, membership: MembershipState, now: Millis): readonly NodeName[] {
   return membership.reachable.flatMap(({ node }) => {
     const ageMs = now - (peers[node]?.acknowledgedSentAt ?? now) - silenceMs(membership, node, now);
@@ -172,8 +180,8 @@ export function restartClaims(state: AckState, view: View | undefined, now: Mill
 }
 
 /**
- * The send time of the newest heartbeat that every member has acknowledged in `view`, or -Infinity. Once a member has
- * promised to join another view, its acknowledgements no longer count for this one.
+ * Returns the send time of the newest heartbeat that every member has acknowledged in `view`, or -Infinity. Once a
+ * member has promised to join another view, its acknowledgements no longer count for this one.
  */
 export function acknowledgedByView({ peers }: AckState, view: View, self: NodeName, now: Millis): Millis {
   let sentAt = now;
@@ -187,8 +195,9 @@ export function acknowledgedByView({ peers }: AckState, view: View, self: NodeNa
 }
 
 /**
- * The send time of the newest claim that a quorum has acknowledged, or -Infinity. `witnessSentAt` is that of the newest
- * one that the witness has acknowledged. `isQuorum` decides whether this node has quorum together with these voters.
+ * Returns the send time of the newest claim that a quorum has acknowledged, or -Infinity. `witnessSentAt` is that of
+ * the newest one that the witness has acknowledged. `isQuorum` decides whether this node has quorum together with these
+ * voters.
  */
 export function acknowledgedByQuorum(
   state: AckState,

@@ -7,7 +7,7 @@ import type { Millis } from "../model/duration.js";
 import type { HolderState } from "./state.js";
 import { EXTENDED_LEASE_MS, extendedClaimMs, gatedClaimMs, leaseMs, lifetimeClaimMs } from "./timing.js";
 
-/** The length that this node asks for; 0 without leased resources. */
+/** Returns the length of the claim that this node asks for, or 0 without leased resources. */
 export function askedClaimMs({ claims }: HolderState): Millis {
   return claims.at(-1)?.lengthMs ?? 0;
 }
@@ -26,15 +26,18 @@ function chooseClaimMs({ gate }: HolderState, tokenMs: Millis, isExtended: boole
   return gate.kind === "working" ? gatedClaimMs(tokenMs) : lifetimeClaimMs(leaseMs(tokenMs));
 }
 
-/** The claim for a message sent now: the length that this node asks for, or more if an earlier lease lasts longer. */
+/**
+ * Returns the claim for a message sent now: the length that this node asks for, or more if an earlier lease lasts
+ * longer.
+ */
 export function currentClaimMs(state: HolderState, now: Millis): Millis {
   const inheritedMs = state.mayHaveInherited ? lifetimeClaimMs(EXTENDED_LEASE_MS) : 0;
   return Math.ceil(Math.max(askedClaimMs(state), inheritedMs, state.silentAt - now));
 }
 
 /**
- * The time until which an acknowledgement of the message sent at `sentAt` lets this node hold addresses. A shorter
- * claim that was sent since may have replaced that message's at the receiver, so the shortest one counts.
+ * Returns the time until which an acknowledgement of the message sent at `sentAt` lets this node hold addresses. A
+ * shorter claim that was sent since may have replaced that message's at the receiver, so the shortest one counts.
  */
 export function acknowledgedClaimEnd({ claims }: HolderState, sentAt: Millis): Millis {
   const first = claims.findLastIndex(({ since }) => since < sentAt);

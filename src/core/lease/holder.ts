@@ -80,19 +80,22 @@ export interface HolderEnvironment {
   readonly isQuorate: boolean;
   /** The DC is waiting for the leases of absent nodes to expire. */
   readonly awaitsOtherLeases: boolean;
-  /** A member is about to restart its daemon, which may leave the others without quorum until it is back. */
+  /**
+   * Returns whether a member is about to restart its daemon, which may leave the others without quorum until it is
+   * back.
+   */
   mayExtendClaim(): boolean;
-  /** The send time of the newest message that a quorum of votes has acknowledged, in whatever views. */
+  /** Returns the send time of the newest message that a quorum of votes has acknowledged, in whatever views. */
   acknowledgedByQuorum(): Millis;
-  /** The send time of the newest heartbeat that every member has acknowledged in the active view. */
+  /** Returns the send time of the newest heartbeat that every member has acknowledged in the active view. */
   acknowledgedByView(): Millis;
-  /** The time until which the active view is certain to have quorum. */
+  /** Returns the time until which the active view is certain to have quorum. */
   quorateUntil(): Millis;
-  /** The resource may be active on this node. */
+  /** Returns whether the resource may be active on this node. */
   isActive(resource: ResourceId): boolean;
-  /** An agent is adding the address. */
+  /** Returns whether an agent is adding the address. */
   isBeingAdded(resource: ResourceId): boolean;
-  /** An operation on this node has stopped the resource, or has found it inactive. */
+  /** Returns whether an operation on this node has stopped the resource, or has found it inactive. */
   wasFoundInactive(resource: ResourceId): boolean;
   mayBeActiveElsewhere(resource: ResourceId): boolean;
 }
@@ -133,7 +136,7 @@ export function stepHolder(state: HolderState, input: HolderInput, env: HolderEn
   }
 }
 
-/** The time at which the next lease ends unless it is renewed; Infinity if none is running. */
+/** Returns the time at which the next lease ends unless it is renewed; Infinity if none is running. */
 export function holderDeadline(state: HolderState, now: Millis): Millis {
   return Math.min(...heldLeases(state).flatMap(([, { endsAt }]) => (endsAt > now ? endsAt : [])));
 }
@@ -174,13 +177,19 @@ function updateGateAndClaim(before: HolderState, env: HolderEnvironment): Holder
   return switchesGate ? result(state, { kind: "use-lease-gate", enabled }) : result(state);
 }
 
-/** An address keeps the lease that the previous daemon gave it, until this one renews it or finds it inactive. */
+/**
+ * Returns whether the address may still have a lease from the previous daemon. It keeps that lease until this daemon
+ * renews it or finds the address inactive.
+ */
 function mayBeInherited(state: HolderState, resource: ResourceId, env: HolderEnvironment): boolean {
   if (env.now > env.startedAt + EXTENDED_LEASE_MS || isLease(addressState(state, resource))) return false;
   return env.isActive(resource) || !env.wasFoundInactive(resource);
 }
 
-/** Without the gate, the addresses answer until their lifetimes end. */
+/**
+ * Records that the gate works, or that it has failed with `problem`. Without the gate, the addresses answer until their
+ * lifetimes end.
+ */
 function handleGateReport(state: HolderState, problem: string | undefined): HolderStep {
   const { gate, silentAt } = state;
   if (gate.kind === "off" || (gate.kind !== "starting" && gateProblem(state) === problem)) return result(state);
@@ -195,17 +204,20 @@ function handleGateReport(state: HolderState, problem: string | undefined): Hold
   );
 }
 
-/** A quorum can prolong a running lease, but not resume one: after a gap, the address may run elsewhere. */
+/**
+ * Returns the end of the newest claim that a quorum has acknowledged. A quorum can prolong a running lease, but not
+ * resume one: after a gap, the address may run elsewhere.
+ */
 function quorumClaimEnd(state: HolderState, env: HolderEnvironment): Millis {
   return acknowledgedClaimEnd(state, env.acknowledgedByQuorum());
 }
 
-/** Until this time, no later view has taken over an address. */
+/** Returns the time until which no later view can have taken over an address. */
 function viewClaimEnd(state: HolderState, env: HolderEnvironment): Millis {
   return Math.min(acknowledgedClaimEnd(state, env.acknowledgedByView()), env.quorateUntil());
 }
 
-/** Whether a claim that ends at `claimEnd` is long enough for a renewal. */
+/** Returns whether a claim that ends at `claimEnd` is long enough for a renewal. */
 function isUsable({ gate }: HolderState, claimEnd: Millis, env: HolderEnvironment): boolean {
   const { isFenced, view, missedEpoch, now } = env;
   if (isFenced || (view && view.epoch < missedEpoch)) return false;
@@ -280,7 +292,10 @@ function isRenewalDue(state: HolderState, lease: Lease, { now, timing }: HolderE
   return state.gate.kind !== "working" || lease.endsAt - now <= reserveMs;
 }
 
-/** Behind a working gate the address can wait for the members of the same view to acknowledge a claim again. */
+/**
+ * Resumes a lapsed lease, lets it wait, or expires it. Behind a working gate the address can wait for the members of
+ * the same view to acknowledge a claim again.
+ */
 function handleLapse(state: HolderState, resource: ResourceId, lease: Lease, env: HolderEnvironment): HolderStep {
   const isAlive = env.isBeingAdded(resource) || (lifetimeEnd(lease) ?? lease.endsAt + INITIAL_LIFETIME_MS) > env.now;
   const mayWait = state.gate.kind === "working" || lease.kind === "starting";
@@ -318,7 +333,7 @@ function renew(
   return result(withLease(state, resource, renewed, gateUntil, env), effect);
 }
 
-/** The lifetime to set, in seconds. Undefined if the current one will do. */
+/** Returns the lifetime to set, in seconds. Undefined if the current one will do. */
 function chooseLifetime({ gate }: HolderState, lease: Lease, claimEnd: Millis, now: Millis): number | undefined {
   if (gate.kind !== "working") return lifetimeWithinClaim(claimEnd, now);
   const seconds = lifetimeBehindGate(claimEnd - GATE_MARGIN_MS, now);
@@ -328,7 +343,10 @@ function chooseLifetime({ gate }: HolderState, lease: Lease, claimEnd: Millis, n
   return isFitting ? undefined : seconds;
 }
 
-/** An address that is gone must not be restored without a running lease. With one, its agent sets the lifetime. */
+/**
+ * Handles the disappearance of a leased address. Without a running lease the address expires, because it must not be
+ * restored. With one, the agent that restores it sets the lifetime.
+ */
 function handleRemoval(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
   const address = addressState(state, resource);
   if (!state.leased.includes(resource) || address?.kind === "expired") return result(state);
@@ -337,7 +355,10 @@ function handleRemoval(state: HolderState, resource: ResourceId, env: HolderEnvi
   return result(withAddress(state, resource, { ...address, lifetimeEndsAt: undefined }));
 }
 
-/** The gate stays closed for the rest of the lifetime, in case the removal of the address is delayed. */
+/**
+ * Ends the lease and removes the address. The gate stays closed for the rest of the lifetime, in case the removal of
+ * the address is delayed.
+ */
 function expire(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
   const removedAt = lifetimeClaimMs(lifetimeEnd(addressState(state, resource)) ?? env.now + INITIAL_LIFETIME_MS);
   const next = withAddress(withoutLease(state, resource, env), resource, { kind: "expired", removedAt });
@@ -365,8 +386,9 @@ function markReleased(state: HolderState, resource: ResourceId, env: HolderEnvir
 }
 
 /**
- * The resource has just been given `requires=lease`. The address cannot wait for an acknowledgement, which may never
- * come, so its first lease has a length that the other nodes assume (`assumeFirstLeases` in acks.ts).
+ * Gives a first lease to a permanent address that has just been given `requires=lease`. The address cannot wait for an
+ * acknowledgement, which may never come, so this lease has a length that the other nodes assume (`assumeFirstLeases` in
+ * acks.ts).
  */
 function limitPermanent(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
   const claimEnd = env.now + lifetimeClaimMs(leaseMs(env.timing.tokenMs));
@@ -376,21 +398,27 @@ function limitPermanent(state: HolderState, resource: ResourceId, env: HolderEnv
 }
 
 /**
- * A probe has found an address that may be permanent, and the DC completes the change once it has that result. Without
- * quorum, the change may be complete already, and the address may have moved.
+ * Gives a first lease to a possibly permanent address that a probe has found, or expires it if it may have moved. The
+ * DC completes the change once it has the probe's result. If this node has no quorum, the change may be complete
+ * already.
  */
 function limitFound(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
   const isSoleHolder = state.shared.includes(resource) || !env.mayBeActiveElsewhere(resource);
   return env.isQuorate && isSoleHolder ? limitPermanent(state, resource, env) : expire(state, resource, env);
 }
 
-/** The resource no longer has `requires=lease`. */
+/**
+ * Drops the lease of a resource that no longer has `requires=lease`, and gives a held address an unlimited lifetime.
+ */
 function makePermanent(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
   const lifetime = isLease(addressState(state, resource)) ? { seconds: Number.POSITIVE_INFINITY } : {};
   return result(withoutLease(state, resource, env), { kind: "lease", resource, ...lifetime });
 }
 
-/** A closed gate would drop the traffic that routers send to a shared address for the rest of its lifetime. */
+/**
+ * Returns the effect that applies a lease on the host. A shared address gets no deadlines, because a closed gate would
+ * drop the traffic that routers send to it for the rest of its lifetime.
+ */
 function hostEffect({ shared }: HolderState, wanted: Omit<LeaseEffect, "kind">): LeaseEffect {
   const { resource, seconds, gateUntil, addUntil } = wanted;
   const deadlines = shared.includes(resource) ? {} : { gateUntil, ...(addUntil === undefined ? {} : { addUntil }) };
@@ -399,7 +427,7 @@ function hostEffect({ shared }: HolderState, wanted: Omit<LeaseEffect, "kind">):
 
 // --- Bookkeeping ---
 
-/** Without `address`, removes the entry. */
+/** Returns the state with the resource's entry set to `address`, or removed if that is undefined. */
 function withAddress(state: HolderState, resource: ResourceId, address?: AddressState): HolderState {
   if (address) return { ...state, addresses: withEntry(state.addresses, resource, address) };
   return { ...state, addresses: withoutKey(state.addresses, resource) };
@@ -427,7 +455,7 @@ function withoutLease(before: HolderState, resource: ResourceId, env: HolderEnvi
   return heldLeases(state).length > 0 ? state : { ...state, silentAt: Math.min(state.silentAt, settledAt(env)) };
 }
 
-/** By this time the host has applied a shortened lease, or has reported that it cannot. */
+/** Returns the time by which the host has applied a shortened lease, or has reported that it cannot. */
 function settledAt({ now, timing }: HolderEnvironment): Millis {
   return now + lifetimeClaimMs(leaseMs(timing.maxMs));
 }

@@ -87,7 +87,7 @@ export function addressState({ addresses }: HolderState, resource: ResourceId): 
   return getOwn(addresses, resource);
 }
 
-/** The running and lapsed leases. */
+/** Returns the running and lapsed leases. */
 export function heldLeases({ addresses }: HolderState): readonly (readonly [ResourceId, Lease])[] {
   return Object.entries(addresses).filter((entry): entry is [ResourceId, Lease] => isLease(entry[1]));
 }
@@ -96,7 +96,7 @@ export function expiredAddresses({ addresses }: HolderState): readonly ResourceI
   return Object.keys(addresses).filter((resource) => addresses[resource]?.kind === "expired");
 }
 
-/** Undefined while the address has the lifetime that its agent gave it. */
+/** Returns when the lifetime of a held address ends, or undefined while it has the lifetime that its agent gave it. */
 export function lifetimeEnd(address: AddressState | undefined): Millis | undefined {
   return address?.kind === "held" ? address.lifetimeEndsAt : undefined;
 }
@@ -105,7 +105,7 @@ export function gateProblem({ gate }: HolderState): string | undefined {
   return gate.kind === "failed" ? gate.problem : undefined;
 }
 
-/** Whether the same addresses answer in both states, and nothing but the length of their leases differs. */
+/** Returns whether the same addresses answer in both states, and nothing but the length of their leases differs. */
 export function onlyRenewed(before: HolderState, after: HolderState, now: Millis): boolean {
   if (before === after) return true;
   const isRunning = (address: AddressState | undefined) => address?.kind === "held" && address.endsAt > now;

@@ -32,13 +32,19 @@ export function mergeClaimEnds(before: ClaimEnds, reports: readonly LastSeen[], 
   return ends;
 }
 
-/** The nodes that may hold a lease that the DC cannot end: they are outside the view or leaving it, and not known to be down. */
+/**
+ * Returns the nodes that may hold a lease that the DC cannot end: they are outside the view or leaving it, and not
+ * known to be down.
+ */
 export function absentNodes({ nodes }: ClusterStatus, view: View): readonly NodeName[] {
   const isAbsent = (node: NodeName) => !memberNames(view).includes(node) || nodes[node]?.state === "left";
   return sortedKeys(nodes).filter((node) => isAbsent(node) && !isDown(nodes[node]));
 }
 
-/** The status to publish for leases that expire at the monotonic time `expiresAt`. `published` itself if that holds. */
+/**
+ * Returns the status to publish for leases that expire at the monotonic time `expiresAt`. This is `published` itself if
+ * that is still accurate.
+ */
 export function leaseStatus(
   published: LeaseStatus | undefined,
   expiresAt: Millis,

@@ -24,8 +24,8 @@ export const GATE_MARGIN_MS: Millis = 10;
 const MIN_SHORTENED_GATE_MS: Millis = 600;
 
 /**
- * The claim of a node with a working gate. With the allowance for drift it lasts one token, so the others need not wait
- * for it once they have noticed the loss of the node. A short token leaves no room for that.
+ * Returns the claim of a node with a working gate. With the allowance for drift it lasts one token, so the others need
+ * not wait for it once they have noticed the loss of the node. A short token leaves no room for that.
  */
 export function gatedClaimMs(tokenMs: Millis): Millis {
   return Math.max(Math.floor(tokenMs / CLOCK_DRIFT_FACTOR), Math.min(tokenMs, MIN_SHORTENED_GATE_MS)) + GATE_MARGIN_MS;
@@ -35,8 +35,8 @@ export function gatedClaimMs(tokenMs: Millis): Millis {
 const ACK_AGE_MS: Millis = 200;
 
 /**
- * The length of a lease without a gate. It must leave the kernel's shortest lifetime after the margin and the age of
- * the acknowledgement, or it could never be renewed. Nodes that send no claim use this length.
+ * Returns the length of a lease without a gate. It must leave the kernel's shortest lifetime after the margin and the
+ * age of the acknowledgement, or it could never be renewed. Nodes that send no claim use this length.
  */
 export function leaseMs(tokenMs: Millis): Millis {
   return Math.max(SECOND + MARGIN_MS + ACK_AGE_MS, SECOND + tokenMs, 2 * tokenMs);
@@ -45,25 +45,28 @@ export function leaseMs(tokenMs: Millis): Millis {
 /** A constant, because a restarted daemon must know it. */
 export const EXTENDED_LEASE_MS: Millis = 20_000;
 
-/** The claim that allows a lease of `lengthMs` to be enforced by the address lifetime alone. */
+/** Returns the claim that allows a lease of `lengthMs` to be enforced by the address lifetime alone. */
 export function lifetimeClaimMs(lengthMs: Millis): Millis {
   return lengthMs + SECOND + MARGIN_MS;
 }
 
-/** The claim during an announced restart. */
+/** Returns the claim during an announced restart. */
 export function extendedClaimMs(tokenMs: Millis): Millis {
   return lifetimeClaimMs(Math.max(EXTENDED_LEASE_MS, leaseMs(tokenMs)));
 }
 
 /**
- * The time from setting a lifetime of `lifetimeMs` until the address is certainly gone. Linux checks lifetimes at most
- * once a second, and a change of any address restarts that second. A long timer also fires up to an eighth late.
+ * Returns the time from setting a lifetime of `lifetimeMs` until the address is certainly gone. Linux checks lifetimes
+ * at most once a second, and a change of any address restarts that second. A long timer also fires up to an eighth
+ * late.
  */
 export function removedAfterMs(lifetimeMs: Millis): Millis {
   return Math.max(lifetimeMs + SECOND, 1.125 * lifetimeMs + SECOND / 4) + MARGIN_MS;
 }
 
-/** The lifetime, in whole seconds, for an address that must be silent when a claim ends. 0 means do not renew. */
+/**
+ * Returns the lifetime, in whole seconds, for an address that must be silent when a claim ends. 0 means do not renew.
+ */
 export function lifetimeWithinClaim(claimEndsAt: Millis, now: Millis): number {
   let seconds = Math.max(0, Math.floor((claimEndsAt - MARGIN_MS - now) / SECOND));
   while (seconds > 0 && now + MARGIN_MS + removedAfterMs(seconds * SECOND) > claimEndsAt) seconds--;
@@ -71,29 +74,34 @@ export function lifetimeWithinClaim(claimEndsAt: Millis, now: Millis): number {
 }
 
 /**
- * The time until which an agent may add an address, with a lifetime of one second. A gate keeps the address silent
- * after the claim, and guards it for long enough to allow a second more.
+ * Returns the time until which an agent may add an address, with a lifetime of one second. A gate keeps the address
+ * silent after the claim, and guards it for long enough to allow a second more.
  */
 export function addingDeadline(claimEndsAt: Millis, isGated: boolean): Millis {
   return isGated ? claimEndsAt - GATE_MARGIN_MS + SECOND : claimEndsAt - MARGIN_MS - removedAfterMs(SECOND);
 }
 
-/** The lifetime of a gated address, in whole seconds. It outlasts the gate, so that a brief lapse needs no repair. */
+/**
+ * Returns the lifetime of a gated address, in whole seconds. It outlasts the gate, so that a brief lapse needs no
+ * repair.
+ */
 export function lifetimeBehindGate(gateUntil: Millis, now: Millis): number {
   return Math.ceil((gateUntil - now) / SECOND) + 1;
 }
 
-/** The local time by which a claim that arrived at `arrivedAt` has certainly ended. */
+/** Returns the local time by which a claim that arrived at `arrivedAt` has certainly ended. */
 export function claimExpiredAt(arrivedAt: Millis, claimMs: Millis): Millis {
   return arrivedAt + withDrift(claimMs);
 }
 
-/** The local time by which every claim has ended that a process may have acknowledged before it restarted. */
+/** Returns the local time by which every claim has ended that a process may have acknowledged before it restarted. */
 export function forgottenClaimsExpiredAt(startedAt: Millis, tokenMs: Millis): Millis {
   return claimExpiredAt(startedAt, extendedClaimMs(tokenMs));
 }
 
-/** The local time by which a lease without a gate has certainly expired, given when its last heartbeat arrived. */
+/**
+ * Returns the local time by which a lease without a gate has certainly expired, given when its last heartbeat arrived.
+ */
 export function leaseExpiredAt(lastHeartbeatAt: Millis, tokenMs: Millis): Millis {
   return claimExpiredAt(lastHeartbeatAt, lifetimeClaimMs(leaseMs(tokenMs)));
 }
