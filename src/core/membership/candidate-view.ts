@@ -39,7 +39,7 @@ export interface IndirectEvidence {
   readonly proposal?: View;
 }
 
-/** The fully connected set that contains this node, sorted by name. */
+/** Returns the fully connected set that contains this node, sorted by name. */
 export function findCandidateView(
   state: MembershipState,
   reachable: readonly Member[],
@@ -65,7 +65,10 @@ export function findCandidateView(
   return view && view.length >= clique.length ? view : clique;
 }
 
-/** The largest set whose paths to each other are unimpaired. Empty if it is no majority, or if no path is impaired. */
+/**
+ * Returns the largest set whose paths to each other are unimpaired. Empty if it is no majority, or if no path is
+ * impaired.
+ */
 export function findSoundMajority(
   state: MembershipState,
   reachable: readonly Member[],
@@ -88,8 +91,9 @@ export function findSoundMajority(
 }
 
 /**
- * Half of the nodes are a majority together with the witness. Between views, this node parts only with unreliable peers: a
- * single lapse does not justify a split, after which one side is fenced.
+ * Returns this node and its sound peers if they are exactly half of the nodes, and so a majority together with the
+ * witness. Otherwise the result is empty. Between views, this node drops only unreliable peers: a single lapse does not
+ * justify a split, after which one side is fenced.
  */
 function soundWithWitness(state: MembershipState, reachable: readonly Member[]): readonly NodeName[] {
   if (!state.exclusions.countsOnWitness) return EMPTY;
@@ -102,8 +106,9 @@ function soundWithWitness(state: MembershipState, reachable: readonly Member[]):
 }
 
 /**
- * Whether the sound majority, with this node in it, leaves `node` out of its proposals. A view works only once every
- * member has answered, so an unreliable or lagging node is not admitted. A working member is removed only if it is slow.
+ * Returns whether the sound majority, with this node in it, leaves `node` out of its proposals. A view works only once
+ * every member has answered, so an unreliable or lagging node is not admitted. A working member is removed only if it
+ * is slow.
  */
 export function isKeptOut(state: MembershipState, node: NodeName, isWorkingMember: boolean): boolean {
   const { sound, settings, exclusions } = state;
@@ -113,9 +118,9 @@ export function isKeptOut(state: MembershipState, node: NodeName, isWorkingMembe
 }
 
 /**
- * The members of the current view, if they are still fully connected. Such a view is abandoned only for a larger one.
- * In a partially connected network each node has different information and could prefer a different set of the same
- * size, so without this rule the views would take members from each other indefinitely.
+ * Returns the members of the current view, if they are still fully connected. Such a view is abandoned only for a
+ * larger one. In a partially connected network each node has different information and could prefer a different set of
+ * the same size, so without this rule the views would take members from each other indefinitely.
  */
 export function intactView(
   state: MembershipState,
@@ -162,7 +167,7 @@ function rankSet(state: MembershipState, members: readonly Member[]): NodeSet {
   );
 }
 
-/** The set of nodes that each node receives heartbeats from, indexed by rank. */
+/** Returns the set of nodes that each node receives heartbeats from, indexed by rank. */
 function reachabilityByRank(
   state: MembershipState,
   reachable: readonly Member[],
@@ -227,7 +232,7 @@ function sortByNodeId(state: MembershipState, members: readonly Member[]): reado
   return members.map(({ node }) => node).sort((a, b) => rankOf(state, a) - rankOf(state, b));
 }
 
-/** The view that most of `members` were last in; the newer one wins a tie. */
+/** Returns the view that most of `members` were last in; the newer one wins a tie. */
 function mostCommonLastView(state: MembershipState, members: readonly Member[]): ViewId | undefined {
   const views: { readonly id: ViewId; followers: number }[] = [];
   for (const { node } of members) {

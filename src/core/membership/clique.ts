@@ -79,7 +79,7 @@ function linkedWith(candidates: NodeSet, node: number, links: readonly NodeSet[]
   return linked;
 }
 
-/** The node with the most missing links (the highest rank wins a tie), or undefined if `nodes` is a clique. */
+/** Returns the node with the most missing links (the highest rank wins a tie), or undefined if `nodes` is a clique. */
 function mostIsolated(nodes: NodeSet, links: readonly NodeSet[]): number | undefined {
   let mostIsolatedNode: number | undefined;
   let mostMissing = 0;

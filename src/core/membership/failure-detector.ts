@@ -242,7 +242,7 @@ function updateCandidateView(state: MembershipState, now: number): MembershipSta
   });
 }
 
-/** The candidate view without the peers that are known to decline it. */
+/** Returns the candidate view without the peers that are known to decline it. */
 function candidateWithoutDecliners(
   state: MembershipState,
   reachable: readonly Member[],
@@ -263,8 +263,8 @@ function wouldDecline(state: MembershipState, node: NodeName, size: number): boo
 }
 
 /**
- * The peers that are unreachable from here but reachable from other nodes. The reports must be recent, to exclude a
- * peer that has just failed.
+ * Returns the peers that are unreachable from here but reachable from other nodes. The reports must be recent, to
+ * exclude a peer that has just failed.
  */
 function indirectlyReachable(state: MembershipState, now: number): readonly Member[] {
   return unreachablePeers(state, state.reachable).filter(({ node }) => {
@@ -290,7 +290,7 @@ function reachablePeers(state: MembershipState, now: number): readonly Member[] 
   return sameMembers(reachable, state.reachable) ? state.reachable : reachable;
 }
 
-/** The reachable peers whose last heartbeat is less than `maxSilenceMs` old. */
+/** Returns the reachable peers whose last heartbeat is less than `maxSilenceMs` old. */
 export function reachableWithin(state: MembershipState, now: number, maxSilenceMs: number): readonly Member[] {
   return state.reachable.filter(({ node }) => silenceMs(state, node, now) < maxSilenceMs);
 }
@@ -307,7 +307,7 @@ function isAlive(state: MembershipState, node: NodeName, peer: Peer, now: number
   return wasReachable && silentMs < EXTENDED_TIMEOUT_TOKENS * tokenMs && now - lastSeenByOthers(state, node) < tokenMs;
 }
 
-/** The latest time at which another peer, by its own report, received a heartbeat from `node`. */
+/** Returns the latest time at which another peer, by its own report, received a heartbeat from `node`. */
 function lastSeenByOthers(state: MembershipState, node: NodeName): number {
   const rank = state.roster.ranks[node] ?? 0;
   let lastSeenAt = NEVER;
@@ -330,7 +330,7 @@ function unreachablePeers(state: MembershipState, reachable: readonly Member[]):
   });
 }
 
-/** The peers that get extra heartbeats, because their heartbeats are overdue here or ours are overdue there. */
+/** Returns the peers that get extra heartbeats, because their heartbeats are overdue here or ours are overdue there. */
 function urgentPeers(state: MembershipState, reachable: readonly Member[], now: number): readonly NodeName[] {
   const overdueMs = overdueAfterMs(state);
   const { self } = state.settings;
@@ -340,7 +340,7 @@ function urgentPeers(state: MembershipState, reachable: readonly Member[], now: 
   return urgent.length === 0 ? EMPTY : urgent.slice(0, MAX_URGENT_PEERS).map((member) => member.node);
 }
 
-/** The earliest time at which a peer becomes overdue or unreachable if no further heartbeat arrives. */
+/** Returns the earliest time at which a peer becomes overdue or unreachable if no further heartbeat arrives. */
 function nextTimeout(state: MembershipState, reachable: readonly Member[], now: number): number {
   let next = Number.POSITIVE_INFINITY;
   for (const { node } of reachable) next = Math.min(next, peerTimeout(state, node, now));
@@ -356,7 +356,7 @@ function peerTimeout(state: MembershipState, node: NodeName, now: number): numbe
   return Math.min(lastHeartbeatAt + EXTENDED_TIMEOUT_TOKENS * tokenMs, lastSeenByOthers(state, node) + tokenMs);
 }
 
-/** The `overdue` list for this node's heartbeats. */
+/** Returns the `overdue` list for this node's heartbeats. */
 export function overduePeers(state: MembershipState, now: number): readonly OverduePeer[] {
   const overdueMs = overdueAfterMs(state);
   const overdue = state.reachable.filter(({ node }) => silenceMs(state, node, now) >= overdueMs);

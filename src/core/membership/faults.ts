@@ -61,14 +61,17 @@ export function isPeerFault({ kind }: NodeFault): boolean {
   return kind === "connection" || kind === "unresponsive";
 }
 
-/** The faults in `faults` that are not in `others`. */
+/** Returns the faults in `faults` that are not in `others`. */
 export function faultsExcept(faults: readonly NodeFault[], others: readonly NodeFault[]): readonly NodeFault[] {
   return faults.filter(
     (fault) => !others.some(({ kind, subject }) => kind === fault.kind && subject === fault.subject),
   );
 }
 
-/** `diagnosis` is the host's explanation of a connection fault, which only `node` itself has. */
+/**
+ * Returns the message for a fault that `node` reports. `diagnosis` is the host's explanation of a connection fault,
+ * which only `node` itself has.
+ */
 export function describeFault(
   node: NodeName,
   { kind, subject }: NodeFault,
@@ -96,7 +99,10 @@ export function describeFault(
   }
 }
 
-/** A single lossy path does not show which end is at fault. */
+/**
+ * Returns the report of a node's packet loss, with advice on what to check. A single lossy path does not show which end
+ * is at fault.
+ */
 export function packetLossReport({ node, peers, outboundPercent, inboundPercent }: PacketLoss): FaultReport {
   const others = joinPublic(peers, ", ");
   const directions = [
@@ -108,7 +114,10 @@ export function packetLossReport({ node, peers, outboundPercent, inboundPercent 
   return { node, message, publicMessage: message };
 }
 
-/** The status without the successful operations of resources whose lease has expired, so that they show as stopped. */
+/**
+ * Returns the status without the successful operations of resources whose lease has expired, so that they show as
+ * stopped.
+ */
 export function withoutExpiredLeases(
   status: ClusterStatus,
   faults: Readonly<Record<NodeName, readonly NodeFault[]>>,

@@ -77,7 +77,7 @@ export function forgetFlaps(state: MembershipState, node: NodeName): MembershipS
   return updateState(state, { flaps });
 }
 
-/** True if a flap was already counted for the node since the current view was installed. */
+/** Returns true if a flap was already counted for the node since the current view was installed. */
 function hasFlappedSinceInstall({ flaps, installedAt }: MembershipState, node: NodeName): boolean {
   return (flaps[node]?.rejoinedAt ?? NEVER) > installedAt;
 }
@@ -93,7 +93,10 @@ function addFlaps(state: MembershipState, dropped: readonly NodeName[], now: num
   return { ...state.flaps, ...Object.fromEntries(counted) };
 }
 
-/** The nodes that dropped out. If half or more are missing, this node is the one that dropped out, so none count. */
+/**
+ * Returns the nodes that dropped out. If half or more are missing, this node is the one that dropped out, so none
+ * count.
+ */
 function droppedNodes(state: MembershipState, view: View): readonly NodeName[] {
   const members = memberNames(view);
   const previousMembers = memberNames(state.view);
@@ -116,7 +119,10 @@ export function updateProbation(state: MembershipState, now: number): Membership
   return flaps ? updateState(state, { flaps }) : state;
 }
 
-/** The earliest monotonic time at which the node may be admitted; `NEVER` (the distant past) if it is not damped. */
+/**
+ * Returns the earliest monotonic time at which the node may be admitted; `NEVER` (the distant past) if it is not
+ * damped.
+ */
 export function admissionTime(state: MembershipState, node: NodeName): number {
   const flaps = state.flaps[node];
   if (!flaps || (memberNames(state.view).includes(node) && !hasFlappedSinceInstall(state, node))) return NEVER;

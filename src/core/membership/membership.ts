@@ -86,7 +86,10 @@ const ISOLATION_TOKENS = 1;
 /** How long a node without a view waits for the coordinator's proposal before it forms a view of its own. */
 const COORDINATOR_TIMEOUT_TOKENS = 2;
 
-/** `epoch` is the highest epoch that was persisted before this start. Every `now` is monotonic milliseconds. */
+/**
+ * Returns the state of a node that has no view yet. `epoch` is the highest epoch that was persisted before this start.
+ * Every `now` is monotonic milliseconds.
+ */
 export function createMembership(settings: MembershipSettings, epoch: number, now: number): MembershipState {
   const roster = buildRoster(settings);
   return {
@@ -171,7 +174,7 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
   }
 }
 
-/** The monotonic time in milliseconds at which the state machine next needs a `time` input. */
+/** Returns the monotonic time in milliseconds at which the state machine next needs a `time` input. */
 export function membershipDeadline(state: MembershipState): number {
   if (state.left) return Number.POSITIVE_INFINITY;
   let deadline = Math.min(state.nextHeartbeatAt, state.reviewAt, state.nextTimeoutAt);
@@ -214,17 +217,17 @@ export function buildHeartbeat(
   };
 }
 
-/** The view in which this node may act; undefined while it must not. */
+/** Returns the view in which this node may act; undefined while it must not. */
 export function actingView(state: MembershipState): View | undefined {
   return state.acting ? state.view : undefined;
 }
 
-/** True if the only inputs between the two states were heartbeats with unchanged content. */
+/** Returns true if the only inputs between the two states were heartbeats with unchanged content. */
 export function onlyTimestampsChanged(before: MembershipState, after: MembershipState): boolean {
   return before.peers === after.peers && before.reviewedAt === after.reviewedAt && before.reviewAt === after.reviewAt;
 }
 
-/** True if the inputs between the two states have changed nothing but timers and the statistics of paths. */
+/** Returns true if the inputs between the two states have changed nothing but timers and the statistics of paths. */
 export function onlyTimersChanged(before: MembershipState, after: MembershipState): boolean {
   return (
     before.peers === after.peers &&
@@ -382,7 +385,7 @@ function considerProposing(initial: MembershipState, now: number): MembershipSte
   return prepareProposal(next, proposed, now);
 }
 
-/** The members that have not been acting in the coordinator's view for too long. */
+/** Returns the members that have not been acting in the coordinator's view for too long. */
 function outOfViewMembers(state: MembershipState, now: number): readonly NodeName[] {
   if (!state.acting) return [];
   const cutoff = now - OUT_OF_VIEW_TOKENS * state.settings.tokenMs;
@@ -422,7 +425,10 @@ function selectMembers(
   return { proposed: stable, state: scheduleReview(state, nextAdmissionAt) };
 }
 
-/** When to propose, or undefined if the view needs no change. Failures are handled at once; joins are batched. */
+/**
+ * Returns the time at which to propose a view, or undefined if the view needs no change. Failures are handled at once;
+ * joins are batched.
+ */
 function proposalDueAt(state: MembershipState, proposed: readonly Member[], now: number): number | undefined {
   const { tokenMs, nodeIds } = state.settings;
   const hasAllNodes = proposed.length === Object.keys(nodeIds).length;
@@ -451,9 +457,9 @@ function proposalDueAt(state: MembershipState, proposed: readonly Member[], now:
 }
 
 /**
- * Nodes that fail together time out at slightly different moments, because their heartbeats are not aligned. A view
- * that includes a suspect member would probably be replaced at once, so wait for the rest of that member's token, but
- * no longer.
+ * Returns the time until which a proposal waits for its suspect members. Nodes that fail together time out at slightly
+ * different moments, because their heartbeats are not aligned. A view that includes a suspect member would probably be
+ * replaced at once, so wait for the rest of that member's token, but no longer.
  */
 function suspectsResolvedAt(
   state: MembershipState,
@@ -537,7 +543,7 @@ function urgentIntervalMs(state: MembershipState): number {
   return minTokenMs(state) / URGENT_HEARTBEATS_PER_TOKEN;
 }
 
-/** An interval in milliseconds that grows with the cluster size, up to the urgent heartbeat interval. */
+/** Returns an interval in milliseconds that grows with the cluster size, up to the urgent heartbeat interval. */
 function scaledIntervalMs(state: MembershipState, tokensPerNode: number): number {
   return Math.min(1 / URGENT_HEARTBEATS_PER_TOKEN, tokensPerNode * state.roster.nodes.length) * state.settings.tokenMs;
 }

@@ -6,7 +6,7 @@ export type NodeSet = readonly number[];
 
 const WORD_BITS = 32;
 
-/** An empty set with room for ranks below `size`. */
+/** Returns an empty set with room for ranks below `size`. */
 export function emptySet(size: number): number[] {
   return new Array<number>(Math.ceil(size / WORD_BITS)).fill(0);
 }
@@ -43,7 +43,7 @@ export function sizeOf(set: NodeSet): number {
   return size;
 }
 
-/** The number of nodes in `set` that are not in `other`. */
+/** Returns the number of nodes in `set` that are not in `other`. */
 export function differenceSize(set: NodeSet, other: NodeSet): number {
   let size = 0;
   for (let word = 0; word < set.length; word++) size += popCount((set[word] as number) & ~(other[word] ?? 0));

@@ -19,7 +19,10 @@ import type { Member } from "./view.js";
 /** How long peers may still list this daemon's predecessor as reachable. */
 const PREDECESSOR_TIMEOUT_TOKENS = 2;
 
-/** True if peers remember a higher incarnation of this node. The node must not propose views until it has restarted. */
+/**
+ * Returns true if peers remember a higher incarnation of this node. The node must not propose views until it has
+ * restarted.
+ */
 export function isIncarnationStale(state: MembershipState): boolean {
   return state.persistingIncarnation || findHigherIncarnation(state, (peer) => peer.unreachable) !== undefined;
 }
@@ -71,7 +74,7 @@ function checkDuplicateDaemon(state: MembershipState, now: number): MembershipSt
   };
 }
 
-/** The highest incarnation of this node, above its own, that any reachable peer reports in `list`. */
+/** Returns the highest incarnation of this node, above its own, that any reachable peer reports in `list`. */
 function findHigherIncarnation(
   state: MembershipState,
   list: (peer: MembershipState["peers"][string]) => readonly Member[],

@@ -44,7 +44,7 @@ export function measureLoss(state: MembershipState, from: NodeName, heartbeat: H
   return { ...state.paths, [from]: { lateAt, faultAt: path.faultAt, lastNumber: broadcastNumber, received, gaps } };
 }
 
-/** Ignores the longest gap: a single outage is not packet loss. */
+/** Returns the path's packet loss in percent. It ignores the longest gap: a single outage is not packet loss. */
 function lossPercent({ received, gaps }: PathRecord): number {
   if (gaps.length < 2) return 0;
   const lengths = gaps.map(({ missed }) => missed);
@@ -82,12 +82,18 @@ export function gradePaths(state: MembershipState, now: number): MembershipState
   return paths === state.paths ? state : updateState(state, { paths });
 }
 
-/** Under heavy loss a peer is unreachable most of the time, although it runs. */
+/**
+ * Returns whether the peer has been heard recently, and has not left. Under heavy loss a peer is unreachable most of
+ * the time, although it runs.
+ */
 function isRecentlySeen(state: MembershipState, node: NodeName, now: number): boolean {
   return !state.peers[node]?.gone && silenceMs(state, node, now) < LATE_MEMORY_TOKENS * state.settings.tokenMs;
 }
 
-/** Whether the last heartbeats of some peer showed a loss in either direction. Its silence since then proves little. */
+/**
+ * Returns whether the last heartbeats of some peer showed a loss in either direction. Its silence since then proves
+ * little.
+ */
 export function hasLossyPeer(state: MembershipState): boolean {
   const { self } = state.settings;
   return state.roster.others.some(
@@ -96,18 +102,18 @@ export function hasLossyPeer(state: MembershipState): boolean {
   );
 }
 
-/** The impaired paths towards `node`, by its own report. */
+/** Returns the impaired paths towards `node`, by its own report. */
 export function impairedPathsTo(state: MembershipState, node: NodeName): readonly ImpairedPath[] {
   return node === state.settings.self ? state.impaired : (state.peers[node]?.impaired ?? EMPTY);
 }
 
-/** The share of the sender's heartbeats that the receiver misses. */
+/** Returns the percentage of the sender's heartbeats that the receiver misses. */
 function measuredLossPercent(state: MembershipState, sender: NodeName, receiver: NodeName): number {
   if (receiver === state.settings.self) return lossPercent(state.paths[sender] ?? NEW_PATH);
   return impairedPathsTo(state, receiver).find(({ node }) => node === sender)?.lossPercent ?? 0;
 }
 
-/** Attributes the lossy paths to as few nodes as possible, starting with the node that has the most. */
+/** Returns the lossy paths, attributed to as few nodes as possible, starting with the node that has the most. */
 export function findPacketLoss(state: MembershipState, now: number): readonly PacketLoss[] {
   let nodes = [...state.roster.others.filter((node) => isRecentlySeen(state, node, now)), state.settings.self];
   const hasLoss = (node: NodeName) => impairedPathsTo(state, node).some((path) => path.lossPercent >= LOSSY_PERCENT);
@@ -127,12 +133,12 @@ export function findPacketLoss(state: MembershipState, now: number): readonly Pa
   }
 }
 
-/** Whether the path between two nodes is lossy in either direction. */
+/** Returns whether the path between two nodes is lossy in either direction. */
 function isLossy(state: MembershipState, a: NodeName, b: NodeName): boolean {
   return Math.max(measuredLossPercent(state, a, b), measuredLossPercent(state, b, a)) >= LOSSY_PERCENT;
 }
 
-/** Whether the path between two nodes is lossy, or either end has recently found a fault in it. */
+/** Returns whether the path between two nodes is lossy, or either end has recently found a fault in it. */
 export function isUnreliable(state: MembershipState, a: NodeName, b: NodeName): boolean {
   const hadFault = (from: NodeName, to: NodeName) =>
     impairedPathsTo(state, to).some((path) => path.node === from && path.hadFault);

@@ -287,7 +287,7 @@ export const NEVER = Number.NEGATIVE_INFINITY;
 
 export const HEARTBEATS_PER_TOKEN = 5;
 
-/** Milliseconds between two heartbeats. */
+/** Returns the time between two heartbeats. */
 export function heartbeatIntervalMs(state: MembershipState): number {
   return minTokenMs(state) / HEARTBEATS_PER_TOKEN;
 }
@@ -296,12 +296,12 @@ export function minTokenMs({ settings }: MembershipState): number {
   return settings.minTokenMs ?? settings.tokenMs;
 }
 
-/** Milliseconds of silence after which a peer is overdue: two heartbeat intervals. */
+/** Returns the length of the silence after which a peer is overdue: two heartbeat intervals. */
 export function overdueAfterMs(state: MembershipState): number {
   return (2 / HEARTBEATS_PER_TOKEN) * state.settings.tokenMs;
 }
 
-/** Milliseconds since the node's last heartbeat arrived. */
+/** Returns the time since the node's last heartbeat arrived. */
 export function silenceMs(state: MembershipState, node: NodeName, now: number): number {
   return now - (state.lastHeartbeatAt[state.roster.ranks[node] ?? -1] ?? NEVER);
 }

@@ -79,7 +79,7 @@ function propose(state: MembershipState, view: View, now: number): MembershipSte
   return chainStep(sent, (next) => installIfAgreed(next, now));
 }
 
-/** On the coordinator: counts a promise, and installs the view once every member has promised. */
+/** Counts a promise on the coordinator, and installs the view once every member has promised. */
 export function handlePromise(
   state: MembershipState,
   from: NodeName,
@@ -108,7 +108,7 @@ function installIfAgreed(state: MembershipState, now: number): MembershipStep {
   return { state: installed.state, effects: [{ kind: "send", to: others, message }, ...installed.effects] };
 }
 
-/** On the coordinator: drops the proposal and backs off. */
+/** Drops the coordinator's proposal after a refusal, and backs off. */
 export function handleRejection(
   state: MembershipState,
   from: NodeName,
@@ -149,7 +149,7 @@ function selfMember({ settings }: MembershipState): Member {
   return { node: settings.self, incarnation: settings.incarnation };
 }
 
-/** On a member: refuses the proposal, or stops acting and persists its epoch. The promise is sent after the write. */
+/** Refuses another node's proposal, or stops acting and persists its epoch. The promise is sent after the write. */
 export function handleProposal(state: MembershipState, from: NodeName, view: View, now: number): MembershipStep {
   const next = updateState(state, { highestEpoch: Math.max(state.highestEpoch, view.id.epoch) });
   const isImpaired = isImpairedProposer(state, view);
@@ -180,7 +180,10 @@ export function handleProposal(state: MembershipState, from: NodeName, view: Vie
   }));
 }
 
-/** A promise would leave this node without a view for as long as the proposer's messages take. */
+/**
+ * Returns whether this node is in the sound majority and the proposer is not. A promise would leave this node without a
+ * view for as long as the proposer's messages take.
+ */
 function isImpairedProposer(state: MembershipState, proposal: View): boolean {
   const proposer = proposal.id.node;
   const sound = findSoundMajority(state, state.reachable, { indirect: [], proposal });
@@ -192,8 +195,8 @@ function includesSelf(view: View, { self, incarnation }: MembershipSettings): bo
 }
 
 /**
- * True if the proposal omits members of the current view that this node still reaches. A poorly connected node could
- * otherwise break up a healthy view again and again. A proposal that is larger than the current view is exempt.
+ * Returns true if the proposal omits members of the current view that this node still reaches. A poorly connected node
+ * could otherwise break up a healthy view again and again. A proposal that is larger than the current view is exempt.
  */
 function wouldAbandonPeers(state: MembershipState, view: View, now: number): boolean {
   if (!state.acting || !state.view || view.members.length > state.view.members.length) return false;
@@ -228,8 +231,8 @@ export function handleEpochPersisted(
 }
 
 /**
- * A node that cannot persist epochs must not take part in views, because after a restart it could promise the same
- * epoch twice. It announces that it is ineligible, so that the others continue without it, and retries later.
+ * Announces that this node is ineligible, so that the others continue without it, and schedules a retry. A node that
+ * cannot persist epochs must not take part in views, because after a restart it could promise the same epoch twice.
  */
 function handleEpochWriteFailure(state: MembershipState, error: string, now: number): MembershipStep {
   const retryAt = now + state.settings.tokenMs;
@@ -311,15 +314,18 @@ function attemptDeadlines(
   return { deadline: now + tokenMs, maxDeadline: now + Math.max(MAX_WAIT_TOKENS * tokenMs, MAX_WAIT_FLOOR_MS) };
 }
 
-/** True if the peer's heartbeats show that it has accepted the proposal. Waiting is then cheaper than excluding it. */
+/**
+ * Returns true if the peer's heartbeats show that it has accepted the proposal. Waiting is then cheaper than excluding
+ * it.
+ */
 function isPersistingEpoch(state: MembershipState, node: NodeName, view: View): boolean {
   const peer = state.peers[node];
   return peer !== undefined && !peer.acting && peer.epoch === view.id.epoch;
 }
 
 /**
- * True if the proposer is still between views. It may have given up on another member and be about to send a new
- * proposal, so the delay says nothing about the path to it.
+ * Returns true if the proposer is still between views. It may have given up on another member and be about to send a
+ * new proposal, so the delay says nothing about the path to it.
  */
 function isStillProposing(state: MembershipState, { id }: View): boolean {
   const peer = state.peers[id.node];
