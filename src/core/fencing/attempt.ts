@@ -77,7 +77,10 @@ export function runNextAction(context: FencerContext, attempt: FencingAttempt): 
   else if (!startDelay(context, attempt, device)) runCommand(context, attempt, { kind: "action", ...step });
 }
 
-/** Why the step's success would prove nothing. It is checked before the agent runs, and again afterwards. */
+/**
+ * Returns why the step's success would prove nothing, or undefined if it can be trusted. This is checked before the
+ * agent runs, and again afterwards.
+ */
 function unmetPrecondition(context: FencerContext, { request }: FencingAttempt, step: LevelStep): Cause | undefined {
   const device = findDevice(context, step.device);
   if (!device || step.action === "on") return undefined;
@@ -290,7 +293,7 @@ function canRetry(
   return candidateExecutors(device, attempt.request.target, action, context.env).some((node) => !tried.includes(node));
 }
 
-/** Includes the node that has just run the command. */
+/** Returns the nodes that have tried the command, including the one that has just run it. */
 function triedNodes({ triedOn, phase }: FencingAttempt): readonly NodeName[] {
   return phase.kind === "running" ? [...triedOn, phase.node] : triedOn;
 }

@@ -10,8 +10,8 @@ export function isAvailabilityMode(configuration: Configuration, { quorum, nodes
 }
 
 /**
- * Whether `two-node-mode` selects availability mode for this pair. `auto` looks at the configured devices and not at
- * their health, so that a fault never weakens protection.
+ * Returns whether `two-node-mode` selects availability mode for this pair. `auto` looks at the configured devices and
+ * not at their health, so that a fault never weakens protection.
  */
 export function choosesAvailability(configuration: Configuration, nodes: readonly NodeName[]): boolean {
   const mode = clusterProperty(configuration, "two-node-mode");

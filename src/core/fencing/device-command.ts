@@ -28,7 +28,7 @@ export function runOrQueueCommand(
   context.trace("info", "fencing.queued", { target, device: device.id }, text);
 }
 
-/** Whether attempts on other targets have used up the device's `pcmk_action_limit`. */
+/** Returns whether attempts on other targets have used up the device's `pcmk_action_limit`. */
 export function isBusy({ state }: FencerContext, attempt: FencingAttempt, device: FenceDevice): boolean {
   const others = Object.values(state.attempts).filter(
     ({ request, phase }) =>
@@ -77,9 +77,9 @@ export function enterPhase(context: FencerContext, attempt: FencingAttempt, phas
 }
 
 /**
- * The members that may run a device, in order of preference: a node that ran an interrupted attempt, nodes where the
- * device is started, then the DC, then the rest.
- * The target is excluded, except for unfencing, which the target must run itself to register with its storage.
+ * Returns the members that may run a device, in order of preference: a node that ran an interrupted attempt, nodes
+ * where the device is started, then the DC, then the rest. The target is excluded, except for unfencing, which the
+ * target must run itself to register with its storage.
  */
 export function candidateExecutors(
   device: FenceDevice,

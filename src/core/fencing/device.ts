@@ -25,8 +25,8 @@ export interface FenceDevice {
 export type DeviceAction = "reboot" | "off" | "on" | "list" | "status" | "monitor";
 
 /**
- * The devices that are not disabled by `target-role: Stopped`, in configuration order. A device in a group or clone is
- * one device, and inherits the options of its parents.
+ * Returns the devices that are not disabled by `target-role: Stopped`, in configuration order. A device in a group or
+ * clone is one device, and inherits the options of its parents.
  */
 export function fenceDevices(configuration: Configuration): readonly FenceDevice[] {
   return configuration.resources.flatMap((resource) => devicesIn(resource, configuration, { params: {}, meta: {} }));
@@ -81,14 +81,14 @@ export function buildMonitorSpec(spec: OperationSpec): { readonly run: FenceAgen
   };
 }
 
-/** The number of times an action is tried before the fencer moves on to the next device. */
+/** Returns the number of times an action is tried before the fencer moves on to the next device. */
 export function maxTries(device: FenceDevice, action: DeviceAction): number {
   return actionTries(device.params, action);
 }
 
 /**
- * The number of actions that the device may run concurrently. Unlike in Pacemaker, the default is unlimited: if two
- * nodes fail together, a hang on the first must not delay the second. Devices that allow one session must set the
+ * Returns the number of actions that the device may run concurrently. Unlike in Pacemaker, the default is unlimited: if
+ * two nodes fail together, a hang on the first must not delay the second. Devices that allow one session must set the
  * limit.
  */
 export function actionLimit(device: FenceDevice): number {
@@ -96,18 +96,18 @@ export function actionLimit(device: FenceDevice): number {
   return limit >= 1 ? limit : Number.POSITIVE_INFINITY;
 }
 
-/** True if the device maps `reboot` to its `off` action. The fencer then does not power the node on again. */
+/** Returns true if the device maps `reboot` to its `off` action. The fencer then does not power the node on again. */
 export function rebootsAsOff(device: FenceDevice): boolean {
   return agentAction(device.params, "reboot") === agentAction(device.params, "off");
 }
 
-/** The longest time that one try of the device takes to fence `target`, including its delay. */
+/** Returns the longest time that one try of the device takes to fence `target`, including its delay. */
 export function longestFencingMs(device: FenceDevice, configuration: Configuration, target: NodeName): Millis {
   const timeoutOf = (action: DeviceAction) => actionTimeout(device.params, action) ?? stonithTimeout(configuration);
   return deviceDelay(device.params, target, 1) + Math.max(timeoutOf("reboot"), timeoutOf("off"));
 }
 
-/** The `stonith-timeout` cluster property: the default timeout of a fencing action. */
+/** Returns the `stonith-timeout` cluster property: the default timeout of a fencing action. */
 export function stonithTimeout(configuration: Configuration): Millis {
   return clusterProperty(configuration, "stonith-timeout");
 }
@@ -124,13 +124,16 @@ function actionTries(params: Values, action: DeviceAction): number {
   return readOption(FENCE_DEVICE_PARAMS, params, `pcmk_${action}_retries`);
 }
 
-/** Names the target to the agent: as both `plug` and the older `port`, or as `pcmk_host_argument` specifies. */
+/**
+ * Returns the parameters that name the target: both `plug` and the older `port`, or the one that `pcmk_host_argument`
+ * specifies.
+ */
 function targetParams({ pcmk_host_argument: argument }: Values, target: { readonly port: string } | undefined): Values {
   if (!target || argument === "none") return {};
   return argument === undefined ? { port: target.port, plug: target.port } : { [argument]: target.port };
 }
 
-/** The device's parameters, without those that only the cluster interprets. */
+/** Returns the device's parameters, without those that only the cluster interprets. */
 function agentParams(params: Values): Values {
   return Object.fromEntries(Object.entries(params).filter(([name]) => !isClusterParam(name)));
 }

@@ -93,7 +93,9 @@ export interface FencerState {
   readonly randomSeed: number;
 }
 
-/** Each node needs a different seed, or two nodes would pick the same random delay. */
+/**
+ * Returns the state of an idle fencer. Each node needs a different seed, or two nodes would pick the same random delay.
+ */
 export function newFencer(seed: number): FencerState {
   return { attempts: {}, answers: {}, retryState: {}, recentFencings: {}, nextId: 1, randomSeed: seed };
 }

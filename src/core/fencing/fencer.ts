@@ -72,7 +72,7 @@ function handleInput(context: FencerContext, input: FencerInput): void {
   }
 }
 
-/** The monotonic time in milliseconds at which the fencer next needs a `time` input, or Infinity. */
+/** Returns the monotonic time in milliseconds at which the fencer next needs a `time` input, or Infinity. */
 export function fencerDeadline(state: FencerState): number {
   const deadlines = Object.values(state.attempts).flatMap(({ phase }) => ("until" in phase ? [phase.until] : []));
   return Math.min(Number.POSITIVE_INFINITY, ...deadlines);
@@ -83,7 +83,7 @@ export function resetFencer(state: FencerState): FencerState {
   return { ...newFencer(state.randomSeed), nextId: state.nextId };
 }
 
-/** The next monotonic time in milliseconds at which a retry backoff ends, or Infinity. */
+/** Returns the next monotonic time in milliseconds at which a retry backoff ends, or Infinity. */
 export function nextRetryTime(state: FencerState, now: number): number {
   const retryTimes = Object.values(state.retryState)
     .map((retry) => retry.notBefore)

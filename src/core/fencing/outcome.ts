@@ -60,8 +60,9 @@ function recordFencing(context: FencerContext, { request: { target }, needed }: 
 }
 
 /**
- * An increasing delay for a node that is fenced repeatedly, so that it has time to rejoin and report its resources.
- * This breaks loops in which each fencing kills the daemon that started after the previous one.
+ * Returns an increasing delay for a node that is fenced repeatedly, or undefined for any other node. The delay gives
+ * the node time to rejoin and report its resources. This breaks loops in which each fencing kills the daemon that
+ * started after the previous one.
  */
 export function repeatedFencingDelay({ state, now }: FencerContext, target: NodeName): FencingDelay | undefined {
   const recent = state.recentFencings[target];
@@ -121,7 +122,7 @@ function clearRetryState(state: FencerState, node: NodeName): FencerState {
   return { ...state, retryState };
 }
 
-/** Unfencing has its own key, so that its backoff never delays fencing. */
+/** Returns the request's key in `retryState`. Unfencing has its own key, so that its backoff never delays fencing. */
 export function retryKey({ target, action }: FenceRequest): string {
   return action === "on" ? `${target} on` : target;
 }
@@ -147,7 +148,10 @@ function fencingRecord(
   return tookMs === undefined ? record : { ...record, tookMs };
 }
 
-/** The duration of the confirming action in milliseconds. A power check is not an action and has none. */
+/**
+ * Returns the duration of the confirming action in milliseconds, or undefined if none is running. A power check is not
+ * an action.
+ */
 function actionDuration({ phase }: FencingAttempt, { mono }: Now): number | undefined {
   return phase.kind === "running" && phase.command.kind !== "power-check" ? mono - phase.since : undefined;
 }
@@ -167,7 +171,7 @@ function withoutAttempt(state: FencerState, target: NodeName): FencerState {
   return { ...state, attempts, answers: mapValues(state.answers, positiveAnswers) };
 }
 
-/** The attempts on `target` since its last finished one that were cut short by a change of DC, oldest first. */
+/** Returns the attempts on `target` since its last finished one that were cut short by a change of DC, oldest first. */
 export function interruptedAttempts(history: readonly FencingRecord[], target: NodeName): readonly FencingRecord[] {
   const records = history.filter((each) => each.target === target && each.action !== "on" && each.state !== "pending");
   return records.slice(records.findLastIndex(({ interrupted }) => !interrupted) + 1);

@@ -50,7 +50,9 @@ const TYPICAL_FENCING_MS = 2000;
 /** Steps to wait, indexed by [lower id, higher id]. Two nodes never get the same value, even if they disagree. */
 const DELAY_STEPS = { ahead: [0, 1], behind: [2, 1] } as const;
 
-/** The delays that this node must add up and wait for before it fences the peer. Empty if it may fence at once. */
+/**
+ * Returns the delays that this node must add up and wait for before it fences the peer. Empty if it may fence at once.
+ */
 export function raceDelay({
   self,
   other,

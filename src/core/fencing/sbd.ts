@@ -30,7 +30,10 @@ export function isSbdDevice({ agent }: FenceDevice): boolean {
   return SBD_DISKS_PARAMETER.has(agent);
 }
 
-/** Why the device's message would not reset the node. Undefined if it would, or if this is another kind of device. */
+/**
+ * Returns why the device's message would not reset the node. Undefined if it would, or if this is another kind of
+ * device.
+ */
 export function sbdProblem({ agent, params }: FenceDevice, target: NodeStatus | undefined): SbdProblem | undefined {
   const parameter = SBD_DISKS_PARAMETER.get(agent);
   if (parameter === undefined) return undefined;
@@ -42,8 +45,9 @@ export function sbdProblem({ agent, params }: FenceDevice, target: NodeStatus | 
 }
 
 /**
- * The agent succeeds when a majority of its disks have the message, and sbd keeps its node alive while it can read a
- * majority of its own. Every two such majorities must share a disk.
+ * Returns whether sbd is certain to see a message that is written to the disks at `paths`. The agent succeeds when a
+ * majority of its disks have the message, and sbd keeps its node alive while it can read a majority of its own. Every
+ * two such majorities must share a disk.
  */
 function readsMessage({ disks }: SbdDaemon, paths: readonly string[]): boolean {
   if (paths.length === 0) return disks.length > 0;
@@ -52,7 +56,7 @@ function readsMessage({ disks }: SbdDaemon, paths: readonly string[]): boolean {
   return shared > minority(paths.length) + minority(disks.length);
 }
 
-/** The same as `sbdProblem`, as the cause of a failed fencing attempt. */
+/** Returns the result of `sbdProblem` as the cause of a failed fencing attempt. */
 export function sbdFailure(device: FenceDevice, node: NodeName, status: NodeStatus | undefined): Cause | undefined {
   const problem = sbdProblem(device, status);
   return problem && cause(problem, [device.id, node], `${device.id} cannot fence ${node}: ${SBD_PROBLEMS[problem]}`);

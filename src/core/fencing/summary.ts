@@ -23,12 +23,12 @@ export function fencingPlan(configuration: Configuration, node: NodeName): Fenci
   };
 }
 
-/** The fencing history without the records that an administrator has cleaned up. */
+/** Returns the fencing history without the records that an administrator has cleaned up. */
 export function visibleFencingHistory({ fencing }: ClusterStatus): readonly FencingRecord[] {
   return fencing.filter(({ seen }) => seen !== true);
 }
 
-/** The most recent successful fencing of `node` that a device confirmed. Watchdog fencing does not count. */
+/** Returns the most recent successful fencing of `node` that a device confirmed. Watchdog fencing does not count. */
 export function lastConfirmedFencing(history: readonly FencingRecord[], node: NodeName): FencingRecord | undefined {
   return history.findLast(
     ({ target, state, action, device }) =>
@@ -36,13 +36,13 @@ export function lastConfirmedFencing(history: readonly FencingRecord[], node: No
   );
 }
 
-/** The record of the fencing that made a node `fenced`. Undefined for a node in any other state. */
+/** Returns the record of the fencing that made a node `fenced`. Undefined for a node in any other state. */
 export function currentFencing({ nodes, fencing }: ClusterStatus, node: NodeName): FencingRecord | undefined {
   if (nodes[node]?.state !== "fenced") return undefined;
   return fencing.findLast(({ target, state, action }) => target === node && state === "succeeded" && action !== "on");
 }
 
-/** Whether a failed attempt needs no more attention, because a later one has succeeded. */
+/** Returns whether a failed attempt needs no more attention, because a later one has succeeded. */
 export function isResolved(record: FencingRecord, { fencing }: ClusterStatus): boolean {
   const { target, action, time } = record;
   const isRetry = (other: FencingRecord) => other.target === target && (other.action === "on") === (action === "on");

@@ -52,7 +52,7 @@ export function checkTarget(device: FenceDevice, target: NodeName, answers: Devi
   }
 }
 
-/** The device's name for the node, according to `pcmk_host_map`. */
+/** Returns the device's name for the node, according to `pcmk_host_map`. */
 export function devicePort(device: FenceDevice, target: NodeName): string {
   return parseHostMap(device.params.pcmk_host_map ?? "").get(target) ?? target;
 }
@@ -74,7 +74,7 @@ export function isValidAnswer(action: "list" | "status", { kind, rc }: FenceAgen
   return kind === "exited" && (rc === 0 || (action === "status" && rc === POWER_OFF));
 }
 
-/** True if the result of a `status` action says that the target is powered off. */
+/** Returns true if the result of a `status` action says that the target is powered off. */
 export function isOff({ kind, rc }: FenceAgentResult): boolean {
   return kind === "exited" && rc === POWER_OFF;
 }

@@ -26,7 +26,7 @@ export interface PlannedLevel {
   readonly steps: readonly LevelStep[];
 }
 
-/** The levels for `target` in the order they are tried, or undefined if no level matches it. */
+/** Returns the levels for `target` in the order they are tried, or undefined if no level matches it. */
 export function findTopologyLevels(
   configuration: Configuration,
   target: NodeName,

@@ -16,7 +16,10 @@ import type { FencerContext, FencerEnvironment, FencingAttempt } from "./fencer-
 import { failAttempt, pendingRecord, succeedAttempt } from "./outcome.js";
 import { checkWatchdogTiming, watchdogTimeout } from "./watchdog.js";
 
-/** The caller must have checked `canUseWatchdog`. */
+/**
+ * Starts waiting for the target's watchdog, and asks a target that is still a member to self-fence. The caller must
+ * have checked `canUseWatchdog`.
+ */
 export function startWatchdogWait(context: FencerContext, attempt: FencingAttempt): void {
   const { target, incarnation } = attempt.request;
   const until = nextCheckTime(context, attempt);
@@ -31,7 +34,9 @@ export function startWatchdogWait(context: FencerContext, attempt: FencingAttemp
   context.trace("info", "fencing.watchdog-wait", { target, seconds }, text);
 }
 
-/** Why the target's watchdog cannot be relied on. Undefined if it can, or if watchdog fencing does not apply. */
+/**
+ * Returns why the target's watchdog cannot be relied on. Undefined if it can, or if watchdog fencing does not apply.
+ */
 export function watchdogUnusableCause(
   { request: { target, action } }: FencingAttempt,
   env: FencerEnvironment,
@@ -50,7 +55,10 @@ export function canUseWatchdog(attempt: FencingAttempt, env: FencerEnvironment):
   return enabled && watchdogUnusableCause(attempt, env) === undefined;
 }
 
-/** The monotonic time by which the target is guaranteed to have been reset; Infinity if the wait has not started. */
+/**
+ * Returns the monotonic time by which the target is guaranteed to have been reset; Infinity if the wait has not
+ * started.
+ */
 function resetGuaranteedAt({ request: { target } }: FencingAttempt, env: FencerEnvironment): number {
   const { members, quorateSince } = env;
   if (members.includes(target) || quorateSince === undefined) return Number.POSITIVE_INFINITY;
@@ -61,7 +69,10 @@ function targetTimeout(target: NodeName, { configuration, status, tokenMs }: Fen
   return watchdogTimeout(configuration, status.nodes[target]?.watchdogMs ?? 0, tokenMs);
 }
 
-/** A target that is still a member gets one watchdog timeout to leave the view. */
+/**
+ * Returns the monotonic time at which to check the wait again. A target that is still a member gets one watchdog
+ * timeout to leave the view.
+ */
 function nextCheckTime({ env, now }: FencerContext, attempt: FencingAttempt): number {
   const resetAt = resetGuaranteedAt(attempt, env);
   return Number.isFinite(resetAt) ? resetAt : now.mono + targetTimeout(attempt.request.target, env);

@@ -52,7 +52,10 @@ export interface WatchdogTiming {
   readonly twoNode: boolean;
 }
 
-/** The effective `stonith-watchdog-timeout` for a device: 0 if disabled, and the safe minimum if it is set to -1. */
+/**
+ * Returns the effective `stonith-watchdog-timeout` for a device: 0 if disabled, and the safe minimum if it is set to
+ * -1.
+ */
 export function watchdogTimeout(configuration: Configuration, deviceMs: Millis, tokenMs: Millis): Millis {
   const timeout = clusterProperty(configuration, "stonith-watchdog-timeout");
   return timeout === DERIVED ? minWatchdogTimeout(deviceMs, tokenMs) : timeout;
@@ -62,7 +65,7 @@ export function watchdogLeaseMs(tokenMs: Millis): Millis {
   return LEASE_TOKENS * tokenMs;
 }
 
-/** The smallest safe `stonith-watchdog-timeout` for a device with the timeout `deviceMs`. */
+/** Returns the smallest safe `stonith-watchdog-timeout` for a device with the timeout `deviceMs`. */
 export function minWatchdogTimeout(deviceMs: Millis, tokenMs: Millis): Millis {
   return Math.ceil(withDrift((2 - FEED_GAP_FRACTION) * deviceMs + watchdogLeaseMs(tokenMs)));
 }
