@@ -55,14 +55,20 @@ export async function lookUpAgents(
 
 const UNKNOWN_PROGRAM: MetadataLookup = { kind: "unreadable", reason: "its name does not begin with fence_" };
 
-/** Fence agents share their directories with all other programs, and reading the metadata would run the program. */
+/**
+ * Returns whether a `stonith` agent is an installed program that is not named like a fence agent. Fence agents share
+ * their directories with all other programs, and reading the metadata would run the program.
+ */
 function isUnknownProgram(agent: AgentName): boolean {
   return (
     agent.class === "stonith" && !agent.type.startsWith("fence_") && !isGluePlugin(agent.type) && isInstalled(agent)
   );
 }
 
-/** If `configuration` is a fragment, `fullConfiguration` is the configuration that contains it. */
+/**
+ * Returns the issues found by comparing each primitive with the metadata of its agent. If `configuration` is a
+ * fragment, `fullConfiguration` is the configuration that contains it.
+ */
 export function checkAgainstAgents(
   configuration: Configuration,
   lookup: AgentLookup,
@@ -113,7 +119,7 @@ const CLUSTER_SUPPLIED_PARAMS: readonly string[] = ["action", "plug", "port"];
 /** Debian's agents accept these without declaring them in their metadata. */
 const TRACE_PARAMS: readonly string[] = ["trace_ra", "trace_dir"];
 
-/** The names of all parameters of a primitive and its template, regardless of rules. */
+/** Returns the names of all parameters of a primitive and its template, regardless of rules. */
 function parameterNames(primitive: Primitive, { templates = [] }: Configuration): readonly string[] {
   const template = templates.find(({ id }) => id === primitive.template);
   return definedNames([...primitive.params, ...(template?.params ?? [])]);
@@ -146,7 +152,10 @@ function checkParameters(
     issues.keyError(path, `${primitive.id} lacks the required parameter ${name} of ${formatAgent(agent)}`);
 }
 
-/** The required parameters that have no default and are set under neither their current nor their deprecated name. */
+/**
+ * Returns the required parameters that have no default and are set under neither their current nor their deprecated
+ * name.
+ */
 function missingParameters(agent: AgentName, params: readonly string[], { parameters }: AgentMetadata): string[] {
   const clusterSupplied = agent.class === "stonith" ? CLUSTER_SUPPLIED_PARAMS : [];
   const deprecatedNames = parameters.map(({ obsoletes }) => obsoletes);
@@ -189,7 +198,7 @@ function checkAddresses(
   }
 }
 
-/** The IP addresses in parameter values, in canonical form. */
+/** Returns the IP addresses in parameter values, in canonical form. */
 function parseAddresses(values: readonly string[]): readonly string[] {
   return values
     .join(" ")

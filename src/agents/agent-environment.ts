@@ -23,8 +23,9 @@ export function agentEnvironment(agent: AgentName, instance: string): Record<str
 }
 
 /**
- * In a checkout, the tools need `node`: adds the directory of the running Node.js if it is not on the standard path. A
- * package's own Node.js is never added, so that it cannot become the runtime of a user's service.
+ * Returns the directory of the running Node.js if it must be added to the standard path, because the tools in a
+ * checkout need `node`. A package's own Node.js is never added, so that it cannot become the runtime of a user's
+ * service.
  */
 function nodejsDirectory(): readonly string[] {
   const directory = dirname(process.execPath);

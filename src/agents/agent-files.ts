@@ -28,7 +28,7 @@ export const AGENT_TOOLS = join(PACKAGE_ROOT, "bin", "agent");
 /** The PATH of agents of all kinds. Quorate's tools come first, because Pacemaker's may be installed too. */
 export const AGENT_PATH = `${AGENT_TOOLS}:${SEARCH_PATH}`;
 
-/** The root of this package, for both compiled and source files. */
+/** Returns the root of this package, for both compiled and source files. */
 function packageDirectory(): string {
   let directory = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(directory, "package.json")) && dirname(directory) !== directory)
@@ -36,7 +36,7 @@ function packageDirectory(): string {
   return directory;
 }
 
-/** The agent's path, whether or not it exists. Undefined for invalid names and for systemd units. */
+/** Returns the agent's path, whether or not it exists, or undefined for an invalid name or a systemd unit. */
 export function agentPath(agent: AgentName): string | undefined {
   switch (agent.class) {
     case "ocf":
@@ -53,13 +53,13 @@ export function agentPath(agent: AgentName): string | undefined {
   }
 }
 
-/** See LSB 5.0, "Installation of Init Scripts". Undefined for an invalid name. */
+/** Returns the path of an init script (LSB 5.0, "Installation of Init Scripts"), or undefined for an invalid name. */
 export function initScriptPath(agent: AgentName): string | undefined {
   if (isInitScriptPath(agent)) return agent.type;
   return SAFE_NAME.test(agent.type) ? join(initDirectory(), agent.type) : undefined;
 }
 
-/** Tests override the directory with `QUORATE_INIT_D`. */
+/** Returns the directory of init scripts. Tests override it with `QUORATE_INIT_D`. */
 function initDirectory(): string {
   return process.env.QUORATE_INIT_D || "/etc/init.d";
 }
@@ -78,7 +78,9 @@ export function fenceAgentPath(type: string): string | undefined {
   return paths.find(isExecutable) ?? join(process.env.QUORATE_FENCE_DIR || "/usr/sbin", type);
 }
 
-/** Tests override the system path with `QUORATE_FENCE_DIR`. */
+/**
+ * Returns the directories in which to look for fence agents. Tests override the system path with `QUORATE_FENCE_DIR`.
+ */
 function fenceDirectories(): string[] {
   return [OWN_AGENTS, ...(process.env.QUORATE_FENCE_DIR || SEARCH_PATH).split(":")];
 }
@@ -98,7 +100,9 @@ function isExecutable(path: string): boolean {
   }
 }
 
-/** OCF and fence agents, sorted by name. Skips hidden files, directories and files that are not executable. */
+/**
+ * Returns the OCF and fence agents, sorted by name. Skips hidden files, directories and files that are not executable.
+ */
 export function installedAgents(): AgentName[] {
   const ocf = ocfProviders().flatMap((provider) =>
     listExecutables(providerDirectory(provider))
@@ -108,7 +112,7 @@ export function installedAgents(): AgentName[] {
   return [...ocf, ...fenceAgents().map((type): AgentName => ({ class: "stonith", type }))];
 }
 
-/** The agents of a class (and provider) that are on this node. */
+/** Returns the agents of a class (and provider) that are on this node. */
 export function installedTypes(agentClass: AgentClass, provider?: string): string[] {
   switch (agentClass) {
     case "ocf":
@@ -133,7 +137,7 @@ const UNIT_DIRECTORIES = [
   "/lib/systemd/system",
 ];
 
-/** The names of the installed systemd services, without template units. */
+/** Returns the names of the installed systemd services, without template units. */
 function systemdServices(): string[] {
   const names = UNIT_DIRECTORIES.flatMap((directory) => listDirectory(directory).map(({ name }) => name));
   return sortedNames(new Set(names.flatMap((name) => /^([^@]+)\.service$/.exec(name)?.[1] ?? [])));

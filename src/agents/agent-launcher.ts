@@ -55,14 +55,14 @@ export interface LaunchRequest {
 export type ExitStatus = { readonly rc: number } | { readonly signal: NodeJS.Signals; readonly launcherDied?: true };
 
 export interface LaunchEvents {
-  /** The process is the leader of its own process group. */
+  /** Called when the process has started, as the leader of its own process group. */
   readonly started: (pid: number) => void;
-  /** The program could not be started; no other event follows. `code` is an errno name such as ENOENT. */
+  /** Called if the program could not be started; no other event follows. `code` is an errno name such as ENOENT. */
   readonly failed: (code: string) => void;
   readonly output: (descriptor: number, chunk: Buffer) => void;
   /** Follows all output of the process itself, unless the launcher has died. */
   readonly exited: (status: ExitStatus) => void;
-  /** All output of the process and its descendants has been delivered. */
+  /** Called once all output of the process and its descendants has been delivered. */
   readonly closed: () => void;
 }
 
@@ -111,7 +111,7 @@ let lockFile: string | undefined;
 interface Run {
   readonly events: LaunchEvents;
   readonly limitsLeftovers: boolean;
-  /** If set, the launcher holds the new process until this has resolved. */
+  /** Moves the new process into a scope. If set, the launcher holds the process until this has resolved. */
   moveToScope?: (pid: number) => Promise<void>;
   /** The process group, while the agent runs. */
   group?: number;
@@ -168,7 +168,7 @@ class Launcher {
     this.child.stdin.write(frame(Buffer.concat(fields.map((field) => frame(Buffer.from(String(field)))))));
   }
 
-  /** The launcher keeps the event loop alive only while agents are running. */
+  /** Keeps the event loop alive only while agents are running, and restarts the idle timer. */
   private keepAlive(): void {
     const stdout = this.child.stdout as Socket;
     if (this.runningCount > 0) stdout.ref();
@@ -176,7 +176,10 @@ class Launcher {
     this.idleTimer.refresh();
   }
 
-  /** A daemon that an agent has left behind may still write to its pipes, and would get SIGPIPE. */
+  /**
+   * Ends the launcher once every run has exited and closed its output. A daemon that an agent has left behind may still
+   * write to its pipes, and would get SIGPIPE.
+   */
   private exitIfIdle(): void {
     if (this.runs.size > 0 || launchers.get(this.key) !== this) return;
     launchers.delete(this.key);
@@ -190,7 +193,10 @@ class Launcher {
     this.keepAlive();
   }
 
-  /** `type` is p (started), f (failed), x (exited), c (output closed), or the descriptor that `content` came from. */
+  /**
+   * Passes an event from the launcher to its run. `type` is p (started), f (failed), x (exited), c (output closed), or
+   * the descriptor that `content` came from.
+   */
   private handleEvent(id: number, type: string, content: Buffer): void {
     const run = this.runs.get(id);
     if (!run) return;
@@ -227,7 +233,10 @@ class Launcher {
     }
   }
 
-  /** The agent's timeout begins only now. A process that was killed while it was held has never started. */
+  /**
+   * Lets a held process run its agent. The agent's timeout begins only now. A process that was killed while it was held
+   * has never started.
+   */
   private release(id: number): void {
     this.send([id, "release"]);
     const run = this.runs.get(id);

@@ -44,12 +44,12 @@ export type AgentResult =
   | ({ readonly kind: "timed-out"; readonly reason?: string } & AgentOutput)
   | { readonly kind: "not-run"; readonly code: string; readonly reason: string };
 
-/** The result for an operation that is refused before its agent runs. */
+/** Returns the result for an operation that is refused before its agent runs. */
 export function notRun(reason: string): AgentResult {
   return { kind: "not-run", code: "EINVAL", reason };
 }
 
-/** The result for an operation that needs no process. */
+/** Returns the result for an operation that needs no process. */
 export function syntheticResult(rc: number, stderr = ""): AgentResult {
   return { kind: "exited", rc, stdout: "", stderr };
 }
@@ -61,7 +61,7 @@ const runningGroups = new Set<number>();
 const TRANSIENT_ERRORS = ["EMFILE", "ENFILE", "ENOMEM", "EAGAIN", "ETXTBSY"];
 const RETRY_MS = 200;
 
-/** Whether an OCF or LSB action can be run again after it was interrupted at an unknown point. */
+/** Returns whether an OCF or LSB action can be run again after it was interrupted at an unknown point. */
 export function isRepeatable(action: string | undefined): boolean {
   return action === "monitor" || action === "status" || action === "stop";
 }
@@ -106,7 +106,7 @@ class RunningAgent implements LaunchEvents {
 
   constructor(
     private readonly run: AgentRun,
-    /** Only the first call counts. */
+    /** Delivers the result. Only the first call counts. */
     private readonly resolve: (result: AgentResult) => void,
   ) {
     this.stdout = new BoundedOutput(run.keptBytes);

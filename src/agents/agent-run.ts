@@ -21,7 +21,10 @@ export type RunResult =
 
 const MAX_OUTPUT_BYTES = 1024 * 1024;
 
-/** Never rejects. `output` and `errors` in the result are the standard output and standard error. */
+/**
+ * Runs an agent, and returns its exit code, standard output (`output`) and standard error (`errors`), or the reason why
+ * it failed. Never rejects.
+ */
 export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<RunResult> {
   return new Promise((resolve) => {
     const child = trySpawn(() => spawn(path, args, { detached: true, stdio: ["ignore", "pipe", "pipe"], env }));

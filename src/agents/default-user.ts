@@ -25,7 +25,10 @@ export async function findDefaultUser(
   return undefined;
 }
 
-/** An ordinary user cannot become another, even as the root of a namespace that maps only that user (user_namespaces(7)). */
+/**
+ * Returns whether this process lacks the privilege to change its user. An ordinary user cannot become another, even as
+ * the root of a namespace that maps only that user (user_namespaces(7)).
+ */
 function isUnprivileged(): boolean {
   const map = unlessCode(["ENOENT"], () => readFileSync("/proc/self/uid_map", "utf8"));
   return process.getuid?.() !== 0 || /^\s*0\s+[1-9]\d*\s+1\s*$/.test(map ?? "");

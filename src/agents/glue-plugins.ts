@@ -4,7 +4,10 @@ import type { Values } from "../core/cib/configuration.js";
 
 export const GLUE_PROGRAM = "/usr/sbin/stonith";
 
-/** The second directory is that of RPM-based distributions. Tests override both with `QUORATE_FENCE_DIR`. */
+/**
+ * Returns the directories of cluster-glue's fencing plugins. The second directory is that of RPM-based distributions.
+ * Tests override both with `QUORATE_FENCE_DIR`.
+ */
 export function glueDirectories(): string[] {
   const override = process.env.QUORATE_FENCE_DIR;
   return override ? [override] : ["/usr/lib/stonith/plugins", "/usr/lib64/stonith/plugins"];
@@ -12,7 +15,7 @@ export function glueDirectories(): string[] {
 
 const PLUGIN_NAME = /^(external\/)?\w[\w.+-]*$/;
 
-/** Whether `type` is an installed plugin. */
+/** Returns whether `type` is an installed plugin. */
 export function isGluePlugin(type: string): boolean {
   if (type.startsWith("fence_") || !PLUGIN_NAME.test(type)) return false;
   const file = type.includes("/") ? type : `stonith2/${type}.so`;

@@ -26,8 +26,8 @@ export const SEARCH_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/
 const NGINX_TITLE = "nginx: master process ";
 
 /**
- * Root's processes of the program, except those in containers. Another user's could choose a command that root runs. The
- * installed program may be a link to an executable with a longer name, such as `haproxy-3.0`.
+ * Returns root's processes of the program, except those in containers. Another user's could choose a command that root
+ * runs. The installed program may be a link to an executable with a longer name, such as `haproxy-3.0`.
  */
 export function findHostProcesses(program: string, searchPath = SEARCH_PATH): number[] {
   const installed = searchPath.map((folder) => join(folder, program)).filter(existsSync);
@@ -43,8 +43,9 @@ export function findMainProcesses(program: HostProgram): number[] {
 }
 
 /**
- * If root runs keepalived in a container that uses this host's network, returns the path under which this host sees its
- * configuration. A container may also share the host's pids, but then it has another root directory or another file.
+ * Returns the path under which this host sees the configuration of a keepalived that root runs in a container with this
+ * host's network, or undefined if there is none. A container may also share the host's pids, but then it has another
+ * root directory or another file.
  */
 export function findContainerizedKeepalived(): string | undefined {
   const identify = (path: string) => {
@@ -61,7 +62,10 @@ export function findContainerizedKeepalived(): string | undefined {
   return undefined;
 }
 
-/** nginx replaces its command line with a title, in which the argument of `-g` has lost its quotes. */
+/**
+ * Returns the words of a process's command line. nginx replaces its command line with a title, in which the argument of
+ * `-g` has lost its quotes.
+ */
 export function readCommand(pid: number): string[] {
   const words = readProcessFile(pid, "cmdline").replace(/\0+$/, "").split("\0");
   if (!words[0]?.startsWith(NGINX_TITLE)) return words;
@@ -70,7 +74,7 @@ export function readCommand(pid: number): string[] {
   return [...before.split(" "), ...(directives ? ["-g", directives] : []), ...after.split(" ")].filter(Boolean);
 }
 
-/** The values of an option, which may be written as `-f VALUE`, `-fVALUE`, `--long VALUE` or `--long=VALUE`. */
+/** Returns the values of an option, which may be written as `-f VALUE`, `-fVALUE`, `--long VALUE` or `--long=VALUE`. */
 export function optionValues(command: readonly string[], names: readonly string[]): string[] {
   return command.flatMap((word, index) => {
     if (names.includes(word)) return command[index + 1] ?? [];
@@ -81,7 +85,7 @@ export function optionValues(command: readonly string[], names: readonly string[
   });
 }
 
-/** The configuration files that the command names, or else the default one. */
+/** Returns the configuration files that the command names, or else the default one. */
 export function configurationPaths(program: HostProgram, command: readonly string[]): string[] {
   const paths = optionValues(command, CONFIGURATION_OPTIONS[program] ?? []);
   return paths.length > 0 ? paths : [DEFAULT_CONFIGURATIONS[program]];

@@ -31,7 +31,7 @@ export async function readAgentMetadata(agent: AgentName, timeLimitMs = TIME_LIM
   return typeof result === "string" ? parseMetadata(result) : { kind: "unreadable", reason: result.reason };
 }
 
-/** Init scripts have no metadata action and take no parameters. */
+/** Returns generic metadata for an init script. Init scripts have no metadata action and take no parameters. */
 function initScriptMetadata({ type }: AgentName): AgentMetadata {
   return { name: type, shortDescription: `init script ${type}`, longDescription: "", parameters: [], actions: ACTIONS };
 }

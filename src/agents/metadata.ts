@@ -112,7 +112,7 @@ function attribute(element: XmlElement | undefined, name: string): string | unde
   return element?.attributes[name]?.trim();
 }
 
-/** The text of the first child with this tag (there may be one per language), on one line. */
+/** Returns the text of the first child with this tag (there may be one per language), on one line. */
 function childText(parent: XmlElement, tag: string): string {
   return collapseWhitespace(childOf(parent, tag)?.text);
 }

@@ -15,13 +15,16 @@ const SHARED_ACCOUNTS = new Map([
 
 const WAIT_MS: Millis = 2000;
 
-/** The first entry that another user can change. Whoever can change Quorate's own files or its Node.js is root already. */
+/**
+ * Returns the first entry on the path that another user can change, if any. Quorate's own files and its Node.js are
+ * exempt, because a user who can change them is root already.
+ */
 export async function findExposure(path: string) {
   if (resolve(path).startsWith(join(PACKAGE_ROOT, "/")) || path === process.execPath) return undefined;
   return (await examinePath(path).catch(() => undefined))?.untrusted;
 }
 
-/** One message for each entry that needs a repair. */
+/** Returns one message for each entry that needs a repair. */
 export async function describeExposures(paths: readonly PrivilegedPath[]): Promise<string[]> {
   const messages = new Map<string, string>();
   const sharedAccountMessages = new Map<string, string>();

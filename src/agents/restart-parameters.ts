@@ -21,13 +21,19 @@ interface CacheEntry {
 export class RestartParameters {
   private readonly cache = new Map<string, CacheEntry>();
 
-  /** Undefined if the agent cannot be reloaded or has no metadata. Never rejects. */
+  /**
+   * Returns the parameters whose change needs a restart, or undefined if the agent cannot be reloaded or has no
+   * metadata. Never rejects.
+   */
   async lookUp(agent: AgentName): Promise<readonly string[] | undefined> {
     const metadata = await this.cached(agent);
     return metadata && restartNames(metadata);
   }
 
-  /** The metadata itself. No operation waits for this, so a failed read is repeated. Never rejects. */
+  /**
+   * Returns the agent's metadata, or undefined if it cannot be read. No operation waits for this, so a failed read is
+   * repeated. Never rejects.
+   */
   async metadata(agent: AgentName): Promise<AgentMetadata | undefined> {
     return (await this.cached(agent)) ?? readMetadata(agent);
   }

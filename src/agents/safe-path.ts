@@ -86,7 +86,7 @@ export function openForWriting(
   });
 }
 
-/** Like `openForWriting`, then writes `text` and closes the file. */
+/** Writes `text` to a file that it opens with `openForWriting`. */
 export function writePrivateFile(
   path: string,
   text: string,
@@ -131,13 +131,13 @@ export function removeFile(path: string): void {
   unlessCode(["ENOENT"], () => withPinnedPath(path, {}, fs.unlinkSync));
 }
 
-/** A trailing slash becomes `.`, so that the name before it must be a directory. */
+/** Splits a path into its names. A trailing slash becomes `.`, so that the name before it must be a directory. */
 function components(path: string): string[] {
   const names = path.replace(/\/$/, "/.").split("/").filter(Boolean);
   return path.startsWith("/") ? ["/", ...names] : names;
 }
 
-/** Another process may be creating it too. */
+/** Creates a directory unless it exists. Another process may be creating it too. */
 function makeDirectory(path: string, mode: number): void {
   unlessCode(["EEXIST"], () => fs.mkdirSync(path, mode));
 }
@@ -152,7 +152,10 @@ function refusePlanted(file: fs.Stats, directory: fs.Stats): void {
     throw new Error("the file has several hard links in a directory that other users can change: choose another name");
 }
 
-/** The links in /proc, such as the one behind /dev/stdout, can lead to files that have no path. */
+/**
+ * Returns whether the entry is a link in /proc. Such links, like the one behind /dev/stdout, can lead to files that
+ * have no path.
+ */
 function isKernelLink(stats: fs.Stats | undefined): boolean {
   return stats?.isSymbolicLink() === true && stats.dev === fs.statSync("/proc").dev;
 }

@@ -17,22 +17,24 @@ export const WRITABLE_BY_OTHERS = 0o022;
 export const MAX_LINKS = 40;
 const STICKY = 0o1000;
 
-/** Root, the user of this process, or the owner of /, who is not uid 0 in a user namespace. */
+/**
+ * Returns whether the owner is root, the user of this process, or the owner of /, who is not uid 0 in a user namespace.
+ */
 export function hasTrustedOwner({ uid }: Stats): boolean {
   return isRoot(uid) || uid === statSync("/").uid;
 }
 
-/** Whether no other user can change the file or link, or add to the directory. */
+/** Returns whether no other user can change the file or link, or add to the directory. */
 export function isTrusted(stats: Stats): boolean {
   return hasTrustedOwner(stats) && (stats.isSymbolicLink() || (stats.mode & WRITABLE_BY_OTHERS) === 0);
 }
 
-/** Others can add entries to a directory such as /tmp, but cannot replace root's. */
+/** Returns whether the entry is a directory such as /tmp, where others can add entries but cannot replace root's. */
 export function isSharedDirectory(stats: Stats): boolean {
   return stats.isDirectory() && (stats.mode & STICKY) !== 0 && (stats.mode & WRITABLE_BY_OTHERS) !== 0;
 }
 
-/** Whether a trusted path may lead through the entry. */
+/** Returns whether a trusted path may lead through the entry. */
 export function isProtected(stats: Stats): boolean {
   return isTrusted(stats) || (hasTrustedOwner(stats) && isSharedDirectory(stats));
 }
@@ -95,7 +97,7 @@ export function examinePathSync(path: string): ExaminedPath {
   return step.value;
 }
 
-/** The path of the `untrusted` entry, if there is one. */
+/** Returns the first entry on the path that another user can change, or undefined if there is none. */
 export function findUntrustedComponent(path: string): string | undefined {
   return examinePathSync(path).untrusted?.path;
 }

@@ -40,7 +40,7 @@ export interface BuiltInAgent {
   mayBeRestarting?(): Promise<boolean>;
   /** Ends the work that continues in the background after an action. */
   close?(): void;
-  /** The figures that the monitors have collected, with the history after `since` (milliseconds since 1970). */
+  /** Returns the figures that the monitors have collected, with the history after `since` (milliseconds since 1970). */
   readTraffic?(since: number): Traffic | undefined;
 }
 
@@ -71,12 +71,12 @@ export function failure(reason: string): AgentFailure {
   return new AgentFailure(OcfRc.error, reason);
 }
 
-/** The parameters are invalid on every node. */
+/** Returns the failure for parameters that are invalid on every node. */
 export function notConfigured(reason: string): AgentFailure {
   return new AgentFailure(OcfRc.notConfigured, reason);
 }
 
-/** This node lacks something that the resource needs. */
+/** Returns the failure for a node that lacks something that the resource needs. */
 export function notInstalled(reason: string): AgentFailure {
   return new AgentFailure(OcfRc.notInstalled, reason);
 }
@@ -101,7 +101,7 @@ export class AgentCall {
     this.stateDirectory = environment.HA_RSCTMP || "/run/quorate/agents";
   }
 
-  /** A parameter, or a meta-attribute such as `CRM_meta_interval`. Empty if it is not set. */
+  /** Returns a parameter, or a meta-attribute such as `CRM_meta_interval`. The result is empty if it is not set. */
   parameter(name: string): string {
     return this.environment[`OCF_RESKEY_${name}`] ?? "";
   }
@@ -110,12 +110,12 @@ export class AgentCall {
     return readProposal((name) => this.parameter(name));
   }
 
-  /** False if the agent is run by hand. */
+  /** Returns whether a cluster runs the agent, as opposed to a user who runs it by hand. */
   get isInCluster(): boolean {
     return Boolean(this.environment.QUORATE_SOCKET || this.parameter("CRM_meta_timeout"));
   }
 
-  /** A probe is a monitor with interval 0. A cluster may also omit the interval. */
+  /** Returns whether the action is a probe: a monitor with interval 0. A cluster may also omit the interval. */
   get isProbe(): boolean {
     const interval = this.parameter("CRM_meta_interval");
     return this.action === "monitor" && (interval === "0" || (interval === "" && this.isInCluster));
@@ -143,7 +143,7 @@ export class AgentCall {
     }
   }
 
-  /** The path of a file that is kept between actions, until the next boot. */
+  /** Returns the path of a file that is kept between actions, until the next boot. */
   stateFile(key: string): string {
     return join(this.stateDirectory, `${this.type}-${this.instance}.${key}`);
   }
@@ -161,7 +161,7 @@ export class AgentCall {
     if (existsSync(this.stateFile(key))) rmSync(this.stateFile(key));
   }
 
-  /** Undefined if nothing is saved. */
+  /** Returns the value saved under `key`, or undefined if there is none. */
   loadState(key: string): string | undefined {
     const file = this.stateFile(key);
     return existsSync(file) ? readIfPresent(file).split("\n", 1)[0]?.trim() : undefined;
@@ -171,12 +171,18 @@ export class AgentCall {
     this.host?.publishAttributes?.(values, this.isProbe);
   }
 
-  /** May be called after the action has ended. Data that an action itself writes needs no call. */
+  /**
+   * Asks the daemon to publish the handover data, even after the action has ended. Data that an action itself writes
+   * needs no call.
+   */
   publishHandoverData(): void {
     this.host?.publishHandoverData?.();
   }
 
-  /** `migrate_to` must wait for this before it removes an address. For all other actions the caller has done it. */
+  /**
+   * Ends the daemon's watch of the resource. `migrate_to` must wait for this before it removes an address. For all
+   * other actions the caller has done it.
+   */
   async endWatch(): Promise<void> {
     await this.host?.endWatch?.();
   }
@@ -199,7 +205,7 @@ export class AgentCall {
     if (this.environment.OCF_TRACE_RA === "1") this.log(text);
   }
 
-  /** Shown in the cluster status for a failed action, and in the journal for all actions. */
+  /** Sets the text that the cluster status shows for a failed action, and the journal for all actions. */
   setExitReason(text: string): void {
     this.stderr += `ocf_exit_reason:${text.replaceAll("\n", " ")}\n`;
   }
@@ -234,12 +240,12 @@ export async function waitUntil(
   return true;
 }
 
-/** Whether the error is a shortage in this process or the kernel, which says nothing about the resource. */
+/** Returns whether the error is a shortage in this process or the kernel, which says nothing about the resource. */
 export function isShortage(error: unknown): boolean {
   return ["EMFILE", "ENFILE", "ENOMEM", "ENOBUFS", "EAGAIN"].includes((error as NodeJS.ErrnoException).code ?? "");
 }
 
-/** For a file that another program has written. Empty if it does not exist. */
+/** Returns the first `maxBytes` of a file that another program has written, or "" if it does not exist. */
 export function readFileStart(file: string, maxBytes: number): string {
   const descriptor = unlessCode(["ENOENT"], () => openSync(file, "r"));
   if (descriptor === undefined) return "";
@@ -251,7 +257,7 @@ export function readFileStart(file: string, maxBytes: number): string {
   }
 }
 
-/** Empty if the file does not exist. */
+/** Returns the content of a file, or "" if it does not exist. */
 export function readIfPresent(file: string): string {
   return unlessCode(["ENOENT"], () => readFileSync(file, "utf8")) ?? "";
 }

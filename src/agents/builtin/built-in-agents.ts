@@ -67,7 +67,10 @@ export function isBuiltIn({ class: agentClass, provider, type }: AgentName): boo
 export class BuiltInAgents {
   private readonly instances = new Map<string, BuiltInAgent>();
 
-  /** Never rejects. An action that has timed out has also ended, so the next one cannot overlap with it. */
+  /**
+   * Runs an action of a built-in agent, and returns its result. Never rejects. An action that has timed out has also
+   * ended, so the next one cannot overlap with it.
+   */
   async run({ type, action, environment, timeoutMs, host }: BuiltInRun): Promise<BuiltInResult> {
     const timeout = new AbortController();
     // Deferred, so that a process that was paused first sees what has finished in the meantime.
@@ -86,12 +89,12 @@ export class BuiltInAgents {
     }
   }
 
-  /** Undefined unless the resource is an HAProxy that has been monitored. */
+  /** Returns the traffic statistics of a resource, or undefined unless it is an HAProxy that has been monitored. */
   readTraffic(instance: string, since: number): Traffic | undefined {
     return this.instances.get(`haproxy ${instance}`)?.readTraffic?.(since);
   }
 
-  /** See `BuiltInAgent.mayBeRestarting`. */
+  /** Returns whether the resource may be in the middle of a restart. See `BuiltInAgent.mayBeRestarting`. */
   async mayBeRestarting(instance: string): Promise<boolean> {
     for (const type of AGENTS.keys())
       if (await this.instances.get(`${type} ${instance}`)?.mayBeRestarting?.()) return true;

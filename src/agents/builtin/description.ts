@@ -29,7 +29,7 @@ export function parameter(
   return { name, type, default: byDefault, flags, summary, description };
 }
 
-/** `start`, `stop`, `monitor` with this interval, and the other actions, all with the usual timeout. */
+/** Returns `start`, `stop`, `monitor` with this interval, and the other actions, all with the usual timeout. */
 export function actions(interval: number, ...others: readonly string[]): AgentDescription["actions"] {
   return ["start", "stop", "monitor", ...others].map((name) => ({
     name,
@@ -42,7 +42,7 @@ export function actionsOf(agent: AgentDescription): AgentDescription["actions"] 
   return [...agent.actions, { name: "meta-data", timeout: 5 }, { name: "validate-all", timeout: 5 }];
 }
 
-/** The output of the `meta-data` action. */
+/** Returns the output of the `meta-data` action. */
 export function formatMetadata(agent: AgentDescription): string {
   const texts = ({ summary, description }: AgentDescription | ParameterDescription) => [
     `<longdesc lang="en">${description}</longdesc>`,

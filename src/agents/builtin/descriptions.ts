@@ -23,7 +23,7 @@ const DESCRIPTIONS: readonly AgentDescription[] = [
   VIP_DESCRIPTION,
 ];
 
-/** Undefined unless the agent is built in. */
+/** Returns the description of a built-in agent, or undefined for any other agent. */
 export function builtInDescription({ class: agentClass, provider, type }: AgentName): AgentDescription | undefined {
   return agentClass === "ocf" && provider === OWN_PROVIDER
     ? DESCRIPTIONS.find((each) => each.type === type)

@@ -27,7 +27,7 @@ export interface HttpRequest {
   readonly tls?: ConnectionOptions | undefined;
   /** Called once the connection is established. If it throws, the request is not sent. */
   readonly confirmServer?: () => void;
-  /** If it returns false, the reply counts as complete without its body. */
+  /** Returns whether to read the body. If not, the reply counts as complete without it. */
   readonly needsBody?: (status: number) => boolean;
 }
 
@@ -43,7 +43,10 @@ export async function loadAuthorities(file = SYSTEM_AUTHORITIES.find(existsSync)
   return createSecureContext(file ? { ca: await readCertificates(file) } : {});
 }
 
-/** The file may belong to the service's user, who can replace it with a FIFO or a huge file. */
+/**
+ * Returns the content of a certificate file, and throws unless it is a regular file of at most 2 MiB. The file may
+ * belong to the service's user, who can replace it with a FIFO or a huge file.
+ */
 async function readCertificates(path: string): Promise<Buffer> {
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
   try {
@@ -93,7 +96,10 @@ export function openConnection(address: string, port: number, limit: AttemptLimi
 
 const clients: { http?: Promise<typeof import("node:http")>; https?: Promise<typeof import("node:https")> } = {};
 
-/** Most processes need neither module. In a bundle, each `import()` copies all exports, so the result is kept. */
+/**
+ * Returns `node:https` or `node:http`, which it loads on first use. Most processes need neither module. In a bundle,
+ * each `import()` copies all exports, so the result is kept.
+ */
 function loadClient(isSecure: boolean) {
   if (isSecure) {
     clients.https ??= import("node:https");
@@ -154,7 +160,7 @@ function sendAndReceive(
       if (needsBody?.(status) === false) finish();
     });
     request.on("error", (error: NodeJS.ErrnoException) => {
-      // What follows a complete reply does not matter.
+      // Anything after a complete reply does not matter.
       if (response?.complete) return;
       const isUntrusted = (request.socket as TLSSocket | null)?.authorizationError === error.code;
       if (error.code?.startsWith("HPE_")) resolve({ kind: "not-http" });

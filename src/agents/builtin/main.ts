@@ -37,7 +37,10 @@ export async function builtInAgent([type = "", action = "", mode]: readonly stri
   return rc;
 }
 
-/** The caller enforces the timeout, by killing this process. */
+/**
+ * Runs an action, and returns its exit code and standard error. The caller enforces the timeout, by killing this
+ * process.
+ */
 async function run(agents: BuiltInAgents, type: string, action: string): Promise<Outcome> {
   const result = await agents.run({
     type,

@@ -16,8 +16,8 @@ const TYPES = {
 };
 
 /**
- * The values by name, with defaults. Each is empty or of its type. Throws an AgentFailure otherwise, except in a stop,
- * which must work even with an invalid parameter.
+ * Returns the values of the parameters by name, with defaults. Each is empty or of its type. Throws an AgentFailure
+ * otherwise, except in a stop, which must work even with an invalid parameter.
  */
 export function readParameters(
   call: AgentCall,

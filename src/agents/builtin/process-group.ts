@@ -22,7 +22,10 @@ const SCAN_BATCH = 2000;
 /** By group. An outdated entry is harmless, because each process is checked before it counts. */
 const lastSeen = new Map<number, readonly number[]>();
 
-/** A monitor notes the children of a running leader, so that the recovery from its crash need not search for them. */
+/**
+ * Remembers the children that a monitor has seen of a running leader, so that the recovery from its crash need not
+ * search for them.
+ */
 export function noteChildren(leader: number, children: readonly number[]): void {
   if (lastSeen.size >= MAX_REMEMBERED) lastSeen.clear();
   lastSeen.set(leader, children.slice(0, MAX_REMEMBERED));

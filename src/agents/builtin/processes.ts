@@ -30,7 +30,7 @@ export interface ServerProcess {
   readonly startTicks: number;
 }
 
-/** Undefined if the process is gone or a zombie. */
+/** Returns the process as /proc/PID/stat describes it, or undefined if it is gone or a zombie. */
 export function readProcess(pid: number): ServerProcess | undefined {
   const stat = readProcessFile(pid, "stat");
   const nameEnd = stat.lastIndexOf(")");
@@ -46,14 +46,15 @@ export function readProcess(pid: number): ServerProcess | undefined {
   };
 }
 
-/** Empty if the process is gone. */
+/** Returns the content of /proc/PID/NAME, or "" if the process is gone. */
 export function readProcessFile(pid: number, name: string): string {
   return unlessGone(() => readFileSync(`/proc/${pid}/${name}`, "utf8")) ?? "";
 }
 
 /**
- * Undefined if the file is missing or invalid, or if another user can have written it or linked to it. Throws only a
- * shortage: that user can cause many other errors, and a failed stop gets the node fenced.
+ * Returns the pid in a pid file, or undefined if the file is missing or invalid, or if another user can have written it
+ * or linked to it. Throws only a shortage: that user can cause many other errors, and a failed stop gets the node
+ * fenced.
  */
 export function readPidFile(path: string): number | undefined {
   try {
@@ -80,7 +81,10 @@ function readStartIfTrusted(path: string): string {
   }
 }
 
-/** Most kernels list each thread's children (CONFIG_PROC_CHILDREN). Otherwise all processes have to be read. */
+/**
+ * Returns the pids of the children of a process. Most kernels list each thread's children (CONFIG_PROC_CHILDREN).
+ * Otherwise all processes have to be read.
+ */
 export function listChildren(pid: number): number[] {
   if (!existsSync(`/proc/${pid}/task/${pid}/children`))
     return listPids().filter((each) => readProcess(each)?.parent === pid);
@@ -89,8 +93,8 @@ export function listChildren(pid: number): number[] {
 }
 
 /**
- * Whether no other user can have started the process, and so chosen its name. The user ID alone does not prove that: any
- * user can leave a setuid program such as sudo blocked.
+ * Returns whether no other user can have started the process, and so chosen its name. The user ID alone does not prove
+ * that: any user can leave a setuid program such as sudo blocked.
  */
 export function isOwnProcess(pid: number): boolean {
   const executable = executableOf(pid);
@@ -106,7 +110,7 @@ export function sessionSerialOf(pid: number): string | undefined {
   return /^\/autogroup-(-?\d+)/.exec(readProcessFile(pid, "autogroup"))?.[1];
 }
 
-/** Whether the process catches or blocks the signal, and so would survive it. */
+/** Returns whether the process catches or blocks the signal, and so would survive it. */
 export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
   const masks = [...readProcessFile(pid, "status").matchAll(/\nSig(?:Blk|Cgt):\t(\w+)/g)];
   return masks.some(([, mask]) => (BigInt(`0x${mask}`) >> BigInt(osConstants.signals[signal] - 1)) & 1n);
@@ -117,7 +121,10 @@ export function sendSignal(pid: number, signal: NodeJS.Signals | number): boolea
   return unlessThrown(() => process.kill(pid, signal)) ?? false;
 }
 
-/** Other errors, such as a lack of descriptors, must not make a running server look stopped. */
+/**
+ * Returns the result of `read`, or undefined if the process is gone or inaccessible. Other errors, such as a lack of
+ * descriptors, must not make a running server look stopped.
+ */
 function unlessGone<T>(read: () => T): T | undefined {
   return unlessCode(["ENOENT", "ESRCH", "ENOTDIR", "ELOOP", "EACCES", "EPERM"], read);
 }

@@ -139,12 +139,15 @@ export async function startDetached(
   return { pid: child.pid as number, exitCode };
 }
 
-/** `program` is a path, or a name to look up in PATH. */
+/** Returns whether a program is installed. `program` is a path, or a name to look up in PATH. */
 export async function hasProgram(caller: Caller, program: string): Promise<boolean> {
   return (await runProgram(caller, ["/bin/sh", "-c", 'command -v -- "$0"', program])).rc === 0;
 }
 
-/** On failure, standard error has one line that begins with the path. */
+/**
+ * Runs the `safe-file` helper on a path, and returns its result. On failure, standard error has one line that begins
+ * with the path.
+ */
 export function safeFile(
   caller: Caller,
   action: "append" | "read" | "replace" | "remove" | "mkdir" | "trusted",
@@ -154,7 +157,10 @@ export function safeFile(
   return runProgram(caller, [SAFE_FILE, action, path, ...args]);
 }
 
-/** `change` is `--update SCORE` or `--delete`. Does nothing outside a cluster. */
+/**
+ * Changes the resource's promotion score on this node. `change` is `--update SCORE` or `--delete`. Does nothing outside
+ * a cluster.
+ */
 export async function setPromotionScore(call: AgentCall, ...change: readonly string[]): Promise<void> {
   if (call.isInCluster && (await runProgram(call, ["crm_attribute", "--promotion", ...change])).rc !== 0)
     call.log("cannot change the promotion score");
@@ -184,7 +190,10 @@ function prepare(
   return { ...program, command: [...wrapper, ...program.command] };
 }
 
-/** A manual run may have a PATH without sbin. Messages are parsed, so they must not be translated. */
+/**
+ * Returns the environment for a program, with the standard PATH appended and the C locale. A manual run may have a PATH
+ * without sbin. Messages are parsed, so they must not be translated.
+ */
 function variables(environment: Environment, changes: Environment = {}): Record<string, string> {
   const path = new Set([environment.PATH, SEARCH_PATH].flatMap((list) => list?.split(":") ?? []));
   const all = { ...environment, PATH: [...path].join(":"), LC_ALL: "C", ...changes };

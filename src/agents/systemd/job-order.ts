@@ -25,14 +25,16 @@ export class JobOrder {
     private readonly deadline: number,
   ) {}
 
-  /** Whether the job waits for other jobs, none of which can finish before the daemon has exited. */
+  /** Returns whether the job waits for other jobs, none of which can finish before the daemon has exited. */
   async isDeadlocked(id: number): Promise<boolean> {
     const predecessors = await this.predecessors(id);
     for (const job of predecessors) if (!(await this.needsDaemonExit(job, new Set()))) return false;
     return predecessors.length > 0;
   }
 
-  /** The units whose jobs this one waits for, directly or not. The daemon's job waits for us, so it is left out. */
+  /**
+   * Returns the units whose jobs this one waits for, directly or not. The daemon's job waits for us, so it is left out.
+   */
   async awaitedUnits(id: number): Promise<readonly string[]> {
     const ids = new Set([id]);
     const units = new Set<string>();
@@ -61,7 +63,9 @@ export class JobOrder {
     return jobs;
   }
 
-  /** systemd omits the jobs that already run with `ignore-dependencies`. */
+  /**
+   * Returns the jobs that a job directly waits for. systemd omits the jobs that already run with `ignore-dependencies`.
+   */
   private async readPredecessors(id: number): Promise<readonly Job[]> {
     try {
       const rows = await this.bus.call({ member: "GetJobBefore", signature: "u", body: [id] }, this.deadline);

@@ -111,7 +111,10 @@ export class SystemdScopes implements ScopeMover {
     this.bus.close();
   }
 
-  /** An attempt misses the processes that are forked during it, and fails if one exits, so it is repeated. */
+  /**
+   * Moves the processes of the cgroup into a scope, and removes the cgroup. An attempt misses the processes that are
+   * forked during it, and fails if one exits, so it is repeated.
+   */
   private async moveMembers(cgroup: ChildCgroup, scope: Scope): Promise<void> {
     for (let pauseMs = MIN_RETRY_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_RETRY_MS)) {
       const pids = await cgroup.listProcesses();

@@ -49,7 +49,7 @@ export async function readServiceCommand(
   return { words, environment, environmentFiles, directory };
 }
 
-/** The format of EnvironmentFile (systemd.exec(5)). Quotes count only around the whole value. */
+/** Returns the variables in an EnvironmentFile (systemd.exec(5)). Quotes count only around the whole value. */
 function parseEnvironmentFile(text: string): Values {
   const assignment = /^[ \t]*([A-Za-z_]\w*)[ \t]*=[ \t]*(?:'([^']*)'|"((?:[^"\\]|\\.)*)"|((?:[^\n\\]|\\.)*))/gms;
   const variables: Record<string, string> = {};

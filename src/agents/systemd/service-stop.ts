@@ -66,7 +66,10 @@ export class ServiceStop {
       : this.units.stop(name, this.limit);
   }
 
-  /** systemd orders only jobs that are queued together, and at shutdown ours bypass its order (job-order.ts). */
+  /**
+   * Stops the units in the reverse of their start order, and returns the first failure, if any. systemd orders only
+   * jobs that are queued together, and at shutdown ours bypass its order (job-order.ts).
+   */
   private async inStopOrder(
     units: readonly Unit[],
     stop: (unit: Unit) => Promise<JobOutcome>,
@@ -87,8 +90,9 @@ export class ServiceStop {
   }
 
   /**
-   * A unit also counts as failed if its processes outlive the stop, as with SendSIGKILL=no or a hung disk. Waits for them,
-   * and returns the pid of one that remains at the deadline. `service` is from before the stop.
+   * Waits for the unit's processes to exit, and returns the pid of one that remains at the deadline. A unit also counts
+   * as failed if its processes outlive the stop, as with SendSIGKILL=no or a hung disk. `service` is from before the
+   * stop.
    */
   private async findSurvivor({ name, service }: Unit): Promise<number | undefined> {
     for (;;) {

@@ -52,7 +52,7 @@ export interface BusEvents {
   readonly jobRemoved: (unit: string, result: string) => void;
   /** Called when the state of a unit has changed, after `watchUnit`. Any client of the system bus can cause this. */
   readonly unitChanged?: () => void;
-  /** The connection was lost, possibly while idle. */
+  /** Called when the connection is lost, possibly while idle. */
   readonly lost: () => void;
 }
 
@@ -153,7 +153,10 @@ async function connect(onMessage: (message: Message) => void, onLost: () => void
   }
 }
 
-/** systemd can overlook a message that arrives together with the end of the authentication, until another one follows. */
+/**
+ * Pings systemd until it answers. systemd can overlook a message that arrives together with the end of the
+ * authentication, until another one follows.
+ */
 async function awaitFirstReply(bus: MessageBus): Promise<void> {
   const deadline = performance.now() + CONNECT_TIMEOUT_MS;
   const ping = () => callSystemd(bus, { member: "Ping", interface: "org.freedesktop.DBus.Peer" }, deadline);

@@ -5,18 +5,18 @@ const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.:@\\-]*$/;
 const TYPES = "service|socket|device|mount|automount|swap|target|path|timer|slice|scope";
 const WITH_TYPE = new RegExp(`\\.(?:${TYPES})$`);
 
-/** The full unit name, with `.service` as the default suffix. Undefined for an invalid name. */
+/** Returns the full unit name, with `.service` as the default suffix, or undefined for an invalid name. */
 export function unitName(type: string): string | undefined {
   if (!NAME.test(type)) return undefined;
   return WITH_TYPE.test(type) ? type : `${type}.service`;
 }
 
-/** The directory of runtime units, which is cleared on reboot. Tests override it with `QUORATE_SYSTEMD_RUN`. */
+/** Returns the directory of runtime units, which is cleared on reboot. Tests override it with `QUORATE_SYSTEMD_RUN`. */
 export function runtimeUnitDirectory(): string {
   return process.env.QUORATE_SYSTEMD_RUN || "/run/systemd/system";
 }
 
-/** The same test as sd_booted(3). */
+/** Returns whether the machine was booted with systemd, by the same test as sd_booted(3). */
 export function isSystemdRunning(): boolean {
   return existsSync(runtimeUnitDirectory());
 }

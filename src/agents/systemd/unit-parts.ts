@@ -147,7 +147,7 @@ export class UnitGraph {
     }
     return (await this.readAll(state.relations.triggers)).filter((unit) => {
       if (this.isTriggeredByOtherResource(unit)) return false;
-      // A service keeps listening on its socket, whoever has started it. A timer may merely poke a unit of the host.
+      // A service keeps listening on its socket, however it was started. A timer may merely trigger a unit of the host.
       return isSocket || unit.state.relations.startedBy.every((other) => other === name);
     });
   }

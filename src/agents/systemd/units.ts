@@ -89,7 +89,7 @@ export interface ServiceState {
   readonly kind?: "daemon" | "task" | "script" | "empty";
 }
 
-/** Whether the unit is neither activating nor deactivating. A job may still be queued. */
+/** Returns whether the unit is neither activating nor deactivating. A job may still be queued. */
 function isSteady({ active }: UnitState): boolean {
   return active !== "activating" && active !== "deactivating";
 }
@@ -132,7 +132,9 @@ export class SystemdUnits {
     return this.properties(path, "Service", deadline);
   }
 
-  /** Like `start`, for a unit that keeps its `Restart=`. Lifts its start limit, and waits only for the first attempt. */
+  /**
+   * Starts a unit that keeps its `Restart=`, and returns the outcome of the first attempt. Lifts its start limit first.
+   */
   async startOnce(unit: string, limit: TimeLimit): Promise<JobOutcome> {
     // systemd refuses this for a unit that it has unloaded, which has no failure to reset.
     await this.bus
@@ -196,7 +198,7 @@ export class SystemdUnits {
       .map(([name]) => String(name));
   }
 
-  /** The pids in the unit's control group. */
+  /** Returns the pids in the unit's control group. */
   async processes(unit: string, deadline: number): Promise<readonly number[]> {
     try {
       const rows = await this.bus.call({ member: "GetUnitProcesses", signature: "s", body: [unit] }, deadline);
@@ -233,12 +235,12 @@ export class SystemdUnits {
     return this.wait(unit, isFinished, limit, "StopUnit");
   }
 
-  /** Like `systemctl reload`. Rejects if the unit has no reload command. */
+  /** Reloads the unit like `systemctl reload`, and returns the outcome. Rejects if the unit has no reload command. */
   reload(unit: string, limit: TimeLimit): Promise<JobOutcome> {
     return this.wait(unit, isIdle, limit, "ReloadUnit");
   }
 
-  /** Whether the unit is ordered after the daemon, directly or through other units. */
+  /** Returns whether the unit is ordered after the daemon, directly or through other units. */
   async isAfterDaemon({ after }: UnitState, deadline: number): Promise<boolean> {
     const later = new Set([DAEMON_UNIT]);
     for (const unit of later) {
@@ -259,7 +261,10 @@ export class SystemdUnits {
     }
   }
 
-  /** A shutdown replaces any job by a stop job, which does not run until the cluster stops the unit. */
+  /**
+   * Returns whether the unit is steady and has no job that can still run. A shutdown replaces any job by a stop job,
+   * which does not run until the cluster stops the unit.
+   */
   private async hasFinishedJob(state: UnitState, { deadline }: TimeLimit): Promise<boolean> {
     return isSteady(state) && (!state.hasJob || (await this.isDeadlocked(state, deadline)));
   }

@@ -53,13 +53,13 @@ export function progressFile(stateDirectory: string, resource: ResourceId): stri
   return join(stateDirectory, `check-${resource}.answers`);
 }
 
-/** The agent `notify` reads the first line: `VALUE STREAK ATTRIBUTE`. */
+/** Saves the progress of a check. The agent `notify` reads the first line: `VALUE STREAK ATTRIBUTE`. */
 export function writeProgress(file: string, progress: CheckProgress): void {
   const { value = "-", name = "-" } = progress.result?.attribute ?? {};
   replaceRunFile(file, `${value} ${progress.streak?.count ?? 0} ${name}\n${JSON.stringify(progress)}\n`);
 }
 
-/** Undefined if the file is missing or damaged. */
+/** Returns the saved progress of a check, or undefined if the file is missing or damaged. */
 export function readProgress(file: string): CheckProgress | undefined {
   return unlessThrown(() => JSON.parse(readIfPresent(file).split("\n")[1] ?? ""));
 }
@@ -97,7 +97,10 @@ async function stop(call: AgentCall): Promise<void> {
   call.clearState("started");
 }
 
-/** A failed attempt is only a warning, because the check may pass on other nodes. */
+/**
+ * Runs a proposed check once, and throws an AgentFailure unless it passes. A failed attempt is only a warning, because
+ * the check may pass on other nodes.
+ */
 async function tryProposal(call: AgentCall, settings: CheckSettings): Promise<void> {
   const { target } = settings;
   const owner = call.proposal.isCheckOfResource ? "resource" : "check";
@@ -135,7 +138,7 @@ async function attemptOnce(call: AgentCall, settings: CheckSettings): Promise<vo
   if (attempt.isMisconfigured) throw new AgentFailure(OcfRc.degraded, problem);
 }
 
-/** Does nothing outside a cluster. */
+/** Changes a transient node attribute. Does nothing outside a cluster. */
 async function updateAttribute(call: AgentCall, name: string, ...change: readonly string[]): Promise<void> {
   if (!call.isInCluster) return;
   const { rc } = await runProgram(call, ["attrd_updater", "--name", name, ...change]);

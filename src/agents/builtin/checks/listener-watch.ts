@@ -17,7 +17,7 @@ const PAUSE_FACTOR = 20;
 const RETRY_MS: Millis = 60_000;
 
 export interface PortWatch {
-  /** See `ListenerWatch.refresh`. */
+  /** Finds the processes that listen on the port. See `ListenerWatch.refresh`. */
   refresh(): Promise<void>;
   close(): void;
 }

@@ -49,13 +49,16 @@ export function listenerGuard(users: string | undefined, protocol: Protocol, con
   };
 }
 
-/** The users who would answer a TCP connection to any address of the host. Empty if the host is another machine. */
+/**
+ * Returns the users who would answer a TCP connection to any address of the host, or none if the host is another
+ * machine.
+ */
 export async function findListenerUids(host: string, port: number): Promise<number[]> {
   const listeners = (await findLocalListeners(host, port, "tcp")) ?? [];
   return [...new Set(listeners.map(({ uid }) => uid))];
 }
 
-/** The listeners on any address of the host. Undefined if the host is another machine. */
+/** Returns the listeners on any address of the host, or undefined if the host is another machine. */
 export async function findLocalListeners(
   host: string,
   port: number,
@@ -68,7 +71,10 @@ export async function findLocalListeners(
   return local.length > 0 ? local.flat() : undefined;
 }
 
-/** A uid needs no account, because the users of containers have none. */
+/**
+ * Returns a function that resolves a list of user names and uids to uids. A uid needs no account, because the users of
+ * containers have none.
+ */
 function uidLookup(users: string, context: ProbeContext): () => Promise<number[]> {
   const words = users.split(/[\s,]+/).map((word) => (word === "root" ? "0" : word));
   const isUid = (word: string) => /^\d+$/.test(word);
@@ -86,7 +92,7 @@ function requireOwner(listeners: readonly TcpSocket[] | undefined, uids: readonl
   return new Set(listeners.map(({ inode }) => inode));
 }
 
-/** The sockets that can receive what is sent to the destination. Undefined if it is not on this machine. */
+/** Returns the sockets that can receive packets for the destination, or undefined if it is not on this machine. */
 export function findListeners(destination: string, port: number, protocol: Protocol): TcpSocket[] | undefined {
   const address = LOOPBACK_FOR_WILDCARD[destination] ?? canonicalAddress(destination);
   if (!isLocal(address)) return undefined;

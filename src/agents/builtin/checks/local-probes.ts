@@ -156,7 +156,10 @@ export class ProcessProbe implements Probe {
     this.watched = undefined;
   }
 
-  /** Other users decide how many processes there are, so the search lets other work run, and limits its share of time. */
+  /**
+   * Returns whether a matching process was found, and watches it. Other users decide how many processes there are, so
+   * the search lets other work run, and limits its share of time.
+   */
   private async search(matches: (pid: number) => boolean, limit: AttemptLimit): Promise<boolean> {
     this.close();
     if (performance.now() < this.nextScanAt) return false;
@@ -172,7 +175,7 @@ export class ProcessProbe implements Probe {
     return false;
   }
 
-  /** False if the process has exited meanwhile. */
+  /** Watches for the exit of a process. Returns false if it has already exited. */
   private watch(pid: number): boolean {
     try {
       this.watched = { pid, cancel: watchExit(pid, this.context.changed) };
@@ -183,7 +186,10 @@ export class ProcessProbe implements Probe {
   }
 }
 
-/** A path must be the executable. A name may also be that of the process, as with a script or a link to the program. */
+/**
+ * Returns whether the process runs `program` as an accepted user. A path must be the executable. A name may also be
+ * that of the process, as with a script or a link to the program.
+ */
 function isProgram(pid: number, program: string, isUser: (uid: number) => boolean): boolean {
   const executable = executableOf(pid);
   if (executable === undefined) return false;
@@ -216,7 +222,10 @@ export function commandProbe({ command, user, isSecure }: Target<"command">, con
   };
 }
 
-/** A program or script of the command that another user can replace, or its first program if that is missing. */
+/**
+ * Returns a program or script of the command that another user can replace, or its first program if that is missing.
+ * Returns undefined if all are protected.
+ */
 export async function findUnprotected(caller: Caller, command: string): Promise<string | undefined> {
   for (const [index, path] of programsOf(command).entries()) {
     if ((await safeFile(caller, "trusted", path)).rc === 0) continue;

@@ -17,7 +17,10 @@ const NOT_CONNECTED = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "EADDRNOTA
 const LOOKUP_AGE_MS: Millis = 10_000;
 const CA_AGE_MS: Millis = 60_000;
 
-/** All lookups share a few threads, so an attempt must not wait for one each time. */
+/**
+ * Returns a function that resolves the host, with a cache. All lookups share a few threads, so an attempt must not wait
+ * for one each time.
+ */
 export function addressesOf(host: string): () => Promise<LookupAddress[]> {
   const family = isIP(host);
   return family
@@ -72,7 +75,10 @@ export function httpProbe(target: Target<"http">, context: ProbeContext): Probe 
   return { attempt: async (limit) => tryEach(await lookUp(), (address) => ask(address, limit)) };
 }
 
-/** The certificate must be valid for the host in the Host header. */
+/**
+ * Returns a function that provides the TLS options of an HTTP check, with a cache. The certificate must be valid for
+ * the host in the Host header.
+ */
 function tlsOptions({ caFile, verify }: Target<"http">, hostHeader: string): () => Promise<ConnectionOptions> {
   const name = hostHeader.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
   return refreshed(caFile ? CA_AGE_MS : 60 * CA_AGE_MS, async (): Promise<ConnectionOptions> => {

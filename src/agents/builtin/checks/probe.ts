@@ -1,4 +1,4 @@
-/** What the kinds of health check have in common: the time limit of an attempt, and the form of its reason and output. */
+/** The parts that all kinds of health check share: the time limit of an attempt, and the form of its reason and output. */
 import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
 import type { CheckTarget } from "../../../core/cib/health/check-settings.js";
 import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
@@ -28,7 +28,10 @@ export class MisconfiguredAttempt extends FailedAttempt {}
 
 /** Tests one target. It lives across attempts, which the caller makes one at a time. */
 export interface Probe {
-  /** A rejection is a failed attempt. It registers with `limit` whatever must end when the attempt does. */
+  /**
+   * Tests the target once, and returns the outcome. A rejection is a failed attempt. Anything that must end with the
+   * attempt is registered with `limit`.
+   */
   attempt(limit: AttemptLimit): Promise<CheckAttempt>;
   /** The time that an attempt may take, if the probe applies the timeout by itself. */
   readonly limitMs?: Millis;
@@ -104,7 +107,10 @@ export async function runAttempt(probe: Probe, timeoutMs: Millis, secrets: reado
   }
 }
 
-/** The codes of errors are constants of Node.js and OpenSSL. Their messages can quote the target or its reply. */
+/**
+ * Converts an error to the outcome of an attempt. The public reason uses only the error's code, which is a constant of
+ * Node.js or OpenSSL. Its message can quote the target or its reply.
+ */
 function describeError(error: unknown): CheckAttempt {
   if (error instanceof MisconfiguredAttempt) return misconfigured(error.reason);
   if (error instanceof FailedAttempt) return error.isRefused ? refused(error.reason) : failed(error.reason);
@@ -117,7 +123,7 @@ function describeError(error: unknown): CheckAttempt {
   return failed(isTls ? publicText`TLS error ${code}` : publicText`error ${code}`, errorSummary(error));
 }
 
-/** The last lines as one, without secrets, colours or control characters. */
+/** Returns the last lines joined into one, without secrets, colours or control characters. */
 function cleanOutput(text: string, secrets: readonly string[]): string {
   const masked = secrets.filter(Boolean).reduce((rest, secret) => rest.replaceAll(secret, OBSCURED), text);
   const lines = obscureUrlPasswords(masked)

@@ -76,7 +76,10 @@ async function enterState(call: AgentCall, state: string, priority: string): Pro
     call.log(`the commands for ${state} continue in the background`);
 }
 
-/** Undefined if the event has no command. Rejects with the reason if the command cannot run. */
+/**
+ * Starts the command for an event, and returns its process, or undefined if the event has no command. Rejects with the
+ * reason if the command cannot run.
+ */
 async function startCommand(call: AgentCall, event: string, args: readonly string[]) {
   const command = call.parameter(event);
   if (!command) return undefined;
@@ -92,7 +95,7 @@ async function startCommand(call: AgentCall, event: string, args: readonly strin
   return startDetached(call, shell, { user, environment });
 }
 
-/** The first of the users that exists. Undefined stands for the agent's own user. */
+/** Returns the first of the users that exists, or undefined for the agent's own user. */
 async function selectUser(call: AgentCall, users: string): Promise<User | undefined> {
   if (!users) return findDefaultUser(ALERT_USER, (name) => findUser(call, name));
   for (const name of words(users)) {

@@ -159,7 +159,10 @@ async function checkReadiness(call: AgentCall, settings: Settings): Promise<void
   warnOfCompetingUnit(settings);
 }
 
-/** The test runs in a shell, because the paths may be on a file system that does not answer. */
+/**
+ * Throws "not installed" unless `test` succeeds. The test runs in a shell, because the paths may be on a file system
+ * that does not answer.
+ */
 async function requireOnNode(call: AgentCall, test: string, args: readonly string[], problem: string): Promise<void> {
   const { rc } = await runProgram(call, ["/bin/sh", "-c", test, "sh", ...args]);
   if (rc !== 0) throw notInstalled(`parameter ${problem}`);
@@ -170,7 +173,7 @@ function warnOfCompetingUnit(settings: Settings): void {
   if (warning) throw new AgentFailure(OcfRc.degraded, warning);
 }
 
-/** Undefined if the program runs as the agent's own user. */
+/** Returns the user that the program runs as, or undefined if that is the agent's own user. */
 async function otherUser(call: AgentCall, { user: name }: Settings) {
   const user = name ? await findUser(call, name) : undefined;
   if (name && !user) throw notInstalled(`parameter user: user ${name} does not exist on this node`);
@@ -193,7 +196,10 @@ async function shell(call: AgentCall, settings: Settings, command: string) {
   };
 }
 
-/** The file is a shell script. A program that already runs is only degraded, because it could not be started again. */
+/**
+ * Throws if the environment file, which is a shell script, is missing or another user can change it. A program that
+ * already runs is only degraded, because it could not be started again.
+ */
 async function requireTrustedEnvfile(call: AgentCall, { envfile }: Settings): Promise<void> {
   if (!envfile || (await safeFile(call, "trusted", envfile)).rc === 0) return;
   const problem = `${envfile} would run as root, but is missing, or another user can change it: check 'namei -l ${envfile}', or set user`;
@@ -201,7 +207,9 @@ async function requireTrustedEnvfile(call: AgentCall, { envfile }: Settings): Pr
   throw notInstalled(`parameter envfile: ${problem}`);
 }
 
-/** The words that send a command's output to the log file. A full or read-only disk does not prevent a start. */
+/**
+ * Returns the words that send a command's output to the log file. A full or read-only disk does not prevent a start.
+ */
 async function logWrapper(call: AgentCall, { logfile }: Settings): Promise<string[]> {
   if (logfile === NO_LOG) return [];
   const { rc, stderr } = await safeFile(call, "append", logfile, "true");
@@ -221,7 +229,7 @@ async function writePidFile(call: AgentCall, { pidfile }: Settings, pid: number)
     throw new AgentFailure(OcfRc.insufficientPrivileges, `parameter pidfile: cannot write ${stderr.trim()}`);
 }
 
-/** The processes are gone, so nothing here may fail or hold up a stop. */
+/** Removes the saved state and the pid file. The processes are gone, so nothing here may fail or hold up a stop. */
 async function cleanUp(call: AgentCall, { pidfile }: Settings): Promise<void> {
   forget(call);
   if (pidfile) await runProgram(call, [SAFE_FILE, "remove", pidfile], { timeoutMs: PID_FILE_WAIT_MS });

@@ -43,7 +43,7 @@ export class Bird {
     private readonly settings: { readonly socket: string; readonly protocols: readonly string[] },
   ) {}
 
-  /** The established sessions that can carry the address. There is at least one. */
+  /** Returns the established sessions that can carry the address. Throws if there is none. */
   async sessionsFor(address: string): Promise<Channel[]> {
     const { protocols } = this.settings;
     this.channels ??= parseChannels(await this.ask("show protocols all"));
@@ -73,7 +73,10 @@ export class Bird {
     return sessions;
   }
 
-  /** Without BFD, a router keeps the route of a dead node until the BGP hold time has passed. */
+  /**
+   * Adds a warning for each session whose neighbour has no BFD session that is up. Without BFD, a router keeps the
+   * route of a dead node until the BGP hold time has passed.
+   */
   async checkBfd(address: string): Promise<void> {
     const sessions = await this.sessionsFor(address);
     const rows = (await this.ask("show bfd sessions")).matchAll(/^(\S+) +\S+ +Up\b/gm);
@@ -85,7 +88,7 @@ export class Bird {
         );
   }
 
-  /** Whether any session has exported the route of the address. */
+  /** Returns whether any session has exported the route of the address. */
   async isExported(address: string): Promise<boolean> {
     const sessions = await this.sessionsFor(address);
     const lacking: string[] = [];
@@ -97,7 +100,7 @@ export class Bird {
     return lacking.length < sessions.length;
   }
 
-  /** The reason why no session has exported the route of the address. */
+  /** Returns the reason why no session has exported the route of the address. */
   async exportFailure(address: string): Promise<AgentFailure> {
     const names = (await this.sessionsFor(address)).map(({ name }) => name).join(" ");
     return (await this.hasRoute(address, ""))
@@ -105,7 +108,10 @@ export class Bird {
       : failure(`BIRD has no route for ${address}: check the interface and import filter of its direct protocol`);
   }
 
-  /** A route from any other source than `lo` would not disappear with the address. */
+  /**
+   * Returns whether BIRD has a route to the address through `lo`. A route from any other source than `lo` would not
+   * disappear with the address.
+   */
   private async hasRoute(address: string, filter: string): Promise<boolean> {
     return /dev lo$/m.test(await this.ask(`show route ${address}/${hostPrefix(address)}${filter}`));
   }
@@ -163,7 +169,10 @@ export class Bird {
   }
 }
 
-/** The reply has a block for each protocol, whose details are indented. */
+/**
+ * Returns the IPv4 and IPv6 channels in the reply to `show protocols all`. The reply has a block for each protocol,
+ * whose details are indented.
+ */
 function parseChannels(reply: string): Channel[] {
   const blocks = reply.split(/\n(?=\S)/).filter((block) => block.includes("Channel"));
   return blocks.flatMap((block) => {

@@ -130,7 +130,10 @@ async function monitor(call: AgentCall, settings: Settings): Promise<void> {
   reportWarnings(bird);
 }
 
-/** The filters cannot be checked, because BIRD has no route before the address exists. */
+/**
+ * Throws unless BIRD could announce every address. The filters cannot be checked, because BIRD has no route before the
+ * address exists.
+ */
 async function checkReadiness(call: AgentCall, settings: Settings): Promise<void> {
   refuseLocalNetworks(settings);
   const bird = new Bird(call, settings);
@@ -158,18 +161,24 @@ async function stop(call: AgentCall, settings: Settings): Promise<void> {
   call.tryTo("forget the migration", () => call.clearState("migrated"));
 }
 
-/** Only if another node already serves the addresses, and this one still can. Otherwise a delay adds to the outage. */
+/**
+ * Returns whether a stop should still accept packets for a time. That is so only if another node already serves them,
+ * and this one still can. Otherwise a delay adds to the outage.
+ */
 function shouldLinger(call: AgentCall): boolean {
   if (call.parameter("CRM_meta_recovery") === "true") return false;
   return call.parameter("CRM_meta_clone_max") !== "" || call.loadState("migrated") !== undefined;
 }
 
-/** A copy on another interface belongs to someone else. */
+/** Returns the resource's addresses that are on `lo`. A copy on another interface belongs to someone else. */
 function holders({ addresses }: Settings): PresentAddress[] {
   return new Network({ includesExpiring: true }).holders(addresses).filter(({ index }) => index === LOOPBACK_INDEX);
 }
 
-/** The node would answer ARP for such an address, and could no longer reach a neighbour that has it, such as its router. */
+/**
+ * Throws if an address is in a directly connected network. The node would answer ARP for such an address, and could no
+ * longer reach a neighbour that has it, such as its router.
+ */
 function refuseLocalNetworks({ addresses }: Settings): void {
   const network = new Network();
   for (const address of addresses) {
@@ -179,7 +188,10 @@ function refuseLocalNetworks({ addresses }: Settings): void {
   }
 }
 
-/** When BIRD exits, the routers drop its routes at once, so the monitor must not wait for its interval. */
+/**
+ * Asks the daemon to watch the addresses and BIRD's process. When BIRD exits, the routers drop its routes at once, so
+ * the monitor must not wait for its interval.
+ */
 function watch(call: AgentCall, present: readonly PresentAddress[], { pid }: Bird): void {
   // If BIRD has forked since it opened its socket, that pid may now be another user's.
   const isBird = pid !== undefined && runsProgram(pid, "bird", isSystemUser);

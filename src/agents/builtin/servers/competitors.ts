@@ -16,7 +16,7 @@ export function checkUnit(name: string): string | undefined {
   return `${unit} is ${states.join(" and ")}, but the cluster manages this service: run 'systemctl disable --now ${unit}'`;
 }
 
-/** Whether systemd starts the unit at boot. */
+/** Returns whether systemd starts the unit at boot. */
 export function isWantedUnit(unit: string): boolean {
   const isWanted = (existsSync(UNITS) ? readdirSync(UNITS, { withFileTypes: true }) : []).some(
     (entry) => /\.(wants|requires)$/.test(entry.name) && !entry.isFile() && isLink(`${UNITS}/${entry.name}/${unit}`),

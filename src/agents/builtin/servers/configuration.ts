@@ -45,7 +45,7 @@ export async function readConfiguration(
 }
 
 /**
- * Returns whether `crm` has accepted the server's files whoever owns them, because a unit may load them. That unit can be
+ * Returns whether `crm` has accepted the server's files with any owner, because a unit may load them. That unit can be
  * missing on this node, or be masked later.
  */
 function mayUseUnit({ kind, settings, unit }: Server): boolean {
@@ -97,17 +97,20 @@ export async function findInvalidity(server: Server, configuration: Configuratio
   return problem && `${configuration.file}: ${problem}`;
 }
 
-/** Why the last start or reload with this text failed, if it did. */
+/** Returns why the last start or reload with this text failed, or undefined if it did not. */
 export function findRejection(call: AgentCall, text: string | undefined): string | undefined {
   return text !== undefined && text === readCopy(call, REJECTED) ? call.loadState("rejection") : undefined;
 }
 
-/** The files that the cluster distributes. It reloads the resource when they change. */
+/** Returns the files that the cluster distributes. It reloads the resource when they change. */
 export function managedFiles({ environment }: AgentCall): string[] {
   return environment.QUORATE_MANAGED_FILES?.split("\n") ?? [];
 }
 
-/** The state directory is in memory, so this does not block. */
+/**
+ * Returns a saved copy of the configuration, or undefined if there is none. The state directory is in memory, so this
+ * does not block.
+ */
 export function readCopy(call: AgentCall, key = ACTIVE): string | undefined {
   const file = call.stateFile(key);
   return statSync(file, { throwIfNoEntry: false }) && readFileSync(file, "latin1");
@@ -126,7 +129,7 @@ export function writeCopy(call: AgentCall, key: string, text: string | undefined
   }
 }
 
-/** Like `writeCopy`, for a file without which the action cannot continue. */
+/** Writes a copy like `writeCopy` and returns its path, but throws if it cannot be written. */
 export function requireCopy(call: AgentCall, key: string, text: string): string {
   const file = writeCopy(call, key, text);
   if (!file) throw failure(`cannot write ${call.stateFile(key)}: check the free space`);
@@ -203,7 +206,7 @@ export async function reloadConfiguration(
   await kind.afterLoad?.(server, text);
 }
 
-/** What the monitors of one resource remember, so that they read no file while nothing changes. */
+/** The state that the monitors of one resource keep, so that they read no file while nothing changes. */
 export class ConfigurationWatch {
   private active = { stamp: "", text: "" };
   /** The stamps of the active and the last good copy, when they were last found to be equal. */
@@ -223,7 +226,7 @@ export class ConfigurationWatch {
     this.load = load;
   }
 
-  /** The text that the server has loaded. Without an active copy, the last good one is the best guess. */
+  /** Returns the text that the server has loaded. Without an active copy, the last good one is the best guess. */
   async activeText(server: Server): Promise<string> {
     const { call } = server;
     const stamp = stampOf(statSync(call.stateFile(ACTIVE), { throwIfNoEntry: false }));
@@ -275,7 +278,10 @@ export class ConfigurationWatch {
   }
 }
 
-/** A file that is still being written differs from one monitor to the next. */
+/**
+ * Reloads a changed configuration once two monitors have read the same text. A file that is still being written differs
+ * from one monitor to the next.
+ */
 async function handleChange(
   server: Server,
   runner: ServerRunner,
@@ -291,7 +297,7 @@ async function handleChange(
   call.log(`${current.file} has changed: reloaded it`);
 }
 
-/** The old file survives a full disk and a power failure. */
+/** Replaces a file atomically. The old file survives a full disk and a power failure. */
 async function replaceDurably(file: string, text: string): Promise<void> {
   try {
     await mkdir(dirname(file), { recursive: true, mode: 0o755 });

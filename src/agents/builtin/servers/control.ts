@@ -75,12 +75,18 @@ interface SavedProcess {
 /** How far a stop has come. A `suspended` process cannot finish its connections, so there is nothing to wait for. */
 type ShutdownState = "running" | "suspended" | "exited";
 
-/** The configuration may have been edited since the start, which therefore records the path. */
+/**
+ * Returns the path of the running server's pid file. The configuration may have been edited since the start, which
+ * therefore records the path.
+ */
 export function pidFileOf({ call, settings }: Server): string {
   return call.loadState("pidfile") || settings.pidfile;
 }
 
-/** The saved process counts too, so that a server whose pid file was removed does not look stopped. */
+/**
+ * Returns the server's main process, or undefined if it is not running. The saved process counts too, so that a server
+ * whose pid file was removed does not look stopped.
+ */
 export function findMain(server: Server): ServerProcess | undefined {
   const pid = readMainPid(server);
   const main = pid === undefined ? undefined : readProcess(pid);
@@ -88,7 +94,10 @@ export function findMain(server: Server): ServerProcess | undefined {
   return findSavedMain(server) ?? (hasTrustedPidFile(server) ? undefined : searchForMain(server));
 }
 
-/** Otherwise another user can remove the file, or put that of another instance in its place, even in a sticky directory. */
+/**
+ * Returns whether only root can change the pid file and its directory. Otherwise another user can remove the file, or
+ * put that of another instance in its place, even in a sticky directory.
+ */
 function hasTrustedPidFile(server: Server): boolean {
   const file = pidFileOf(server);
   return [file, dirname(file)].every((path) => unlessThrown(() => findUntrustedComponent(path) === undefined));
@@ -99,7 +108,7 @@ function readMainPid(server: Server): number | undefined {
   return pid !== undefined && (hasTrustedPidFile(server) || wasStartedFor(server, pid)) ? pid : undefined;
 }
 
-/** Whether root has started the process with the pid file or the configuration of this resource. */
+/** Returns whether root has started the process with the pid file or the configuration of this resource. */
 function wasStartedFor(server: Server, pid: number): boolean {
   if (!isOwnProcess(pid) || !isOnHost(pid)) return false;
   // nginx joins its arguments with spaces, and ends a directive with a semicolon.
@@ -107,7 +116,10 @@ function wasStartedFor(server: Server, pid: number): boolean {
   return [pidFileOf(server), server.settings.conf].some((path) => words.includes(` ${path} `));
 }
 
-/** A test of the configuration has the same arguments, but no workers. */
+/**
+ * Returns the server's main process from a search of all processes, or undefined if there is none. A test of the
+ * configuration has the same arguments, but no workers.
+ */
 function searchForMain(server: Server): ServerProcess | undefined {
   return listPids()
     .filter((pid) => wasStartedFor(server, pid))
@@ -136,7 +148,10 @@ function loadMain({ call }: Server): SavedProcess | undefined {
   return pid ? { pid: Number(pid), startTicks: Number(startTicks), serial } : undefined;
 }
 
-/** The group in which a dead main process may have left workers. Once that is empty, any user can get its number. */
+/**
+ * Returns the group in which a dead main process may have left workers. Once that is empty, any user can get its
+ * number.
+ */
 export function findOrphans(server: Server): ProcessGroup | undefined {
   const saved = loadMain(server);
   const pid = readMainPid(server) ?? saved?.pid;
@@ -154,7 +169,7 @@ export function servingMain({ kind }: Server, main: ServerProcess): ServerProces
   return kind.findSuccessor?.(main) ?? main;
 }
 
-/** Oldest first, without helpers that run other programs. */
+/** Returns the workers of a main process, oldest first, without helpers that run other programs. */
 export function listWorkers(main: ServerProcess): ServerProcess[] {
   return listChildren(main.pid)
     .flatMap((pid) => readProcess(pid) ?? [])
@@ -306,7 +321,10 @@ export class Shutdown {
     this.drainDeadline = performance.now() + call.limitToTimeout(timeoutMs) - elapsedMs;
   }
 
-  /** Never rejects: a failed stop gets the node fenced, so an error in watching the drain only ends the wait. */
+  /**
+   * Lets the server finish its open requests, unless the stop is urgent. Never rejects: a failed stop gets the node
+   * fenced, so an error in watching the drain only ends the wait.
+   */
   async finishRequests(): Promise<void> {
     try {
       this.hasFinishedRequests = !this.isUrgent && (await this.stopGracefully()) === "exited";
@@ -362,7 +380,10 @@ export class Shutdown {
       throw failure(`${name} has survived SIGKILL: inspect it with 'ps -eo pid,pgid,stat,wchan,args'`);
   }
 
-  /** The sockets of other services do not count, unless this server's ports are unknown. */
+  /**
+   * Returns whether no connection to the addresses is still sending its last data. The sockets of other services do not
+   * count, unless this server's ports are unknown.
+   */
   private areSocketsFlushed(addresses: readonly string[]): boolean {
     const ports = this.listenerPorts();
     const query = remoteSocketQuery(addresses, FLUSHING_STATES);
@@ -373,7 +394,10 @@ export class Shutdown {
     return this.server.kind.listeners(this.configuration).map((listener) => listener.ports);
   }
 
-  /** Closing the listeners is the first step of a graceful stop. */
+  /**
+   * Returns whether the server still has its listeners although it was told to stop. Closing the listeners is the first
+   * step of a graceful stop.
+   */
   private ignoresStop(): boolean {
     const { kind } = this.server;
     if (kind.delaysStop?.(this.configuration)) return false;

@@ -27,8 +27,9 @@ export const fromPath = (path: string) => Buffer.from(path).toString("latin1");
 const busyResources = new Set<string>();
 
 /**
- * A file operation cannot be cancelled, but the action need not wait for it. Each resource has one operation at a time,
- * and another for its readiness test, so that one with a dead disk cannot use up the threads of all others.
+ * Returns the result of a file operation, or rejects as soon as the action times out. A file operation cannot be
+ * cancelled, but the action need not wait for it. Each resource has one operation at a time, and another for its
+ * readiness test, so that one with a dead disk cannot use up the threads of all others.
  */
 export async function onDisk<T>(call: AgentCall, operation: () => Promise<T>): Promise<T> {
   const { signal, instance, action } = call;
@@ -48,7 +49,10 @@ export async function onDisk<T>(call: AgentCall, operation: () => Promise<T>): P
   });
 }
 
-/** Undefined if the file cannot be used. A shortage in this process says nothing about the file, and is thrown. */
+/**
+ * Returns the result of a file operation, or undefined if the file cannot be used. A shortage in this process says
+ * nothing about the file, and is thrown.
+ */
 function tryOnDisk<T>(call: AgentCall, operation: () => Promise<T>): Promise<T | undefined> {
   return onDisk(call, () => operation().catch((error) => (isShortage(error) ? Promise.reject(error) : undefined)));
 }
@@ -61,12 +65,15 @@ export async function canAccess(call: AgentCall, path: string, mode: number): Pr
   return (await tryOnDisk(call, () => access(path, mode).then(() => true))) ?? false;
 }
 
-/** The names, sorted. Empty unless the path is a directory. */
+/** Returns the sorted names in a directory, or none if the path is not a directory. */
 export async function listDirectory(call: AgentCall, path: string): Promise<string[]> {
   return (await tryOnDisk(call, () => readdir(path)))?.sort() ?? [];
 }
 
-/** Undefined if the file cannot be read. A FIFO or a device, which may never end, counts as empty. */
+/**
+ * Returns the content of a file, or undefined if it cannot be read. A FIFO or a device, which may never end, counts as
+ * empty.
+ */
 export function readText(call: AgentCall, file: string): Promise<string | undefined> {
   return tryOnDisk(call, async () => {
     const stats = await stat(file);
@@ -76,7 +83,7 @@ export function readText(call: AgentCall, file: string): Promise<string | undefi
   });
 }
 
-/** Changes whenever the file does. Empty if it is missing. */
+/** Returns a text that changes whenever the file does, or "" if the file is missing. */
 export function stampOf(stats: Stats | undefined): string {
   return stats ? `${stats.dev} ${stats.ino} ${stats.size} ${stats.ctimeMs}` : "";
 }
@@ -104,17 +111,17 @@ export class SourceReader {
 
   constructor(private readonly call: AgentCall) {}
 
-  /** The first of `paths` that another user can change. */
+  /** Returns the first of `paths` that another user can change. */
   get exposedPath(): string | undefined {
     return this.exposed;
   }
 
-  /** The files and directories that have been read. */
+  /** Returns the files and directories that have been read. */
   paths(): string[] {
     return [...this.stamps.keys()];
   }
 
-  /** `call` is a later action. */
+  /** Returns whether any file or directory has changed since it was read. `call` is a later action. */
   async hasChanged(call: AgentCall): Promise<boolean> {
     for (const [path, stamp] of this.stamps) if (stampOf(await statFile(call, path)) !== stamp) return true;
     return false;
@@ -156,7 +163,10 @@ export class SourceReader {
     return text;
   }
 
-  /** The files that match a pattern with `*`, `?` and `[...]`, in order. With `descend`, also all below a directory. */
+  /**
+   * Returns the files that match a pattern with `*`, `?` and `[...]`, in order. With `descend`, it includes all files
+   * below a matching directory.
+   */
   async glob(pattern: string, descend = false): Promise<string[]> {
     const [first = "", ...components] = pattern.split("/");
     let paths = [first];
@@ -176,7 +186,10 @@ export class SourceReader {
     return listDirectory(this.call, directory);
   }
 
-  /** All resources share the process that parses these files, so their author must not be able to occupy it. */
+  /**
+   * Lowers the limits on reading if another user can change the path. All resources share the process that parses these
+   * files, so their author must not be able to occupy it.
+   */
   private async audit(path: string): Promise<void> {
     if (this.exposed || !(await onDisk(this.call, () => findExposure(path)))) return;
     this.exposed = path;

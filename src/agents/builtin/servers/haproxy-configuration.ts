@@ -26,7 +26,7 @@ export interface ConfiguredServer {
   readonly options: readonly string[];
 }
 
-/** The statements whose keyword matches. */
+/** Returns the statements whose keyword matches. */
 export function listStatements(text: string, keywords: RegExp): Statement[] {
   let depth = 0;
   return text.split("\n").flatMap((line, lineIndex) => {
@@ -39,7 +39,9 @@ export function listStatements(text: string, keywords: RegExp): Statement[] {
   });
 }
 
-/** The absolute paths, without variables, that follow the keyword: `bind`, `chroot`, `log` or `stats socket`. */
+/**
+ * Returns the absolute paths, without variables, that follow the keyword: `bind`, `chroot`, `log` or `stats socket`.
+ */
 export function listPaths(text: string, keyword: string, includeConditional = true): string[] {
   const [first, ...rest] = keyword.split(" ");
   return listStatements(text, new RegExp(`^${first}$`))
@@ -85,7 +87,7 @@ export function listStatisticsSections(text: string): string[] {
   return [...showing].filter((name) => name !== "" && !serving.has(name));
 }
 
-/** By `BACKEND/SERVER`. */
+/** Returns the servers of a configuration, keyed by `BACKEND/SERVER`. */
 export function listServers(text: string): Map<string, ConfiguredServer> {
   const servers = new Map<string, ConfiguredServer>();
   /** By name. The empty name stands for the latest `defaults` section. */
@@ -114,14 +116,17 @@ export function listServers(text: string): Map<string, ConfiguredServer> {
   return servers;
 }
 
-/** The state and weight that the file gives a server. */
+/** Returns the state and weight that the file gives a server. */
 export function configuredSettings({ options }: ConfiguredServer): { state: "maint" | "ready"; weight: number } {
   const weight = options.includes("weight") ? Number(options[options.lastIndexOf("weight") + 1]) : 1;
   const state = options.lastIndexOf("disabled") > options.lastIndexOf("enabled") ? "maint" : "ready";
   return { state, weight: Number.isInteger(weight) ? weight : 1 };
 }
 
-/** A configuration cannot declare a server as draining, but a weight of 0 has the same effect. */
+/**
+ * Returns the configuration with the overridden states and weights added to its server lines. A configuration cannot
+ * declare a server as draining, but a weight of 0 has the same effect.
+ */
 export function withOverrides(text: string, overrides: ServerOverrides): string {
   if (overrides.size === 0) return text;
   const servers = listServers(text);

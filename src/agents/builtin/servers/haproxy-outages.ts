@@ -47,7 +47,10 @@ function lastFailureTime(servers: readonly ServerStatistics[], configuration: st
     .reduce((a, b) => (a.time > b.time ? a : b));
 }
 
-/** On average, a server fails half an interval before the first of the checks that fail. */
+/**
+ * Returns an estimate of when a server failed. On average, a server fails half an interval before the first of the
+ * checks that fail.
+ */
 function failureTime(server: ServerStatistics, options: readonly string[], now: number): EstimatedTime {
   const markedAt = now - server.unchangedMs;
   if (server.status !== "DOWN") return { time: markedAt, errorMs: ROUNDING_MS };
@@ -68,7 +71,7 @@ function readCheckIntervals(configuration: string): CheckIntervals {
   return intervals;
 }
 
-/** A count, or a time in milliseconds. */
+/** Returns the value of a server option as a count or in milliseconds, or undefined if it has none. */
 function numericOption(options: readonly string[], name: string): number | undefined {
   const [, number, unit = "ms"] = /^(\d+)([a-z]+)?$/.exec(options[options.lastIndexOf(name) + 1] ?? "") ?? [];
   return number === undefined ? undefined : Number(number) * (UNIT_MS[unit] ?? 1);

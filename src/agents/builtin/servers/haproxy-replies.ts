@@ -67,7 +67,10 @@ export function parseStatistics(reply: string): ServerStatistics[] {
   });
 }
 
-/** The first `limit` servers that are down, each like `app/web1 (192.0.2.21:80): Layer7 wrong status: 503: Service Unavailable`. */
+/**
+ * Returns the first `limit` servers that are down, each like `app/web1 (192.0.2.21:80): Layer7 wrong status: 503:
+ * Service Unavailable`.
+ */
 export function describeDownServers(reply: string, limit: number): string[] {
   const [header = "", ...rows] = reply.split("\n", MAX_LINES);
   const columns = header.split(",", MAX_COLUMNS);
@@ -168,7 +171,10 @@ export function parseServerTable(reply: string): HaproxyServer[] {
   });
 }
 
-/** True if a server has passed a health check, or none has one. HAProxy reports UP before the first check completes. */
+/**
+ * Returns true if a server has passed a health check, or none has one. HAProxy reports UP before the first check
+ * completes.
+ */
 export function isBackendKnownUp(servers: readonly ServerStatistics[]): boolean {
   const checked = servers.filter(({ check }) => check !== "");
   return checked.length === 0 || checked.some(({ status, check }) => status === "UP" && !check.endsWith("INI"));

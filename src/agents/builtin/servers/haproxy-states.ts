@@ -53,7 +53,7 @@ export function storeStates({ call, settings }: Server): boolean {
   return true;
 }
 
-/** The content of the launch file. */
+/** Returns the content of the launch file: the configuration with the stored server states applied. */
 export function launchText(server: Server, text: string): string {
   return withOverrides(text, parseServerStates(storedStates(server)));
 }

@@ -81,7 +81,7 @@ const CERTIFICATE_KEYWORDS = /^(crt-base|bind|server|default-server|server-templ
 /** As in `ipv4@` and `tcp6@`. */
 const ADDRESS_FAMILY_PREFIX = /(ipv|tcp)[46]?@/g;
 
-/** What the stats socket has said about the servers. */
+/** The stats socket's report on the servers. */
 type Statistics =
   | { readonly kind: "answered"; readonly servers: readonly ServerStatistics[] }
   | { readonly kind: NoReply | "too-large" | "not-asked" };
@@ -224,7 +224,10 @@ export class Haproxy implements ServerKind {
     }
   }
 
-  /** Even a launch file leaves work to do: it gives drained servers only a weight of 0. */
+  /**
+   * Enforces the stored server states after a start or reload. Even a launch file leaves work to do: it gives drained
+   * servers only a weight of 0.
+   */
   async afterLoad(server: Server, text: string): Promise<void> {
     if (["start", "migrate_from"].includes(server.call.action)) storeStates(server);
     server.call.clearState("released");
@@ -236,7 +239,10 @@ export class Haproxy implements ServerKind {
     this.reloads.close();
   }
 
-  /** Never fails, because the cluster would then restart HAProxy. The monitor retries, and reports what is not in force. */
+  /**
+   * Applies changed server states, and returns whether there were any. Never fails, because the cluster would then
+   * restart HAProxy. The monitor retries, and reports what is not in force.
+   */
   async applySettings(server: Server, text: string): Promise<boolean> {
     if (!updateStates(server, text)) return false;
     this.watchReloads(server);
@@ -316,19 +322,19 @@ async function appendSource(before: string, path: string, reader: SourceReader):
   });
 }
 
-/** The files that HAProxy reads from a directory. */
+/** Returns the files that HAProxy reads from a directory. */
 async function listConfigurationFiles(reader: SourceReader, directory: string): Promise<string[]> {
   const names = await reader.list(directory);
   return names.filter((name) => name.endsWith(".cfg") && !name.startsWith(".")).map((name) => `${directory}/${name}`);
 }
 
-/** Each line of a `crt-list` begins with the name of a certificate. */
+/** Returns the names of the certificates in a `crt-list`, each of whose lines begins with one. */
 async function readCertificateList(reader: SourceReader, file: string): Promise<string[]> {
   const text = (await unlessFailed(reader.read(toPath(file)))) ?? "";
   return [...text.matchAll(/^[ \t]*([^\s#]+)/gm)].map(([, name = ""]) => name);
 }
 
-/** Empty if HAProxy cannot use the path of the socket. */
+/** Returns the options that create the master socket, or none if HAProxy cannot use its path. */
 function masterSocketOptions(call: AgentCall): string[] {
   const path = call.stateFile("sock");
   const isUsable = Buffer.byteLength(path) <= MAX_SOCKET_PATH && !path.includes(",");
@@ -339,15 +345,19 @@ function listUnixSockets(text: string): string[] {
   return [...listPaths(text, "stats socket"), ...listPaths(text, "bind")];
 }
 
-/** They are usually under /run, which is empty after boot, and HAProxy does not create them. */
+/**
+ * Creates the directories of the configuration's Unix sockets. They are usually under /run, which is empty after boot,
+ * and HAProxy does not create them.
+ */
 async function makeSocketDirectories(call: AgentCall, text: string): Promise<void> {
   for (const directory of new Set(listUnixSockets(text).map((path) => dirname(path))))
     await makeDirectory(call, directory);
 }
 
 /**
- * A chrooted HAProxy looks for its syslog socket inside the chroot, where journald does not listen. Like Debian's
- * haproxy.service, the command mounts the socket there, in a mount namespace that ends with HAProxy.
+ * Returns the command, wrapped if necessary so that HAProxy can log. A chrooted HAProxy looks for its syslog socket
+ * inside the chroot, where journald does not listen. Like Debian's haproxy.service, the command mounts the socket
+ * there, in a mount namespace that ends with HAProxy.
  */
 async function withLogSocket(call: AgentCall, text: string, command: string[]): Promise<string[]> {
   const root = listPaths(text, "chroot").at(-1);
@@ -453,7 +463,10 @@ async function askMaster(inspection: Inspection): Promise<ServerStatistics[]> {
   return parseStatistics(await queryWorkers(inspection.call, socket, SHOW_SERVERS));
 }
 
-/** Those of the servers that are out of service. If a worker does not answer, they are left out, not underestimated. */
+/**
+ * Returns the session counts of the servers that are out of service. If a worker does not answer, the counts are left
+ * out, not underestimated.
+ */
 async function readSessions(inspection: Inspection): Promise<ReadonlyMap<string, number>> {
   const overrides = parseServerStates(storedStates(inspection));
   if (![...overrides.values()].some(({ state }) => state)) return new Map();

@@ -25,8 +25,9 @@ export async function checkHealth(inspection: Inspection): Promise<ServerHealth>
 }
 
 /**
- * Level 10 accepts any response; level 20 needs a status below 400. A proxy is not to blame for its backends:
- * restarting it would ban it from one node after another, and no proxy would be running when the backends return.
+ * Requests the URL, and throws if the server itself is at fault. Level 10 accepts any response; level 20 needs a status
+ * below 400. A proxy is not to blame for its backends: restarting it would ban it from one node after another, and no
+ * proxy would be running when the backends return.
  */
 async function checkUrl(inspection: Inspection, url: string, health: ServerHealth): Promise<void> {
   const { call, main, level, warnings } = inspection;

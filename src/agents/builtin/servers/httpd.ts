@@ -54,7 +54,10 @@ export const HTTPD: ServerKind = {
     };
   },
 
-  /** An include stays in place for Apache if it matches no file or contains a variable. */
+  /**
+   * Returns the configuration with its includes expanded. An include stays in place for Apache if it matches no file or
+   * contains a variable.
+   */
   render(server, reader) {
     const root = new ServerRoot(server);
     const convert = async (line: string): Promise<string> => {
@@ -74,7 +77,7 @@ export const HTTPD: ServerKind = {
     return rc === 0 ? undefined : errorIn(server, stdout + stderr);
   },
 
-  /** A syntax error (AH00526) spans two lines. The skipped ones are common warnings. */
+  /** Returns the first error, skipping common warnings. A syntax error (AH00526) spans two lines. */
   findError: (lines) =>
     /^AH00526:.*\n.*/m.exec(lines.join("\n"))?.[0].replace("\n", " ") ??
     lines.find((line) => !/^AH00(558|112):/.test(line)),
@@ -119,7 +122,7 @@ export const HTTPD: ServerKind = {
 
   reload: (server) => replaceWorkers(server, "SIGUSR1"),
 
-  /** Apache writes its pid file again at every reload. */
+  /** Returns the latest start or reload, judged by the pid file, which Apache writes again at every reload. */
   async lastLoad({ call, settings }, main) {
     const file = [settings.pidfile, ...UNIT_PID_FILES].find((each) => readPidFile(each) === main.pid);
     const stats = file ? await statFile(call, file) : undefined;
@@ -131,12 +134,12 @@ function apache({ settings }: Server, file: string): string[] {
   return [settings.binary, "-f", file, "-c", `PidFile ${settings.pidfile}`];
 }
 
-/** The command that runs a shell script after the environment file. */
+/** Returns the command that runs a shell script after the environment file. */
 function withEnvironment({ settings }: Server, script: string, ...args: string[]): string[] {
   return ["/bin/sh", "-c", `${LOAD_ENVFILE}\n${script}`, settings.envfile ?? "", SAFE_FILE, ...args];
 }
 
-/** The directive in lower case, and its arguments without quotes. */
+/** Returns the directive in lower case, and its arguments without quotes. */
 function splitWords(line: string): string[] {
   const [directive = "", ...values] = line.match(/"[^"]*"|'[^']*'|[^ \t\r]+/g) ?? [];
   return [directive.toLowerCase(), ...values.map((value) => value.replace(/["']/g, ""))];

@@ -44,7 +44,8 @@ function parseEndpoint(text: string): Endpoint | undefined {
 }
 
 /**
- * A group is never missing, because with `nftables_ipvs` its services have marks that only keepalived knows. Nor is a
+ * Returns the virtual servers that are missing from the kernel's table, and the states of the others' real servers. A
+ * group is never missing, because with `nftables_ipvs` its services have marks that only keepalived knows. Nor is a
  * virtual server whose address the parser could not resolve.
  */
 export function compareWithTable(
@@ -72,7 +73,10 @@ function belongsTo({ key: actual, protocol }: KernelService, server: VirtualServ
   });
 }
 
-/** keepalived removes a server that has failed its check, or with `inhibit_on_failure` sets its weight to 0. */
+/**
+ * Returns the state of each real server of a virtual server. keepalived removes a server that has failed its check, or
+ * with `inhibit_on_failure` sets its weight to 0.
+ */
 function serverStates(virtualServer: VirtualServer, services: readonly KernelService[]): ServerState[] {
   const { realServers, sorryServer } = virtualServer;
   const destinations = services.flatMap((service) => service.destinations);
@@ -104,14 +108,19 @@ function isSameAddress(a: Endpoint, b: Endpoint): boolean {
   return canonicalAddress(a.address) === canonicalAddress(b.address);
 }
 
-/** Such as `192.0.2.10:80`, `192.0.2.10:53-udp`, `fwmark-1`, or the name of a group. */
+/**
+ * Returns the name of a virtual server, such as `192.0.2.10:80`, `192.0.2.10:53-udp`, `fwmark-1`, or that of its group.
+ */
 export function backendName({ group, keys: [key], protocol = "TCP" }: VirtualServer): string {
   const suffix = protocol === "TCP" ? "" : `-${protocol.toLowerCase()}`;
   if (group !== undefined || !key) return `${group}${suffix}`.replace(/[^\w.:-]/g, "_");
   return key.kind === "fwmark" ? `fwmark-${key.mark}` : endpointName(key) + suffix;
 }
 
-/** A name cannot contain brackets, so a dot separates the port from an IPv6 address, as in tcpdump. */
+/**
+ * Returns an address and a port as a name. A name cannot contain brackets, so a dot separates the port from an IPv6
+ * address, as in tcpdump.
+ */
 function endpointName({ address, port }: Endpoint): string {
   return [canonicalAddress(address), ...(port ? [port] : [])].join(address.includes(":") ? "." : ":");
 }

@@ -1,4 +1,4 @@
-/** Tells when a running server has last read its files, whoever has started or reloaded it. */
+/** Determines when a running server last read its files, even if it was started or reloaded outside the cluster. */
 import { uptime } from "node:os";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { readProcessFile, type ServerProcess } from "../processes.js";
@@ -23,7 +23,10 @@ export async function findLastLoad(server: Server, main: ServerProcess): Promise
   return { id: `${pid} ${startTicks}`, time, ...(bytes && { reads: `${parent.pid} ${bytes}` }) };
 }
 
-/** A main process also starts new workers to replace crashed ones, but then it reads no file. */
+/**
+ * Returns whether the server has not loaded its configuration again between two observations. A main process also
+ * starts new workers to replace crashed ones, but then it reads no file.
+ */
 export function isSameLoad(earlier: Load | undefined, load: Load): boolean {
   return earlier?.id === load.id || (load.reads !== undefined && earlier?.reads === load.reads);
 }

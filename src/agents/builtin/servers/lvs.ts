@@ -51,7 +51,10 @@ export class Lvs implements ServerKind {
     if (!isAbsolute(conf)) throw notConfigured(`parameter conf: '${conf}' must be an absolute path`);
   }
 
-  /** Also drops the lines for other nodes. A relative include starts at the including file (keepalived.conf(5)). */
+  /**
+   * Returns the configuration with its includes expanded, and without the lines for other nodes. A relative include
+   * starts at the including file (keepalived.conf(5)).
+   */
   render({ call, settings }: Server, reader: SourceReader): Promise<string> {
     const convert = async (original: string, file: string): Promise<string> => {
       const [condition = "", negation, node] = /^[ \t]*@(\^?)([^ \t\r]*)/.exec(original) ?? [];
@@ -82,7 +85,7 @@ export class Lvs implements ServerKind {
     return lines.find((line) => line && !HARMLESS.test(line));
   }
 
-  /** IPVS takes its packets before they reach a socket, so no listener is in its way. */
+  /** Returns no listeners. IPVS takes its packets before they reach a socket, so no other listener is in its way. */
   listeners() {
     return [];
   }
@@ -102,7 +105,10 @@ export class Lvs implements ServerKind {
       );
   }
 
-  /** One match is enough: with NAT, another address is the real servers' gateway. */
+  /**
+   * Adds a warning if none of the addresses has a virtual server. One match is enough: with NAT, another address is the
+   * real servers' gateway.
+   */
   checkAddresses({ call, warnings }: Server, { file, text = "" }: Configuration, addresses: readonly string[]): void {
     const isServed = readVirtualServers(parse(call, text)).some(({ group, keys: [key] }) => {
       return group !== undefined || key?.kind !== "address" || addresses.includes(canonicalAddress(key.address));
@@ -170,12 +176,12 @@ function nodeName(call: AgentCall): string {
   return call.parameter("CRM_meta_on_node") || hostname();
 }
 
-/** keepalived has accepted the text, whose includes and conditions are expanded. */
+/** Returns the statements of a text that keepalived has accepted, and whose includes and conditions are expanded. */
 function parse(call: AgentCall, text: string): readonly Statement[] {
   return readStatements({ file: "", text }, { node: nodeName(call), include: () => [], reportError: () => undefined });
 }
 
-/** The first reason why the agent cannot use a file that keepalived accepts. */
+/** Returns the first reason why the agent cannot use a file that keepalived accepts. */
 function findUnsupported(statements: readonly Statement[]): string | undefined {
   for (const { keyword, values } of statements.flatMap((each) => [each, ...(each.block ?? [])])) {
     if (keyword === "lvs_sync_daemon" && !/^(id|maxlen|port|ttl|group)$/.test(values[1] ?? "id"))
@@ -186,7 +192,7 @@ function findUnsupported(statements: readonly Statement[]): string | undefined {
   return readVirtualServers(statements).length > 0 ? undefined : "there is no virtual_server for this node";
 }
 
-/** The address families in which a real server is reached through NAT. */
+/** Returns the address families in which a real server is reached through NAT. */
 function natFamilies(statements: readonly Statement[]): Set<"ipv4" | "ipv6"> {
   const methodOf = ({ block = [] }: Statement) =>
     block.findLast(({ keyword }) => keyword === "lb_kind" || keyword === "lvs_method")?.values[0];
@@ -198,7 +204,10 @@ function natFamilies(statements: readonly Statement[]): Set<"ipv4" | "ipv6"> {
   return new Set(servers.map(({ values }) => (values[0]?.includes(":") ? "ipv6" : "ipv4")));
 }
 
-/** keepalived removes the reload_file when it has read its configuration (keepalived.conf(5)). */
+/**
+ * Writes the configuration with a reload_file added, and returns its path. keepalived removes the reload_file when it
+ * has read its configuration (keepalived.conf(5)).
+ */
 function writeLaunchFile(call: AgentCall, text: string): string {
   return requireCopy(
     call,

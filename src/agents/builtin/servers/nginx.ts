@@ -132,7 +132,10 @@ export const NGINX: ServerKind = {
 
   findSuccessor,
 
-  /** A master that has been told to quit lives as long as its longest connection. */
+  /**
+   * Returns the health of nginx, and throws if it is shutting down. A master that has been told to quit lives as long
+   * as its longest connection.
+   */
   async check({ call, main }) {
     const acceptsConnections = () => {
       const workers = listWorkers(main);
@@ -148,7 +151,10 @@ function isDraining({ pid }: ServerProcess): boolean {
   return readProcessFile(pid, "cmdline").includes("shutting down");
 }
 
-/** The title alone proves nothing: a worker can set it, and inherits it at first. */
+/**
+ * Returns the new master that a binary upgrade has started, if any. The process title alone proves nothing: a worker
+ * can set it, and inherits it at first.
+ */
 function findSuccessor(main: ServerProcess): ServerProcess | undefined {
   return listWorkers(main).find(
     ({ pid }) =>
@@ -174,13 +180,13 @@ async function readPidDirective(call: AgentCall, conf: string): Promise<string |
   return toPath(mainDirective("pid", await readText(call, conf)) ?? "") || undefined;
 }
 
-/** The value of the first line that begins with the directive. */
+/** Returns the value of the first line that begins with the directive. */
 function mainDirective(name: string, text = ""): string | undefined {
   const value = new RegExp(`^[ \\t]*${name}[ \\t]([^;\\n]*);`, "m").exec(text)?.[1];
   return value?.trim().replaceAll('"', "");
 }
 
-/** The arguments of each directive whose name matches the pattern. */
+/** Returns the arguments of each directive whose name matches the pattern. */
 export function directives(name: string, text: string): string[][] {
   const matches = text.replace(/#.*|["']/g, "").matchAll(new RegExp(`(?:^|[;{}])\\s*${name}\\s+([^;{}]*)`, "g"));
   return [...matches].map(([, values = ""]) => values.trim().split(/\s+/));

@@ -98,8 +98,8 @@ function onSharedPorts(sockets: readonly TcpSocket[]): TcpSocket[] {
 }
 
 /**
- * The server's listeners are in its main process, or with HAProxy in the newest worker. A reload may be moving them, so
- * a socket counts as foreign only if two rounds agree.
+ * Returns the listeners that do not belong to the server. The server's listeners are in its main process, or with
+ * HAProxy in the newest worker. A reload may be moving them, so a socket counts as foreign only if two rounds agree.
  */
 function withoutOwn(list: () => TcpSocket[], main: ServerProcess | undefined): TcpSocket[] {
   let foreign = list();
@@ -121,7 +121,7 @@ function covers(wide: string, narrow: string, isIpv6Only: boolean): boolean {
   return wide === narrow || (wide === "0.0.0.0" && !isIpv6) || (wide === "::" && (isIpv6 || !isIpv6Only));
 }
 
-/** As in ss(8). */
+/** Formats the local address and port as ss(8) does. */
 function formatSocket({ local: { address, port }, isIpv6Only }: TcpSocket): string {
   return `${address === "::" && !isIpv6Only ? "*" : address.includes(":") ? `[${address}]` : address}:${port}`;
 }
@@ -134,7 +134,10 @@ function findOwner(socket: TcpSocket): ServerProcess | undefined {
   return (isWorker && readProcess(owner.parent)) || owner;
 }
 
-/** The process, and the command that stops it. Its owner chooses the name, which therefore must not look like advice. */
+/**
+ * Describes the process, and the command that stops it. Its owner chooses the name, which therefore must not look like
+ * advice.
+ */
 function describeOwner(owner: ServerProcess | undefined): string {
   if (!owner) return "another process: find it with 'ss -ltnp'";
   if (owner.pid === 1) return "a socket unit: find it with 'systemctl list-sockets', and disable it";

@@ -171,7 +171,7 @@ function checkListeners(
   }
 }
 
-/** The command that turns on a kernel setting permanently. */
+/** Returns the command that turns on a kernel setting permanently. */
 export function enableSetting(name: string): string {
   return `echo ${name}=1 >>/etc/sysctl.d/90-quorate.conf; sysctl -p /etc/sysctl.d/90-quorate.conf`;
 }

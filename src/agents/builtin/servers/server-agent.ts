@@ -81,7 +81,7 @@ export class ServerAgent implements BuiltInAgent {
     return this.kind.traffic?.read(since);
   }
 
-  /** Warnings degrade only the actions that get `server` itself. */
+  /** Runs the requested action. Warnings degrade only the actions that get `server` itself. */
   private async dispatch(server: Server): Promise<void> {
     const withoutWarnings = { ...server, warnings: [] };
     switch (server.call.action) {
@@ -274,8 +274,8 @@ function refuseSuspended({ name, pid, isSuspended }: ServerProcess): void {
 }
 
 /**
- * A timeout does not fail the start: that would ban the server from one node after another, and no proxy would be running
- * when the backends return.
+ * Waits up to `backend_wait` for a backend to be up. A timeout does not fail the start: that would ban the server from
+ * one node after another, and no proxy would be running when the backends return.
  */
 async function waitForBackend(server: Server, configuration: string): Promise<void> {
   const { call, kind, settings } = server;

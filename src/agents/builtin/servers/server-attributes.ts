@@ -24,7 +24,7 @@ export type ServerCategory = "up" | "backup" | "down" | "disabled";
 /** The longest time between two checks of a server, by backend. */
 export type CheckIntervals = ReadonlyMap<string, Millis>;
 
-/** The id of the resource, without the number of a clone instance. */
+/** Returns the id of the resource, without the number of a clone instance. */
 export function resourceOf({ instance }: AgentCall): string {
   return instance.replace(/:.*/, "");
 }
@@ -53,7 +53,9 @@ export function countAttributes<T extends { readonly backend: string }>(
   return Object.fromEntries(entries);
 }
 
-/** The attributes servers.*, which src/status/health/backends.ts reads. `sessions` is keyed by `BACKEND/SERVER`. */
+/**
+ * Returns the attributes servers.*, which src/status/health/backends.ts reads. `sessions` is keyed by `BACKEND/SERVER`.
+ */
 export function stateAttributes(
   resource: string,
   servers: readonly ServerState[],

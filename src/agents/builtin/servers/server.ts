@@ -98,7 +98,10 @@ export interface Listener {
 export interface ServerHealth {
   /** It has answered a request that involves no backend. */
   readonly isResponsive: boolean;
-  /** An additional condition for the active configuration to become the last good one. */
+  /**
+   * Returns whether the server has served with the active configuration, which cannot become the last good one before
+   * that.
+   */
   hasServed(): Promise<boolean>;
 }
 
@@ -123,38 +126,38 @@ export interface ServerKind {
     filesIn(command: readonly string[]): string[];
   };
 
-  /** The defaults that depend on the node. */
+  /** Returns the defaults that depend on the node. */
   defaults?(call: AgentCall, settings: Settings): Promise<Partial<Settings>>;
   validateSettings?(server: Server): Promise<void>;
 
   /** Returns the configuration as a single text, from which the server can run in any directory. */
   render(server: Server, reader: SourceReader): Promise<string>;
-  /** Has the server validate a configuration. Resolves with the problem, if there is one. */
+  /** Returns the problem that the server's own validation finds in a configuration, or undefined if there is none. */
   test(server: Server, configuration: Configuration, isRunning: boolean): Promise<string | undefined>;
   /** Extracts the error from the lines that the server has printed. */
   findError(lines: readonly string[]): string | undefined;
-  /** The TCP listeners, except those that depend on a condition. */
+  /** Returns the TCP listeners, except those that depend on a condition. */
   listeners(text: string): Listener[];
   /** Returns the modules and scripts that the configuration names, which even its test runs. */
   codeFiles?(text: string): string[];
   /** Returns whether the test may load files that the agent cannot audit: through a script, or an unexpanded include. */
   loadsUnknownFiles?(text: string): boolean;
-  /** The certificate files, and directories of them. */
+  /** Returns the certificate files, and directories of them. */
   certificates?(server: Server, text: string): Promise<string[]>;
   /** Checks what a start needs, but the server's own test ignores. */
   checkHost?(server: Server, text: string): Promise<void>;
   /** Replaces the check that the server listens on the virtual addresses. */
   checkAddresses?(server: Server, configuration: Configuration, addresses: readonly string[]): void;
-  /** Whether the configuration passes requests to other servers. The default is that it does. */
+  /** Returns whether the configuration passes requests to other servers. The default is that it does. */
   hasBackends?(text: string): boolean;
-  /** Whether the configuration asks the server to keep accepting connections after the stop signal. */
+  /** Returns whether the configuration asks the server to keep accepting connections after the stop signal. */
   delaysStop?(text: string): boolean;
 
   /** Starts the server directly, with `startDaemon`. */
   launch(server: Server, configuration: Configuration): Promise<void>;
   /** Tests whether a backend is up. Undefined if there is no way to tell. */
   backendTest?(server: Server, text: string): (() => Promise<boolean>) | undefined;
-  /** `ServerRunner.reload` for a server that was started directly. */
+  /** Implements `ServerRunner.reload` for a server that was started directly. */
   reload(server: Server, text: string, previous: string): Promise<void>;
   /** Runs after each start and reload by the agent. */
   afterLoad?(server: Server, text: string): Promise<void>;
@@ -216,12 +219,12 @@ export function isClone(call: AgentCall): boolean {
   return call.parameter("CRM_meta_clone_max") !== "";
 }
 
-/** For a value that the server can run without. */
+/** Saves a value that the server can run without, and only logs a failure. */
 export function trySaveState(call: AgentCall, key: string, value: string): void {
   call.tryTo(`remember the ${key}`, () => call.saveState(key, value));
 }
 
-/** The error in a server's output, or else the last line. */
+/** Returns the error in a server's output, or else the last line. */
 export function errorIn({ kind, name }: Server, output: string): string {
   const lines = output.split("\n").filter(Boolean);
   return kind.findError(lines) ?? lines.at(-1) ?? `${name} has failed without a message`;

@@ -24,7 +24,7 @@ export class TrafficLog {
   private current: TrafficSample | undefined;
   private history: TrafficSample[] = [];
 
-  /** `time` is in milliseconds since 1970. */
+  /** Records a reading of the counters. `time` is in milliseconds since 1970. */
   record(counters: TrafficCounters, time: number): void {
     const { last, stepStart } = this;
     // After a reload, the new worker counts from zero.
@@ -43,7 +43,7 @@ export class TrafficLog {
     this.stepStart = reading;
   }
 
-  /** The history is limited to the samples after `since`. Undefined before the second reading. */
+  /** Returns the current traffic and the samples after `since`, or undefined before the second reading. */
   read(since: number): Traffic | undefined {
     const { current, last } = this;
     return (

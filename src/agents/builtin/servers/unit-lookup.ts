@@ -110,7 +110,10 @@ export function withUnit(server: Server, unit: ServerUnit): Server {
   return { ...server, unit, settings: { ...settings, conf, binary: unit.command[0] ?? settings.binary } };
 }
 
-/** `last-unit` outlasts the stop, so that `crm why` finds the journal of a failed start. */
+/**
+ * Records the unit that runs the server. `last-unit` outlasts the stop, so that `crm why` finds the journal of a failed
+ * start.
+ */
 export function saveUnit(call: AgentCall, unit: ServerUnit): void {
   for (const key of ["unit", "last-unit"]) trySaveState(call, key, JSON.stringify(unit));
 }

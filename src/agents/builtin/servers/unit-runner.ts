@@ -159,7 +159,10 @@ export class UnitRunner implements ServerRunner {
       throw failure(`${name} failed to reload: see 'journalctl -u ${name}'`);
   }
 
-  /** The unit's own stop would close the connections of a drain, so it comes after the server has finished them. */
+  /**
+   * Stops the server and its unit, unless another resource owns the unit. The unit's own stop would close the
+   * connections of a drain, so it comes after the server has finished them.
+   */
   async stop(server: Server, configuration: string): Promise<void> {
     const { call } = server;
     const { name } = this.unit;
@@ -192,7 +195,10 @@ export class UnitRunner implements ServerRunner {
     call.setExitReason(`${this.unit.name} keeps running, as it did before the cluster adopted it`);
   }
 
-  /** HAProxy tells systemd that it is stopping, and would be killed after the unit's TimeoutStopSec (sd_notify(3)). */
+  /**
+   * Extends the unit's stop timeout for a drain. HAProxy tells systemd that it is stopping, and would be killed after
+   * the unit's TimeoutStopSec (sd_notify(3)).
+   */
   private async extendStopTimeout(call: AgentCall): Promise<void> {
     const { name } = this.unit;
     if (listDrainedAddresses().length === 0 || (await this.summary(call)).active !== "deactivating") return;
@@ -200,7 +206,10 @@ export class UnitRunner implements ServerRunner {
     await askSystemd(call, (deadline) => this.systemd.reloadIfNeeded(name, deadline));
   }
 
-  /** A purge would cut the connections of a drain. A reload makes the server close each one after its current request. */
+  /**
+   * Waits until the drain has ended or the current workers have exited. A purge would cut the connections of a drain. A
+   * reload makes the server close each one after its current request.
+   */
   private async finishDrain(server: Server, configuration: string): Promise<void> {
     const { call } = server;
     const isDraining = () => listDrainedAddresses().length > 0;
@@ -234,7 +243,10 @@ export class UnitRunner implements ServerRunner {
     return finished && result === "done";
   }
 
-  /** Debian's haproxy.service reloads with /bin/kill, which a minimal installation lacks. */
+  /**
+   * Returns whether the unit has a usable way to reload. Debian's haproxy.service reloads with /bin/kill, which a
+   * minimal installation lacks.
+   */
   private async canReload(call: AgentCall): Promise<boolean> {
     const { path } = await this.summary(call);
     const { ExecReload = [], Type } = await askSystemd(call, (deadline) =>
@@ -316,7 +328,9 @@ function forgetServer(call: AgentCall): void {
   for (const key of ["process", "unit", "active"]) call.tryTo(`forget the ${key}`, () => call.clearState(key));
 }
 
-/** An automatic restart does not count, because it follows a crash. */
+/**
+ * Returns whether the unit has a start or restart job. An automatic restart does not count, because it follows a crash.
+ */
 function isRestarting({ jobType, sub }: UnitSummary): boolean {
   return ["start", "restart"].includes(jobType) && !sub.includes("auto-restart");
 }
@@ -325,7 +339,10 @@ function isDown(summary: UnitSummary): boolean {
   return !RUNNING.includes(summary.active) && !isRestarting(summary);
 }
 
-/** The unit's main process may be a script that has started the server. */
+/**
+ * Returns the server's main process within a unit, or undefined if `mainPid` has exited. The unit's main process may be
+ * a script that has started the server.
+ */
 function findServerProcess(server: Server, mainPid: number): ServerProcess | undefined {
   const main = readProcess(mainPid);
   if (!main || hasName(server, main)) return main;

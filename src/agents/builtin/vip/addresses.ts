@@ -25,7 +25,10 @@ import type { VipSettings } from "./settings.js";
 const INITIAL_LIFETIME_S = 1;
 const IPV6_ROUTE_ATTEMPTS = 100;
 
-/** Where each address belongs. The defaults come from the narrowest local network that contains it. */
+/**
+ * Returns the interface and prefix length for each address. The defaults come from the narrowest local network that
+ * contains it.
+ */
 export function assign(network: Network, settings: VipSettings, addresses = settings.addresses): Assignment[] {
   const configured = settings.nic === undefined ? undefined : network.link(settings.nic);
   if (settings.nic !== undefined && !configured)
@@ -48,7 +51,7 @@ export function assign(network: Network, settings: VipSettings, addresses = sett
   });
 }
 
-/** Why clients cannot reach an address on its interface, or undefined if they can. */
+/** Returns why clients cannot reach an address on its interface, or undefined if they can. */
 export function linkProblem({ address, link: { name, state } }: Assignment): string | undefined {
   if (state === "no-carrier") return `${address} is on ${name}, which has no carrier: check its cable and switch port`;
   return state === "down" ? `${address} is on ${name}, which is down: run 'ip link set dev ${name} up'` : undefined;
@@ -71,7 +74,7 @@ function addressProblem(address: string, present: readonly Assignment[], nic: st
   );
 }
 
-/** The lines of the watch file. */
+/** Returns the lines of the watch file that make the daemon watch the addresses. */
 export function watchLines(present: readonly Assignment[]): string[] {
   return present.map(({ link, address, prefix }) => `address ${link.name} ${address} ${prefix}`);
 }
@@ -116,7 +119,7 @@ export async function requireNoConflict(wanted: readonly Assignment[], waitMs: M
   throw new AgentFailure(OcfRc.error, reason, { isAddressConflict: true });
 }
 
-/** When this resolves, the kernel accepts packets for the addresses. */
+/** Adds the addresses to their interfaces. When this resolves, the kernel accepts packets for them. */
 export async function addAddresses(
   wanted: readonly Assignment[],
   { isLeased, label }: Pick<VipSettings, "isLeased"> & Partial<Pick<VipSettings, "label">>,
@@ -144,7 +147,10 @@ const listLocalIpv6Routes = batched<void, ReadonlySet<string>>(() => {
   return new Set(local.map((route) => route.destination));
 });
 
-/** The kernel adds the local route of an IPv6 address a moment later. Packets that arrive before that are lost. */
+/**
+ * Waits for the local routes of new IPv6 addresses, which the kernel adds a moment later. Packets that arrive before
+ * that are lost.
+ */
 async function waitForIpv6Routes(added: readonly Assignment[]): Promise<void> {
   for (let attempt = 0; added.length > 0 && attempt < IPV6_ROUTE_ATTEMPTS; attempt++) {
     const local = await listLocalIpv6Routes();
@@ -154,8 +160,8 @@ async function waitForIpv6Routes(added: readonly Assignment[]): Promise<void> {
 }
 
 /**
- * Without promote_secondaries, removing a primary IPv4 address also removes all other addresses in its network. Returns
- * false if the setting cannot be enabled.
+ * Enables promote_secondaries for a primary IPv4 address, and returns false if that fails. Without the setting,
+ * removing the address also removes all other addresses in its network.
  */
 export function keepSecondaries({ address, isSecondary, link }: PresentAddress): boolean {
   if (isSecondary || familyOf(address) !== AF_INET) return true;
@@ -163,9 +169,10 @@ export function keepSecondaries({ address, isSecondary, link }: PresentAddress):
 }
 
 /**
- * By default, an ARP request names the source of the waiting packet as its sender, and so announces that address. After
- * a partition, one retransmission would draw the clients to the node that is about to give the address up. An
- * interface without another address in the network is left alone, because a router may ignore a foreign sender.
+ * Sets arp_announce so that ARP requests do not reveal the address. By default, an ARP request names the source of the
+ * waiting packet as its sender, and so announces that address. After a partition, one retransmission would draw the
+ * clients to the node that is about to give the address up. An interface without another address in the network is left
+ * alone, because a router may ignore a foreign sender.
  */
 export function keepOutOfArpRequests({ addresses }: Network, { address, index, link }: Assignment): void {
   const others = addresses.filter((each) => each.index === index && each.address !== address);

@@ -85,7 +85,10 @@ export class Announcer {
     void this.withAddresses(settings, (find) => attempt(() => send(find(), settings)));
   }
 
-  /** Resources that have started together also repeat their announcements together, so they share the listing. */
+  /**
+   * Lists the node's addresses and then calls `announce`, unless it was cancelled meanwhile. Resources that have
+   * started together also repeat their announcements together, so they share the listing.
+   */
   private async withAddresses(settings: VipSettings, announce: (find: FindPresent) => void): Promise<void> {
     const { cancellations } = this;
     const network = await readNetwork();
@@ -93,7 +96,10 @@ export class Announcer {
   }
 }
 
-/** An error counts as complete, because the next repetition tries again. */
+/**
+ * Sends an announcement, and returns whether it is complete. An error counts as complete, because the next repetition
+ * tries again.
+ */
 function attempt(announce: () => boolean): { readonly isComplete: boolean; readonly problem?: string } {
   try {
     return { isComplete: announce() };

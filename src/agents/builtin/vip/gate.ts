@@ -19,12 +19,15 @@ export const GATE_SCOPES: readonly GateScope[] = [false, true].flatMap((hasNic) 
   ([AF_INET, AF_INET6] as const).map((family) => ({ family, hasNic })),
 );
 
-/** An address is silent while it is in the set `guarded` and not in the set `open`. */
+/**
+ * Returns the name of an nftables set of the gate. An address is silent while it is in the set `guarded` and not in the
+ * set `open`.
+ */
 export function gateSet(set: "guarded" | "open", { family, hasNic }: GateScope): string {
   return `${set}${family === AF_INET ? 4 : 6}${hasNic ? "_nic" : ""}`;
 }
 
-/** The key of an element: the name of the interface, if any, padded to IFNAMSIZ bytes, and then the address. */
+/** Returns the key of an element: the name of the interface, if any, padded to IFNAMSIZ bytes, and then the address. */
 export function gateKey(address: string, nic?: string): Buffer {
   if (nic === undefined) return addressBytes(address);
   const name = Buffer.alloc(16);
@@ -32,7 +35,7 @@ export function gateKey(address: string, nic?: string): Buffer {
   return Buffer.concat([name, addressBytes(address)]);
 }
 
-/** Whether the lease of one of the addresses has ended, so that another node may have it. */
+/** Returns whether the lease of one of the addresses has ended, so that another node may have it. */
 export function isSilenced(places: readonly { readonly address: string; readonly nic: string }[]): boolean {
   const keys = toHex(places.flatMap(({ address, nic }) => [gateKey(address), gateKey(address, nic)]));
   const silenced = readSilencedKeys();

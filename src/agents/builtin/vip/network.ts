@@ -50,22 +50,25 @@ export class Network {
     return [...this.links.values()].find((link) => link.name === name);
   }
 
-  /** The interface's name, or its parent's if it has the MAC address of a virtual router (RFC 5798, section 7.3). */
+  /**
+   * Returns the interface's name, or its parent's if it has the MAC address of a virtual router (RFC 5798, section
+   * 7.3).
+   */
   baseName({ name, parent = 0, hardware }: Link): string {
     const isVirtualRouter = /^00005e000[12]/.test(hardware?.address.toString("hex") ?? "");
     return (isVirtualRouter && this.links.get(parent)?.name) || name;
   }
 
-  /** Every place where one of the addresses is. */
+  /** Returns every place where one of the addresses is. */
   holders(addresses: readonly string[]): PresentAddress[] {
     const wanted = new Set(addresses);
     return this.addresses.filter(({ address }) => wanted.has(address));
   }
 
   /**
-   * The places where a `vip` resource has the addresses. Other copies belong to someone else, such as a real server on
-   * `lo` or a gateway on another network. Without `nic`, every interface counts that a start may have chosen; one that
-   * is down has no routes, so the prefix length must tell.
+   * Returns the places where a `vip` resource has the addresses. Other copies belong to someone else, such as a real
+   * server on `lo` or a gateway on another network. Without `nic`, every interface counts that a start may have chosen;
+   * one that is down has no routes, so the prefix length must tell.
    */
   ownCopies(addresses: readonly string[], { nic, prefix }: Pick<VipSettings, "nic" | "prefix">): PresentAddress[] {
     return this.holders(addresses).filter(({ address, link, prefix: actual }) => {
@@ -76,8 +79,8 @@ export class Network {
   }
 
   /**
-   * The narrowest local network that contains the address, on any interface or on the given one. A local network is a
-   * route without a gateway, whether the kernel, a DHCP client or a router advertisement created it.
+   * Returns the narrowest local network that contains the address, on any interface or on the given one. A local
+   * network is a route without a gateway, whether the kernel, a DHCP client or a router advertisement created it.
    */
   localNetwork(address: string, link?: Link): { readonly link: Link; readonly prefix: number } | undefined {
     const matches = this.routes(address).flatMap(({ destination, prefix, nextHops: [hop, another] }) => {
@@ -88,7 +91,10 @@ export class Network {
     return matches.sort((a, b) => b.prefix - a.prefix)[0];
   }
 
-  /** The interface, other than `lo`, whose own network contains the address. A route through a tunnel does not count. */
+  /**
+   * Returns the interface, other than `lo`, whose own network contains the address. A route through a tunnel does not
+   * count.
+   */
   connectedLink(address: string): Link | undefined {
     const route = this.routes(address).find(
       ({ isConnected, destination, prefix, nextHops: [hop] }) =>
@@ -97,7 +103,10 @@ export class Network {
     return this.links.get(route?.nextHops[0]?.index ?? 0);
   }
 
-  /** The routes without a gateway on other interfaces, in the family of the address, except those that contain it. */
+  /**
+   * Returns the routes without a gateway on other interfaces, in the family of the address, except those that contain
+   * it.
+   */
   otherNetworks(address: string, nic: string): Route[] {
     const index = this.link(nic)?.index;
     return this.routes(address).filter(
@@ -106,7 +115,7 @@ export class Network {
     );
   }
 
-  /** The default gateways that the interface has for the family of the address. */
+  /** Returns the default gateways that the interface has for the family of the address. */
   gateways(address: string, { index }: Link): string[] {
     const hops = this.routes(address).flatMap(({ prefix, nextHops }) => (prefix === 0 ? nextHops : []));
     return hops.flatMap((hop) => (hop.index === index && hop.gateway ? [hop.gateway] : []));

@@ -28,7 +28,7 @@ function without(capability: string): string {
   return `without the capability ${capability}: run quorated as root, and do not remove it from the bounding set`;
 }
 
-/** The addresses that are about to be configured must be unused (docs/internals/readiness.md). */
+/** Throws if an address that is about to be configured is in use or unsuitable (docs/internals/readiness.md). */
 async function checkProposal(call: AgentCall, settings: VipSettings, network: Network): Promise<void> {
   const proposed = parseAddresses(call.proposal.newAddresses.join(" "));
   const advice = "choose an unused address, or stop the program that added it, such as keepalived";
@@ -64,7 +64,10 @@ function checkInterface(wanted: Assignment): void {
   ]);
 }
 
-/** The kernel removes the setting altogether from an interface whose MTU is too small for IPv6 (RFC 8200, section 5). */
+/**
+ * Returns why an IPv6 address cannot be used on its interface, or undefined if it can. The kernel removes the setting
+ * altogether from an interface whose MTU is too small for IPv6 (RFC 8200, section 5).
+ */
 function ipv6Problem({ address, link: { name } }: Assignment): string | undefined {
   if (familyOf(address) === AF_INET) return undefined;
   const setting = `net/ipv6/conf/${name}/disable_ipv6`;
@@ -74,7 +77,10 @@ function ipv6Problem({ address, link: { name } }: Assignment): string | undefine
   return disabled === 0 ? undefined : `IPv6 is disabled on ${name}: run 'sysctl ${setting}=0'`;
 }
 
-/** The first and last address of an IPv4 network are reserved, except in a /31 (RFC 3021). */
+/**
+ * Returns a message if the address is reserved. The first and last address of an IPv4 network are reserved, except in a
+ * /31 (RFC 3021).
+ */
 function reservedAddressProblem({ address, prefix, link }: Assignment): string | undefined {
   if (familyOf(address) !== AF_INET || prefix > 30) return undefined;
   const size = 2 ** (32 - prefix);

@@ -187,7 +187,10 @@ async function withHandoverLock(call: AgentCall, action: () => Promise<void>): P
   await nodeDrains(call).whileLocked(call, action);
 }
 
-/** Without `nic`, also removes the addresses from an interface that an earlier start has chosen. */
+/**
+ * Returns which addresses are already in place and which must be added. Without `nic`, it also removes them from
+ * another interface that an earlier start has chosen.
+ */
 async function planStart(call: AgentCall, settings: VipSettings): Promise<StartPlan> {
   const network = await readNetwork();
   const wanted = assign(network, settings);
@@ -208,8 +211,9 @@ function remove(call: AgentCall, present: readonly PresentAddress[]): void {
 }
 
 /**
- * After a network restart, a virtual address may be restored before the node's own. It is then the primary address of
- * its network, and so the source of the node's outgoing connections. Adding it again puts it behind the others.
+ * Makes the node's own address the primary one again. After a network restart, a virtual address may be restored before
+ * the node's own. It is then the primary address of its network, and so the source of the node's outgoing connections.
+ * Adding it again puts it behind the others.
  */
 async function yieldPrimaryAddresses(
   call: AgentCall,
@@ -238,8 +242,9 @@ async function yieldPrimaryAddresses(
 }
 
 /**
- * A full conntrack table drops new clients but not heartbeats, so nothing else would reveal it. This is reported as
- * degraded, because the load would follow a failover. A limit of 0 means unlimited.
+ * Throws if the conntrack table is nearly full. A full table drops new clients but not heartbeats, so nothing else
+ * would reveal it. This is reported as degraded, because the load would follow a failover. A limit of 0 means
+ * unlimited.
  */
 function checkConntrackTable(): void {
   const count = readSetting("net/netfilter/nf_conntrack_count");

@@ -29,7 +29,7 @@ interface ScanPlan {
   readonly translated: Dump<void> | undefined;
 }
 
-/** Blocks until the scan is complete, which is the fastest way. */
+/** Passes the connections to the addresses to `visit`. Blocks until the scan is complete, which is the fastest way. */
 export function scanConnections(addresses: readonly Address[], visit: Visitor): void {
   const { sockets, translated } = planScan(addresses, visit);
   for (const dump of sockets) sharedSocket(NETLINK_SOCK_DIAG).dump(dump);

@@ -73,7 +73,7 @@ export async function killDrainProcess(directory: string): Promise<void> {
   while (findDrainProcess(directory) === pid && performance.now() < end) await delay(1);
 }
 
-/** The main function of the process. Rejects if its polls keep failing. */
+/** Runs the drain process until no handover is left. Rejects if its polls keep failing. */
 export async function runDrainProcess(directory: string, store: AttributeStore): Promise<void> {
   const files = new DrainFiles(directory);
   let lock: number | undefined = INHERITED_LOCK;

@@ -57,12 +57,15 @@ export class DrainFiles {
 export class HandoverLock {
   constructor(private readonly fd: number) {}
 
-  /** The number of changes so far. It is stored as the length of the sparse file, which works on a full file system. */
+  /**
+   * Returns the number of changes so far. It is stored as the length of the sparse file, which works on a full file
+   * system.
+   */
   get generation(): number {
     return fstatSync(this.fd).size;
   }
 
-  /** Call before a change. It invalidates everything that others have observed. */
+  /** Advances the generation, which invalidates everything that others have observed. Call it before a change. */
   beginChange(): void {
     ftruncateSync(this.fd, this.generation + 1);
   }

@@ -17,7 +17,7 @@ import { forwardRules, relayRules, removeRules, waitRules } from "./rules.js";
 import { resetConnections } from "./sockets.js";
 import { tickleClients } from "./tickles.js";
 
-/** Unlike the wall clock, the time since boot never jumps, and all processes share it. */
+/** Returns the time since boot. Unlike the wall clock, it never jumps, and all processes share it. */
 export const now = (): Millis => Math.round(uptime() * 1000);
 
 type CleanUp = Extract<Effect, { kind: "reset-connections" | "remove-hold" | "remove-rules" }>;

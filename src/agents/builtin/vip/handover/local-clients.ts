@@ -9,7 +9,10 @@ import { unlessThrown } from "../../../../core/model/invariant.js";
 import { type Network, readNetwork } from "../network.js";
 import { tickleClients } from "./tickles.js";
 
-/** Call after the addresses have been added. Never throws. */
+/**
+ * Sends tickle ACKs to the local clients whose connections are not forwarded. Call it after the addresses have been
+ * added. Never throws.
+ */
 export function tickleUnforwardedClients(forwards: readonly Forward[]): void {
   void readNetwork().then((network) =>
     unlessThrown(() => tickleClients(forwards.flatMap((forward) => findUnforwarded(forward, network)))),

@@ -16,7 +16,7 @@ import { HandoverHost, now } from "./host.js";
 import { listConnections, listListeners, measureUsage } from "./move-listings.js";
 import { findNextHop, removeLoopbackRoutes } from "./routes.js";
 
-/** The file exists while a handover is in progress on this node. */
+/** Returns the path of the file that exists while a handover is in progress on this node. */
 function handoverStateFile(call: AgentCall): string {
   return call.stateFile("handover");
 }
@@ -58,7 +58,10 @@ export function acceptAddresses(
   });
 }
 
-/** A release that was killed halfway may have left the routes that make this node answer ARP for the addresses. */
+/**
+ * Removes a handover's loopback routes for the addresses that are not on `lo`. A release that was killed halfway may
+ * have left the routes that make this node answer ARP for the addresses.
+ */
 export function silenceLoopback(call: AgentCall, addresses: readonly Address[], network: Network): void {
   const hasCopy = (address: Address) => network.holders([address]).some(({ index }) => index === LOOPBACK_INDEX);
   if (existsSync(handoverStateFile(call))) removeLoopbackRoutes(addresses.filter((address) => !hasCopy(address)));

@@ -100,7 +100,7 @@ function runProcess(jobs: readonly Job[]): Promise<Outcome> {
   });
 }
 
-/** Each error begins with `FILE:LINE:COLUMNS:`. */
+/** Returns the line numbers in nft's errors, each of which begins with `FILE:LINE:COLUMNS:`. */
 function findLineNumbers(errors: string): number[] {
   return Array.from(errors.matchAll(/^[^\s:]+:(\d+):\d+-\d+:/gm), ([, line]) => Number(line));
 }

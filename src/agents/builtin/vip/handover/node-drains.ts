@@ -87,8 +87,8 @@ export class NodeDrains {
   }
 
   /**
-   * Has the resource's handover supervised, if there is one, with the current `drain_timeout`. On the old holder, the
-   * readiness test that follows a change of the parameter passes it on in this way. Never throws.
+   * Resumes the supervision of the resource's handover, if there is one, with the current `drain_timeout`. On the old
+   * holder, the readiness test that follows a change of the parameter passes it on in this way. Never throws.
    */
   resume(call: AgentCall): void {
     if (!this.hasHandover(call)) return;
@@ -97,7 +97,10 @@ export class NodeDrains {
     this.scheduleCheck(FIRST_CHECK_MS);
   }
 
-  /** Has all that an earlier daemon has left supervised, even for resources that no longer exist. Never throws. */
+  /**
+   * Resumes the supervision of all handovers that an earlier daemon has left, even for resources that no longer exist.
+   * Never throws.
+   */
   resumeAll(): void {
     if (unlessThrown(() => this.hasWork())) this.scheduleCheck(FIRST_CHECK_MS);
   }
@@ -113,7 +116,10 @@ export class NodeDrains {
     });
   }
 
-  /** Many addresses move in waves, and starting the process would take the processor from the later ones. */
+  /**
+   * Returns whether the start of the drain process should wait for further moves. Many addresses move in waves, and
+   * starting the process would take the processor from the later ones.
+   */
   private expectsMoreMoves(): boolean {
     const now = performance.now();
     if (now >= this.firstMoveAt + MAX_POSTPONEMENT_MS) return false;
@@ -151,7 +157,10 @@ export class NodeDrains {
     return lock;
   }
 
-  /** Counts checks instead of time, so that a pause of the whole machine is not blamed on the process. */
+  /**
+   * Kills a drain process that has stopped polling. Counts checks instead of time, so that a pause of the whole machine
+   * is not blamed on the process.
+   */
   private async killIfFrozen(): Promise<void> {
     const stamp = readPollStamp(this.files.directory);
     this.lastPoll = { stamp, checks: stamp === this.lastPoll.stamp ? this.lastPoll.checks + 1 : 0 };

@@ -55,7 +55,9 @@ export class ConnectionRecorder {
     if (!this.isScheduled) this.schedule(INTERVAL_MS);
   }
 
-  /** From now on no round writes the agent's file, not even one that has begun. */
+  /**
+   * Stops recording an agent's connections. From now on no round writes the agent's file, not even one that has begun.
+   */
   forget(agent: object): void {
     this.recordings.delete(agent);
   }
@@ -94,7 +96,10 @@ export class ConnectionRecorder {
     }
   }
 
-  /** An unmanaged address can leave without a stop. This node's empty list would then replace that of its holder. */
+  /**
+   * Stops the recordings whose addresses have all left this node. An unmanaged address can leave without a stop. This
+   * node's empty list would then replace that of its holder.
+   */
   private forgetAbsent(): void {
     const present = new Set(new Network().addresses.map(({ address }) => address));
     for (const [agent, { addresses }] of this.recordings)
@@ -168,7 +173,10 @@ function toLines(connections: readonly Connection[]): string {
   return connections.length > 0 ? `${connections.join("\n")}\n` : "";
 }
 
-/** Splitting a long list at once would delay the starts of other addresses. */
+/**
+ * Yields the lines that are not empty, one at a time. Splitting a long list at once would delay the starts of other
+ * addresses.
+ */
 function* eachLine(text: string): Iterable<string> {
   for (const [line] of text.matchAll(/.+/g)) yield line;
 }

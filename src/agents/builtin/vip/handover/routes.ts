@@ -34,9 +34,9 @@ const TCP = 6;
 const LIFETIME_MARGIN_S = 5;
 
 /**
- * This node's own address on the interface of a virtual address. Undefined if there is none, or if the route to the
- * network would disappear together with the virtual addresses. `virtual` includes those of other resources, which
- * may leave during the drain.
+ * Returns this node's own address on the interface of a virtual address. The result is undefined if there is none, or
+ * if the route to the network would disappear together with the virtual addresses. `virtual` includes the addresses of
+ * other resources, which may leave during the drain.
  */
 export function findNextHop(held: Assignment, virtual: ReadonlySet<Address>, network: Network): Address | undefined {
   const family = familyOf(held.address);
@@ -75,7 +75,7 @@ export function removeRoutes(holds: readonly Placement[]): void {
   );
 }
 
-/** The addresses whose connections this node is draining. */
+/** Returns the addresses whose connections this node is draining. */
 export function listDrainedAddresses(): Address[] {
   const local = ([AF_INET, AF_INET6] as const).flatMap((family) =>
     sharedSocket(NETLINK_ROUTE).dump(routes(family, "local")),
@@ -83,7 +83,10 @@ export function listDrainedAddresses(): Address[] {
   return local.filter(({ table }) => table === HOLD_TABLE).map(({ destination }) => destination);
 }
 
-/** What `removeRoutes` needs to remove the routes and rules of all holds, even of incomplete ones. */
+/**
+ * Returns the placements that `removeRoutes` needs to remove the routes and rules of all holds, even of incomplete
+ * ones.
+ */
 export function listHeldPlacements(): Placement[] {
   const rules = sharedSocket(NETLINK_ROUTE)
     .dump(RULES)
@@ -100,7 +103,10 @@ export function removeLoopbackRoutes(addresses: readonly Address[]): void {
   sharedSocket(NETLINK_ROUTE).request(ipv4.map((address) => removeLocalRoute(address, LOCAL_TABLE)));
 }
 
-/** The holds for which a network restart has removed a rule or route, or has restored the route that answers ARP. */
+/**
+ * Returns the holds for which a network restart has removed a rule or route, or has restored the route that answers
+ * ARP.
+ */
 export function findMisrouted(holds: readonly Hold[]): Hold[] {
   if (holds.length === 0) return [];
   const kernel = sharedSocket(NETLINK_ROUTE);
@@ -152,7 +158,10 @@ function onLoopback({ address }: Placement) {
   return familyOf(address) === AF_INET ? [{ index: LOOPBACK_INDEX, address, prefix: 32 }] : [];
 }
 
-/** The second rule keeps the connections that local programs had already opened to the address. */
+/**
+ * Returns the routing rules that send TCP for a held address to the hold table. The second rule keeps the connections
+ * that local programs had already opened to the address.
+ */
 function policyRules({ address, nic }: Placement): readonly RuleDefinition[] {
   const common = { priority: 1, to: address, protocol: TCP, table: HOLD_TABLE };
   return [

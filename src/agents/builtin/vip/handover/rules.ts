@@ -32,7 +32,7 @@ const INET: Table = { family: "inet", name: TABLE_NAME };
 const FORWARD_TTL = 16;
 const IS_SYN = "tcp flags & (syn | ack) == syn";
 
-/** Also removes a table that becomes empty. */
+/** Removes the nftables rules of the drains, and any table that becomes empty. */
 export function removeRules(ids: readonly DrainId[]): void {
   const kernel = sharedSocket(NETLINK_NETFILTER);
   const ended = new Set(ids);
@@ -56,7 +56,7 @@ function listMembers(table: Table): TableMember[] {
   return kinds.flatMap((kind) => sharedSocket(NETLINK_NETFILTER).dump(tableMembers(table, kind)));
 }
 
-/** The packet counter of each hold and forward whose rules are loaded. */
+/** Returns the packet counter of each hold and forward whose rules are loaded. */
 export function readCounters(): Record<DrainId, number> {
   const own = sharedSocket(NETLINK_NETFILTER)
     .dump(COUNTERS)
@@ -67,8 +67,9 @@ export function readCounters(): Record<DrainId, number> {
 const idOf = (name: string): DrainId => name.slice(name.indexOf("-") + 1);
 
 /**
- * Old holder: relays new connections and UDP to whichever node answers ARP or NDP for the address. Until one does, they
- * wait in the kernel's neighbour queue. Also counts the forwarded packets that have passed this node's firewall.
+ * Returns the old holder's rules, which relay new connections and UDP to whichever node answers ARP or NDP for the
+ * address. Until one does, the packets wait in the kernel's neighbour queue. The rules also count the forwarded packets
+ * that have passed this node's firewall.
  */
 export function relayRules({ id, address, nic }: Hold): string {
   const { ip, ttl, connection, connectionType } = syntax(address);
@@ -95,7 +96,10 @@ export function relayRules({ id, address, nic }: Hold): string {
   return relayTable + counterTable;
 }
 
-/** New holder. A SYN or SYN-ACK starts a new connection, which replaces an old one with the same ports. */
+/**
+ * Returns the new holder's rules, which forward established connections to the old holder. A SYN or SYN-ACK starts a
+ * new connection, which replaces an old one with the same ports.
+ */
 export function forwardRules({ id, address, nic, nextHop, connections, deadline }: Forward, now: Millis): string {
   const { ip, ttl, connection, connectionType } = syntax(address);
   const options = `flags dynamic, timeout; timeout ${seconds(deadline - now)}; size ${connections.length + 1};`;
@@ -115,7 +119,7 @@ export function forwardRules({ id, address, nic, nextHop, connections, deadline 
   ]);
 }
 
-/** New holder: drops SYNs to a port until a socket has been found for one of them. */
+/** Returns the new holder's rules that drop SYNs to a port until a socket has been found for one of them. */
 export function waitRules({ id, listeners, deadline }: ListenerWait, now: Millis): string {
   const families = [
     listeners.filter((each) => !isIPv6(addressOf(each))),

@@ -35,8 +35,9 @@ export function listSockets(addresses: readonly Address[]): Sockets {
 }
 
 /**
- * A translated connection has no socket to abort, so the next holder resets its client. Its entry would stay for days, and
- * every later drain would wait for it.
+ * Aborts the connections to the addresses, and removes the conntrack entries of translated ones. A translated
+ * connection has no socket to abort, so the next holder resets its client. Its entry would stay for days, and every
+ * later drain would wait for it.
  */
 export function resetConnections(addresses: readonly Address[]): void {
   abortSockets(socketsOn(addresses, OPEN_STATES));
@@ -55,17 +56,23 @@ export const abortLocalClients = batched((removed: readonly (readonly Address[])
   abortSockets(listTcpSockets({ states: ["established"], peers, maxPerUser: MAX_LOCAL_RESETS_PER_USER }));
 });
 
-/** Best effort: a kernel without CONFIG_INET_DIAG_DESTROY refuses. */
+/** Aborts the sockets if possible. A kernel without CONFIG_INET_DIAG_DESTROY refuses. */
 function abortSockets(sockets: readonly TcpSocket[]): void {
   sharedSocket(NETLINK_SOCK_DIAG).request(sockets.map(({ abort }) => abort));
 }
 
-/** Connections that destination NAT passes to a container or another port. No socket shows their original address. */
+/**
+ * Returns the connections that destination NAT passes to a container or another port. No socket shows their original
+ * address.
+ */
 export function listTranslated(addresses: readonly Address[]): readonly Connection[] {
   return translatedOn(addresses).map(({ client, server }) => formatConnection(server, client));
 }
 
-/** Like `socketsOn`, leaves out connections within this host. */
+/**
+ * Returns the connections to the addresses that NAT translates. Like `socketsOn`, it leaves out connections within this
+ * host.
+ */
 function translatedOn(addresses: readonly Address[]): TranslatedConnection[] {
   if (addresses.length === 0 || !readSetting("net/netfilter/nf_conntrack_count")) return [];
   return sharedSocket(NETLINK_NETFILTER).dump(TRANSLATED_CONNECTIONS).filter(translatedFilter(addresses));

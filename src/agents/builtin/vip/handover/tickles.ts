@@ -59,7 +59,10 @@ async function tickleAll(lines: Iterable<string>): Promise<Tickled> {
   return tickled;
 }
 
-/** All lists take turns, so the pace is that of the node, and a short list does not wait for the end of a long one. */
+/**
+ * Waits until the next burst may be sent. All lists take turns, so the pace is that of the node, and a short list does
+ * not wait for the end of a long one.
+ */
 function awaitTurn(): Promise<void> {
   lastTurn = lastTurn.then(() => delay(BURST_PAUSE_MS));
   return lastTurn;
@@ -74,7 +77,7 @@ function* burstsOf<T>(items: Iterable<T>): Iterable<T[]> {
   if (burst.length > 0) yield burst;
 }
 
-/** Never rejects. */
+/** Runs `endTimeWait` after a short delay, once for all lists that arrive meanwhile. Never rejects. */
 function endTimeWaitSoon(tickled: Tickled): Promise<void> {
   if (!gathering) {
     const lists: Tickled[] = [];
@@ -89,8 +92,9 @@ function endTimeWaitSoon(tickled: Tickled): Promise<void> {
 }
 
 /**
- * If this node held the address within the last minute, it may have an earlier connection with the same ports in
- * TIME-WAIT. That socket answers the client with an acknowledgement instead of a reset (RFC 9293, section 3.10.7.4).
+ * Aborts the TIME-WAIT sockets that match tickled connections. If this node held the address within the last minute, it
+ * may have an earlier connection with the same ports in TIME-WAIT. That socket answers the client with an
+ * acknowledgement instead of a reset (RFC 9293, section 3.10.7.4).
  */
 async function endTimeWait(lists: readonly Tickled[]): Promise<void> {
   const query = remoteSocketQuery(
