@@ -41,12 +41,15 @@ export class Interrupted extends CommandError {
 /** A failure after a commit that was not undone. The message says so. */
 export class ChangeStands extends CommandError {}
 
-/** An invalid command line. No request has been sent to the cluster. */
+/** Returns the error for an invalid command line. No request has been sent to the cluster. */
 export function usageError(message: string): CommandError {
   return new CommandError(ExitCode.usage, message);
 }
 
-/** A feature of Pacemaker's, corosync's or crmsh's tools that Quorate lacks. `advice` names the alternative. */
+/**
+ * Returns the error for a feature of Pacemaker's, corosync's or crmsh's tools that Quorate lacks. `advice` names the
+ * alternative.
+ */
 export function notSupported(feature: string, advice?: string): CommandError {
   return new CommandError(ExitCode.unimplemented, `${feature} is not supported${advice ? `: ${advice}` : ""}`);
 }
@@ -55,12 +58,12 @@ export function noSuchObject(message: string): CommandError {
   return new CommandError(ExitCode.noSuchObject, message);
 }
 
-/** A failure for which there is no more specific exit code. */
+/** Returns the error for a failure that has no more specific exit code. */
 export function commandFailed(message: string): CommandError {
   return new CommandError(ExitCode.error, message);
 }
 
-/** The command would endanger a service, and has changed nothing. */
+/** Returns the error for a command that would endanger a service, and has changed nothing. */
 export function unsafe(message: string): CommandError {
   return new CommandError(ExitCode.unsafe, message);
 }
@@ -82,7 +85,10 @@ export function failingAs<T>(exitCode: number, subject: string, action: () => T)
   }
 }
 
-/** A handler for `catch` that turns a CommandError with this exit code, by default with any, into undefined. It rethrows Interrupted. */
+/**
+ * Returns a handler for `catch` that turns a CommandError with this exit code, by default with any, into undefined. It
+ * rethrows Interrupted.
+ */
 export function ignoring(exitCode?: number): (error: unknown) => undefined {
   return (error) => {
     if (error instanceof Interrupted) throw error;
@@ -93,7 +99,7 @@ export function ignoring(exitCode?: number): (error: unknown) => undefined {
 
 const MAX_LINE_LENGTH = 2000;
 
-/** The lines of the message, with very long ones shortened. */
+/** Returns the lines of the message, with very long ones shortened. */
 export function errorLines(error: CommandError): readonly string[] {
   if (error instanceof CommandEnded) return [];
   return error.message.split("\n").map((line) => {

@@ -44,7 +44,7 @@ export class ParsedOptions {
     return this.get(name) !== undefined;
   }
 
-  /** The value of an option that is not repeatable. */
+  /** Returns the value of an option that is not repeatable. */
   get(name: string): string | undefined {
     return this.all(name).at(-1);
   }
@@ -120,12 +120,12 @@ export function formatHelp({ name, usage, description, options, unsupported = []
   return parser.helpInformation().trimEnd();
 }
 
-/** The long name without dashes, or the letter if there is no long name. */
+/** Returns the long name without dashes, or the letter if there is no long name. */
 export function optionName([flags]: OptionSpec): string {
   return new Option(flags).name();
 }
 
-/** A commander parser that neither prints nor exits. Run it with `runParser`. */
+/** Returns a commander parser that neither prints nor exits. Run it with `runParser`. */
 export function createParser(name: string): Command {
   return new Command(name)
     .helpOption(false)

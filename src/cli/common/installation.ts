@@ -21,12 +21,14 @@ export interface BundledRuntime {
   readonly supported: SupportedNodejs;
 }
 
-/** The version in package.json. */
+/** Returns the version in package.json. */
 export async function packageVersion(): Promise<string> {
   return (await readManifest()).version;
 }
 
-/** The Node.js that came with the package. Undefined in a checkout, and in a package that links to the system's. */
+/**
+ * Returns the Node.js that came with the package, or undefined in a checkout or a package that links to the system's.
+ */
 export async function bundledRuntime(): Promise<BundledRuntime | undefined> {
   const node = lstatSync(new URL("../../../../bin/node", import.meta.url), { throwIfNoEntry: false });
   if (!node?.isFile()) return undefined;

@@ -1,5 +1,5 @@
 /**
- * What a command prints, and how it is made safe. Much of the text comes from other users, agents and peers, so every
+ * A command's output, and how it is made safe. Much of the text comes from other users, agents and peers, so every
  * stream escapes unprintable characters here: such text cannot move the cursor, change colours or forge a line.
  */
 import { printable } from "../../core/model/printable.js";
@@ -9,12 +9,12 @@ import { colouredText, type Line } from "../../status/text/lines.js";
 /** A string is one line, and so is a `Line`, which is printed in colour. A line break is added to each output. */
 export type Output = string | Line | { readonly text: string; readonly isExact: boolean };
 
-/** Text whose line breaks are our own, such as help, XML or JSON. */
+/** Returns output for a text whose line breaks are our own, such as help, XML or JSON. */
 export function multiLine(text: string): Output {
   return { text: text.trimEnd(), isExact: false };
 }
 
-/** A value that a script has asked for. It is escaped only on a screen. */
+/** Returns output for a value that a script has asked for. It is escaped only on a screen. */
 export function exactValue(text: string): Output {
   return { text, isExact: true };
 }
@@ -23,7 +23,7 @@ export function splitLines(text: string): string[] {
   return text === "" ? [] : text.replace(/\n$/, "").split("\n");
 }
 
-/** The text to write, with its final line break. `isScreen` says whether the stream is a terminal. */
+/** Returns the text to write, with its final line break. `isScreen` says whether the stream is a terminal. */
 export function formatOutput(output: Output, isScreen = false): string {
   if (typeof output === "string") return `${printable(output)}\n`;
   if (!("text" in output)) return `${colouredText(output)}\n`;

@@ -12,11 +12,14 @@ export interface Terminal {
   printError(line: string): void;
   /** Prompts for a line; requires `isTty`. Returns undefined at the end of input. */
   prompt(question: string): Promise<string | undefined>;
-  /** Like `prompt`, but does not echo. Absent where that is impossible. */
+  /** Returns the user's answer like `prompt`, but does not echo it. Absent where that is impossible. */
   readonly promptSecret?: ((question: string) => Promise<string | undefined>) | undefined;
 }
 
-/** Whether the command was started as `quorate`, which is how it is run on a host that also has Pacemaker or crmsh. */
+/**
+ * Returns whether the command was started as `quorate`, which is how it is run on a host that also has Pacemaker or
+ * crmsh.
+ */
 export function isRunAsQuorate(): boolean {
   return /\/quorate(\.js)?$/.test(process.argv[1] ?? "");
 }

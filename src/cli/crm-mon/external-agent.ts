@@ -43,7 +43,7 @@ export class ExternalAgent {
   }
 }
 
-/** The operation and fencing results that are new in `after`. */
+/** Returns the operation and fencing results that are new in `after`. */
 export function eventsBetween(before: ClusterState, after: ClusterState): readonly AlertEvent[] {
   const operations = Object.entries(after.status.nodes).flatMap(([node, { operations }]) =>
     Object.entries(operations)
@@ -60,7 +60,9 @@ export function eventsBetween(before: ClusterState, after: ClusterState): readon
   return [...operations, ...fencingResults.map((record) => ({ kind: "fencing" as const, record }))];
 }
 
-/** Whether the record is a new result to report. Notifications and monitors with the expected result are not. */
+/**
+ * Returns whether the record is a new result to report. Notifications and monitors with the expected result are not.
+ */
 function isNewResult(previousRecord: OperationRecord | undefined, record: OperationRecord): boolean {
   const { operation, outcome, rc, expectedRc, callId } = record;
   if (outcome === "pending" || operation === "notify") return false;

@@ -47,7 +47,7 @@ function daemonize(argv: readonly string[], { pidFile }: MonOptions): number {
   return ExitCode.ok;
 }
 
-/** The live screen needs input and output on a terminal with cursor addressing. */
+/** Returns whether input and output are a terminal with cursor addressing, which the live screen needs. */
 function canShowScreen(): boolean {
   const term = process.env.TERM ?? "";
   return process.stdin.isTTY === true && process.stdout.isTTY === true && term !== "" && term !== "dumb";

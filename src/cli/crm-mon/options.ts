@@ -164,7 +164,10 @@ function readPageOptions(options: ParsedOptions, format: Format): PageOptions {
   return { title: title ?? "Cluster Status", ...(stylesheet === undefined ? {} : { stylesheet }) };
 }
 
-/** Machine-readable formats are printed once, unless they go to a file, which is kept up to date. */
+/**
+ * Returns the action that the options select. Machine-readable formats are printed once, unless they go to a file,
+ * which is kept up to date.
+ */
 function readAction(options: ParsedOptions, format: Format, hasScreen: boolean): MonOptions["action"] {
   if (options.has("version")) return "version";
   if (options.has("help")) return "help";

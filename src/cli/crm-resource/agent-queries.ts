@@ -29,7 +29,9 @@ function findProviders(type: string): string[] {
   return providers;
 }
 
-/** `spec` is a standard with an optional provider, such as `stonith` or `ocf:heartbeat`. */
+/**
+ * Returns the installed agents. `spec` is a standard with an optional provider, such as `stonith` or `ocf:heartbeat`.
+ */
 export function listAgents(spec: string): CommandOutput {
   const [standard = "", provider] = spec.split(":");
   const agentClass = STANDARDS.find((each) => each === standard);
@@ -41,8 +43,9 @@ export function listAgents(spec: string): CommandOutput {
 }
 
 /**
- * pcs resolves a bare type, such as `nginx`, through these lists and refuses one that several providers have. Our agents
- * are therefore omitted where they would make a type ambiguous. Their full names still work.
+ * Returns the types of our own agents to list. pcs resolves a bare type, such as `nginx`, through these lists and
+ * refuses one that several providers have. Our agents are therefore omitted where they would make a type ambiguous.
+ * Their full names still work.
  */
 function ownAgents(): string[] {
   const ocf = installedAgents().filter((agent) => agent.class === "ocf");

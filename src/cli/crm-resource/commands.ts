@@ -93,7 +93,7 @@ export const COMMANDS = {
 
 export type CommandName = keyof typeof COMMANDS;
 
-/** Undefined for the default, which 0 also selects. */
+/** Returns the value of `--timeout`, or undefined for the default, which 0 also selects. */
 function waitTimeoutMs({ options }: ResourceInvocation): number | undefined {
   const text = options.get("timeout") ?? "0";
   const timeoutMs = parseDuration(text);
@@ -137,7 +137,10 @@ function valueKind({ options }: ResourceInvocation): ValueKind {
   return options.has("meta") ? "meta" : options.has("utilization") ? "utilization" : "param";
 }
 
-/** The arguments for `crm resource move` or `ban`. A move without a target node needs `force` there, but not here. */
+/**
+ * Returns the arguments for `crm resource move` or `ban`. A move without a target node needs `force` there, but not
+ * here.
+ */
 function placementArguments(
   { resource, options }: ResourceInvocation,
   isMove: boolean,

@@ -21,7 +21,7 @@ export class ResourceInvocation {
     throw usageError("no resource given: add --resource ID");
   }
 
-  /** `resource` without an instance number. The agent of a unique clone passes its instance, such as `vm:1`. */
+  /** Returns `resource` without an instance number. The agent of a unique clone passes its instance, such as `vm:1`. */
   get configuredResource(): string {
     return parseIpAddress(this.resource) ? this.resource : primitiveId(this.resource);
   }

@@ -47,7 +47,7 @@ function allInstanceViews(state: ClusterState): readonly InstanceView[] {
   return buildStatusModel(state, Date.now()).view.resources.flatMap(instanceViews);
 }
 
-/** With `quiet`, prints only the node names. */
+/** Returns the output that says where a resource runs. With `quiet`, it has only the node names. */
 export function locateResource(state: ClusterState, id: string, quiet: boolean): CommandOutput {
   const resourceId = requireResource(state, id);
   const resource = findResource(buildStatusModel(state, Date.now()).view.resources, resourceId);

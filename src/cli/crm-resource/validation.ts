@@ -24,7 +24,7 @@ export async function validate(invocation: ResourceInvocation): Promise<CommandO
   return runCrmCommand("ra", "validate", { args: [formatAgent(agent), ...pairs], options: {}, line, session });
 }
 
-/** pcs shows the agent's standard error from this document. */
+/** Returns the result of the agent's validation as XML. pcs shows the agent's standard error from this document. */
 async function validateAsXml(agent: AgentName, pairs: readonly string[]): Promise<CommandOutput> {
   const { rc, output, errors } = await runValidation(agent, parseParameters(pairs));
   const action = element("resource-agent-action", { action: "validate", ...agent }, [

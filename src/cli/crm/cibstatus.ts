@@ -119,7 +119,7 @@ function isNode({ membership }: ClusterState, word: string): boolean {
   return Object.hasOwn(membership.nodes, word);
 }
 
-/** The interval in milliseconds of the first configured operation with this name, or 0 if there is none. */
+/** Returns the interval in milliseconds of the first configured operation with this name, or 0 if there is none. */
 function configuredIntervalMs({ revision }: ClusterState, id: string, operation: string): number {
   const configured = allResources(revision.configuration).find((resource) => resource.id === id);
   if (configured?.kind !== "primitive")

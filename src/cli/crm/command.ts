@@ -42,12 +42,12 @@ export interface Invocation {
 
 export type Commands = Readonly<Record<string, Command>>;
 
-/** The full name of a command, such as `crm node fence` or `crm status`. */
+/** Returns the full name of a command, such as `crm node fence` or `crm status`. */
 export function commandName(level: string | undefined, name: string): string {
   return ["crm", level, name].filter(Boolean).join(" ");
 }
 
-/** One sentence that names the superseded commands of a level, or nothing if it has none. */
+/** Returns one sentence that names the superseded commands of a level, or nothing if it has none. */
 export function describeSuperseded(commands: Commands): string[] {
   const superseded = Object.keys(commands).filter((name) => commands[name]?.supersededBy);
   const groups = [...groupBy(superseded, (name) => commands[name]?.supersededBy)];

@@ -147,7 +147,10 @@ function fencingFailure({ target, reason }: FencingRecord): CommandError {
   return commandFailed(`${target} could not be fenced: ${reason}; the cluster will keep trying`);
 }
 
-/** A device can report success wrongly. Checks that the node stopped sending heartbeats or has a new incarnation. */
+/**
+ * Checks that the node has stopped sending heartbeats or has a new incarnation, because a device can report success
+ * wrongly.
+ */
 async function verifyFenced(
   session: Session,
   node: NodeName,

@@ -51,7 +51,10 @@ export async function simulate({ options, session }: Invocation): Promise<void> 
   if (nodes.fail.length > 0 && others.length === 0) session.print(await describeLoss(state, lost as string));
 }
 
-/** The planned actions assume that fencing and starts succeed. The assessment also knows when they would not help. */
+/**
+ * Returns a sentence for each service that may not survive the loss of the node. The planned actions assume that
+ * fencing and starts succeed. The assessment also knows when they would not help.
+ */
 async function describeLoss(state: ClusterState, node: string): Promise<string[]> {
   const [{ assessmentOf, risksOfLosing }, { buildStatusModel }] = await Promise.all([
     import("../../status/health/assessment.js"),

@@ -37,7 +37,7 @@ const KEYWORDS = new Map<string, DisplayChange | StatusForm>([
   ["xml", "xml"],
 ]);
 
-/** Equivalent to `crm_mon -ncrft`. */
+/** Returns the options with the detail of `crm_mon -ncrft`. */
 function withFullDetail(options: DisplayOptions): DisplayOptions {
   const withHistory = withSections(options, ["failcounts", "operations"]);
   return { ...withHistory, groupByNode: true, inactive: true, timing: true };

@@ -22,7 +22,10 @@ export function describeActivity(state: ClusterState): string | undefined {
   return state.activity || pendingOperation(state) || (state.dc === state.self ? undefined : dueProbe(state));
 }
 
-/** A probe has no pending record, so only the DC knows that it runs. The other nodes ask the scheduler. */
+/**
+ * Returns a description of a probe that is due, if any. A probe has no pending record, so only the DC knows that it
+ * runs. The other nodes ask the scheduler.
+ */
 function dueProbe(state: ClusterState): string | undefined {
   const input = inputWithoutSecrets(state, Date.now());
   if (!state.quorate || !tryView(input)?.observation.instances.some(({ unprobed }) => unprobed.length > 0))
@@ -46,7 +49,7 @@ function pendingOperation(state: ClusterState): string | undefined {
   return undefined;
 }
 
-/** Whether a member is starting or stopping a systemd unit, whose time limit only that member knows. */
+/** Returns whether a member is starting or stopping a systemd unit, whose time limit only that member knows. */
 export function awaitsUnit({ status }: ClusterState): boolean {
   return Object.values(status.nodes)
     .flatMap(({ state, operations }) => (state === "member" ? Object.values(operations) : []))

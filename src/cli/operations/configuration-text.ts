@@ -40,7 +40,7 @@ interface WarningOutput {
   warn(message: string): void;
 }
 
-/** Like `readText`, for a file that decides what root runs. */
+/** Returns the text of a file that decides what root runs, and warns if another user can change it. */
 export async function readInput(session: WarningOutput, file: string): Promise<string> {
   const text = await readText(file);
   await warnOfUntrustedInput(session, [file]);
@@ -60,12 +60,12 @@ export async function warnOfUntrustedInput(session: WarningOutput, files: readon
     session.warn(`another user can change ${path}, and so what root runs: use a checked copy in a directory of root`);
 }
 
-/** Whether the name stands for a file that the caller has opened. */
+/** Returns whether the name stands for a file that the caller has opened. */
 export function isDescriptor(file: string): boolean {
   return /^(-|\/dev\/stdin|\/dev\/fd\/\d+)$/.test(file);
 }
 
-/** Whether the path leads to this node's quorate.yaml. */
+/** Returns whether the path leads to this node's quorate.yaml. */
 export async function isNodeFile(file: string): Promise<boolean> {
   const nodeFile = (process.env.QUORATE_NODE_ROOT ?? "") + DEFAULT_PATHS.configFile;
   return (
@@ -80,7 +80,9 @@ export function decodeXml(bytes: Buffer): string {
   throw new Error("the XML is not encoded in UTF-8; to convert it, run: xmllint --encode UTF-8 FILE");
 }
 
-/** Other formats may have comments in any encoding. */
+/**
+ * Returns the text of a file. Only XML is decoded strictly, because other formats may have comments in any encoding.
+ */
 function decode(bytes: Buffer): string {
   const text = bytes.toString("utf8");
   return detectFormat(text) === "xml" ? decodeXml(bytes) : text;

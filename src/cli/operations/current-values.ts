@@ -1,7 +1,9 @@
 import type { Options, Values } from "../../core/cib/configuration.js";
 import { evaluateSets } from "../../core/scheduler/resolve/attribute-sets.js";
 
-/** The values that the scheduler would use now. Rules that test a node, a resource or an operation do not hold. */
+/**
+ * Returns the values that the scheduler would use now. Rules that test a node, a resource or an operation do not hold.
+ */
 export function currentValues(options: Options = []): Values {
   return evaluateSets(options, { now: Date.now() });
 }

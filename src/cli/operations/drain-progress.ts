@@ -5,7 +5,7 @@ import { buildStatusModel } from "../../status/model.js";
 import { type Drain, listDrains, summarizeDrains } from "../../status/resources/drains.js";
 import type { SessionServices } from "./session-services.js";
 
-/** The drains on nodes where a stop is running, and so may be waiting for them. */
+/** Returns the drains on nodes where a stop is running, and so may be waiting for them. */
 export function awaitedDrains(state: ClusterState): Drain[] {
   return listDrains(state).filter(({ node }) =>
     Object.values(state.status.nodes[node]?.operations ?? {}).some(

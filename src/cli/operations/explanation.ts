@@ -23,7 +23,7 @@ export async function explainResources(state: ClusterState, id?: string, nodeNam
   return { lines: explanations.flatMap(({ lines }) => lines), xml: explanations.map(({ xml }) => xml) };
 }
 
-/** The lines that follow an explanation on a node without quorum. */
+/** Returns the lines that follow an explanation on a node without quorum. */
 export function missingVotesLines(state: ClusterState): readonly string[] {
   if (state.quorate) return [];
   return [

@@ -17,7 +17,8 @@ export function resolveFailCountResource(state: ClusterState, id: string): strin
 }
 
 /**
- * The fail count as a score. `operation` is a key such as `monitor_10000`; the default is the sum over all operations.
+ * Returns the fail count as a score. `operation` is a key such as `monitor_10000`; the default is the sum over all
+ * operations.
  */
 export function failCount(state: ClusterState, resource: string, node: string, operation?: string): string {
   return formatScore(totalFailCount(state.status.nodes[node]?.attributes ?? {}, resource, operation));
@@ -39,7 +40,7 @@ export interface CleanupScope {
   readonly operation?: string | undefined;
 }
 
-/** One request, or one for each primitive of a set-up. */
+/** Returns the requests for a cleanup or refresh: one, or one for each resource of a tag or primitive of a set-up. */
 export function cleanupRequests(kind: "cleanup" | "refresh", scope: CleanupScope, state: ClusterState): Request[] {
   if (scope.resource === undefined) return [cleanupRequest(kind, scope, state)];
   const ids =

@@ -33,7 +33,10 @@ export async function fenceNode(
   });
 }
 
-/** Also true if the action failed under a former DC, which may have been the target: the new DC retries it. */
+/**
+ * Returns whether a fencing action is pending, or has failed under a former DC, which may have been the target. The new
+ * DC retries such an action.
+ */
 function isInProgress({ state, origin }: FencingRecord, dc: NodeName | undefined): boolean {
   const isFromFormerDc = origin.startsWith("quorated@") && origin !== `quorated@${dc}`;
   return state === "pending" || (state === "failed" && isFromFormerDc);

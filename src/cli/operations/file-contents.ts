@@ -35,7 +35,10 @@ export class FileContents {
       });
   }
 
-  /** An added content, or one of the cluster's. Throws CommandError if this node lacks it. Only root may read it. */
+  /**
+   * Returns an added content, or one of the cluster's. Throws CommandError if this node lacks it. Only root may read
+   * it.
+   */
   async read(file: Pick<ManagedFile, "path" | "hash" | "size">): Promise<Buffer> {
     const added = this.added.get(file.hash);
     if (added) return added;

@@ -15,7 +15,7 @@ export interface FileVersion {
   readonly secret: boolean;
 }
 
-/** A unified diff, or no lines if the contents are equal. */
+/** Returns a unified diff, or no lines if the contents are equal. */
 export function compareVersions(path: string, before: FileVersion, after: FileVersion): string[] {
   if (before.content.equals(after.content)) return [];
   if ([before, after].some(({ secret, content }) => secret || containsPrivateKey(content)))

@@ -5,7 +5,10 @@ import { definedNames } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 
-/** With `reboot`, the standby attribute is transient. Otherwise it is stored in the configuration. */
+/**
+ * Returns the request that puts a node in standby. With `reboot`, the standby attribute is transient. Otherwise it is
+ * stored in the configuration.
+ */
 export function standbyRequest(node: NodeName, reboot: boolean, comment: string): Request {
   const set = { standby: "on" };
   return reboot
@@ -23,8 +26,8 @@ export function permanentAttributeRequest(
 }
 
 /**
- * The requests that remove an attribute, permanent or transient. `state` may be stale, so there is always at least one,
- * and the DC decides whether anything changes.
+ * Returns the requests that remove an attribute, permanent or transient. `state` may be stale, so there is always at
+ * least one, and the DC decides whether anything changes.
  */
 export function removeAttributeRequests(state: ClusterState, node: NodeName, name: string, comment: string): Request[] {
   const isPermanent = definedNames(state.revision.configuration.nodes[node]?.attributes).includes(name);

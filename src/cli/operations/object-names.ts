@@ -22,14 +22,17 @@ export function requireNode(state: ClusterState, name: string): NodeName {
   throw notFoundError(`Node "${name}" is not a cluster node`, name, sortedKeys(state.membership.nodes));
 }
 
-/** `word` is an id, the name of a set-up, or an address. Throws a usage error if several resources have that address. */
+/**
+ * Returns the id of the resource that `word` names. `word` is an id, the name of a set-up, or an address. Throws a
+ * usage error if several resources have that address.
+ */
 export function requireResource(state: ClusterState, word: string, part: SetupPart = "address"): ResourceId {
   const ids = requireResources(state, word, part);
   if (ids.length > 1) throw usageError(`${word} is ambiguous: specify one of ${ids.join(", ")}`);
   return at(ids, 0);
 }
 
-/** Like `requireResource`, for a command that can act on several resources. A tag stands for its resources. */
+/** Returns the ids of all resources that `word` names (see `requireResource`). A tag stands for its resources. */
 export function requireResources(state: ClusterState, word: string, part: SetupPart): ResourceId[] {
   const { configuration } = state.revision;
   const ids = taggedResources(state, word) ?? expandResourceName(configuration, word, part);
@@ -37,7 +40,10 @@ export function requireResources(state: ClusterState, word: string, part: SetupP
   throw notFoundError(`Resource '${word}' not found`, word, resourceNames(configuration));
 }
 
-/** Undefined unless the word is a tag. Throws if the tag has only other objects, such as constraints. */
+/**
+ * Returns the resources of a tag, or undefined if the word is not a tag. Throws if the tag has only other objects, such
+ * as constraints.
+ */
 export function taggedResources(state: ClusterState, word: string): ResourceId[] | undefined {
   const tag = state.revision.configuration.tags?.find(({ id }) => id === word);
   const resources = tag?.members.filter((id) => definitionOf(state, id));
@@ -45,7 +51,7 @@ export function taggedResources(state: ClusterState, word: string): ResourceId[]
   return resources;
 }
 
-/** `word` is the name of the set-up, or one of its addresses. */
+/** Returns the set-up that has `word` as its name or as one of its addresses. Throws CommandError if there is none. */
 export function requireSetup({ revision }: ClusterState, word: string): StoredSetup {
   const setups = listSetups(revision.configuration);
   const found = setups.find(
@@ -58,12 +64,12 @@ export function requireSetup({ revision }: ClusterState, word: string): StoredSe
   );
 }
 
-/** The definition of a resource at any depth. Undefined for an unknown id. */
+/** Returns the definition of a resource at any depth, or undefined for an unknown id. */
 export function definitionOf({ revision }: ClusterState, id: string | undefined): Resource | undefined {
   return allResources(revision.configuration).find((resource) => resource.id === id);
 }
 
-/** The primitives in a resource, or the resource itself if it is one. Empty for an unknown id. */
+/** Returns the primitives in a resource, the resource itself if it is a primitive, or nothing for an unknown id. */
 export function primitivesIn(state: ClusterState, id: string | undefined): readonly Primitive[] {
   const resource = definitionOf(state, id);
   return resource ? primitivesOf(resource) : [];
@@ -77,13 +83,16 @@ export function requireDevice({ revision }: ClusterState, id: string): FenceDevi
   throw notFoundError(`fence device '${id}' not found`, id, ids);
 }
 
-/** Also accepts a deleted resource that still has an operation history. */
+/**
+ * Returns the resource's id like `requireResource`, but also accepts a deleted resource that still has an operation
+ * history.
+ */
 export function requireResourceOrHistory(state: ClusterState, id: string, part?: SetupPart): ResourceId {
   const records = Object.values(state.status.nodes).flatMap((node) => Object.values(node.operations));
   return records.some((record) => record.resource === id) ? id : requireResource(state, id, part);
 }
 
-/** The IDs of all named objects in the configuration, including ACL users. */
+/** Returns the IDs of all named objects in the configuration, including ACL users. */
 export function objectIds(configuration: Configuration): readonly string[] {
   const { templates = [], tags = [], alerts = [], aclRoles = [], aclTargets = [], constraints } = configuration;
   const nonResources = [...templates, ...tags, ...constraints, ...alerts, ...aclRoles, ...aclTargets];

@@ -15,7 +15,10 @@ const TIMEOUT_MS = 90_000;
 const MAX_TRANSITIONS = 5;
 const CHANGE = /Resource action: (\S+)\s+(start|stop|promote|demote|migrate_to) on (\S+)/g;
 
-/** Quorate's tools may have the same paths, but they are scripts. */
+/**
+ * Returns whether Pacemaker's own binaries are installed. Quorate's tools may have the same paths, but they are
+ * scripts.
+ */
 export function isPacemakerInstalled(): boolean {
   return unlessThrown(() => readFileSync(join(DIRECTORY, "crm_simulate"), "latin1"))?.startsWith("\x7fELF") === true;
 }

@@ -17,7 +17,10 @@ export interface Shrinking {
   readonly note?: string;
 }
 
-/** `two_node` is left off while a node is absent, or if a resource would have no protection under it. */
+/**
+ * Returns the edits, with the quorum options of a pair added if two nodes remain. `two_node` is left off while a node
+ * is absent, or if a resource would have no protection under it.
+ */
 export function withPairQuorum(state: ClusterState, edits: readonly MembershipEdit[]): Shrinking {
   const edited = applyMembershipEdits(state.membership, edits);
   const set = edited.kind === "edited" && quorumForSize(edited.config, state.revision.configuration);

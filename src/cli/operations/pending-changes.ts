@@ -55,14 +55,14 @@ export class PendingChanges {
 
   constructor(private readonly cluster: ClusterAccess) {}
 
-  /** The cluster state with the pending changes applied. */
+  /** Returns the cluster state with the pending changes applied. */
   async state(): Promise<ClusterState> {
     const state = this.base ?? (await this.cluster.state());
     const { configuration = state.revision.configuration, applied } = this;
     return { ...state, revision: { ...state.revision, configuration, ...(applied && { applied }) } };
   }
 
-  /** The configuration without the pending changes. */
+  /** Returns the configuration without the pending changes. */
   async before(): Promise<Configuration> {
     return (this.base ?? (await this.cluster.state())).revision.configuration;
   }

@@ -4,7 +4,10 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { ignoring } from "../common/command-error.js";
 import type { SessionServices } from "./session-services.js";
 
-/** Has all nodes repeat their checks, and returns the state. If that fails, the state has the earlier results. */
+/**
+ * Returns the state after all nodes have repeated their readiness tests. If that fails, the state has the earlier
+ * results.
+ */
 export async function stateWithFreshReadiness(session: SessionServices): Promise<ClusterState> {
   const state = await session.liveState();
   if (state.dc === undefined) return state;

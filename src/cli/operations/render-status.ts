@@ -39,7 +39,8 @@ export interface StatusOutput {
 }
 
 /**
- * `now` is in milliseconds since the epoch. The exit code is the health for `simple` and 0 for all other formats.
+ * Returns the status in the requested format, and an exit code. `now` is in milliseconds since the epoch. The exit code
+ * is the health for `simple` and 0 for all other formats.
  *
  * Throws a CommandError if the node or resource filter matches nothing.
  */

@@ -30,7 +30,10 @@ interface ConstraintListing {
   readonly recursive: boolean;
 }
 
-/** With `recursive`, also lists the colocations of colocated resources. Throws CommandError for an unknown `id`. */
+/**
+ * Returns the location and colocation constraints of a resource. With `recursive`, it adds the colocations of colocated
+ * resources. Throws CommandError for an unknown `id`.
+ */
 export function listConstraints(state: ClusterState, id: string, recursive: boolean): CommandOutput<string> {
   const input = inputWithSecrets(state, Date.now());
   const settings = resolve(input);

@@ -6,7 +6,7 @@ import { instanceViews, type ResourceView } from "../../core/scheduler/current.j
 import { buildStatusModel } from "../../status/model.js";
 import { findResource } from "../../status/resources/resources.js";
 
-/** One line per node on which the resource is active. Only the Promoted role is named. */
+/** Returns one line per node on which the resource is active. Only the Promoted role is named. */
 export function locationLines(id: string, resource: ResourceView): string[] {
   const roles = new Map<string, string>();
   for (const { on } of instanceViews(resource))
@@ -15,7 +15,7 @@ export function locationLines(id: string, resource: ResourceView): string[] {
   return [...roles].map(([node, role]) => `resource ${id} is running on: ${node} ${role}`);
 }
 
-/** The nodes on which the resource is, or may be, active. `now` is in milliseconds since the epoch. */
+/** Returns the nodes on which the resource is, or may be, active. `now` is in milliseconds since the epoch. */
 export function findActiveNodes(resource: string, state: ClusterState, now: number): NodeName[] {
   const resourceView = findResource(buildStatusModel(state, now).view.resources, resource);
   const nodes = resourceView ? instanceViews(resourceView).flatMap((instance) => instance.on.map((on) => on.node)) : [];

@@ -90,7 +90,9 @@ export class Session implements SessionServices {
   syntheticEvents: readonly string[] = [];
   /** A CIB file whose status replaces the live status in simulations. */
   statusFile: string | undefined;
-  /** Applied to every response of the daemon. `crm report` uses it to redact what commands print. */
+  /**
+   * Returns the response that commands see in place of the daemon's. `crm report` uses it to redact what they print.
+   */
   filter = (response: Response): Response => response;
   /** The uncommitted configuration changes. */
   readonly pendingChanges = new PendingChanges(this);
@@ -108,7 +110,7 @@ export class Session implements SessionServices {
     this.report = commandOptions.history;
   }
 
-  /** The options of the current command. */
+  /** Returns the options of the current command. */
   get options(): CommonOptions {
     return this.commandOptions;
   }
@@ -135,33 +137,35 @@ export class Session implements SessionServices {
     this.terminal.printError(`WARNING: ${text}`);
   }
 
-  /** Whether commands act on the running cluster, rather than on a shadow CIB or a file. */
+  /** Returns whether commands act on the running cluster, rather than on a shadow CIB or a file. */
   get isLive(): boolean {
     return this.shadow === undefined && this.file === undefined;
   }
 
-  /** For commands that are about the daemon or the machine. Throws CommandError (exit code 102) if CIB_file is set. */
+  /**
+   * Throws CommandError (exit code 102) if CIB_file is set. Commands that are about the daemon or the machine call it.
+   */
   refuseFile(): void {
     if (this.file !== undefined) throw needsLiveCluster();
   }
 
-  /** The state of the selected CIB. */
+  /** Returns the state of the selected CIB. */
   async state(): Promise<ClusterState> {
     return (await this.backend()).state();
   }
 
-  /** Like `state`, but ignores an active shadow CIB. */
+  /** Returns the state of the cluster or of CIB_file, ignoring an active shadow CIB. */
   async liveState(): Promise<ClusterState> {
     return (await this.liveBackend()).state();
   }
 
-  /** Like `liveState`, but avoids a round trip if the state has just been read. */
+  /** Returns the same as `liveState`, but avoids a round trip if the state has just been read. */
   async recentState(): Promise<ClusterState> {
     const { state, atMs = 0 } = this.lastRead ?? {};
     return state && performance.now() - atMs < MAX_STATE_AGE_MS ? state : this.liveState();
   }
 
-  /** The selected CIB as XML, with its status. For a file, this is the file's own XML. */
+  /** Returns the selected CIB as XML, with its status. For a file, this is the file's own XML. */
   async readCibXml(): Promise<CibXml> {
     return (await this.backend()).readXml();
   }
@@ -175,14 +179,14 @@ export class Session implements SessionServices {
     await (await this.backend()).writeXml(element, base, comment);
   }
 
-  /** The configuration revisions stored on this node, oldest first. */
+  /** Returns the configuration revisions stored on this node, oldest first. */
   async revisions(): Promise<readonly Revision[]> {
     const response = await this.exchange({ kind: "get-history" });
     if (response.kind === "history") return response.revisions;
     throw commandFailed("unexpected response from the daemon: expected the configuration history");
   }
 
-  /** All journal entries of this node or of the selected report, in order. */
+  /** Returns all journal entries of this node or of the selected report, in order. */
   async journal(): Promise<readonly JournalEntry[]> {
     if (this.report !== undefined) return (await import("./saved-journal.js")).readReportJournal(this.report);
     const response = await this.exchange({ kind: "get-journal" });
@@ -190,7 +194,7 @@ export class Session implements SessionServices {
     throw commandFailed("unexpected response from the daemon: expected the journal");
   }
 
-  /** Whether the current command has changed the cluster. */
+  /** Returns whether the current command has changed the cluster. */
   get hasChanged(): boolean {
     return this.changed;
   }
@@ -258,7 +262,10 @@ export class Session implements SessionServices {
     if (this.isInterrupted) throw new Interrupted();
   }
 
-  /** Agents and monitoring scripts update attributes many times a minute, and nobody reads their warnings. */
+  /**
+   * Returns whether the impact of a change is predicted before it is made. Agents and monitoring scripts update
+   * attributes many times a minute, and nobody reads their warnings.
+   */
   private isPredicted(change: Change): boolean {
     if (change.kind === "local") return false;
     if (!this.options.isTool) return true;
@@ -285,7 +292,7 @@ export class Session implements SessionServices {
     return (await this.backend()).request(request);
   }
 
-  /** Like `request`, but ignores an active shadow CIB. */
+  /** Sends a request and returns its message like `request`, but ignores an active shadow CIB. */
   async requestLive(request: Request, confirmation?: Confirmation): Promise<string> {
     if ((request.kind === "edit" || request.kind === "replace-configuration") && this.mayWatch(request)) {
       const { findBase, makeChange } = await import("./changes/change.js");
@@ -296,7 +303,10 @@ export class Session implements SessionServices {
     return (await this.liveBackend()).request(request);
   }
 
-  /** Callers of Pacemaker's tools expect no wait, and an agent would wait for its own operation. */
+  /**
+   * Returns whether the command may wait for the result of the change. Callers of Pacemaker's tools expect no wait, and
+   * an agent would wait for its own operation.
+   */
   private mayWatch(request: Request): boolean {
     const isAdministrator = !this.options.isTool && this.environment.OCF_RESOURCE_INSTANCE === undefined;
     return isAdministrator && this.file === undefined && this.needsApproval(request);
@@ -345,7 +355,7 @@ export class Session implements SessionServices {
     throw commandFailed("unexpected response from the daemon: expected an operation result");
   }
 
-  /** A file on the disk of a member, or undefined if it has none. Only root may read it. */
+  /** Returns a file on the disk of a member, or undefined if it has none. Only root may read it. */
   async nodeFile(node: string, path: string): Promise<NodeFile | undefined> {
     const response = await this.exchange({ kind: "read-node-file", node, path });
     if (response.kind !== "node-file") throw commandFailed("unexpected response from the daemon: expected a file");
@@ -392,7 +402,7 @@ export class Session implements SessionServices {
     }
   }
 
-  /** Like `confirm`, for an optional step: returns false if it cannot prompt. */
+  /** Returns whether the user wants an optional step. Unlike `confirm`, it returns false if it cannot prompt. */
   async offer(question: string): Promise<boolean> {
     const { no, yes, force } = this.options;
     return no || yes || force || this.terminal.isTty ? this.confirm(question) : false;
@@ -403,13 +413,13 @@ export class Session implements SessionServices {
     this.client = undefined;
   }
 
-  /** As in Pacemaker, a shadow CIB takes precedence over CIB_file. */
+  /** Returns the backend of the selected CIB. As in Pacemaker, a shadow CIB takes precedence over CIB_file. */
   private async backend(): Promise<CibBackend> {
     if (this.shadow === undefined) return this.liveBackend();
     return new (await import("./backends/shadow.js")).ShadowCib(this.shadow, this);
   }
 
-  /** The running cluster, or the file that stands in for it. */
+  /** Returns the running cluster, or the file that stands in for it. */
   private async liveBackend(): Promise<CibBackend> {
     if (this.file !== undefined) {
       this.fileBackend ??= new (await import("./backends/file.js")).CibFile(this.file);
@@ -480,7 +490,10 @@ export class Session implements SessionServices {
   }
 }
 
-/** All that is derived from a configuration is cached by its identity, so a poll must not replace it with an equal copy. */
+/**
+ * Returns the response with `known` in place of an equal revision. Data derived from a configuration is cached by its
+ * identity, so a poll must not replace it with an equal copy.
+ */
 function withKnownRevision(response: Response, known: Revision | undefined): Response {
   if (response.kind !== "state" || !known || !deepEqual(response.state.revision, known)) return response;
   return { ...response, state: { ...response.state, revision: known } };

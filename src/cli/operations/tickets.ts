@@ -13,7 +13,10 @@ export function requireTicket(state: ClusterState, name: string): TicketView {
   return ticket;
 }
 
-/** The risk that the user must accept before this change, or undefined if it neither grants nor revokes the ticket. */
+/**
+ * Returns the risk that the user must accept before this change, or undefined if it neither grants nor revokes the
+ * ticket.
+ */
 export function describeTicketRisk(change: TicketChange): string | undefined {
   if (!changesGrant(change)) return undefined;
   const { ticket, set } = change;

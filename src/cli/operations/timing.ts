@@ -8,14 +8,14 @@ import { usageError } from "../common/command-error.js";
 import { waitUntilQuiet } from "./changes/wait.js";
 import type { CommandContext, Session } from "./session.js";
 
-/** The token for a profile name or a duration. Throws a usage error if `setting` is neither. */
+/** Returns the token timeout for a profile name or a duration. Throws a usage error if `setting` is neither. */
 export function requireTiming(setting: string): Millis {
   const tokenMs = parseTiming(setting);
   if (tokenMs === undefined) throw usageError(`invalid timing '${setting}': specify ${TIMING_SYNTAX}`);
   return tokenMs;
 }
 
-/** The timing that the cluster uses now. */
+/** Returns the timing that the cluster uses now. */
 export function currentTiming({ revision, fileTokenMs = TIMING_PROFILES.default }: ClusterState): Timing {
   return revision.timing ?? steadyTiming(fileTokenMs);
 }

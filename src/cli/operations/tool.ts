@@ -150,7 +150,7 @@ async function openOutput(options: ParsedOptions, terminal: Terminal): Promise<T
 }
 
 /**
- * The node to act on: `--node`, else the node that the calling agent runs on, else the local node. As in
+ * Returns the node to act on: `--node`, else the node that the calling agent runs on, else the local node. As in
  * Pacemaker, the case of `--node` does not matter: callers pass host names, and some convert them to lower case.
  */
 export async function targetNode(options: ParsedOptions, session: Session, state?: ClusterState): Promise<string> {

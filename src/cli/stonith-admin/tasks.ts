@@ -116,7 +116,10 @@ async function listDeviceTargets(session: Session, device: string): Promise<stri
   return targets;
 }
 
-/** Whether the device can fence the node, according to its parameters or its agent. False if the agent fails. */
+/**
+ * Returns whether the device can fence the node, according to its parameters or its agent. If the agent fails, the
+ * result is false.
+ */
 async function canFence(session: Session, state: ClusterState, id: string, node: string): Promise<boolean> {
   const device = requireDevice(state, id);
   const targetCheck = checkTarget(device, node);

@@ -65,8 +65,8 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
 }
 
 /**
- * An undefined `value` deletes the attribute. Agents omit `--private` when they delete or query, so both look at both
- * forms. A public value hides a private one.
+ * Returns the attributes to set and to remove for an update. An undefined `value` deletes the attribute. Agents omit
+ * `--private` when they delete or query, so both look at both forms. A public value hides a private one.
  */
 function attributeChange(name: string, value: string | undefined, isPrivate: boolean) {
   const privateName = privateAttributeName(name);

@@ -73,7 +73,10 @@ function cmapEntries(state: ClusterState): Record<string, Entry> {
   };
 }
 
-/** fence_scsi derives a node's reservation key from its position, so all nodes must list them in the same order. */
+/**
+ * Returns the `nodelist` and `runtime.members` keys, in the order of the node ids. fence_scsi derives a node's
+ * reservation key from its position, so all nodes must list them in the same order.
+ */
 function nodeEntries({ membership, view }: ClusterState): Record<string, Entry> {
   const entries: Record<string, Entry> = {};
   for (const [position, name] of nodesById(membership).entries()) {

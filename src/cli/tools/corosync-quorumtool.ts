@@ -57,7 +57,7 @@ async function monitor(session: Session): Promise<number> {
   return ExitCode.disconnected;
 }
 
-/** A key that changes whenever the output would, apart from its date. */
+/** Returns a key that changes whenever the output would, apart from its date. */
 function statusFingerprint({ view, quorate, quorumNote, membership }: ClusterState): string {
   return JSON.stringify([memberNames(view), quorate, quorumNote, nodesById(membership), membership]);
 }

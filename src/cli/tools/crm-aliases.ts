@@ -27,7 +27,9 @@ export async function crmReport(argv: readonly string[]): Promise<number> {
   return runCrm("report", ...argv);
 }
 
-/** `cibsecret ACTION RSC NAME [VALUE]`. `sync` does nothing, because secrets are replicated with the configuration. */
+/**
+ * Runs `cibsecret ACTION RSC NAME [VALUE]`. `sync` does nothing, because secrets are replicated with the configuration.
+ */
 export async function cibsecret(argv: readonly string[]): Promise<number> {
   const [action = "", resource = "", ...rest] = argv.filter((argument) => argument !== "-C");
   if (action === "sync") return ExitCode.ok;

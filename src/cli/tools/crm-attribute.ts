@@ -164,7 +164,7 @@ async function query(options: ParsedOptions, target: AttributeTarget, session: S
   };
 }
 
-/** All values in the scope. Throws CommandError if the node is unknown. */
+/** Returns all values in the scope. Throws CommandError if the node is unknown. */
 async function valuesIn(
   options: ParsedOptions,
   scope: AttributeTarget["scope"],

@@ -76,7 +76,7 @@ function checkRule(rule: Rule, now: number): { readonly code: number; readonly t
   return periods.some((condition) => periodOf(condition).until <= now) ? EXPIRED : NOT_YET_IN_EFFECT;
 }
 
-/** The date conditions without which the rule is false, apart from recurring ones. */
+/** Returns the date conditions without which the rule is false, apart from recurring ones. */
 function requiredPeriods({ boolean, conditions }: Rule): readonly DateCondition[] {
   if (boolean === "or" && conditions.length > 1) return [];
   return conditions.flatMap((condition) => {

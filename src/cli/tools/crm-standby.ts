@@ -56,7 +56,7 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
   return ExitCode.ok;
 }
 
-/** The lifetimes to query. A transient value overrides a permanent one, so it comes first. */
+/** Returns the lifetimes to query. A transient value overrides a permanent one, so it comes first. */
 function selectedLifetimes(options: ParsedOptions): readonly Lifetime[] {
   const lifetime = options.get("lifetime");
   return lifetime === undefined ? ["reboot", "forever"] : [readLifetime(lifetime)];

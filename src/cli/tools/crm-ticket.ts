@@ -104,7 +104,7 @@ async function runChange(change: TicketChange, session: Session): Promise<Comman
   return { lines: [], xml: [] };
 }
 
-/** Like Pacemaker, reports a missing attribute only through the exit code. */
+/** Returns the value of a ticket's attribute. Like Pacemaker, it reports a missing one only through the exit code. */
 function getAttribute({ status }: ClusterState, options: ParsedOptions): CommandOutput {
   const id = ticketName(options);
   const name = options.get("get-attr") ?? "";

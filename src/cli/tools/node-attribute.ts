@@ -22,7 +22,7 @@ export function readAttribute(state: ClusterState, node: string, name: string, l
   return getOwn(currentValues(revision.configuration.nodes[node]?.attributes), name);
 }
 
-/** An undefined `value` deletes the attribute. */
+/** Sets a node attribute, or deletes it if `value` is undefined. */
 export async function changeAttribute(
   session: Session,
   node: string,

@@ -19,7 +19,7 @@ export const pacemakerd = defineTool({
   },
 });
 
-/** Callers read the word after "Pacemaker". */
+/** Returns the version in Pacemaker's format. Callers read the word after "Pacemaker". */
 function versionLine(quorateVersion: string): string {
   return `Pacemaker 2.1.5 (interface provided by Quorate ${quorateVersion})`;
 }

@@ -86,7 +86,10 @@ function findBackends({ options, session }: Invocation, state: ClusterState, bac
   throw noSuchObject(`unknown backend '${backend}'; ${detail}; use --force to store the expectation in advance`);
 }
 
-/** The default is not stored, unless it must override a template. */
+/**
+ * Returns the configuration with the backend's expectation set. The default is not stored, unless it must override a
+ * template.
+ */
 function withExpectation(
   configuration: Configuration,
   { resource, backend }: Target,

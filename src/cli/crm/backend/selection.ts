@@ -24,7 +24,10 @@ export interface Proxies {
   readonly isIsolated: boolean;
 }
 
-/** The servers of the resources that `--resource` selects. Throws CommandError if `backend` is not one of theirs. */
+/**
+ * Returns the servers of the resources that `--resource` selects. Throws CommandError if `backend` is not one of
+ * theirs.
+ */
 export function readProxies(state: ClusterState, options: Invocation["options"], backend?: string): Proxies {
   const ids = selectResources(state, options.resource);
   const model = buildStatusModel(state, Date.now());

@@ -47,7 +47,7 @@ export async function readBackup(call: Invocation): Promise<Backup> {
   });
 }
 
-/** A `new` passphrase must be typed twice. */
+/** Returns the passphrase from `--passphrase-file` or a prompt. A `new` passphrase must be typed twice. */
 export async function readPassphrase({ options, session }: Invocation, kind: "new" | "existing"): Promise<string> {
   const { isTty, promptSecret } = session.terminal;
   if (options.passphraseFile !== undefined)

@@ -15,7 +15,10 @@ export function describeOverwrite(current: Content, restored: Content): readonly
   ];
 }
 
-/** Added and deleted secrets already appear as changed parameters. */
+/**
+ * Returns a line for each secret whose value the restore changes. Added and deleted secrets already appear as changed
+ * parameters.
+ */
 function secretChanges({ secrets = {} }: Content, restored: Content): readonly string[] {
   return Object.entries(secrets).flatMap(([id, values]) =>
     Object.entries(values)

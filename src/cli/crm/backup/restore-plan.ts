@@ -105,7 +105,10 @@ export function planRestore(backup: Backup, target: MembershipConfig, options: R
   return { nodes, configuration, membershipEdits: membership.edits, warnings };
 }
 
-/** Also replaces the values under rules, so that no rule can select others. */
+/**
+ * Returns the options with the values of `set`. They also replace the values under rules, so that no rule can select
+ * others.
+ */
 function forceValues(options: Options, set: Values): Options {
   const replaced = mapSets(options, (values) => mapValues(values, (value, name) => getOwn(set, name) ?? value));
   return changeOptions(replaced, { set, remove: [] });
@@ -139,8 +142,9 @@ function findStaleParams(configuration: Configuration, saved: MembershipConfig, 
 }
 
 /**
- * Votes and quorum options are safe only for the voters that they were chosen for, so they are restored only if the
- * number of nodes is the same, and both clusters or neither have a witness. The target keeps its own witness.
+ * Returns the edits that restore the membership configuration, and warnings. Votes and quorum options are safe only for
+ * the voters that they were chosen for, so they are restored only if the number of nodes is the same, and both clusters
+ * or neither have a witness. The target keeps its own witness.
  */
 function planMembership(
   saved: MembershipConfig,

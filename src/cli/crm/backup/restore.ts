@@ -152,7 +152,7 @@ async function requireRestorable({ revision: { configuration, secrets, membershi
   throw invalidConfiguration(message);
 }
 
-/** What `crm cluster init` writes does not count as a configuration. */
+/** Returns whether the cluster has any configuration beyond the one that `crm cluster init` writes. */
 function isConfigured({ revision: { configuration, files } }: ClusterState): boolean {
   const { resources, templates, alerts, aclRoles, aclTargets } = configuration;
   return [resources, templates, alerts, aclRoles, aclTargets, files?.current].some((each) => each?.length);

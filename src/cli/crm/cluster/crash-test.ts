@@ -75,7 +75,8 @@ async function killDaemon({ session, options }: Invocation, { self }: ClusterSta
 }
 
 /**
- * False while the daemon is unreachable. A killed daemon still accepts connections until the kernel closes its socket.
+ * Waits for this node to be a member, and returns false if the daemon is unreachable. A killed daemon still accepts
+ * connections until the kernel closes its socket.
  */
 async function isMember(session: Session): Promise<boolean> {
   return (await waitUntilMember(session, TIMEOUT_MS).catch(ignoring(ExitCode.disconnected))) !== undefined;

@@ -101,7 +101,7 @@ async function waitForOutages(session: Session, view: ClusterView, earlier: read
   }
 }
 
-/** True if the last report of an online node names a service that no longer runs there. */
+/** Returns true if the last report of an online node names a service that no longer runs there. */
 function namesStoppedService(entries: readonly JournalEntry[], view: ClusterView): boolean {
   return view.nodes.some(({ name, online }) => {
     const report = entries.findLast(({ node, event }) => node === name && event.kind === "serving")?.event;
@@ -113,7 +113,7 @@ function namesStoppedService(entries: readonly JournalEntry[], view: ClusterView
   });
 }
 
-/** The resource IDs (`historyId`) of the primitives that are active on `node`, sorted. Omits fence devices. */
+/** Returns the resource IDs (`historyId`) of the primitives that are active on `node`, sorted. Omits fence devices. */
 function servicesOn({ resources }: ClusterView, node: NodeName): readonly string[] {
   const onNode = resources
     .flatMap(instanceViews)

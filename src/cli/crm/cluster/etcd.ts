@@ -61,7 +61,10 @@ async function show(call: Invocation): Promise<number> {
   return problems.length > 0 ? ExitCode.error : ExitCode.ok;
 }
 
-/** Options that are not given keep their values. An empty value unsets one. */
+/**
+ * Saves the settings of the connection to etcd. Options that are not given keep their values. An empty value unsets
+ * one.
+ */
 async function set(call: Invocation): Promise<void> {
   const { options, session } = call;
   const before = (await session.state()).membership.etcd;

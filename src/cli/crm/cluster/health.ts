@@ -94,7 +94,10 @@ function describeToken(state: ClusterState): string {
   return ["no node has stalled", ...(change ? [change] : []), ...(isOverridden ? [override] : [])].join("; ");
 }
 
-/** A node that has left cleanly, or was fenced, explains its own silence. So does a mismatch. */
+/**
+ * Returns a message for each link that is down without a known cause. A node that has left cleanly, or was fenced,
+ * explains its own silence. So does a mismatch.
+ */
 function checkLinks(state: ClusterState): readonly string[] {
   const { links, status } = state;
   const reported = failedLinks(state);
@@ -129,7 +132,7 @@ function checkVersions({ peers, version, self }: ClusterState): readonly string[
   );
 }
 
-/** Omitted in a checkout. */
+/** Returns the check of the bundled Node.js, or nothing in a checkout. */
 function checkRuntime({ runtime }: LocalHealth): HealthCheck[] {
   if (!runtime) return [];
   const { major, endOfLife } = runtime.supported;
@@ -148,7 +151,10 @@ function describeWorkingFencing({ view: { resources, settings } }: StatusModel):
   return hasFenceDevice && options["stonith-enabled"] ? "tested" : "not needed by any resource";
 }
 
-/** Omitted while a service is down, unless that is not the only risk. */
+/**
+ * Returns the check of whether the services would survive the loss of a node. It is omitted while a service is down,
+ * unless that is not the only risk.
+ */
 function checkFailover(model: StatusModel): HealthCheck[] {
   const services = assessmentOf(model);
   const { text, tone } = describeRedundancy(model, services);

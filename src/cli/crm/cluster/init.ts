@@ -150,7 +150,7 @@ function refuseUnsupportedOptions(options: Readonly<Record<string, unknown>>): v
     if (options[name] !== undefined) throw notSupported(flags.replace(/ <.*/, "").replace(", ", "/"), alternative);
 }
 
-/** The steps of docs/how-to/watchdog.md, for the given disk. */
+/** Returns the steps of docs/how-to/watchdog.md, for the given disk. */
 function describeSbdSetup(device: string): string {
   return [
     "run the command without it, let the other nodes join, and then set up SBD:",
@@ -164,7 +164,7 @@ function describeSbdSetup(device: string): string {
   ].join("\n");
 }
 
-/** The settings of a cluster that consists of this machine. */
+/** Returns the settings of a cluster that consists of this machine. */
 export async function newConfig(
   options: Readonly<Record<string, unknown>>,
 ): Promise<Pick<QuorateConfig, InitialConfigKey>> {

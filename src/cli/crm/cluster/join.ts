@@ -153,7 +153,10 @@ function belongsToOtherCluster(cluster: string): CommandError {
   );
 }
 
-/** The test can be skipped, and omits offline nodes, so a timeout names those that do not answer. */
+/**
+ * Returns the cluster's state once this node has joined. The earlier network test can be skipped, and omits offline
+ * nodes, so a timeout names the nodes that do not answer.
+ */
 async function waitUntilJoined(session: Session, { cluster, port }: JoinToken): Promise<ClusterState> {
   try {
     return await waitForState(session, JOIN_TIMEOUT_MS, `this node has not joined ${cluster}`, (state) =>
@@ -206,7 +209,10 @@ function parseToken(text: string): JoinToken {
   return token;
 }
 
-/** A member is never sent the key again, so a join that was interrupted after the daemon's start skips the request. */
+/**
+ * Returns whether this node already shares a view with the node that issued the token. A member is never sent the key
+ * again, so a join that was interrupted after the daemon's start skips the request.
+ */
 function isInViewOfIssuer({ view, membership }: ClusterState, token: JoinToken): boolean {
   const members = memberNames(view);
   const addresses = members.flatMap((node) => membership.nodes[node]?.addresses ?? []);

@@ -9,7 +9,10 @@ import {
 } from "../../../agents/host-programs.js";
 import { readMatchingFiles } from "../../../agents/keepalived-files.js";
 
-/** In canonical form. Reads the configuration of the running keepalived, or else the default one. Never rejects. */
+/**
+ * Returns keepalived's virtual addresses in canonical form. Reads the configuration of the running keepalived, or else
+ * the default one. Never rejects.
+ */
 export async function findKeepalivedAddresses(): Promise<string[]> {
   const commands = findMainProcesses("keepalived").map(readCommand);
   const paths = (commands.length > 0 ? commands : [[]]).flatMap((command) => configurationPaths("keepalived", command));

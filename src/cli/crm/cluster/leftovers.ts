@@ -20,7 +20,7 @@ import { NODE_PATHS, refuseUntrusted, replaceAtomically } from "./node-files.js"
 /** The other entries of the state directory belong to agents, managed files and users. */
 const MEMBERSHIP_FILES = /^(history|epoch|incarnation|journal|address-repair)/;
 
-/** Whether the key file holds a present or former key of the cluster. */
+/** Returns whether the key file holds a present or former key of the cluster. */
 export function hasKeyOf(
   { key, knownKeyIds }: JoinWelcome,
   { keyFile }: Pick<QuorateConfig, "keyFile"> = NODE_PATHS,
@@ -62,7 +62,10 @@ export function installNodeFiles(
   return existsSync(archive) ? archive : undefined;
 }
 
-/** The existing quorate.yaml with the cluster's node list. Undefined if it is invalid, or for another cluster or node. */
+/**
+ * Returns the existing quorate.yaml with the cluster's node list, or undefined if it is invalid or is for another
+ * cluster or node.
+ */
 function updateConfig({ cluster, port, membership }: JoinWelcome, node: NodeName) {
   const previous = readOrEmpty(NODE_PATHS.configFile);
   const parsed = parseQuorateYaml(previous, NODE_PATHS.configFile);

@@ -18,7 +18,7 @@ interface InterfaceAddress {
   readonly cidr: string;
 }
 
-/** The host name without its domain. Throws CommandError if it is `localhost` or not a valid node name. */
+/** Returns the host name without its domain. Throws CommandError if it is `localhost` or not a valid node name. */
 export function machineName(): NodeName {
   const name = hostname().split(".")[0] ?? "";
   if (isNodeName(name) && name !== "localhost") return name;
@@ -53,7 +53,9 @@ export async function refuseVirtualAddresses(addresses: readonly string[]): Prom
   if (address) throw usageError(`${address} is a virtual address of keepalived; specify this machine's own with -i`);
 }
 
-/** Whether the interface has another IPv4 address in whose network this one lies, and which the kernel prefers. */
+/**
+ * Returns whether the interface has another IPv4 address in whose network this one lies, and which the kernel prefers.
+ */
 function isAdditional(candidate: InterfaceAddress, all: readonly InterfaceAddress[]): boolean {
   const prefixOf = ({ cidr }: InterfaceAddress) => Number(cidr.split("/")[1]);
   return all.some((other, index) => {

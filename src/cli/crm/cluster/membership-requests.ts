@@ -22,7 +22,7 @@ export async function changeMembership(
   if (message) session.info(message);
 }
 
-/** `NAME ADDRESS[,ADDRESS] [ID] [VOTES]` */
+/** Returns the edit that adds a node, given as `NAME ADDRESS[,ADDRESS] [ID] [VOTES]`. */
 export function addNodeEdit(args: readonly string[]): MembershipEdit {
   const [node = "", addresses = "", id, votes] = args;
   return {
@@ -34,7 +34,10 @@ export function addNodeEdit(args: readonly string[]): MembershipEdit {
   };
 }
 
-/** `add NODE=ADDRESS...` or `remove LINK`. All nodes change together, because they must have the same links. */
+/**
+ * Returns the edits for `add NODE=ADDRESS...` or `remove LINK`. All nodes change together, because they must have the
+ * same links.
+ */
 export function linkEdits(membership: MembershipConfig, [verb, ...args]: readonly string[]): readonly MembershipEdit[] {
   const nodes = Object.entries(membership.nodes);
   if (verb === "remove") {

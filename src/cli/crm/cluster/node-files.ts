@@ -75,7 +75,7 @@ export function refuseOtherCluster(existing: QuorateConfig | undefined, cluster:
   throw alreadyExists(`${reason}; move it elsewhere and try again`);
 }
 
-/** Whether a daemon has ever run with this state directory. */
+/** Returns whether a daemon has ever run with this state directory. */
 export function hasState(directory: string): boolean {
   return existsSync(directory) && readdirSync(directory).length > 0;
 }
@@ -97,7 +97,7 @@ export function refuseOtherWatchdog(existing: QuorateConfig | undefined, device:
   throw alreadyExists(`${configFile} already exists; ${remedy}`);
 }
 
-/** The step that writes quorate.yaml. `getText` is called only when the step runs. */
+/** Returns the step that writes quorate.yaml. `getText` is called only when the step runs. */
 export function configStep(getText: () => string): SetupStep {
   const description = `write the node configuration to ${configFile}`;
   return {
@@ -134,7 +134,7 @@ export function replaceAtomically(path: string, text: string, mode: number): voi
   writeAtomically(existsSync(path) ? realpathSync(path) : path, text, mode, renameSync);
 }
 
-/** `publish` gives a complete temporary file its name. */
+/** Writes a file so that no reader sees it incomplete. `publish` gives a complete temporary file its name. */
 function writeAtomically(path: string, text: string, mode: number, publish: typeof renameSync): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
   refuseUntrusted(path);

@@ -29,13 +29,19 @@ export async function requireSafeRestart(session: Session, before: ClusterState)
   );
 }
 
-/** A node that is alone may be restarting in order to correct its key. */
+/**
+ * Returns the message about a mismatch of this node's key file, if any. A node that is alone gets none, because it may
+ * be restarting in order to correct its key.
+ */
 export function findKeyProblem(state: ClusterState): string | undefined {
   if (!hasPeers(state)) return undefined;
   return state.mismatches?.find(({ node, setting }) => node === state.self && setting === "key-file")?.message;
 }
 
-/** A daemon that cannot reach its peers forms a view by itself, so being a member is not enough. */
+/**
+ * Waits until a restarted node that had peers has quorum or a peer again. A daemon that cannot reach its peers forms a
+ * view by itself, so being a member is not enough.
+ */
 export async function waitUntilRejoined(session: Session, before: ClusterState): Promise<void> {
   if (!hasPeers(before)) return;
   const failure = `${before.self} has restarted but cannot reach the other nodes, which may fence it; see \`crm status\``;

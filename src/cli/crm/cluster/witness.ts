@@ -65,7 +65,7 @@ export async function removeWitness({ session, line }: Invocation): Promise<numb
   return ExitCode.ok;
 }
 
-/** The shell commands that set up the witness host. `set -C` prevents them from overwriting existing files. */
+/** Returns the shell commands that set up the witness host. `set -C` prevents them from overwriting existing files. */
 function witnessSetupCommands(cluster: string, key: string): readonly string[] {
   const file = `/etc/quorate/witness/${cluster}.key`;
   return [

@@ -9,7 +9,10 @@ export type WordMatch<T> =
   | { readonly kind: "ambiguous"; readonly candidates: readonly string[] }
   | { readonly kind: "unknown"; readonly nearest?: string };
 
-/** `spellings` maps every spelling, including aliases, to its value. */
+/**
+ * Returns the value that a word names or abbreviates, or why there is none. `spellings` maps every spelling, including
+ * aliases, to its value.
+ */
 export function matchWord<T>(word: string, spellings: ReadonlyMap<string, T>): WordMatch<T> {
   const exact = spellings.get(word);
   if (exact !== undefined) return { kind: "found", value: exact };

@@ -44,7 +44,7 @@ export type LineOutcome =
   | { readonly kind: "go"; readonly level?: string }
   | { readonly kind: "leave" };
 
-/** Never throws: an error is printed and becomes the exit code. */
+/** Runs a command line, and returns its outcome. Never throws: an error is printed and becomes the exit code. */
 export async function runLine(words: readonly string[], context: LineContext, session: Session): Promise<LineOutcome> {
   let source = context.level ?? "crm";
   try {

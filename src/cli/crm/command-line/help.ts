@@ -41,7 +41,7 @@ export async function formatHelp(words: readonly string[]): Promise<readonly str
   }
 }
 
-/** The output of `ls`: the commands available at a level. */
+/** Returns the output of `ls`: the commands available at a level. */
 export function formatCommandNames(level: string | undefined): readonly string[] {
   const names =
     level === undefined ? [...Object.keys(LEVELS), ...Object.keys(TOP_COMMANDS)] : Object.keys(LEVELS[level] ?? {});

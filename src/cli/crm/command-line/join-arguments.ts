@@ -23,14 +23,15 @@ export function joinMasked(command: string, args: readonly string[]): string {
   return [command, ...(command === "crm configure alert" ? words.map(maskAlertArgument) : words)].join(" ");
 }
 
-/** A recipient follows `to` or `to {`. */
+/** Returns an argument of `alert`, with recipients and webhooks obscured. A recipient follows `to` or `to {`. */
 function maskAlertArgument(word: string, index: number, words: readonly string[]): string {
   const keyword = words[index - 1] === "{" ? words[index - 2] : words[index - 1];
   return keyword?.toLowerCase() === "to" && word !== "{" ? OBSCURED : obscureWebhooks(word);
 }
 
 /**
- * Whether the previous word names a secret, as in `param fence-lb1 set password XYZ` or `set fence-lb1.password XYZ`.
+ * Returns whether the previous word names a secret, as in `param fence-lb1 set password XYZ` or `set fence-lb1.password
+ * XYZ`.
  */
 function isSecretNameArgument(previousWord = ""): boolean {
   return isSecretName(previousWord.split(".").at(-1) ?? "") && !previousWord.includes("=");

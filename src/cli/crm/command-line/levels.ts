@@ -84,7 +84,10 @@ export async function loadLevel(level: string | undefined): Promise<Commands> {
   );
 }
 
-/** `level` is undefined for a top-level command. Throws CommandError if the command is not supported. */
+/**
+ * Returns a command, loading its level if necessary. `level` is undefined for a top-level command. Throws CommandError
+ * if the command is not supported.
+ */
 export async function loadCommand(level: string | undefined, name: string): Promise<Command> {
   const command = (await loadLevel(level))[name];
   if (!command) throw (await import("./unsupported.js")).unsupportedCommandError(level, name);

@@ -193,7 +193,7 @@ function resolveWord(level: string, word: string, knownWords: ReadonlyMap<string
   }
 }
 
-/** The levels that have a command with exactly this name. */
+/** Returns the levels that have a command with exactly this name. */
 function levelsWithCommand(word: string): readonly string[] {
   return Object.keys(LEVELS).filter((level) => Object.hasOwn(LEVELS[level] ?? {}, word));
 }
@@ -238,19 +238,19 @@ export function commandHelp(name: string, command: Command): string {
   return commandParser(name, command).helpInformation();
 }
 
-/** The usage line and the options that may precede the level. */
+/** Returns the usage line and the options that may precede the level. */
 export function globalHelp(): string {
   const parser = createParser("crm").usage("[OPTIONS] [LEVEL] COMMAND [ARGUMENTS]");
   addOptions(parser, [...COMMON_OPTIONS, ...GLOBAL_OPTIONS]);
   return parser.helpInformation().trimEnd();
 }
 
-/** The long options that a command accepts, such as `--force`. */
+/** Returns the long options that a command accepts, such as `--force`. */
 export function optionNames(command: Command): readonly string[] {
   return longNames([...(command.options ?? []), ...COMMON_OPTIONS]);
 }
 
-/** The long options that may precede the command. */
+/** Returns the long options that may precede the command. */
 export function topLevelOptionNames(): readonly string[] {
   return longNames([...COMMON_OPTIONS, ...GLOBAL_OPTIONS]);
 }
@@ -281,8 +281,8 @@ function addOptions(parser: Parser, options: readonly CommandOption[], hasArgume
 }
 
 /**
- * The option as it is parsed and documented. `--fail <node...>` takes several values at once, unless the command has
- * arguments: the next word may then be one, so the option must be repeated.
+ * Returns the option as it is parsed and documented. `--fail <node...>` takes several values at once, unless the
+ * command has arguments: the next word may then be one, so the option must be repeated.
  */
 export function effectiveOption({ flags, summary }: CommandOption, hasArguments: boolean): CommandOption {
   if (!flags.endsWith("...>")) return { flags, summary };
@@ -293,7 +293,7 @@ function collectRepeated(value: string, previousValues: readonly string[] = []):
   return [...previousValues, value];
 }
 
-/** The common options, without the short forms that the command uses itself (`crm cluster init -n NAME`). */
+/** Returns the common options, without the short forms that the command uses itself (`crm cluster init -n NAME`). */
 function commonOptionsFor(commandOptions: readonly CommandOption[]): readonly CommandOption[] {
   const shortFlags = commandOptions.map(({ flags }) => /^-\w, /.exec(flags)?.[0]);
   return COMMON_OPTIONS.map(({ flags, summary }) => {

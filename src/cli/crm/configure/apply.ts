@@ -62,7 +62,7 @@ export async function apply(call: Invocation): Promise<number> {
   return changes.length > 0 && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
 }
 
-/** How `apply` and `plan` read their file. */
+/** Returns the options with which `apply` and `plan` read their file. */
 export function applyOptions({ options, session }: Invocation, file: string): ReadOptions {
   return {
     file,
@@ -140,7 +140,10 @@ function nameObjects(configuration: Configuration, paths: readonly Path[]): stri
   return paths.filter(([, id = ""]) => !implied.includes(id)).map(formatPath);
 }
 
-/** `crm cluster init` sets `cluster-name`, which would otherwise be mentioned at every apply. */
+/**
+ * Returns the configuration without operating state and the cluster's name. `crm cluster init` sets `cluster-name`,
+ * which would otherwise be mentioned at every apply.
+ */
 function declarablePart(configuration: Configuration): Configuration {
   const properties = changeUnconditionalSets(configuration.properties, { set: {}, remove: ["cluster-name"] });
   return withoutOperatingState({ ...configuration, properties });

@@ -251,7 +251,10 @@ async function verify({ args: [file], session }: Invocation): Promise<number> {
   return issues.some(({ severity }) => severity === "error") ? ExitCode.invalidConfiguration : ExitCode.ok;
 }
 
-/** `force` and `replace` are accepted for crmsh compatibility and ignored: a concurrent change is never overwritten. */
+/**
+ * Commits the pending changes. `force` and `replace` are accepted for crmsh compatibility and ignored: a concurrent
+ * change is never overwritten.
+ */
 async function commit({ args, session }: Invocation): Promise<void> {
   const unexpected = args.find((word) => word !== "force" && word !== "replace");
   if (unexpected !== undefined) throw usageError(`expected: commit [force] [replace], not '${unexpected}'`);
@@ -267,7 +270,7 @@ async function refresh({ session }: Invocation): Promise<number> {
   return ExitCode.ok;
 }
 
-/** Only one schema is supported. Older ones are upgraded when they are read. */
+/** Prints the only supported schema, and refuses to switch to another. Older ones are upgraded when they are read. */
 async function schema({ args, session }: Invocation): Promise<void> {
   const { CIB_SCHEMA: SCHEMA } = await import("../../../formats/cib-xml/printer.js");
   const [name = SCHEMA] = args.filter((word) => word !== "force");

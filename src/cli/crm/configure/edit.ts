@@ -58,7 +58,10 @@ async function shouldEditAgain(session: Session, { message }: CommandError): Pro
   return session.confirm("Do you want to edit it again", message.split("\n"));
 }
 
-/** `ids` lists the objects that were edited, or is undefined for the whole configuration. */
+/**
+ * Stages the edited text, and returns the exit code. `ids` lists the objects that were edited, or is undefined for the
+ * whole configuration.
+ */
 async function stageEdited(
   call: Invocation,
   state: ClusterState,

@@ -22,7 +22,10 @@ export async function describeSource(
   return { name, vacatedNames, resemblesNodeFile: listsNodes && (name === undefined || basename(name) === NODE_FILE) };
 }
 
-/** Symbolic links are not followed, because a deployment may point the same link at each new version. */
+/**
+ * Returns the name that identifies a file as a source of configuration, or undefined for a descriptor or a path in
+ * /proc. Symbolic links are not followed, because a deployment may point the same link at each new version.
+ */
 async function nameOf(file: string): Promise<string | undefined> {
   if (isDescriptor(file) || file.startsWith("/proc/")) return undefined;
   return file === DEFAULT_PATHS.configFile || (await isNodeFile(file)) ? NODE_FILE : resolve(file);

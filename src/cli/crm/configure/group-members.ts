@@ -10,7 +10,7 @@ import { requireResource } from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 
-/** `ID add RSC [after|before RSC]`, `ID remove RSC` */
+/** Changes the members of a group: `ID add RSC [after|before RSC]` or `ID remove RSC`. */
 export async function modifyGroup(call: Invocation): Promise<number> {
   const state = await call.session.pendingChanges.state();
   return validateAndStage(call, state, modifiedGroup(state, call.args));
@@ -48,7 +48,7 @@ function memberIndex(group: Group, members: readonly Primitive[], neighbour: str
   throw noSuchObject(`${neighbour} is not in ${group.id}${suggestName(neighbour, ids)}`);
 }
 
-/** The removed member becomes a top-level resource. */
+/** Returns the configuration with a member of the group turned into a top-level resource. */
 function withoutMember(configuration: Configuration, group: Group, id: string): Configuration {
   const memberPosition = memberIndex(group, group.members, id);
   if (group.members.length === 1)

@@ -31,7 +31,7 @@ function entryRow({ version, time, author, comment, isCurrent, supersededBy }: E
   return [formatVersion(version), formatDate(time), author, `${comment}${marker}`];
 }
 
-/** Times are ISO 8601 in UTC. */
+/** Returns the JSON form of a history entry. Times are ISO 8601 in UTC. */
 function entryJson({ version, parent, time, author, comment, isCurrent, supersededBy }: Entry) {
   return {
     version: formatVersion(version),

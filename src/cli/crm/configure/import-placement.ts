@@ -15,7 +15,10 @@ import { documentState } from "../../operations/backends/file-state.js";
 import { isPacemakerInstalled, simulateWithPacemaker } from "../../operations/pacemaker.js";
 import type { Session } from "../../operations/session.js";
 
-/** The cluster that the CIB describes, with the configuration that was read from it, as Quorate's probes would find it. */
+/**
+ * Returns the cluster that the CIB describes, with the configuration that was read from it, as Quorate's probes would
+ * find it.
+ */
 export function savedCluster(xml: string, configuration: Configuration): ClusterState {
   const saved = documentState(readCib(xml, ""));
   return stateAfterProbes({ ...saved, revision: { ...saved.revision, configuration } }, Date.now());
@@ -30,7 +33,10 @@ export function describeLocation({ active, serving }: Location = NOWHERE): strin
   return `on ${active.join(", ")}${serving.length < active.length ? ` (promoted: ${serving.join(", ") || "none"})` : ""}`;
 }
 
-/** `saved` is the cluster in `xml`. Prints nothing if that has no online node. */
+/**
+ * Prints how the placement would change under Quorate, and which failures the services would survive. `saved` is the
+ * cluster in `xml`. Prints nothing if that has no online node.
+ */
 export function previewTakeover(session: Session, xml: string, saved: ClusterState): void {
   if (Object.values(saved.status.nodes).every(({ state }) => state !== "member")) return;
   const future = forecastTakeover(saved, saved.revision.configuration, Date.now());

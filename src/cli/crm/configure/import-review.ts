@@ -5,10 +5,13 @@ import { listQuorateSettings } from "../../../formats/cib-xml/quorate-options.js
 import { readXml } from "../../../formats/xml/reader.js";
 import { unsafe } from "../../common/command-error.js";
 
-/** What to do about a finding that could give one of Pacemaker's users more rights. The others are always warnings. */
+/** The response to a finding that could give one of Pacemaker's users more rights. The others are always warnings. */
 export type ImportPolicy = "refuse" | "warn";
 
-/** `configuration` was read from `text`. Returns warnings, or throws CommandError. */
+/**
+ * Returns warnings about settings that Quorate treats differently from Pacemaker, or throws CommandError if the policy
+ * refuses them. `configuration` was read from `text`.
+ */
 export function reviewImport(text: string, configuration: Configuration, policy: ImportPolicy): string[] {
   const xml = readXml(text, { lenient: true });
   const findings = [

@@ -42,7 +42,7 @@ interface InputFile {
   readonly text: string;
 }
 
-/** `NODE=FILE` or `FILE`. */
+/** Returns the content and the node of a file given as `NODE=FILE` or `FILE`. */
 async function readInputFile({ session }: Invocation, argument: string): Promise<InputFile> {
   const [, node, path] = /^([^=/]+)=(.+)$/.exec(argument) ?? [];
   const file = path ?? argument;
@@ -97,7 +97,10 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
   return ExitCode.ok;
 }
 
-/** A file cannot be staged, so the configuration is committed at once. */
+/**
+ * Installs the imported files along with their configuration. A file cannot be staged, so the configuration is
+ * committed at once.
+ */
 async function commitWithFiles(call: Invocation, files: readonly ImportedFile[]): Promise<void> {
   const { session } = call;
   if (!session.isLive || session.options.dryRun) return session.print(files.flatMap(fileComment));
@@ -124,7 +127,7 @@ function fileComment({ path, text, resource }: ImportedFile): readonly string[] 
   ];
 }
 
-/** The node list belongs in quorate.yaml rather than in the configuration, so it is printed as a comment. */
+/** Returns a quorate.yaml for the nodes as comment lines, because the node list is not part of the configuration. */
 async function membershipComment(membership: MembershipConfig): Promise<readonly string[]> {
   const { printQuorateYaml } = await import("../../../formats/node-config/quorate-yaml-printer.js");
   const { DEFAULT_PORT: port, DEFAULT_TOKEN_MS: tokenMs } = await import(
@@ -138,7 +141,7 @@ async function membershipComment(membership: MembershipConfig): Promise<readonly
   ];
 }
 
-/** A single file without a node name is assumed to belong to this machine. */
+/** Returns the files, each with its node. A single file without a node name is assumed to belong to this machine. */
 function assignFilesToNodes(files: readonly InputFile[]): readonly NodeFile[] {
   const names = files.flatMap(({ node }) => node ?? []);
   if (new Set(names).size < names.length)

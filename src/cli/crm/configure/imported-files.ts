@@ -44,7 +44,10 @@ export async function distributeImportedFiles(call: Invocation, files: readonly 
   }
 }
 
-/** Has the files' resources validate and reload them from now on. Throws CommandError if the rollout fails. */
+/**
+ * Assigns the files to their resources, which validate and reload them from now on. Throws CommandError if the rollout
+ * fails.
+ */
 export function registerImportedFiles(call: Invocation, files: readonly ImportedFile[]): Promise<void> {
   const updates = files.map((file) => toUpdate(call, file, [file.resource]));
   return install(call, updates, "the configuration has been applied");

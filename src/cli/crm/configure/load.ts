@@ -49,7 +49,10 @@ export async function loadText(call: Invocation, text: string, readOptions: Read
   return exitCode;
 }
 
-/** A file without resources has usually been truncated. Throws CommandError unless the user confirms it. */
+/**
+ * Throws CommandError if a file would delete all resources, unless the user confirms it. Such a file has usually been
+ * truncated.
+ */
 export async function confirmRemovalOfAll(session: Session, { revision }: ClusterState, { resources }: Configuration) {
   if (resources.length > 0 || revision.configuration.resources.length === 0) return;
   if (await session.confirm("Do you want to delete all resources")) return;

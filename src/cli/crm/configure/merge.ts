@@ -52,7 +52,10 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
   };
 }
 
-/** Plain options are merged individually into the base. Other sets replace those with the same id. */
+/**
+ * Returns `base` with `update` applied. Plain options are merged individually into the base. Other sets replace those
+ * with the same id.
+ */
 function mergeOptions(base: Options = [], update: Options = [], defaultId = ""): Options {
   if (isPlain(update)) return changeOptions(base, { set: effectiveValues(update), remove: [] });
   return replaceById(withDefaultId(base, defaultId), update);

@@ -43,7 +43,7 @@ export async function define(keyword: string, call: Invocation): Promise<number>
 const REMOTE_NODE_ADVICE =
   "add the machine with `crm cluster join TOKEN`; to exclude it from quorum, run `crm node votes NODE 0`";
 
-/** `node [ID:] NAME...`: merges the given attributes with the node's existing ones. */
+/** Runs `node [ID:] NAME...`, which merges the given attributes with the node's existing ones. */
 export async function defineNode(call: Invocation): Promise<number> {
   const remote = call.args.find((word) => /^[\w.-]+:remote$/.test(word));
   if (remote !== undefined) throw notSupported(`a remote node (${remote})`, REMOTE_NODE_ADVICE);

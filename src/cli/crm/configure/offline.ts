@@ -43,7 +43,10 @@ export async function readForPreview(session: Session, text: string, options: Re
   return preview;
 }
 
-/** The DC has further checks, which depend on its secrets, its nodes and their settings. */
+/**
+ * Asks the DC to validate the configuration. It has further checks, which depend on its secrets, its nodes and their
+ * settings.
+ */
 async function validateWithCluster(session: Session, configuration: Configuration): Promise<void> {
   try {
     await session.validate({ kind: "replace-configuration", configuration, comment: "" });

@@ -13,7 +13,7 @@ import { definitionOf, requireResource } from "../../operations/object-names.js"
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 
-/** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
+/** Adds a monitor, given as `RSC[:ROLE] INTERVAL[:TIMEOUT]`. */
 export async function addMonitor(call: Invocation): Promise<number> {
   const [target = "", timing = ""] = call.args;
   const [word = "", role] = parseIpAddress(target) ? [target] : target.split(":");

@@ -42,7 +42,10 @@ export async function runOptionsCommand(keyword: OptionKeyword, call: Invocation
   return validateAndStage(call, state, applyOptionChanges(configuration, keyword, changes));
 }
 
-/** As in crmsh, a mistyped command fails unless it is forced. The same name in a file gets only a warning. */
+/**
+ * Throws if an unknown property resembles a known one. As in crmsh, a mistyped command fails unless it is forced. The
+ * same name in a file gets only a warning.
+ */
 function refuseMisspelledProperties(configuration: Configuration, { set, remove }: ValueChanges): void {
   const existing = definedNames(configuration.properties);
   for (const name of [...Object.keys(set), ...remove]) {

@@ -33,7 +33,7 @@ const SIMULATE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   actions: ["--simulate"],
 };
 
-/** `[nograph] [v...] [scores] [actions] [utilization]` */
+/** Prints the actions that the cluster would take. Accepts `[nograph] [v...] [scores] [actions] [utilization]`. */
 export async function simulate({ args, session }: Invocation): Promise<void> {
   const flags = args.flatMap((word) => {
     const simulateFlags = /^v+$/.test(word) ? [] : SIMULATE_FLAGS[word];
@@ -88,7 +88,7 @@ export async function plan(call: Invocation): Promise<number> {
   return changes.length > 0 && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
 }
 
-/** `apply --dry-run`. */
+/** Prints the plan for `apply --dry-run`, and ends the command. */
 export async function previewApply(call: Invocation): Promise<never> {
   const exitCode = await plan(call);
   call.session.print([DRY_RUN_NOTE]);
@@ -108,7 +108,10 @@ async function readPlan(call: Invocation, file: string | undefined) {
   return { state, isLive, before: state.revision.configuration, after: configuration };
 }
 
-/** A change may keep existing errors, but no cluster has accepted a file's configuration yet. */
+/**
+ * Throws if the configuration has any error. A change may keep existing errors, but no cluster has accepted a file's
+ * configuration yet.
+ */
 function requireLoadable(configuration: Configuration, state: ClusterState): void {
   const errors = findIssues(configuration, state).filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw invalidConfiguration(errors.map(formatIssue).join("\n"));

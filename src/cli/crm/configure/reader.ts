@@ -178,7 +178,10 @@ function withKeptParts(method: ReadOptions["method"], base: Configuration, loade
   return method === "prune" ? keepClusterName(base, loaded) : loaded;
 }
 
-/** `crm cluster init` and `crm cluster rename` set the name, so a file rarely has it. */
+/**
+ * Returns `loaded`, with the cluster name of `base` if it has none. `crm cluster init` and `crm cluster rename` set the
+ * name, so a file rarely has it.
+ */
 function keepClusterName(base: Configuration, loaded: Configuration): Configuration {
   const name = effectiveValues(base.properties)["cluster-name"];
   if (name === undefined || definedNames(loaded.properties).includes("cluster-name")) return loaded;
@@ -192,7 +195,7 @@ function applyPush(base: Configuration, loaded: Configuration): Configuration {
   return mergeConfiguration({ ...EMPTY_CONFIGURATION, ...kept }, loaded);
 }
 
-/** Pacemaker writes its version into every CIB, so even a plain load can tell that a file comes from there. */
+/** Returns whether the loaded configuration comes from Pacemaker, which writes its version into every CIB. */
 function comesFromPacemaker(loaded: Configuration, base: Configuration): boolean {
   const version = effectiveValues(loaded.properties)["dc-version"];
   return version !== undefined && version !== effectiveValues(base.properties)["dc-version"];

@@ -58,7 +58,9 @@ function checkDeletion(id: string, knownIds: readonly string[], { membership, re
   throw unknownObject(id, knownIds);
 }
 
-/** The cluster treats a renamed resource as a new one, so renaming a running resource restarts it. */
+/**
+ * Renames an object. The cluster treats a renamed resource as a new one, so renaming a running resource restarts it.
+ */
 export async function rename(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [oldId = "", newId = ""] = args;

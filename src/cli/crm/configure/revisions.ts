@@ -18,7 +18,9 @@ import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { rollbackCommand } from "../file/paths.js";
 
-/** `diff [A [B]]`. B defaults to the current revision, and A to its parent. */
+/**
+ * Prints the changes between two revisions: `diff [A [B]]`. B defaults to the current revision, and A to its parent.
+ */
 export async function diff({ args, session }: Invocation): Promise<void> {
   const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
   const current = revisions.at(-1);

@@ -115,7 +115,7 @@ function resolveType(word: string): string {
   throw usageError(`unknown type '${word}'${suggestName(word, TYPES)}`);
 }
 
-/** The identifiers that a statement refers to, ignoring NAME=VALUE pairs. */
+/** Returns the identifiers that a statement refers to, ignoring NAME=VALUE pairs. */
 function referencedNames(lines: readonly string[]): readonly string[] {
   const isTopology = statementKeyword(lines) === "fencing_topology";
   const words = (isTopology ? lines : lines.slice(0, 1)).flatMap((line) => line.split(/[\s,]+/));

@@ -82,7 +82,10 @@ export function withConstraintValue(constraint: Constraint, name: string, text: 
   return { ...constraint, [field]: value };
 }
 
-/** The score and the role of a constraint with rules belong to the rules. */
+/**
+ * Returns the constraint with a field of its only rule changed. The score and the role of a constraint with rules
+ * belong to the rules.
+ */
 function withRuleValue(constraint: LocationRuleConstraint, field: string, value: unknown): Constraint {
   const { id, rules } = constraint;
   const [rule] = rules;

@@ -93,7 +93,10 @@ function withValue(state: ClusterState, path: string, value: string): Configurat
   throw usageError(`${id} is a tag, role or user, which has a list but no named values; run: crm configure edit ${id}`);
 }
 
-/** Rules, operations, attribute sets and the like have ids too, but are changed through the object that contains them. */
+/**
+ * Returns the error for a path that names no object. Rules, operations, attribute sets and the like have ids too, but
+ * are changed through the object that contains them.
+ */
 function unknownPath(configuration: Configuration, path: string, knownIds: readonly string[]): CommandError {
   if (!path.includes("."))
     return usageError(`invalid path '${path}': expected ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME`);
@@ -118,7 +121,10 @@ function withTemplateValue(template: Template, components: readonly string[], va
   return { ...template, [section]: changeUnconditionalSets(template[section], { set: { [name]: value }, remove: [] }) };
 }
 
-/** A name other than `path` or a meta-attribute is an attribute for the alert agent. */
+/**
+ * Returns the alert with one value set. A name other than `path` or a meta-attribute is an attribute for the alert
+ * agent.
+ */
 function withAlertValue(alert: Alert, name: string, value: string): Alert {
   if (name === "path") return { ...alert, path: value };
   // An agent can have its own attribute `user`, such as the login for a mail server.
@@ -132,7 +138,7 @@ function applyOrThrow(configuration: Configuration, edit: Edit, nodes: readonly 
   return result.configuration;
 }
 
-/** Whether `name` is a parameter rather than a meta-attribute. A name that is already set keeps its kind. */
+/** Returns whether `name` is a parameter rather than a meta-attribute. A name that is already set keeps its kind. */
 function isParameter(resource: Resource | Template, name: string): boolean {
   if (resource.kind === "group" || resource.kind === "clone") return false;
   if (definedNames(resource.params).includes(name)) return true;

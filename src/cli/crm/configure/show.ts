@@ -24,7 +24,10 @@ export async function show({ args, session }: Pick<Invocation, "args" | "session
   session.print(splitLines(text));
 }
 
-/** A saved file must be loadable again, so it includes passwords and is readable by its owner only. */
+/**
+ * Writes the configuration to a file, or to standard output for `-`. A saved file must be loadable again, so it
+ * includes passwords and is readable by its owner only.
+ */
 export async function save({ args, session }: Invocation): Promise<void> {
   const file = args.at(-1) ?? "";
   if (file === "-") await show({ args: args.slice(0, -1), session });
@@ -48,7 +51,10 @@ export async function exportCib({ args: [file = ""], session }: Invocation): Pro
   warnAboutOmissions(session, revision, file);
 }
 
-/** An exported configuration is easily mistaken for a backup. Passwords are masked only on standard output. */
+/**
+ * Warns of the secrets and managed files that the output lacks. An exported configuration is easily mistaken for a
+ * backup. Passwords are masked only on standard output.
+ */
 function warnAboutOmissions(session: Session, { configuration, files }: Revision, file: string): void {
   const omitted: string[] = [];
   mapParams(configuration, (owner, name, value) => {
@@ -65,7 +71,10 @@ function saveFile(file: string, text: string): void {
   failingAs(ExitCode.cannotCreate, `cannot write ${file}`, () => writePrivateFile(file, text));
 }
 
-/** Like `configurationText`, for text that will be loaded again. Throws CommandError if that would change its meaning. */
+/**
+ * Returns `configurationText` for text that will be loaded again. Throws CommandError if loading it would change its
+ * meaning.
+ */
 export async function loadableText(
   args: readonly string[],
   session: Session,
@@ -123,7 +132,10 @@ async function formatConfiguration(
   return { text: printCib(selected, { nodeIds: ids ? {} : nodeIds }) };
 }
 
-/** Cluster options and fencing levels are selected by other ids than those in their paths. */
+/**
+ * Returns whether `ids` select the object at `path`. Cluster options and fencing levels are selected by other ids than
+ * those in their paths.
+ */
 function isShown(path: Path, ids: readonly string[], configuration: Configuration): boolean {
   const isSection = path.length === 1 || path[0] === "fencing_topology";
   return (isSection ? sectionIds(configuration) : path.slice(-1)).some((id) => ids.includes(id));

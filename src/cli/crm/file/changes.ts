@@ -128,7 +128,10 @@ export async function removeFiles({ args, line, session }: Invocation): Promise<
   session.info(`no longer managed, but still on the nodes: ${listPaths(paths, " ")}`);
 }
 
-/** The file of a node that has not caught up is an old version, and pushing it would undo a rollout. */
+/**
+ * Returns the content to push, from `sources` or else from this node's file. Throws CommandError if that file is an old
+ * version because the node has not caught up: pushing it would undo a rollout.
+ */
 async function readNewContent(
   session: Session,
   state: ClusterState,
@@ -169,7 +172,7 @@ function settingsOf(file: FileSettings): FileSettings {
   return pick(file, "owner", "group", "mode", "secret", "resources");
 }
 
-/** The settings of the file at `path`. A new file belongs to root, and is no more readable than its sources. */
+/** Returns the settings of the file at `path`. A new file belongs to root, and is no more readable than its sources. */
 async function defaultSettings(path: string, sources: readonly string[]): Promise<FileSettings> {
   const { code, stdout } = await runProcess("stat", ["--dereference", "--format", "%U:%G:%a", "--", path]);
   const [owner = "", group = "", mode = ""] = stdout.toString().trim().split(":");
@@ -191,7 +194,10 @@ function applyOptions(settings: FileSettings, options: Invocation["options"]): F
   };
 }
 
-/** A private key makes a file secret, and a secret file is not readable by everyone. */
+/**
+ * Returns the settings, tightened if the file is secret. A private key makes a file secret, and a secret file is not
+ * readable by everyone.
+ */
 function protectSecret(settings: FileSettings, content: Buffer): FileSettings {
   if (!settings.secret && !containsPrivateKey(content)) return settings;
   return { ...settings, secret: true, mode: settings.mode & ~OTHERS };

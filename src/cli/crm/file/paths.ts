@@ -5,7 +5,10 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 
-/** Managed files are not part of the CIB, so a shadow CIB or a CIB file cannot stand in for the cluster. */
+/**
+ * Returns the state of the live cluster, and throws if the session works on anything else. Managed files are not part
+ * of the CIB, so a shadow CIB or a CIB file cannot stand in for the cluster.
+ */
 export function clusterState(session: Session): Promise<ClusterState> {
   session.refuseFile();
   if (session.isLive) return session.liveState();
@@ -16,7 +19,10 @@ export function managedFiles(state: ClusterState): readonly ManagedFile[] {
   return state.revision.files?.current ?? [];
 }
 
-/** `name` may be relative to the working directory. Throws CommandError if the file is not managed. */
+/**
+ * Returns the managed file with this name. `name` may be relative to the working directory. Throws CommandError if the
+ * file is not managed.
+ */
 export function requireFile(state: ClusterState, name: string): ManagedFile {
   const path = resolve(name);
   const file = findFile(managedFiles(state), path);
@@ -24,7 +30,7 @@ export function requireFile(state: ClusterState, name: string): ManagedFile {
   throw noSuchObject(`${path} is not a managed file; to manage it, run: crm file add ${path} --resource RSC`);
 }
 
-/** The named files, or all of them. */
+/** Returns the named files, or all of them. */
 export function selectFiles(state: ClusterState, names: readonly string[]): readonly ManagedFile[] {
   return names.length > 0 ? names.map((name) => requireFile(state, name)) : managedFiles(state);
 }

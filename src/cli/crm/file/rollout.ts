@@ -96,7 +96,10 @@ function reportCommitted(session: Session, state: ClusterState, paths: readonly 
     if (node === undefined && paths.includes(path)) session.warn(text);
 }
 
-/** A mistyped server does not fail the canary test while its backend has others, or is new. */
+/**
+ * Warns of servers that have gone down during the rollout. A mistyped server does not fail the canary test while its
+ * backend has others, or is new.
+ */
 function warnOfServers(session: Session, before: ClusterState, after: ClusterState, proxies: readonly string[]): void {
   const downIn = ({ revision, status }: ClusterState) =>
     Object.values(status.nodes)

@@ -9,7 +9,9 @@ import { isDescriptor } from "../../operations/configuration-text.js";
 
 const NEWLINE = Buffer.from("\n");
 
-/** The sources of each path, according to the option `--from`. Empty if the path is its own source. */
+/**
+ * Returns the sources of each path, according to the option `--from`. A list is empty if the path is its own source.
+ */
 export function assignSources(paths: readonly string[], option: unknown): (readonly string[])[] {
   const sources = Array.isArray(option) ? option.map(String) : [];
   if (sources.length === 0 || paths.length === 1) return paths.map(() => sources);
@@ -43,7 +45,7 @@ async function readLocalFile(path: string): Promise<Buffer> {
   return readBounded(path);
 }
 
-/** Stops soon after the size limit, because the source may be endless. */
+/** Returns the content of a source. Stops soon after the size limit, because the source may be endless. */
 async function readBounded(source: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
@@ -60,8 +62,9 @@ async function readBounded(source: string): Promise<Buffer> {
 }
 
 /**
- * The owner of a source, such as the account that renews certificates, could replace it with a link to the cluster key,
- * and then read the managed file. So a path may leave another user's directory only for a file of that user.
+ * Returns a stream of a source file. The owner of a source, such as the account that renews certificates, could replace
+ * it with a link to the cluster key, and then read the managed file. So a path may leave another user's directory only
+ * for a file of that user.
  */
 async function openSource(source: string): Promise<ReadStream> {
   const file = await open(source);

@@ -76,7 +76,7 @@ export function checkValues(
   }
 }
 
-/** The template that results from the edits of this node's file. Throws CommandError if that is unclear. */
+/** Returns the template that results from the edits of this node's file. Throws CommandError if that is unclear. */
 export async function templateOfEdit(
   session: Session,
   { self }: ClusterState,

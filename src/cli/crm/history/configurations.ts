@@ -45,7 +45,7 @@ function isCommittedRevision({ event }: JournalEntry): boolean {
   return event.kind === "revision" && !event.orphaned;
 }
 
-/** `show N [status]`. With `status`, shows the cluster status instead of the configuration. */
+/** Prints the configuration of a transition: `show N [status]`. With `status`, it prints the cluster status instead. */
 export async function showConfiguration(call: Invocation): Promise<void> {
   const {
     args: [reference = "", status],
@@ -61,7 +61,10 @@ export async function showConfiguration(call: Invocation): Promise<void> {
   session.print(obscureUrlPasswords(text).trimEnd().split("\n"));
 }
 
-/** `diff A B [status] [html]`, where A and B are transitions or `live`. `status` adds the operations in between. */
+/**
+ * Prints the configuration changes for `diff A B [status] [html]`, where A and B are transitions or `live`. `status`
+ * adds the operations in between.
+ */
 export async function diff(call: Invocation): Promise<void> {
   const { args, session } = call;
   const [from = "", to = "", ...keywords] = args;
@@ -101,7 +104,7 @@ async function showOperationsBetween(
   );
 }
 
-/** `transition save [N] [NAME]`: saves the configuration of a transition as a shadow CIB. */
+/** Saves the configuration of a transition as a shadow CIB: `transition save [N] [NAME]`. */
 export async function saveAsShadow(reference: string, { args, session }: Invocation): Promise<void> {
   const { ShadowCib, shadowNames } = await import("../../operations/backends/shadow.js");
   const { revision } = await resolveSnapshot(reference, session);

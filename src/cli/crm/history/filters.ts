@@ -23,7 +23,7 @@ export function isNotable({ event }: JournalEntry): boolean {
   }
 }
 
-/** A clone instance such as `api:0` also matches `api`. */
+/** Returns whether a journal entry is about the resource. A clone instance such as `api:0` also matches `api`. */
 export function concernsResource({ event }: JournalEntry, resource: string): boolean {
   const matches = (id: string | undefined) => id === resource || primitiveId(id ?? "") === resource;
   switch (event.kind) {

@@ -29,7 +29,10 @@ export function formatTimestamp(epochMs: number): string {
   return local.toISOString().slice(0, 23).replace("T", " ");
 }
 
-/** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */
+/**
+ * Returns the JSON output of a history command. The version in `format` increases with every incompatible change. Times
+ * are ISO 8601 in UTC.
+ */
 export function formatJson(content: object): Output {
   return multiLine(JSON.stringify({ format: "quorate-journal/1", ...content }, undefined, 2));
 }

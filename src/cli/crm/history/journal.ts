@@ -62,7 +62,7 @@ export async function showChanges({ session, options }: Pick<Invocation, "sessio
   reportIfEmpty(changes, journal, session, options);
 }
 
-/** If no entry was shown, tells the user which period the journal covers. */
+/** Tells the user which period the journal covers, if no entry was shown. */
 export function reportIfEmpty(
   shown: readonly unknown[],
   journal: readonly JournalEntry[],

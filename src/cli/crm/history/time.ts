@@ -5,7 +5,10 @@
 import { parseDuration } from "../../../core/model/duration.js";
 import { usageError } from "../../common/command-error.js";
 
-/** `now` and the result are in milliseconds since the epoch. Throws CommandError for an invalid time. */
+/**
+ * Returns the time that a date, a time of day, an age or `now` stands for. `now` and the result are in milliseconds
+ * since the epoch. Throws CommandError for an invalid time.
+ */
 export function parseTimeArgument(text: string, now: number): number {
   if (text === "now") return now;
   const timeOfDay = /^(\d{1,2}):(\d{2})(?::(\d{2}))?$/.exec(text);

@@ -26,7 +26,7 @@ export async function listTransitions({ session, options }: Invocation): Promise
 }
 
 /**
- * `peinputs [A:B | N]... [v]`: lists the names that `transition`, `show` and `diff` accept. `v` adds a summary of each.
+ * Lists the names that `transition`, `show` and `diff` accept: `peinputs [A:B | N]... [v]`. `v` adds a summary of each.
  */
 export async function listTransitionNames({ args, session, options }: Invocation): Promise<void> {
   const journal = await readJournal(session);
@@ -80,7 +80,10 @@ const SUBCOMMANDS: Readonly<Record<string, (reference: string, call: Invocation)
 /** Arguments of crmsh that are accepted and ignored. */
 const IGNORED_ARGUMENTS = /^(nograph|actions|v+)$/;
 
-/** `[N] [nograph] [v] [scores] [actions]`, `log|tags|save|showdot [N]`. */
+/**
+ * Prints a transition (`[N] [nograph] [v] [scores] [actions]`), or runs a subcommand on it (`log|tags|save|showdot
+ * [N]`).
+ */
 export async function transitionCommand(call: Invocation): Promise<void> {
   const args = call.args.filter((word) => !IGNORED_ARGUMENTS.test(word) && word !== "scores");
   const [subcommand] = args;

@@ -10,7 +10,10 @@ import { plainText } from "../../../status/text/lines.js";
 import { nodeLines } from "../../../status/text/node-lines.js";
 import { nodeResourceLines } from "../../../status/text/resource-lines.js";
 
-/** `now` is in milliseconds since the epoch. */
+/**
+ * Returns lines with a node's state, the resources that may still be active there, and its fencing history. `now` is in
+ * milliseconds since the epoch.
+ */
 export function formatLastKnownState(node: NodeName, state: ClusterState, now: number): string[] {
   const model = buildStatusModel(state, now);
   const options = { ...withFencingLevel(DEFAULT_DISPLAY, 3), onlyNode: node };

@@ -175,7 +175,7 @@ async function runCommand(line: string, session: Session): Promise<void> {
   await command.run({ args, line, options: commandOptions, session });
 }
 
-/** The journal in the form that `crm -H` reads. */
+/** Returns the journal in the form that `crm -H` reads. */
 async function exportJournal(session: Session, projection: Projection): Promise<string> {
   try {
     return JSON.stringify(projectJournal(await session.journal(), projection));
@@ -218,7 +218,10 @@ function readFileOrError(file: string): string {
   }
 }
 
-/** The folder `name` is filled in a private directory, because other users may control the one of the archive. */
+/**
+ * Creates a .tar.gz archive of one folder. The folder `name` is filled in a private directory, because other users may
+ * control the one of the archive.
+ */
 function writeArchive(archive: string, name: string, writeFolder: (path: string) => void): void {
   const file = openForWriting(archive, "create");
   const directory = mkdtempSync(join(tmpdir(), "crm-"));

@@ -267,7 +267,7 @@ function editRequest(edit: Edit, comment: string): Request {
   return { kind: "edit", edit, comment };
 }
 
-/** The descendants of a group or clone that override `option` with a different value. */
+/** Returns the descendants of a group or clone that override `option` with a different value. */
 export function conflictingChildren(state: ClusterState, id: string, option: string, value: string): string[] {
   const resource = definitionOf(state, id);
   if (!resource) return [];
@@ -305,7 +305,9 @@ async function move({ args, options, session, line }: Invocation): Promise<void>
   }
 }
 
-/** Without a node, the word `force` only selects the current node. With one, it has the effect of `--force`. */
+/**
+ * Gives the word `force` the effect of `--force` if a node is named. Without a node, it only selects the current one.
+ */
 function applyForceWord(session: Session, { node, force }: ReturnType<typeof parsePlacement>): void {
   if (force && node !== undefined) session.beginCommand({ ...session.options, force });
 }
@@ -385,7 +387,10 @@ async function clearHistory({ args, session }: Invocation, kind: "cleanup" | "re
     session.info(await session.request(request));
 }
 
-/** `args` is `[RSC] [NODE] [force]`. `force` is accepted for crmsh compatibility and ignored. */
+/**
+ * Returns the requests for `cleanup` or `refresh`. `args` is `[RSC] [NODE] [force]`. `force` is accepted for crmsh
+ * compatibility and ignored.
+ */
 export function clearHistoryRequests(
   kind: "cleanup" | "refresh",
   args: readonly string[],

@@ -43,7 +43,7 @@ export async function readExcerpts(
   );
 }
 
-/** Nodes that say the same share one excerpt. */
+/** Returns the lines that quote the nodes' logs. Nodes that say the same share one excerpt. */
 export function excerptLines(answers: readonly Answer[], detail: Detail): string[] {
   const excerpts = answers.flatMap((answer) =>
     answer.kind === "excerpts" ? answer.excerpts.map((excerpt) => ({ ...excerpt, node: answer.node })) : [],

@@ -14,7 +14,7 @@ import { failCount, failureOperationKey, resolveFailCountResource } from "../../
 import { requireNode } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
-/** `RSC show|delete NODE`, `RSC set NODE COUNT [OPERATION] [INTERVAL]`. */
+/** Shows or changes a fail count: `RSC show|delete NODE` or `RSC set NODE COUNT [OPERATION] [INTERVAL]`. */
 export async function failCountCommand({ args, session }: Invocation): Promise<void> {
   const [id = "", action = "", nodeName = "", ...extraArgs] = args;
   const state = await session.state();
@@ -46,7 +46,7 @@ function setFailCountRequest(state: ClusterState, resource: string, node: string
   };
 }
 
-/** The key of the resource's first monitor, which gets the count when no operation is given. */
+/** Returns the key of the resource's first monitor, which gets the count when no operation is given. */
 function firstMonitorKey({ revision }: ClusterState, id: string): string {
   const resource = allResources(revision.configuration).find((each) => each.id === id);
   const operations = resource?.kind === "primitive" ? withDefaultMonitor(resource.agent, resource.operations) : [];

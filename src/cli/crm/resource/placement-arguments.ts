@@ -16,7 +16,10 @@ export interface PlacementArguments {
   readonly force: boolean;
 }
 
-/** `now` is in milliseconds since the epoch. Throws CommandError for an invalid argument. */
+/**
+ * Parses `RSC [NODE] [LIFETIME] [force]`. `now` is in milliseconds since the epoch. Throws CommandError for an invalid
+ * argument.
+ */
 export function parsePlacement(args: readonly string[], state: ClusterState, now: number): PlacementArguments {
   const [id = "", ...rest] = args;
   const resource = requireResource(state, id, "leader");
@@ -37,7 +40,7 @@ export function parseExpiry(lifetime: string, now: number): string {
   throw usageError(`lifetime '${lifetime}' is invalid or in the past; examples: PT10M, P1D, 1h, 2026-12-24T18:00`);
 }
 
-/** The node on which the resource is active. Throws CommandError unless there is exactly one. */
+/** Returns the node on which the resource is active. Throws CommandError unless there is exactly one. */
 export function onlyActiveNode(resource: string, state: ClusterState, now: number): NodeName {
   const [node, ...otherNodes] = findActiveNodes(resource, state, now);
   if (node === undefined) throw usageError(`${resource} is not running; specify a node`);
@@ -51,7 +54,7 @@ export function onlyActiveNode(resource: string, state: ClusterState, now: numbe
 
 const DATE_PATTERN = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:?\d\d)?)?$/;
 
-/** Whether a positional argument looks like a lifetime rather than a node name. */
+/** Returns whether a positional argument looks like a lifetime rather than a node name. */
 function isLifetime(text: string): boolean {
   return /^P[\dT]/.test(text) || /^\d{4}-\d\d-\d\d/.test(text);
 }
@@ -63,14 +66,20 @@ export function lifetimeExpiry(text: string, now: number): string | undefined {
   return new Date(expiry).toISOString().replace(/\.\d+Z$/, "Z");
 }
 
-/** Years and months follow the calendar, whereas `parseDuration` gives them a fixed length. */
+/**
+ * Returns the time that lies an ISO 8601 duration after `now`, or undefined if the text is not one. Years and months
+ * follow the calendar, whereas `parseDuration` gives them a fixed length.
+ */
 function isoDurationExpiry(text: string, now: number): number | undefined {
   const duration = parseIsoDuration(text.replace(/T$/, ""));
   if (!duration) return undefined;
   return addMonths(now, 12 * duration.years + duration.months) + fixedLengthMs(duration);
 }
 
-/** A date without a time zone is in local time. */
+/**
+ * Returns a date in milliseconds since the epoch, or undefined if it is invalid. A date without a time zone is in local
+ * time.
+ */
 function dateExpiry(text: string): number | undefined {
   const expiry = DATE_PATTERN.test(text) ? Date.parse(text.includes(":") ? text : `${text}T00:00`) : Number.NaN;
   return Number.isNaN(expiry) ? undefined : expiry;

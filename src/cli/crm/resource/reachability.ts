@@ -74,7 +74,10 @@ async function observe(session: Session, model: StatusModel, service: ServiceAss
   ];
 }
 
-/** A proxy accepts connections even if it cannot serve them. The daemon makes no such request, which would fill the logs. */
+/**
+ * Returns the observations from an HTTP request that another node sends to the service's proxy. A proxy accepts
+ * connections even if it cannot serve them. The daemon makes no such request, which would fill the logs.
+ */
 async function requestPage(session: Session, { plan, holder, prober, passed }: ProbeRound): Promise<Observation[]> {
   const proxy = plan.servers.find(({ agent }) => traitsOf(agent).role === "proxy")?.resource;
   const port = passed.find((each) => each.port === HTTP_PORT);

@@ -4,7 +4,7 @@ import { usageError } from "../../common/command-error.js";
 import { changeValue, queryValue, type ValueKind } from "../../operations/resource-values.js";
 import type { Invocation } from "../command.js";
 
-/** `RSC show|delete NAME` and `RSC set NAME VALUE`. */
+/** Shows or changes a value of a resource: `RSC show|delete NAME` or `RSC set NAME VALUE`. */
 export async function valueCommand({ args, session, line }: Invocation, kind: ValueKind): Promise<void> {
   const [id = "", action = "", name = "", value] = args;
   if (action === "set") {

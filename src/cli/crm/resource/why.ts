@@ -44,7 +44,7 @@ import { type Answer, type Detail, FULL_DETAIL } from "./why-detail.js";
 /** Bounds the time of `crm why` without a name, which asks the nodes about one service after another. */
 const MAX_SERVICES = 20;
 
-/** What the cluster state says about a resource. */
+/** The facts about a resource in the cluster state. */
 interface Subject {
   readonly resource: ResourceId;
   readonly node: NodeName | undefined;
@@ -54,7 +54,10 @@ interface Subject {
   readonly findings: readonly Finding[];
 }
 
-/** With `node`, covers only the problems of that node, and says why the resource is or is not there. */
+/**
+ * Returns the answer of `crm why` for a resource. With `node`, it covers only the problems of that node, and says why
+ * the resource is or is not there.
+ */
 export async function explainService(
   session: Session,
   state: ClusterState,
@@ -113,7 +116,9 @@ export async function explainAllServices(
     session.print(["", `${ordered.length - MAX_SERVICES} more were not examined: run \`crm why NAME\`.`]);
 }
 
-/** One subject for each service, including the disabled ones, and for each other resource that has a finding. */
+/**
+ * Returns one subject for each service, including the disabled ones, and for each other resource that has a finding.
+ */
 function listSubjects(model: StatusModel): Subject[] {
   const assessed = assessmentOf(model).map(({ id }) => findSubject(model, id));
   const listed = buildOverview(model).services.map(({ resource }) => resource);
@@ -144,7 +149,9 @@ function hasProblem({ services, findings }: Subject): boolean {
   return findings.length > 0 || services.length === 0 || services.some(isImpaired);
 }
 
-/** The problems of the `explained` resources need no advice here. */
+/**
+ * Returns the lines that list the cluster's problems. The problems of the `explained` resources need no advice here.
+ */
 function clusterLines(model: StatusModel, explained: readonly ResourceId[]): string[] {
   const lines = findProblems(model).flatMap(({ topic, subject, text, advice }) => {
     const isCovered = subject?.kind === "resource" ? explained.includes(primitiveId(subject.id)) : explained.length > 0;
@@ -154,7 +161,10 @@ function clusterLines(model: StatusModel, explained: readonly ResourceId[]): str
   return lines.length > 0 ? ["The cluster reports:", ...lines] : ["The cluster's own monitors report no problem now."];
 }
 
-/** Without `run`, the placement is left out. */
+/**
+ * Returns the explanation of one subject: its state, problems, log excerpts, placement and advice. Without `run`, the
+ * placement is left out.
+ */
 async function explainSubject(
   session: Session,
   model: StatusModel,
@@ -295,7 +305,10 @@ function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
   return `Repair what made ${resource} fail. Then, to ${purpose}: crm resource cleanup ${resource}`;
 }
 
-/** The first failure of a service explains its others, so they share its advice. */
+/**
+ * Returns the advice for a failed address probe. The first failure of a service explains its others, so they share its
+ * advice.
+ */
 function adviseOnAddress({ view }: StatusModel, resource: ResourceId): string {
   const faults = listFaults(view, "address-probe");
   const service = faults.find((fault) => fault.resource === resource)?.service;

@@ -33,7 +33,10 @@ export async function probeServices(
   return rounds.flatMap((round) => describeRound(configuration, round));
 }
 
-/** A port that failed before the holder had seen it answer would not count as an outage. */
+/**
+ * Returns a reason to wait until the holder has recorded every port that passed, and then undefined. A port that failed
+ * before the holder had seen it answer would not count as an outage.
+ */
 function describeLearning({ status }: ClusterState, { holder, plan, passed }: ProbeRound): string | undefined {
   const { ports = [] } = getOwn(getOwn(status.nodes, holder)?.conditions?.probes, plan.service) ?? {};
   return passed.every((port) => includesPort(ports, port)) ? undefined : `${plan.service} has not been probed yet`;

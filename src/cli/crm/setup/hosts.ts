@@ -23,7 +23,10 @@ export function requireLiveCluster(session: Session): void {
     throw usageError("this command changes the live cluster: leave the shadow CIB or commit your changes first");
 }
 
-/** In maintenance the cluster starts and stops nothing, so neither the steps nor their rollback could finish. */
+/**
+ * Throws if the cluster or an online node is in maintenance. In maintenance the cluster starts and stops nothing, so
+ * neither the steps nor their rollback could finish.
+ */
 export function refuseMaintenance(state: ClusterState): void {
   if (clusterProperty(state.revision.configuration, "maintenance-mode"))
     throw refusal("the cluster is in maintenance mode: run `crm configure property maintenance-mode=false` first");
@@ -31,7 +34,10 @@ export function refuseMaintenance(state: ClusterState): void {
   if (node) throw refusal(`${node} is in maintenance: run \`crm node ready ${node}\` first`);
 }
 
-/** The takeover would stop the proxy on a node in standby, and the cluster would not start it again. */
+/**
+ * Throws if one of the nodes is in standby. The takeover would stop the proxy on a node in standby, and the cluster
+ * would not start it again.
+ */
 export function refuseStandby(state: ClusterState, nodes: readonly NodeName[]): void {
   const node = nodeViews(state).find(({ name, standby }) => standby && nodes.includes(name))?.name;
   if (node) throw refusal(`${node} is in standby, so it cannot run the proxy: run \`crm node online ${node}\` first`);
@@ -49,7 +55,7 @@ export async function inspectHost(session: Session, node: NodeName): Promise<Hos
   return { node, ...(await query<HostReport>(session, node, "report", "")) };
 }
 
-/** One line for each command with which a node would start one of these programs again. */
+/** Returns one line for each command with which a node would start one of these programs again. */
 export function describeRestores(hosts: readonly Host[], programs: readonly HostProgram[]): string[] {
   return hosts.flatMap((host) =>
     programs.flatMap((program) => {

@@ -26,7 +26,10 @@ export async function withListenerUsers(session: Session, state: ClusterState, s
   return { ...setup, checks, unitCheck: await complete(setup.unitCheck) };
 }
 
-/** A new unit listens only once the cluster has started it, so its user is recorded in a second change. */
+/**
+ * Records the user that listens on the port of a unit's check. A new unit listens only once the cluster has started it,
+ * so its user is recorded in a second change.
+ */
 export async function recordUnitListener(session: Session, setup: Setup, comment: string): Promise<void> {
   if (setup.kind !== "service") return;
   const state = await session.state();
@@ -60,7 +63,10 @@ async function listeningUser(session: Session, state: ClusterState, origin: stri
   );
 }
 
-/** Only root may inspect a node. Other users get the warning about a check without `user`. */
+/**
+ * Returns an empty list for a request that was not permitted, and rethrows any other error. Only root may inspect a
+ * node. Other users get the warning about a check without `user`.
+ */
 function ignoreDenial(error: unknown): string[] {
   if (error instanceof RequestError && error.exitCode === ExitCode.notPermitted) return [];
   throw error;

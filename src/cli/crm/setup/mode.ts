@@ -23,7 +23,8 @@ export interface Mode {
 const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
 
 /**
- * Like `describeMode`, and also says what keeps a unit on one node. Throws CommandError if nothing protects the address.
+ * Returns the result of `describeMode`, extended by what keeps a unit on one node. Throws CommandError if nothing
+ * protects the address.
  */
 export function describeSetupMode(state: ClusterState, plan: SetupPlan): Mode {
   const { configuration, vips, server } = plan;
@@ -57,7 +58,7 @@ function scopeOf(state: ClusterState, configuration: Configuration): ProtectionS
   return { input, settings: resolve(input) };
 }
 
-/** One for each node. */
+/** Returns the resource's protection against split brain on each node. */
 function protectionsOf(state: ClusterState, configuration: Configuration, resource: Primitive | undefined) {
   const scope = scopeOf(state, configuration);
   const settings = scope.settings.primitives.filter(({ id }) => id === resource?.id);

@@ -18,7 +18,7 @@ import type { Invocation } from "../command.js";
 
 const REQUIRED_OPTIONS = ["vip", "proxy", "unit"];
 
-/** The set-up as it is after the command. Throws a usage error. */
+/** Returns the set-up as it is after the command. Throws a usage error. */
 export function readOptions(kind: SetupKind, options: Invocation["options"], configuration: Configuration): Setup {
   if (options.timing !== undefined) requireTiming(String(options.timing));
   const values = namedValues(kind, options);
@@ -32,7 +32,7 @@ export function readOptions(kind: SetupKind, options: Invocation["options"], con
   }
 }
 
-/** An option that `--unset` names has an empty list. */
+/** Returns the values of the options on the command line, by name. An option that `--unset` names has an empty list. */
 function namedValues(kind: SetupKind, options: Invocation["options"]): SetupValues {
   const values: Record<string, readonly string[]> = {};
   for (const option of SETUP_OPTIONS[kind]) {
@@ -50,7 +50,10 @@ function namedValues(kind: SetupKind, options: Invocation["options"]): SetupValu
   return values;
 }
 
-/** A command that lacks a required option cannot create a set-up. It needs a name only if it could mean several. */
+/**
+ * Returns the existing set-up that the command changes, or undefined if it creates one. A command that lacks a required
+ * option cannot create a set-up. It needs a name only if it could mean several.
+ */
 function findChangedSetup(configuration: Configuration, kind: SetupKind, values: SetupValues): StoredSetup | undefined {
   const setups = listSetups(configuration).filter((setup) => setup.kind === kind);
   const name = values.name?.[0] ?? defaultName(kind, values.unit?.[0] ?? "");
@@ -62,7 +65,10 @@ function findChangedSetup(configuration: Configuration, kind: SetupKind, values:
   throw usageError(`--${missing} is required for a new set-up; to change one, use --name with one of ${names}`);
 }
 
-/** Another address with other checks is more likely a second set-up that lacks a name than a change of the first. */
+/**
+ * Throws if the new set-up shares neither an address nor a check with the current one. Another address with other
+ * checks is more likely a second set-up that lacks a name than a change of the first.
+ */
 function refuseUnrelated(current: CurrentSetup, { name, families, checks }: Setup): void {
   const addresses = current.families.flatMap((family) => family.addresses);
   const known = [...addresses, ...current.checks.map(({ target }) => target)];

@@ -54,7 +54,10 @@ export function reportResult(
   ]);
 }
 
-/** An adopted proxy keeps running even if it could not load its configuration. */
+/**
+ * Warns of each node on which the proxy is degraded. An adopted proxy keeps running even if it could not load its
+ * configuration.
+ */
 function warnIfDegraded(session: Session, { status }: ClusterState, proxy: Primitive): void {
   for (const [node, { operations }] of Object.entries(status.nodes)) {
     const monitors = Object.values(operations).filter(
@@ -64,7 +67,10 @@ function warnIfDegraded(session: Session, { status }: ClusterState, proxy: Primi
   }
 }
 
-/** A hypervisor can pause a virtual machine for longer than the fast profile waits. */
+/**
+ * Returns whether no timing is set and no node is virtual. A hypervisor can pause a virtual machine for longer than the
+ * fast profile waits.
+ */
 export function suitsFastTiming({ revision, status }: ClusterState): boolean {
   const hasVirtualNode = Object.values(status.nodes).some(({ conditions }) => conditions?.machine?.virtual);
   return !hasVirtualNode && !effectiveValues(revision.configuration.properties).timing;

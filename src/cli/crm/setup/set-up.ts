@@ -96,7 +96,10 @@ export async function remove(call: Invocation): Promise<number> {
   return ExitCode.ok;
 }
 
-/** A deleted resource loses its own `maintenance` and `is-managed`, so it would be stopped at once. */
+/**
+ * Throws if one of the resources is unmanaged or in maintenance. A deleted resource loses its own `maintenance` and
+ * `is-managed`, so it would be stopped at once.
+ */
 function refuseUnmanaged(state: ClusterState, ids: readonly string[]): void {
   const { primitives } = resolve(inputWithSecrets(state, Date.now()));
   const resource = primitives.find(({ id, managed }) => ids.includes(id) && !managed);
@@ -123,7 +126,10 @@ function reportingConflicts<T>(plan: () => T): T {
   }
 }
 
-/** For the resources `explained`, the printed plan replaces the usual warnings. */
+/**
+ * Obtains approval for the change, and returns the `Steps` that carry it out. For the resources `explained`, the
+ * printed plan replaces the usual warnings.
+ */
 async function approve(call: Invocation, state: ClusterState, configuration: Configuration, explained: string[]) {
   const { session, line: comment } = call;
   const change = { kind: "replace-configuration", configuration, base: state.revision.version, comment } as const;

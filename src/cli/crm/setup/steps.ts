@@ -46,7 +46,7 @@ export interface Restriction {
 
 /** A change from one manager of the resources to another. */
 interface Transfer {
-  /** The steps that can be undone. */
+  /** Runs the steps that can be undone. */
   readonly forward: () => Promise<void>;
   /** Runs if `forward` fails or the user interrupts it. Returns a clause that names the manager in charge. */
   readonly backward: () => Promise<string>;
@@ -121,7 +121,7 @@ export class Steps {
     }
   }
 
-  /** Like `waitFor`, but the cluster must also be idle. */
+  /** Returns the state once `check` reports no more work, as `waitFor` does, and the cluster is also idle. */
   settle(check: DescribeWork = () => undefined): Promise<ClusterState> {
     return this.waitFor(
       async (state) => {
@@ -151,12 +151,12 @@ export class Steps {
   }
 }
 
-/** The nodes on which any part of a top-level resource is or may be active. */
+/** Returns the nodes on which any part of a top-level resource is or may be active. */
 export function runningNodes(state: ClusterState, id: ResourceId): NodeName[] {
   return viewsOf(state, id).flatMap(activeNodeNames);
 }
 
-/** Whether all primitives of a top-level resource run without a failure: on `node`, or else anywhere. */
+/** Returns whether all primitives of a top-level resource run without a failure: on `node`, or else anywhere. */
 export function isHealthy(state: ClusterState, resource: Resource, node?: NodeName): boolean {
   const instances = viewsOf(state, resource.id).flatMap(instanceViews);
   return primitivesOf(resource).every(({ id }) =>
@@ -181,7 +181,7 @@ export function requireNoFailedStart({ status }: ClusterState, resources: readon
   }
 }
 
-/** The ids of the resources and of everything inside them. */
+/** Returns the ids of the resources and of everything inside them. */
 export function idsIn(resources: readonly Resource[]): string[] {
   return allResources({ ...EMPTY_CONFIGURATION, resources }).map(({ id }) => id);
 }
@@ -220,7 +220,7 @@ function withRestrictions(
   return { ...configuration, constraints: [...lasting, ...temporary] };
 }
 
-/** Like `Promise.all`, but rejects only after every task has ended. */
+/** Waits for all tasks. Unlike `Promise.all`, it rejects only after every task has ended. */
 export async function completeAll(tasks: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(tasks)) if (result.status === "rejected") throw result.reason;
 }

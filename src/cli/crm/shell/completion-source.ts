@@ -15,18 +15,21 @@ import type { Session } from "../../operations/session.js";
 export interface CompletionSource {
   readonly nodes: readonly string[];
   readonly configuration: Configuration;
-  /** The servers of HAProxy resources, as `BACKEND/SERVER`. */
+  /** Returns the servers of HAProxy resources, as `BACKEND/SERVER`. */
   servers(): readonly string[];
-  /** Full agent names, such as `ocf:heartbeat:IPaddr2`. */
+  /** Returns full agent names, such as `ocf:heartbeat:IPaddr2`. */
   agents(): readonly string[];
   metadata(agent: string): Promise<AgentMetadata | undefined>;
-  /** The names of the shadow CIBs. */
+  /** Returns the names of the shadow CIBs. */
   shadows(): Promise<readonly string[]>;
-  /** The entries of the directory part of a path. Directories end in `/`. */
+  /** Returns the entries of the directory part of a path. Directories end in `/`. */
   files(prefix: string): readonly string[];
 }
 
-/** If the cluster is unreachable, agents and files can still be completed. */
+/**
+ * Returns the source of the names that completion offers. If the cluster is unreachable, agents and files can still be
+ * completed.
+ */
 export async function completionSource(session: Session): Promise<CompletionSource> {
   const { installedAgents } = await import("../../../agents/agent-files.js");
   const state = await session.pendingChanges.state().catch(ignoring());

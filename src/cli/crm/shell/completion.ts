@@ -36,7 +36,10 @@ export async function complete(
   return [isComplete ? [`${firstMatch} `] : matches, prefix];
 }
 
-/** A candidate is inserted into the command line as it is, and some come from agents and other users. */
+/**
+ * Returns whether a candidate is free of control characters and shell syntax. A candidate is inserted into the command
+ * line as it is, and some come from agents and other users.
+ */
 function isInert(candidate: string): boolean {
   return isPrintable(candidate) && !/[$`;&|<>(){}!'"\\]/.test(candidate);
 }
@@ -89,7 +92,7 @@ async function commandNames(level: string | undefined, prefix: string): Promise<
   return [...offeredSpellings(available, prefix), ...(level === undefined ? Object.keys(SUPPORTED_LEVELS) : [])];
 }
 
-/** Aliases are offered only after the first letter has been typed. */
+/** Returns the words to offer for completion. Aliases are offered only after the first letter has been typed. */
 function offeredSpellings(words: Readonly<Record<string, readonly string[]>>, prefix: string): string[] {
   return prefix === "" ? Object.keys(words) : [...spellings(words).keys()];
 }
@@ -112,7 +115,7 @@ async function argumentCandidates(
   return level === "cib" && argument === "name" ? source.shadows() : candidatesByName(argument, words, source);
 }
 
-/** The name of the argument at a position. A variadic last argument covers all later positions. */
+/** Returns the name of the argument at a position. A variadic last argument covers all later positions. */
 function argumentAt({ arguments: synopsis = "" }: Command, position: number): string {
   const argumentNames = [...synopsis.matchAll(/[<[]([^>\]]+)[>\]]/g)].map((match) => match[1] ?? "");
   const last = argumentNames.at(-1) ?? "";

@@ -27,7 +27,10 @@ interface PartialStatement {
 
 type Candidates = readonly string[] | Promise<readonly string[]>;
 
-/** `words` are the complete words after `command`, and `word` is the partial word at the cursor. */
+/**
+ * Returns the completion candidates for a `configure` command. `words` are the complete words after `command`, and
+ * `word` is the partial word at the cursor.
+ */
 export async function configurationCandidates(
   command: string,
   words: readonly string[],

@@ -17,7 +17,7 @@ import { Shell, type ShellOptions } from "./shell.js";
 const MAX_LINES = 1000;
 const MAX_LINE_LENGTH = 4096;
 
-/** Always returns 0, because the user has already seen any errors. */
+/** Runs the shell until the user leaves it. Always returns 0, because the user has already seen any errors. */
 export async function runInteractiveShell(shellOptions: ShellOptions): Promise<number> {
   let currentLevel = shellOptions.level;
   const input = new ReadlineInput(
@@ -53,7 +53,10 @@ class PromptLabel {
 
   constructor(private readonly session: Session) {}
 
-  /** The part of the prompt in parentheses. While the daemon is unreachable, every prompt tries to connect again. */
+  /**
+   * Returns the part of the prompt in parentheses. While the daemon is unreachable, every prompt tries to connect
+   * again.
+   */
   async text(): Promise<string> {
     if (this.session.shadow !== undefined) return this.session.shadow;
     this.name ??= await this.session.liveState().then(
@@ -66,7 +69,7 @@ class PromptLabel {
 
 const COMMIT_PROMPT = "There are changes pending. Do you want to commit them (y/n/c)? ";
 
-/** End of input counts as "no". */
+/** Returns the user's choice for the pending changes. End of input counts as "no". */
 async function askToCommit({ terminal, options }: Session): Promise<"commit" | "drop" | "stay"> {
   if (options.yes || options.force) return "commit";
   if (options.no) return "drop";

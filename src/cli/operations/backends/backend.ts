@@ -21,7 +21,7 @@ export interface CibBackend {
   writeXml(element: XmlElement, base: CibXml, comment: string): Promise<void>;
 }
 
-/** The error for a command that needs a daemon. Pacemaker's tools use the same exit code. */
+/** Returns the error for a command that needs a daemon. Pacemaker's tools use the same exit code. */
 export function needsLiveCluster(): CommandError {
   const message = "this command needs the live cluster, but CIB_file is set: unset it to work on the cluster";
   return new CommandError(ExitCode.disconnected, message);

@@ -16,7 +16,7 @@ import { printXml } from "../../../formats/xml/printer.js";
 import { formatDate } from "../../../status/text/date.js";
 import { invalidConfiguration } from "../../common/command-error.js";
 
-/** The whole CIB, with its status and passwords but without the values of secrets. */
+/** Returns the whole CIB, with its status and passwords but without the values of secrets. */
 export function stateElement(state: ClusterState): XmlElement {
   const { version, time, author, configuration } = state.revision;
   return schedulerInputElement(
@@ -43,7 +43,10 @@ export function parseText(text: string, file: string, options?: ReadCibOptions):
   throw invalidConfiguration(document.problems.map(formatProblem).join("\n"));
 }
 
-/** Like `parseText`, for XML that the user has not seen as a whole, so that positions would not help. */
+/**
+ * Returns the parsed CIB like `parseText`, but reports errors without positions, because the user has not seen this XML
+ * as a whole.
+ */
 export function parseElement(element: XmlElement, options?: ReadCibOptions): CibDocument {
   const document = readCib(printXml(element), "", options);
   if (document.problems.length === 0) return document;
@@ -51,8 +54,8 @@ export function parseElement(element: XmlElement, options?: ReadCibOptions): Cib
 }
 
 /**
- * Like `parseElement`, for a change from `before` to `after`. The reader ignores invalid and unsupported parts with a
- * warning, and a query would still show them, so a change that adds such a part is refused (exit code 78).
+ * Returns the parsed CIB `after`, which is a change of `before`. The reader ignores invalid and unsupported parts with
+ * a warning, and a query would still show them, so a change that adds such a part is refused (exit code 78).
  */
 export function parseChange(before: XmlElement, after: XmlElement, options?: ReadCibOptions): CibDocument {
   const document = parseElement(after, options);

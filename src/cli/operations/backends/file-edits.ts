@@ -35,7 +35,10 @@ export function withConfiguration(cib: XmlElement, document: CibDocument, config
   return withChild({ ...cib, attributes }, section, () => section);
 }
 
-/** The status refers to nodes by id, so they keep it even if the configuration came with another document's notes. */
+/**
+ * Returns a `nodes` section with the document's node ids, and any other section unchanged. The status refers to nodes
+ * by id, so they keep it even if the configuration came with another document's notes.
+ */
 function withNodeIds(section: XmlElement, { status }: CibDocument): XmlElement {
   if (section.tag !== "nodes") return section;
   const children = section.children.map((node) => {

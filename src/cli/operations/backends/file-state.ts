@@ -49,7 +49,7 @@ export function documentState(document: CibDocument): ClusterState {
   };
 }
 
-/** A cluster with an empty configuration, in which these nodes are online. */
+/** Returns a cluster with an empty configuration, in which these nodes are online. */
 export function idleState(names: readonly NodeName[]): ClusterState {
   const nodes = names.map((name, index) => ({ name, id: String(index + 1) }));
   const status = { ...idleStatus(names), imported: { ...EMPTY_DOCUMENT.status.imported, nodes } };

@@ -88,7 +88,7 @@ export class CibFile implements CibBackend {
     return message;
   }
 
-  /** The content of the file. Throws CommandError (exit code 105) if it does not exist. */
+  /** Returns the content of the file. Throws CommandError (exit code 105) if it does not exist. */
   async text(): Promise<string> {
     try {
       const text = this.pipedText ?? decodeXml(readFileSync(this.path));
@@ -144,7 +144,10 @@ export class CibFile implements CibBackend {
   }
 }
 
-/** The reader ignores dangling references with a warning, but Pacemaker does not let a change introduce one. */
+/**
+ * Throws if a change adds a reference to an unknown resource. The reader ignores dangling references with a warning,
+ * but Pacemaker does not let a change introduce one.
+ */
 function refuseNewDanglingReferences(before: CibDocument, after: CibDocument): void {
   const added = after.unknownResources.filter((name) => !before.unknownResources.includes(name));
   if (added.length === 0) return;
@@ -152,7 +155,10 @@ function refuseNewDanglingReferences(before: CibDocument, after: CibDocument): v
   throw invalidConfiguration(reasons.join("\n"));
 }
 
-/** XML cannot represent most control characters, and the printer would replace them. */
+/**
+ * Throws if any attribute in the tree contains a control character. XML cannot represent most control characters, and
+ * the printer would replace them.
+ */
 function refuseControlCharacters({ attributes, children }: XmlElement): void {
   const value = Object.values(attributes).find((each) => /[^\t\n\r -\uffff]/.test(each));
   if (value !== undefined) throw invalidConfiguration(`${JSON.stringify(value)} contains a control character`);

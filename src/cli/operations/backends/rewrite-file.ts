@@ -36,7 +36,9 @@ function rewriteEntry(path: string, text: string, expected: string): boolean {
   }
 }
 
-/** Whether this process or an ancestor has the file open. `pcs -f` reads the result through such a descriptor. */
+/**
+ * Returns whether this process or an ancestor has the file open. `pcs -f` reads the result through such a descriptor.
+ */
 function isHeldOpen({ dev, ino }: fs.Stats, ownDescriptor: number): boolean {
   const isSameFile = (path: string) => {
     const stats = unlessThrown(() => fs.statSync(path));

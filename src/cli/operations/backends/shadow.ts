@@ -84,7 +84,10 @@ export class ShadowCib extends CibFile {
     return { ...after, attributes: { ...after.attributes, admin_epoch, epoch } };
   }
 
-  /** CIB_shadow_dir may be shared, so this never writes into an existing file or through a link. */
+  /**
+   * Replaces the shadow file, or returns false if its content is not `expected`. CIB_shadow_dir may be shared, so this
+   * never writes into an existing file or through a link.
+   */
   protected override async store(text: string, expected?: string): Promise<boolean> {
     try {
       if (expected !== undefined && (await this.text()) !== expected) return false;

@@ -81,7 +81,7 @@ function resultOf({ before, request }: Candidate): Configuration {
   return applyChanges(before, [request], Date.now()).revision.configuration;
 }
 
-/** The requests that lead to `configuration`, for a prediction. */
+/** Returns the requests that lead to `configuration`, for a prediction. */
 export function stepsTo({ revision }: ClusterState, configuration: Configuration): Replacement[] {
   const checks = checksToStartFirst(revision.configuration, configuration);
   const steps = checks.length > 0 ? [withResources(revision.configuration, checks), configuration] : [configuration];
@@ -221,7 +221,10 @@ class WatchedCommit {
     throw new CommandError(ExitCode.undone, `${outage}; the change was undone${remark}\n${HOW_TO_INSIST}`);
   }
 
-  /** The services are also up if another host, which applied the same file, was the first to undo it. */
+  /**
+   * Throws if a later revision has restored the earlier configuration. The services are also up if another host, which
+   * applied the same file, was the first to undo it.
+   */
   private async requireNotUndone(): Promise<void> {
     const { revision } = await this.session.recentState();
     const { version, configuration } = this.candidate.before.revision;
@@ -231,7 +234,10 @@ class WatchedCommit {
     throw new CommandError(ExitCode.undone, `the change was undone by ${describeRevision(revision)}`);
   }
 
-  /** A write names the revision that it follows, so it is safe to repeat one whose outcome is unknown. */
+  /**
+   * Restores the original configuration, with retries, and returns the daemon's reply. A write names the
+   * revision that it follows, so it is safe to repeat one whose outcome is unknown.
+   */
   private async undo(): Promise<string> {
     const { now, sleep } = this.session.clock;
     const deadline = now() + UNDO_RETRY_MS;

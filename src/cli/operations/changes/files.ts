@@ -75,7 +75,10 @@ export function printDifferences(
   return others.map(({ node }) => node);
 }
 
-/** The content that `node` installs. Undefined if a value of the template is missing, or this node lacks the content. */
+/**
+ * Returns the content that `node` installs, or undefined if a value of the template is missing or this node lacks the
+ * content.
+ */
 async function contentOn(
   session: SessionServices,
   path: string,
@@ -90,8 +93,9 @@ async function contentOn(
 }
 
 /**
- * A copy may be replaced if it has the new content already, or the content that the user knows: the cluster's version
- * of a managed file, or else this node's copy.
+ * Returns a consequence for each node whose own copy of the file the update may destroy. A copy may be replaced if it
+ * has the new content already, or the content that the user knows: the cluster's version of a managed file, or else
+ * this node's copy.
  */
 export async function overwrittenFiles(
   session: SessionServices,
@@ -140,7 +144,10 @@ export async function overwrittenFiles(
   ];
 }
 
-/** A restore asks for confirmation in any case, so it only shows what the nodes have instead of the backup's file. */
+/**
+ * Prints how the nodes' copies differ from the backup's file, and returns a consequence for each. They count as
+ * requested, because a restore asks for confirmation in any case.
+ */
 export async function restoredFile(session: SessionServices, state: ClusterState, file: ManagedFile): Promise<Impact> {
   const { path, secret = false } = file;
   const copies = await readCopies(session, state, path);

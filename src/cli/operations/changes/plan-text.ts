@@ -91,7 +91,10 @@ function withOptionsOf(wanted: Configuration, names: readonly string[], base: Co
   };
 }
 
-/** `+` marks what the cluster will do from now on, and `-` what it will no longer do. */
+/**
+ * Returns the plan's section for one set-up. `+` marks what the cluster will do from now on, and `-` what it will no
+ * longer do.
+ */
 function describeSetupChange(name: string, before: Configuration, after: Configuration): string[] {
   const earlier = describeSetup(name, before);
   const later = describeSetup(name, after);
@@ -123,7 +126,7 @@ function describeReleasedProxy(name: string, before: Configuration, after: Confi
   return [`${agent.type} keeps running where the cluster found its systemd unit running, and stops elsewhere`];
 }
 
-/** The resources outside the set-up that lose a constraint along with one of its parts. */
+/** Returns the resources outside the set-up that lose a constraint along with one of its parts. */
 function releasedResources(name: string, before: Configuration, after: Configuration): string[] {
   const own = findSetup(before, name)?.resources.map(({ id }) => id) ?? [];
   const removed = before.constraints.filter(({ id }) => !after.constraints.some((each) => each.id === id));

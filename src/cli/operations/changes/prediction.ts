@@ -203,7 +203,10 @@ function serversByBackend(state: ClusterState): Map<string, BackendServer[]> {
   );
 }
 
-/** A server counts only once the node has enabled it, and no longer once its drain is configured. */
+/**
+ * Returns the nodes whose proxy can send clients to the server. A server counts only once the node has enabled it, and
+ * no longer once its drain is configured.
+ */
 function usableOn({ override, reports }: BackendServer): NodeName[] {
   if (override.state !== undefined) return [];
   return reports.flatMap(({ node, state, health, weight }) =>

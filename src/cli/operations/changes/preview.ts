@@ -59,7 +59,10 @@ export async function printTrials(
   }
 }
 
-/** A health check need not pass on every node, so its failure is only a warning. */
+/**
+ * Returns the text for a trial that has not passed. A health check need not pass on every node, so its failure is only
+ * a warning.
+ */
 function describeFinding({ kind, outcome, reason }: TrialResult): string {
   const isFatal = outcome === "exposed" || (outcome === "failed" && kind === "readiness");
   return `${isFatal ? "FAILED" : "warning"}: ${reason}`;
@@ -134,7 +137,10 @@ function isComplete({ results, withheld, deferred }: TrialReport): boolean {
   return withheld.length + deferred.length === 0 && results.every(({ outcome }) => outcome !== "inconclusive");
 }
 
-/** Like `describeImpact`, but a new set-up gets one line, and the routine actions of a set-up's checks get none. */
+/**
+ * Describes the impact like `describeImpact`, but a new set-up gets one line, and the routine actions of a set-up's
+ * checks get none.
+ */
 function describeServices(impact: Impact, { before, after }: TrialReport): string[] {
   const setups = listSetups(after.revision.configuration);
   const created = setups.filter(({ name }) => !findSetup(before.revision.configuration, name));

@@ -80,7 +80,10 @@ function unmetRequest(change: Change, { instance, active, running, promoted }: O
   }
 }
 
-/** Another node than the predicted one will do. */
+/**
+ * Returns how a resource falls short of the prediction, or undefined if it does not. It may run on another node than
+ * the predicted one.
+ */
 function unmetPrediction(consequence: Consequence, { instance, active, running, promoted }: Outcome) {
   const { orphan, clone } = instance.resource;
   if (orphan) return consequence.kind === "stop" ? `is still active on ${active.join(", ")}` : undefined;

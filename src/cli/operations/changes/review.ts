@@ -182,7 +182,7 @@ async function printPrediction(
   ]);
 }
 
-/** A script must accept these with `--yes`, because they are easy to cause by an omission. */
+/** Returns whether a script must accept the consequence with `--yes`, because it is easy to cause by an omission. */
 function needsConsent(consequence: Consequence): boolean {
   if (consequence.kind === "stop") return consequence.deletesService === true && consequence.successor === undefined;
   if (consequence.kind === "deferred-stop") return consequence.deletesService;

@@ -105,7 +105,7 @@ export async function readState(session: SessionServices, reconnectMs = RECONNEC
   }
 }
 
-/** Like `waitFor`, but the work must stay done for a second, and the user is told of the drains that delay it. */
+/** Returns the state once the work has stayed done for a second (see `waitFor`). Reports the drains that delay it. */
 export function waitUntilQuiet(
   session: SessionServices,
   describeWork: DescribeWork,

@@ -4,7 +4,10 @@ import { type Action, describeAction, type TransitionGraph } from "../../../core
 import { element, type XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
 
-/** One `<action>` per action. Its `after` attribute lists the ids of the actions that must succeed first. */
+/**
+ * Returns the graph as XML, with one `<action>` per action. Its `after` attribute lists the ids of the actions that
+ * must succeed first.
+ */
 export function printGraphXml({ actions }: TransitionGraph): string {
   return printXml(element("transition_graph", {}, actions.map(actionElement)));
 }
@@ -37,7 +40,10 @@ function actionAttributes(action: Action): Values {
 
 const COLORS = { resource: "green", fence: "red", clear: "blue", pseudo: "orange" } as const;
 
-/** `blocked` describes steps that are needed but cannot run. They are drawn dashed and without edges. */
+/**
+ * Returns the graph in Graphviz format. `blocked` describes steps that are needed but cannot run. They are drawn dashed
+ * and without edges.
+ */
 export function printDot({ actions }: TransitionGraph, blocked: readonly string[] = []): string {
   const statements = [
     ...actions.map(

@@ -5,7 +5,10 @@ import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../session.js";
 import { NO_OPTIONS } from "../session-services.js";
 
-/** `now` is in milliseconds since the epoch. */
+/**
+ * Returns the scheduler's input for the cluster, and on request the attributes of its CIB. `now` is in milliseconds
+ * since the epoch.
+ */
 export async function readLiveCluster(now: number, withAttributes: boolean) {
   const session = new Session(processTerminal(), { ...NO_OPTIONS, no: true });
   try {

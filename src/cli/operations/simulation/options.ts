@@ -121,7 +121,7 @@ export function readSimulateOptions(argv: readonly string[]) {
   };
 }
 
-/** Whether an option needs the scheduler's output. */
+/** Returns whether an option needs the scheduler's output. */
 function needsScheduler(options: ParsedOptions): boolean {
   const names = ["run", "why", "show-scores", "show-utilization", "save-graph", "save-dotfile"];
   return names.some((name) => options.has(name));

@@ -35,7 +35,7 @@ function asListItem(section: readonly Line[]): readonly Line[] {
   return section.map((spans, index) => (index === 0 ? item(1, ...spans) : line("  ", ...spans)));
 }
 
-/** The output of `--show-scores` and `--show-utilization`, or undefined if neither is given. */
+/** Returns the output of `--show-scores` and `--show-utilization`, or undefined if neither is given. */
 export function placementSection(run: SchedulerRun, { scores, utilization }: SimulateOptions) {
   if (!scores && !utilization) return undefined;
   const titles = [...(scores ? ["Assignment Scores"] : []), ...(utilization ? ["Utilization Information"] : [])];
@@ -65,7 +65,10 @@ function formatUtilization(utilization: Utilization): string {
     .join("");
 }
 
-/** Pseudo actions are left out: they only join edges of the graph. */
+/**
+ * Returns a line for each executed action, and for an abort. Pseudo actions are left out: they only join edges of the
+ * graph.
+ */
 export function executionLines({ executed, abortedBy }: AppliedGraph): readonly string[] {
   const lines = executed.filter((action) => action.kind !== "pseudo").map(actionLine);
   if (abortedBy) {

@@ -32,7 +32,9 @@ export interface SimulationOutput {
   readonly exitCode: number;
 }
 
-/** `loaded` replaces the source that the options name. Throws CommandError. */
+/**
+ * Runs a simulation, and returns its output. `loaded` replaces the source that the options name. Throws CommandError.
+ */
 export async function simulateCluster(options: SimulateOptions, loaded?: LoadedCluster): Promise<SimulationOutput> {
   const savesCib = options.inPlace || options.saveInput !== undefined || options.saveOutput !== undefined;
   const source = loaded ?? (await readSource(options.source, savesCib));

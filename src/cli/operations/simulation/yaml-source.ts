@@ -16,7 +16,10 @@ import { readMapping, readYaml } from "../../../formats/common/yaml-item.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 import { invalidConfiguration } from "../../common/command-error.js";
 
-/** `now` is the simulated time in milliseconds since the epoch. Throws CommandError if a file is invalid. */
+/**
+ * Returns the scheduler's input for an idle cluster with this YAML configuration. `now` is the simulated time in
+ * milliseconds since the epoch. Throws CommandError if a file is invalid.
+ */
 export function readYamlCluster(text: string, file: string, now: number): ScheduleInput {
   const membership = readMembership(join(dirname(file), "quorate.yaml"));
   const nodeIds = membership

@@ -63,8 +63,9 @@ export async function changeCib(command: ChangeCommand, options: ParsedOptions, 
 }
 
 /**
- * Our admin_epoch is the membership epoch, while Pacemaker's stays 0 unless an administrator raises it. A CIB that was
- * written from scratch or saved from Pacemaker is therefore compared by its epoch alone.
+ * Returns the CIB with the cluster's admin_epoch if its own is 0. Our admin_epoch is the membership epoch, while
+ * Pacemaker's stays 0 unless an administrator raises it. A CIB that was written from scratch or saved from Pacemaker is
+ * therefore compared by its epoch alone.
  */
 function withClusterAdminEpoch(cib: XmlElement, current: XmlElement): XmlElement {
   if (cib.attributes.admin_epoch !== "0") return cib;
@@ -99,7 +100,7 @@ async function applyInput(
   return options.has("xpath") ? updateAt(cib, scope, () => content) : replaceElement(cib, scope, content);
 }
 
-/** If the input is a whole CIB, `--scope` selects the same section in it. */
+/** Returns the section that `--scope` selects if the input is a whole CIB, and otherwise the input. */
 function sectionOf(input: XmlElement, options: ParsedOptions): XmlElement {
   if (input.tag !== "cib") return input;
   const address = sectionAddress(input, scopeName(options));
@@ -117,7 +118,7 @@ function withAttributes(cib: XmlElement, attributes: Parameters<typeof element>[
   return element(cib.tag, { ...cib.attributes, ...attributes }, cib.children);
 }
 
-/** Unreadable input has Pacemaker's exit code, 78. */
+/** Returns the XML from `--xml-file`, `--xml-text` or `--xml-pipe`. Unreadable input has Pacemaker's exit code, 78. */
 async function readInput(options: ParsedOptions): Promise<XmlElement> {
   const file = options.get("xml-file");
   if (file !== undefined) return readXmlInput(file, ExitCode.invalidConfiguration);

@@ -49,14 +49,17 @@ export function deleteElement(cib: XmlElement, scope: Address, input: XmlElement
   }, cib);
 }
 
-/** `addresses` must be in document order. */
+/** Returns the CIB without the elements at `addresses`, which must be in document order. */
 export function deleteAddresses(cib: XmlElement, addresses: readonly Address[]): XmlElement {
   if (addresses.some((address) => address.length === 0))
     throw new CommandError(ExitCode.internal, "the <cib> element cannot be deleted; use --erase");
   return addresses.reduceRight(removeAt, cib);
 }
 
-/** An input without an id also matches the scope itself, so that an XPath can select the target. */
+/**
+ * Returns the address of the element in `scope` that `input` stands for, if any. An input without an id also matches
+ * the scope itself, so that an XPath can select the target.
+ */
 function findTarget(cib: XmlElement, scope: Address, input: XmlElement): Address | undefined {
   if (input.attributes.id === undefined && elementAt(cib, scope).tag === input.tag) return scope;
   return findElement(cib, scope, isSameObject(input));
@@ -82,7 +85,7 @@ function merge(target: XmlElement, update: XmlElement): XmlElement {
   return { ...target, attributes, children };
 }
 
-/** `name="name++"` and `name="name+=5"` add to the current value. */
+/** Returns the new value of an attribute. `name="name++"` and `name="name+=5"` add to the current value. */
 function expandIncrement(name: string, value: string, current: string | undefined): string {
   const match = value.startsWith(name) ? /^\+(?:\+|=(-?\d+))$/.exec(value.slice(name.length)) : null;
   return match ? String((Number.parseInt(current ?? "", 10) || 0) + Number(match[1] ?? 1)) : value;

@@ -4,7 +4,10 @@ import { readXml } from "../../../formats/xml/reader.js";
 import { CommandError } from "../../common/command-error.js";
 import { readText } from "../../operations/configuration-text.js";
 
-/** `source` names the text in a syntax error. The tools differ in their `exitCode` for bad input. */
+/**
+ * Returns the root element of an XML text, or throws CommandError. `source` names the text in a syntax error. The tools
+ * differ in their `exitCode` for bad input.
+ */
 export function parseXmlInput(text: string, source: string, exitCode: number): XmlElement {
   const result = readXml(text);
   if (result.kind === "ok") return result.root;

@@ -49,7 +49,10 @@ export async function writeLiveCib(session: Session, cib: XmlElement, base: CibX
     session.warn("admin_epoch was not changed, because the cluster assigns it; epoch was increased instead");
 }
 
-/** `<nodes>` lists the members of the cluster, so an entry without settings can be neither added nor removed. */
+/**
+ * Refuses a change that only adds or removes nodes, and otherwise warns of added ones. `<nodes>` lists the members of
+ * the cluster, so an entry without settings can be neither added nor removed.
+ */
 function checkNodeList(session: Session, cib: XmlElement, current: XmlElement): void {
   const sections = (root: XmlElement) => childOf(root, "configuration")?.children ?? [];
   const nodes = (root: XmlElement) => sections(root).find(({ tag }) => tag === "nodes")?.children ?? [];

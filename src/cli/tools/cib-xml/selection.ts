@@ -13,7 +13,7 @@ export const SECTIONS = [
   ...["acls", "fencing-topology", "tags", "alerts"],
 ];
 
-/** The section that `--scope` names, or undefined for the whole CIB. `--xpath` takes precedence. */
+/** Returns the section that `--scope` names, or undefined for the whole CIB. `--xpath` takes precedence. */
 export function scopeName(options: ParsedOptions): string | undefined {
   const name = options.get("scope");
   if (name === undefined || name === "cib" || name === "all" || options.has("xpath")) return undefined;
@@ -22,7 +22,7 @@ export function scopeName(options: ParsedOptions): string | undefined {
   throw usageError(`unknown section '${name}'${hint}`);
 }
 
-/** The selected elements in document order; the root if neither option is given. */
+/** Returns the elements that `--xpath` or `--scope` selects, in document order, or the root if neither is given. */
 export async function selectTargets(cib: XmlElement, options: ParsedOptions): Promise<readonly Address[]> {
   const expression = options.get("xpath");
   if (expression === undefined) {

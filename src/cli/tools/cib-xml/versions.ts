@@ -14,7 +14,7 @@ function versionOf(holder: XmlElement | undefined): readonly number[] {
   return VERSION_ATTRIBUTES.map((name) => Number(holder?.attributes[name]) || 0);
 }
 
-/** Negative if `left` is older than `right`. */
+/** Returns a negative number if `left` is older than `right`, a positive one if it is newer, and otherwise 0. */
 export function compareCibVersions(left: XmlElement | undefined, right: XmlElement | undefined): number {
   const other = versionOf(right);
   return versionOf(left).reduce((order, part, index) => order || part - (other[index] as number), 0);
@@ -78,7 +78,9 @@ function checkPatchVersions(cib: XmlElement, source: XmlElement | undefined, tar
 
 const UNDIGESTED_ATTRIBUTES = / (?:cib-last-written|update-origin|update-client|update-user|crm-debug-origin)="[^"]*"/g;
 
-/** The digest of the patched CIB that `crm_diff --cib` adds. The rule was found by comparing with crm_diff 2.1. */
+/**
+ * Returns the digest of the patched CIB that `crm_diff --cib` adds. The rule was found by comparing with crm_diff 2.1.
+ */
 export function cibDigest(cib: XmlElement): string {
   const text = printXmlFlat(cib)
     .replace(UNDIGESTED_ATTRIBUTES, "")

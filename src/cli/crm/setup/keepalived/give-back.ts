@@ -187,7 +187,10 @@ async function deleteResources(steps: Steps): Promise<void> {
   await steps.settle();
 }
 
-/** The nodes that had the addresses go first, so that one with a failing check does not win the election. */
+/**
+ * Starts keepalived again on the hosts. The nodes that had the addresses go first, so that one with a failing check
+ * does not win the election.
+ */
 async function startKeepalived(steps: Steps, hosts: readonly Host[], places: readonly Place[]): Promise<void> {
   const { session } = steps;
   const held = places.filter((place) => holdersOf(hosts, place).length > 0);
@@ -236,7 +239,10 @@ async function resume(steps: Steps, before: readonly Host[]): Promise<string> {
   return "the cluster is still in charge";
 }
 
-/** The proxy starts first, because keepalived's checks look for it. A failure on one node does not hold up the others. */
+/**
+ * Restores the retired programs on the hosts. The proxy starts first, because keepalived's checks look for it. A
+ * failure on one node does not hold up the others.
+ */
 async function restoreAll(steps: Steps, hosts: readonly Host[]): Promise<void> {
   const restore = async ({ node, programs }: Host) => {
     for (const program of HOST_PROGRAMS.toReversed())
@@ -254,7 +260,7 @@ async function waitForClaim(steps: Steps, receivers: readonly Host[], places: re
   });
 }
 
-/** The files stay on the nodes. */
+/** Stops managing the files that only the takeover's resources use. The files stay on the nodes. */
 async function releaseFiles(steps: Steps): Promise<void> {
   const { configuration, files } = (await steps.session.state()).revision;
   const ids = idsIn(taggedResources(configuration));
@@ -266,8 +272,9 @@ async function releaseFiles(steps: Steps): Promise<void> {
 }
 
 /**
- * `last` has the most addresses, and keeps serving until keepalived does on one of the `receivers`. No address may move
- * to a node that fails a check which its holder passes: that may be the replica of a database.
+ * Returns the hosts by their role in the return to keepalived. `last` has the most addresses, and keeps serving until
+ * keepalived does on one of the `receivers`. No address may move to a node that fails a check which its holder passes:
+ * that may be the replica of a database.
  */
 export function splitHosts(state: ClusterState, hosts: readonly Host[], places: readonly Place[]) {
   const { revision, status } = state;
@@ -295,7 +302,7 @@ function taggedResources({ tags, resources }: Configuration): Resource[] {
   return resources.filter(({ id }) => members.includes(id));
 }
 
-/** Also removes the alerts about these resources. */
+/** Returns the configuration without the resources of the takeover and the alerts about them. */
 function withoutTakeover(current: Configuration): Configuration {
   const ids = idsIn(taggedResources(current));
   const alerts = (current.alerts ?? []).filter(({ attributes }) => ids.includes(attributes.service ?? ""));

@@ -50,12 +50,12 @@ export async function importFromHosts(
   }
 }
 
-/** Undefined if the node has no such text file. */
+/** Returns the content of a text file on a node, or undefined if the node has no such file. */
 async function readHostFile(session: Session, node: NodeName, path: string): Promise<string | undefined> {
   return (await query<TextFile[]>(session, node, "read-files", path))[0]?.text;
 }
 
-/** The node's addresses, among those given, for which another machine answers too. */
+/** Returns the node's addresses, among those given, for which another machine answers too. */
 export function findDuplicates(session: Session, node: NodeName, addresses: readonly string[]): Promise<string[]> {
   return query(session, node, "find-duplicates", addresses.join(" "));
 }

@@ -58,7 +58,10 @@ export interface ProxyTakeover {
   readonly restarted: readonly NodeName[];
 }
 
-/** `choice` is the option `--proxy`. Throws CommandError if a takeover is not possible. */
+/**
+ * Returns the plan for taking over from keepalived. `choice` is the option `--proxy`. Throws CommandError if a takeover
+ * is not possible.
+ */
 export async function planTakeover(session: Session, state: ClusterState, all: readonly Host[], choice: unknown) {
   const hosts = selectHosts(session, state, all);
   const needsMajority = !state.membership.quorum.twoNode;
@@ -134,7 +137,10 @@ function selectHosts(session: Session, state: ClusterState, all: readonly Host[]
   return hosts;
 }
 
-/** Unless the user names a proxy, only one that keepalived tracks is a candidate. */
+/**
+ * Returns the proxy that the cluster will manage, or undefined for none. Unless the user names a proxy, only one that
+ * keepalived tracks is a candidate.
+ */
 async function chooseProxy(
   session: Session,
   hosts: readonly Host[],
@@ -243,7 +249,10 @@ function ban(resource: string, node: NodeName) {
   } as const;
 }
 
-/** The imported scores assume no default stickiness. */
+/**
+ * Returns the resource with a stickiness of 0 wherever it sets none. Clones are unchanged. The imported scores assume
+ * no default stickiness.
+ */
 function adaptUnit(unit: Resource): Resource {
   const adapt = (primitive: Primitive): Primitive => {
     const set = { "resource-stickiness": effectiveValues(primitive.meta)["resource-stickiness"] ?? "0" };
@@ -253,7 +262,10 @@ function adaptUnit(unit: Resource): Resource {
   return unit.kind === "clone" ? unit : adapt(unit);
 }
 
-/** keepalived gives up an address when a script without a weight fails, even if it fails on every node. */
+/**
+ * Returns a check with `strict=true`, and any other resource unchanged. keepalived gives up an address when a script
+ * without a weight fails, even if it fails on every node.
+ */
 function asStrictCheck<R extends Resource>(resource: R): R {
   if (resource.kind !== "primitive" || checkAgentType(resource.agent) !== "check") return resource;
   return { ...resource, params: changeOptions(resource.params, { set: { strict: "true" }, remove: [] }) };
@@ -268,7 +280,10 @@ function markAsSetup(resource: Resource, usesProxy: boolean): Resource {
   return mapChildren(withSetupOwner(resource, owner), (child) => withSetupOwner(child, owner));
 }
 
-/** A keepalived outside the cluster would claim the addresses as soon as the others are silent. */
+/**
+ * Throws unless keepalived has something to take over, all its peers are nodes, and each address is on exactly one. A
+ * keepalived outside the cluster would claim the addresses as soon as the others are silent.
+ */
 function checkKeepalived({ hosts, imported, units }: Takeover, all: readonly Host[]): void {
   if (units.length + imported.files.length === 0)
     throw refusal("keepalived's configuration has neither a vrrp_instance nor a virtual_server");

@@ -132,7 +132,10 @@ function programsToRetire({ proxy }: Takeover, { node }: Host): HostProgram[] {
   return proxy?.restarted.includes(node) ? ["keepalived", proxy.program] : ["keepalived"];
 }
 
-/** The agents must not take keepalived's addresses, or the proxy that runs now, for those of a stranger. */
+/**
+ * Runs the takeover's trials on the nodes, and throws if one fails, unless the command is forced. The agents must not
+ * take keepalived's addresses, or the proxy that runs now, for those of a stranger.
+ */
 async function checkHosts(session: Session, state: ClusterState, takeover: Takeover): Promise<void> {
   const { proxy, units } = takeover;
   const configuration = withTakeover(state.revision.configuration, takeover);
@@ -195,7 +198,10 @@ async function takeOverAddresses(steps: Steps, takeover: Takeover): Promise<void
   await clearProbeFailures(steps, units);
 }
 
-/** An address on keepalived's virtual interface (`use_vmac`) fails its probe, and recovers on the real interface. */
+/**
+ * Cleans up the resources whose probe has failed. An address on keepalived's virtual interface (`use_vmac`) fails its
+ * probe, and recovers on the real interface.
+ */
 async function clearProbeFailures(steps: Steps, units: readonly Resource[]): Promise<void> {
   const { status } = await steps.session.state();
   const records = Object.values(status.nodes).flatMap(({ operations }) => Object.values(operations));
@@ -205,7 +211,10 @@ async function clearProbeFailures(steps: Steps, units: readonly Resource[]): Pro
   }
 }
 
-/** The nodes without addresses go first, which saves a move. */
+/**
+ * Puts the proxy under the cluster's control, one node at a time. The nodes without addresses go first, which saves a
+ * move.
+ */
 async function takeOverProxy(steps: Steps, takeover: Takeover, proxy: ProxyTakeover) {
   const { program, clone, served, ties, restarted } = proxy;
   const { session } = steps;

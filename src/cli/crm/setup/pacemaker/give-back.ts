@@ -108,7 +108,10 @@ export async function returnToPacemaker(call: Invocation, surroundings = THIS_MA
   return ExitCode.ok;
 }
 
-/** Whether Pacemaker has the resources already, and an earlier command has only failed to remove them from Quorate. */
+/**
+ * Returns whether Pacemaker has the resources already, and an earlier command has only failed to remove them from
+ * Quorate.
+ */
 function isLeftOver(state: ClusterState, running: ClusterState, hosts: readonly Host[]): boolean {
   const ours = idsIn(state.revision.configuration.resources);
   const theirs = idsIn(running.revision.configuration.resources);
@@ -131,7 +134,7 @@ async function cleanUp(
   return ExitCode.ok;
 }
 
-/** The configuration of a new cluster. ACLs stay on, so that the users whom they have limited gain nothing. */
+/** Returns the configuration of a new cluster. ACLs stay on, so that the users whom they have limited gain nothing. */
 function withoutResources({ revision }: ClusterState): Configuration {
   const initial = initialConfiguration(undefined);
   if (!clusterProperty(revision.configuration, "enable-acl")) return initial;
@@ -139,7 +142,10 @@ function withoutResources({ revision }: ClusterState): Configuration {
   return { ...initial, properties };
 }
 
-/** `running` is Pacemaker's cluster, if Pacemaker runs on this node. */
+/**
+ * Throws unless the resources can be given back to Pacemaker. `running` is Pacemaker's cluster, if Pacemaker runs on
+ * this node.
+ */
 function checkReturn(state: ClusterState, running: ClusterState | undefined, hosts: readonly Host[]): void {
   const { resources } = state.revision.configuration;
   const stranger = hosts.find(({ programs }) => !programs.pacemakerd.restoreCommand);
@@ -158,7 +164,10 @@ function checkReturn(state: ClusterState, running: ClusterState | undefined, hos
   if (ticket) throw refusal(`Pacemaker cannot renew the automatic ticket ${ticket}: grant it by hand instead`);
 }
 
-/** Pacemaker starts with the CIB that it had when it was retired, so it is in maintenance mode. */
+/**
+ * Starts corosync and Pacemaker on every node, and waits until they are ready. Pacemaker starts with the CIB that it
+ * had when it was retired, so it is in maintenance mode.
+ */
 export async function startPacemaker(steps: Steps): Promise<void> {
   const { pacemaker } = steps.surroundings;
   const nodes = sortedKeys((await steps.session.state()).membership.nodes);
@@ -182,7 +191,7 @@ export async function startPacemaker(steps: Steps): Promise<void> {
   waitForPacemaker(pacemaker);
 }
 
-/** Has Pacemaker probe the resources, and gives it the transient attributes and tickets of `source`. */
+/** Makes Pacemaker probe the resources, and gives it the transient attributes and tickets of `source`. */
 export async function copyToPacemaker(steps: Steps, source: ClusterState): Promise<void> {
   const { pacemaker } = steps.surroundings;
   pacemaker.run(["crm_resource", "--refresh"]);
@@ -225,7 +234,7 @@ function replaceConfiguration(pacemaker: PacemakerTools, configuration: Configur
   pacemaker.run(["cibadmin", "--replace", "--scope=configuration", "--xml-pipe"], { input });
 }
 
-/** The nodes keep the ids that corosync gave them. */
+/** Returns the `<configuration>` section of a CIB for Pacemaker. The nodes keep the ids that corosync gave them. */
 function printSection(configuration: Configuration, pacemaker: ClusterState): string {
   const { text } = exportForPacemaker(configuration, { nodeIds: nodeIdsByName(pacemaker.membership) });
   return CONFIGURATION.exec(text)?.[0] ?? "";

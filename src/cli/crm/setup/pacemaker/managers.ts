@@ -63,7 +63,10 @@ export function waitForPacemaker(pacemaker: PacemakerTools): void {
   pacemaker.run(["crm_resource", "--wait", "--timeout=60s"]);
 }
 
-/** A manager that has resumed may stay busy for long. That is no failure, since a rollback would interrupt its work. */
+/**
+ * Turns Pacemaker's maintenance mode on or off, and waits until it is idle. A manager that has resumed may stay busy
+ * for long. That is no failure, since a rollback would interrupt its work.
+ */
 export function setPacemakerMaintenance({ session, surroundings }: Steps, isOn: boolean): void {
   const { pacemaker } = surroundings;
   const change = isOn ? "--update=true" : "--delete";
@@ -117,7 +120,10 @@ export async function fallBackToQuorate(steps: Steps, staysInMaintenance: boolea
   }
 }
 
-/** corosync stays on every node until Pacemaker has left all of them, so that no node seems lost. */
+/**
+ * Retires Pacemaker and then corosync on the hosts. corosync stays on every node until Pacemaker has left all of them,
+ * so that no node seems lost.
+ */
 export async function retirePacemaker(steps: Steps, hosts: readonly Host[]): Promise<void> {
   for (const program of PACEMAKER_PROGRAMS) {
     const nodes = hosts.flatMap(({ node, programs }) => (programs[program].restoreCommand ? node : []));

@@ -129,7 +129,7 @@ async function adaptToCorosync(session: Session, state: ClusterState, hosts: rea
   return { ...imported, properties: changeUnconditionalSets(imported.properties, { set: { timing }, remove: [] }) };
 }
 
-/** The saved resources on the live nodes, whose quorum options and watchdogs decide what survives a failure. */
+/** Returns the saved resources on the live nodes, whose quorum options and watchdogs decide what survives a failure. */
 function inCluster(live: ClusterState, { revision: { configuration }, status }: ClusterState): ClusterState {
   const nodes = mapValues(live.status.nodes, (node, name) => {
     const { attributes, operations } = status.nodes[name] ?? node;
@@ -142,7 +142,10 @@ function inCluster(live: ClusterState, { revision: { configuration }, status }: 
   };
 }
 
-/** `cibsecret` keeps the same files on every node. */
+/**
+ * Returns the values of Pacemaker's secret parameters from this node's files. `cibsecret` keeps the same files on every
+ * node.
+ */
 function readSecrets(configuration: Configuration): SecretValues {
   const secrets: Record<string, Record<string, string>> = {};
   for (const { owner, name } of secretParameters(configuration)) {
