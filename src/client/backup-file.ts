@@ -126,7 +126,10 @@ function parseContent(json: string): Backup {
   }
 }
 
-/** The checksum was right, so whatever cannot be parsed was written that way. */
+/**
+ * Returns the validated JSON, or throws that the backup is too new. The checksum was right, so content that cannot be
+ * parsed was written that way.
+ */
 function parseJson<T>(schema: z.ZodMiniType<T>, json: string): T {
   try {
     return schema.parse(JSON.parse(json));

@@ -22,7 +22,7 @@ const READ_ONLY_SOCKET_NAME = "quorated.ro.sock";
 const STARTUP_REPLY_TIMEOUT_MS = 2000;
 const MAX_STARTUP_REPLY_LENGTH = 4096;
 
-/** The path of the daemon's socket: $QUORATE_SOCKET, or the default. */
+/** Returns the path of the daemon's socket: $QUORATE_SOCKET, or the default. */
 export function socketPath(): string {
   return process.env.QUORATE_SOCKET || DEFAULT_SOCKET;
 }
@@ -75,7 +75,7 @@ export class ClusterClient {
     }
   }
 
-  /** True once either side has closed the connection. */
+  /** Returns true once either side has closed the connection. */
   get isClosed(): boolean {
     return this.closeError !== undefined;
   }

@@ -39,7 +39,10 @@ interface Path {
   readonly remote: string;
 }
 
-/** The members are tested in turn, because each test needs the local port. */
+/**
+ * Returns a message for each blocked path to a member on one link. The members are tested in turn, because each test
+ * needs the local port.
+ */
 async function testLink(token: JoinToken, path: Path): Promise<readonly string[]> {
   const { blocked, peers } = await testPath(token, path);
   for (const remote of peers) {
