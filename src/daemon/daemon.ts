@@ -65,9 +65,9 @@ export interface DaemonSettings {
 }
 
 export interface DaemonCallbacks {
-  /** All components are closed, and the process may exit. `final` means that it must not be restarted. */
+  /** Called once all components are closed, and the process may exit. `final` means that it must not be restarted. */
   readonly onExit: (reason: string, final: boolean) => void;
-  /** An internal error has occurred, and the process must exit immediately. */
+  /** Called after an internal error. The process must exit immediately. */
   readonly onFatal: (error: unknown) => void;
   /** Ends a startup that is waiting for the node's address. `start` then rejects with an AbortError. */
   readonly interrupted?: AbortSignal;
@@ -217,7 +217,10 @@ export class Daemon {
     return this.register(new NodeFile(this.settings.file, { cluster, report }, this.logger));
   }
 
-  /** Only the machine's own daemon maintains the file, not one that is run with another configuration. */
+  /**
+   * Returns the writer of the generated corosync.conf, or undefined if none is needed. Only the machine's own daemon
+   * maintains the file, not one that is run with another configuration.
+   */
   private openCorosyncConf(loop: Loop): CorosyncConfFile | undefined {
     if (this.settings.file.path !== DEFAULT_PATHS.configFile || !replacesPacemaker()) return undefined;
     const file = new CorosyncConfFile(COROSYNC_DIRECTORY, this.settings.config.cluster, this.logger);
@@ -232,7 +235,10 @@ export class Daemon {
     return { lifetimes, gate: this.register(new LeaseGate({ ...host, report })) };
   }
 
-  /** Agents run in a worker process. Lease renewals are as urgent as heartbeats, so they stay in the main process. */
+  /**
+   * Starts the executor, and returns its proxy. Agents run in a worker process. Lease renewals are as urgent as
+   * heartbeats, so they stay in the main process.
+   */
   private startExecutor(
     loop: Loop,
     notifier: ServiceNotifier,
@@ -281,7 +287,7 @@ export class Daemon {
     };
   }
 
-  /** The client connects on first use. */
+  /** Returns a client for the witness, which connects on first use. */
   private openWitness({ clusterKey }: LinkKeys): WitnessClient {
     const { config, self } = this.settings;
     const identity = { cluster: config.cluster, node: self };

@@ -76,7 +76,10 @@ export class RateLimitedLog {
     private readonly nowMs: () => number = () => performance.now(),
   ) {}
 
-  /** `subject` identifies repetitions, typically by reason and source address. */
+  /**
+   * Logs a warning, unless the rate limit suppresses it. `subject` identifies repetitions, typically by reason and
+   * source address.
+   */
   warn(subject: string, fields: Readonly<Record<string, unknown>>, text: string): void {
     const previous = this.subjects.get(subject);
     const now = this.nowMs();

@@ -60,7 +60,10 @@ export class Loop {
     this.drain();
   }
 
-  /** Inputs are handled in order, except that heartbeats and the timer overtake the others. Results wait for the end of this turn. */
+  /**
+   * Queues an input for the core. Inputs are handled in order, except that heartbeats and the timer overtake the
+   * others. Results wait for the end of this turn.
+   */
   input(input: NodeInput): void {
     (input.kind === "heartbeat" || input.kind === "time" ? this.urgentInputs : this.normalInputs).push(input);
     if (isBatchable(input)) this.drainSoon();
@@ -71,7 +74,7 @@ export class Loop {
     return clusterState(this.node);
   }
 
-  /** Much cheaper than `state`. */
+  /** Returns the cluster's name, membership configuration and revisions. It is much cheaper than `state`. */
   cluster(): ComparedCluster {
     const { settings, membershipConfig, revisions } = this.node;
     return { name: settings.cluster, membership: membershipConfig, revisions };

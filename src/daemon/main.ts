@@ -178,7 +178,10 @@ async function readSettings(options: Options, mayWait: boolean): Promise<DaemonS
   };
 }
 
-/** Also precedes a restart, so that a daemon does not exit if its successor would refuse to start. */
+/**
+ * Rejects unless the state and run directories are private. It also precedes a restart, so that a daemon does not exit
+ * if its successor would refuse to start.
+ */
 async function checkDirectories(config: QuorateConfig): Promise<void> {
   await Promise.all([config.stateDir, config.runDir].map(checkPrivateDirectory)).catch((error: Error) => {
     throw toStartupError(config, error);

@@ -85,7 +85,10 @@ export function acceptsClientsOf(address: string, { local, isIpv6Only }: TcpSock
   return local.address === "0.0.0.0" ? !isIpv6 : local.address === address;
 }
 
-/** A port can have several sockets, as during a reload. It is stalled if one of them is. */
+/**
+ * Returns a listener for each port that accepts clients of the address. A port can have several sockets, as during a
+ * reload. It is stalled if one of them is.
+ */
 function listenersOn(address: string, sockets: readonly TcpSocket[], stalled: ReadonlySet<number>): Listener[] {
   const reached = sockets.filter((socket) => acceptsClientsOf(address, socket));
   return [...groupBy(reached, ({ local }) => local.port)].map(([port, own]) => ({

@@ -95,7 +95,10 @@ async function findObstacles(table: readonly HaproxyServer[]): Promise<Map<strin
   return obstacles;
 }
 
-/** A server without a fixed address and port, or one to which this node cannot send, counts as open. */
+/**
+ * Returns whether a TCP handshake with the server fails. A server without a fixed address and port, or one to which
+ * this node cannot send, counts as open.
+ */
 async function isClosed({ address, port }: Endpoint): Promise<boolean> {
   if (!isIP(address) || ["0.0.0.0", "::"].includes(address) || !port) return false;
   try {

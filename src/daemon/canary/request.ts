@@ -64,7 +64,10 @@ async function open({ address, port }: Endpoint, route: Route, limit: AttemptLim
   return socket;
 }
 
-/** The certificate is not verified: the request neither has a secret nor leaves the node. */
+/**
+ * Returns the reply to a GET request over the socket. The certificate is not verified: the request neither has a secret
+ * nor leaves the node.
+ */
 async function get(url: URL, servername: string | undefined, socket: Socket, limit: AttemptLimit): Promise<HttpReply> {
   const tls = url.protocol === "https:" ? await import("node:tls") : undefined;
   const connection =

@@ -86,7 +86,10 @@ function configuredPorts(server: ProbedServer, frontends: Survey["frontends"], h
   return haproxyPorts(text, own);
 }
 
-/** Another protocol gets no request, because a database or a mail server would count it as an attack. */
+/**
+ * Returns the HTTP and HTTPS endpoints to request, without and with each host name. Another protocol gets no request,
+ * because a database or a mail server would count it as an attack.
+ */
 function selectHttpEndpoints(
   listeners: readonly Endpoint[],
   hosts: readonly string[],

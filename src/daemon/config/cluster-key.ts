@@ -35,7 +35,7 @@ export function acceptedKeys({ clusterKey, alternateKey }: LinkKeys): readonly B
   return alternateKey ? [clusterKey, alternateKey] : [clusterKey];
 }
 
-/** A 32-byte key for one purpose (HKDF-SHA256). It does not reveal the cluster key. */
+/** Returns a 32-byte key for one purpose (HKDF-SHA256). It does not reveal the cluster key. */
 export function deriveKey(clusterKey: Buffer, ...purpose: readonly (string | number)[]): Buffer {
   return Buffer.from(hkdfSync("sha256", clusterKey, "", JSON.stringify(purpose), 32));
 }

@@ -25,7 +25,9 @@ const HEADER = [
   "# To keep a file of your own here, remove the first line.",
 ];
 
-/** Whether quorate-pacemaker-compat is installed. Otherwise a real corosync might start with the generated file. */
+/**
+ * Returns whether quorate-pacemaker-compat is installed. Otherwise a real corosync might start with the generated file.
+ */
 export function replacesPacemaker(): boolean {
   const target = unlessThrown(() => readlinkSync("/usr/lib/pacemaker/pacemaker-based"));
   return target?.endsWith("/bin/pacemaker/pacemaker-based") ?? false;

@@ -18,7 +18,10 @@ export type ParsedFile =
 
 export const FILE_SERVICE = { parse, withMembership };
 
-/** `checksAgents` also compares the resources with the metadata of the agents on this machine. */
+/**
+ * Returns the settings and declared resources of a quorate.yaml, or its problems. `checksAgents` also compares the
+ * resources with the metadata of the agents on this machine.
+ */
 async function parse(text: string, path: string, checksAgents: boolean): Promise<ParsedFile> {
   const settings = parseQuorateYaml(text, path);
   if (settings.kind === "problems" || !settings.config.hasResources) return settings;

@@ -36,7 +36,7 @@ const STAT_INTERVAL_MS = 2000;
 const READ_INTERVAL_MS = 20_000;
 const PERMISSION_BITS = 0o777;
 
-/** What the last read of the file found. */
+/** The result of the last read of the file. */
 type FileState =
   | { readonly kind: "unread" }
   /** Also a file that is empty or cannot be read. */
@@ -103,7 +103,10 @@ export class NodeFile {
     this.refresh();
   }
 
-  /** Call after each visible change of the node. */
+  /**
+   * Compares the file with the cluster again if the revisions have changed. Call it after each visible change of the
+   * node.
+   */
   onChange(): void {
     if (this.host.cluster().revisions !== this.revisions) this.refresh();
   }
@@ -247,7 +250,7 @@ function describeUnusedSettings(config: QuorateConfig, startup: StartupFile): Pu
   return publicText`has settings that the daemon does not use yet; run \`crm cluster restart\` there`;
 }
 
-/** The settings that take effect when this daemon restarts. */
+/** Returns the settings that take effect when this daemon restarts. */
 function daemonSettings(config: QuorateConfig) {
   const { cluster: _cluster, membership: _membership, hasResources: _hasResources, port: _port, ...settings } = config;
   return settings;

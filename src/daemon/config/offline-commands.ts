@@ -70,7 +70,10 @@ export async function checkResources({ file }: DaemonSettings): Promise<FileCont
   throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
 }
 
-/** A port that the daemon can take is no problem. Otherwise any user could keep a new container from starting. */
+/**
+ * Returns a message for each address on which the daemon could not bind its port. A port that the daemon can take is no
+ * problem. Otherwise any user could keep a new container from starting.
+ */
 async function findBindProblems({ config }: DaemonSettings, addresses: readonly string[]): Promise<string[]> {
   if ((await findLockHolder(config.stateDir)) !== undefined) return [];
   const { port } = config;
@@ -133,7 +136,7 @@ function requireUsable(settings: DaemonSettings, repaired: MembershipConfig, new
   throw new StartupError(ExitCode.configuration, [...lines, "nothing was changed"].join("\n"));
 }
 
-/** With these settings, any node that starts without contact to its peers takes over their resources. */
+/** Returns a warning if the settings let a node that starts without contact to its peers take over their resources. */
 function splitBrainWarning({ quorum }: MembershipConfig, { configuration }: Revision): readonly string[] {
   const actsAlone = quorum.twoNode && !quorum.waitForAll;
   if (!actsAlone && clusterProperty(configuration, "no-quorum-policy") !== "ignore") return [];
@@ -150,7 +153,7 @@ export async function listUnits(settings: DaemonSettings): Promise<readonly stri
   return newest ? listReplacedUnits(newest.configuration, join(settings.config.stateDir, "agents")) : [];
 }
 
-/** Oldest first. Empty for a new node. */
+/** Returns the stored revisions, oldest first. A new node has none. */
 async function readHistory({ config, self }: DaemonSettings): Promise<readonly Revision[]> {
   await checkNodeStateFormat(config.stateDir);
   const path = join(config.stateDir, "history");

@@ -55,9 +55,9 @@ export async function waitForOwnAddress(
 }
 
 /**
- * A node that is recognized only by its address cannot tell its own name until that address appears. Waits for it if
- * the daemon has run here before, which rules out a file that was never meant for this machine. Rejects with
- * StateDirectoryInUse if another daemon is running.
+ * Waits for the address of a node that is recognized only by its address, and cannot tell its own name without it. It
+ * waits only if the daemon has run here before, which rules out a file that was never meant for this machine. Rejects
+ * with StateDirectoryInUse if another daemon is running.
  */
 export async function waitUntilRecognized(config: QuorateConfig, path: string): Promise<void> {
   const first = findLocalNode(config, thisMachine());

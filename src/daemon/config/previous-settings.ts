@@ -49,7 +49,10 @@ export function hasRunBefore({ stateDir }: QuorateConfig): boolean {
   return existsSync(join(stateDir, "epoch"));
 }
 
-/** A rotation need not update the key, because the state directory has its successor. */
+/**
+ * Saves the settings and the key in the run directory, for a restart. A rotation need not update the key, because the
+ * state directory has its successor.
+ */
 export async function saveRestartCopies({ text, config }: ValidSettings, key: Buffer): Promise<void> {
   await replaceFile(join(config.runDir, RESTART_FILE), text);
   await replaceFile(join(config.runDir, RESTART_KEY), key.toString("hex"));

@@ -1,4 +1,4 @@
-/** Reads and rewrites quorate.yaml and the key. Whoever can change either can run commands as root on every node. */
+/** Reads and rewrites quorate.yaml and the key. A user who can change either can run commands as root on every node. */
 
 import { readFile, realpath } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -9,17 +9,23 @@ import type { Name } from "../../core/model/names.js";
 import { type PublicText, publicText } from "../../core/model/public-text.js";
 import { memoize } from "../../core/model/records.js";
 
-/** The permissions are checked after every revision, but a large file is searched only once. */
+/**
+ * Returns whether the configuration contains a password. The permissions are checked after every revision, but a large
+ * file is searched only once.
+ */
 const searchForPassword = memoize((configuration: Configuration) => ({ isFound: containsPassword(configuration) }));
 
-/** Empty if the file is missing, unreadable or untrusted. */
+/** Returns the content of a file, or "" if it is missing, unreadable or untrusted. */
 export function readIfTrusted(path: string): Promise<string> {
   return requireTrustedPath(path)
     .then(() => readFile(path, "utf8"))
     .catch(() => "");
 }
 
-/** The file behind any links. Rejects if another user could redirect a write to it, or to a temporary file beside it. */
+/**
+ * Returns the path with its links resolved. Rejects if another user could redirect a write to it, or to a temporary
+ * file beside it.
+ */
 export async function resolveForWriting(path: string): Promise<string> {
   await requireTrustedPath(path);
   const target = await realpath(path).catch(() => path);

@@ -97,7 +97,10 @@ async function inspectPort(target: CheckTarget): Promise<LocalPort | undefined> 
   };
 }
 
-/** A program that got no scope shares the daemon's unit, whose journal is not its own. */
+/**
+ * Returns the unit of the process that listens on the port, unless that is the daemon's. A program that got no scope
+ * shares the daemon's unit, whose journal is not its own.
+ */
 function listeningUnit({ listener }: LocalPort): string | undefined {
   const unit = listener?.pid === undefined ? undefined : unitOf(listener.pid);
   return unit === unitOf(process.pid) ? undefined : unit;

@@ -19,7 +19,10 @@ const LOG_TAIL_BYTES = 8192;
 /** Where Debian's packages put them. */
 const ERROR_LOGS = { nginx: "/var/log/nginx/error.log", httpd: "/var/log/apache2/error.log" };
 
-/** `agentDirectory` has the state files of the built-in agents. Sources that have nothing to say are left out. */
+/**
+ * Returns excerpts of the logs and other sources that may explain a resource's failure. `agentDirectory` has the state
+ * files of the built-in agents. Sources that have nothing to say are left out.
+ */
 export async function diagnose(
   subject: DiagnosisSubject,
   agentDirectory: string,
@@ -80,7 +83,7 @@ async function logExcerpt(path: string): Promise<Excerpt> {
   return { ...excerpt, keyLines: complaints.reverse() };
 }
 
-/** A separate process reads the file, because its file system may not answer. */
+/** Returns the last lines of a log file. A separate process reads the file, because its file system may not answer. */
 async function readLastLines(path: string): Promise<string[]> {
   const text = await readOutput(SAFE_FILE, ["read", path, "tail", "-c", String(LOG_TAIL_BYTES)]);
   // A line without its start could begin with a part of a secret, which the mask would miss.

@@ -11,7 +11,9 @@ export async function fullFileSystemsExcerpt(): Promise<Excerpt> {
   return { source: "the full file systems", lines: describeFullFileSystems(output), command: "df -h; df -i" };
 }
 
-/** `output` is that of `df --output=pcent,ipcent,target`. */
+/**
+ * Returns a message for each file system without space or inodes in the output of `df --output=pcent,ipcent,target`.
+ */
 export function describeFullFileSystems(output: string): string[] {
   return [...output.matchAll(/^ *(\S+) +(\S+) (\/.*)$/gm)].flatMap(([, space, inodes, path]) => {
     if (space === "100%") return `${path} uses 100% of its space`;

@@ -1,4 +1,4 @@
-/** What HAProxy says about its own problem: on its master socket, or else in the journal. */
+/** Collects HAProxy's own report of a problem from its master socket, or else from the journal. */
 
 import { readFile, realpath } from "node:fs/promises";
 import { isAbsolute, join } from "node:path";
@@ -18,7 +18,10 @@ import { journalExcerpt, unitExcerpts } from "./units.js";
 const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
 const LEAD_SECONDS = 60;
 
-/** `directory` has the state files of the built-in agents. */
+/**
+ * Returns HAProxy's report of the servers that are down, or else excerpts of its journal. `directory` has the state
+ * files of the built-in agents.
+ */
 export async function haproxyExcerpts(
   { resource, params, failedAt }: DiagnosisSubject,
   directory: string,
@@ -58,8 +61,9 @@ export function stateFile(resource: ResourceId, directory: string, key: string):
 }
 
 /**
- * The journal fields that identify HAProxy, or undefined if it is not installed. Other users' programs may share its
- * unit, and can take any name, so only the executable and the user count. Matches of one field are alternatives.
+ * Returns the journal fields that identify HAProxy, or undefined if it is not installed. Other users' programs may
+ * share its unit, and can take any name, so only the executable and the user count. Matches of one field are
+ * alternatives.
  */
 export async function senderMatches(binary: string, configuration: string): Promise<string[] | undefined> {
   const executables = await findExecutables(binary);
@@ -68,7 +72,10 @@ export async function senderMatches(binary: string, configuration: string): Prom
   return [...executables.map((path) => `_EXE=${path}`), ...[...uids].map((uid) => `_UID=${uid}`)];
 }
 
-/** `binary` may be a script that executes the server under its usual name. */
+/**
+ * Returns the real paths that HAProxy's executable may have. `binary` may be a script that executes the server under
+ * its usual name.
+ */
 async function findExecutables(binary: string): Promise<string[]> {
   const candidates = [binary, "haproxy"].flatMap((name) =>
     isAbsolute(name) ? name : SEARCH_PATH.split(":").map((directory) => join(directory, name)),

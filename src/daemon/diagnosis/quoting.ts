@@ -42,7 +42,10 @@ export async function readOutput(path: string, args: readonly string[]): Promise
   throw new Error(exitReason(result, TIMEOUT_MS) || `${path} has failed`);
 }
 
-/** A source that cannot be read must not hide the others, so its error takes the place of its lines. */
+/**
+ * Returns an excerpt with the lines of `reading`. A source that cannot be read must not hide the others, so its error
+ * takes the place of its lines.
+ */
 export async function excerptOf(
   source: string,
   command: string,

@@ -27,7 +27,7 @@ const NAMES = [
 /** Returns the values of a property, one for each line of `systemctl show`. An empty value is left out. */
 type UnitProperties = (name: (typeof NAMES)[number]) => string[];
 
-/** No property has a value if systemd does not answer. */
+/** Returns a lookup of the unit's properties. No property has a value if systemd does not answer. */
 export async function readUnitProperties(unit: string): Promise<UnitProperties> {
   const output = await readOutput("systemctl", ["show", `--property=${NAMES.join(",")}`, "--", unit]).catch(() => "");
   return parseUnitProperties(output);
@@ -39,7 +39,7 @@ export function parseUnitProperties(output: string): UnitProperties {
     lines.filter((line) => line.startsWith(`${name}=`)).flatMap((line) => line.slice(name.length + 1) || []);
 }
 
-/** One line for each missing file, directory or account. systemd logs these errors without the name. */
+/** Returns one line for each missing file, directory or account. systemd logs these errors without the name. */
 export async function findMissingPrerequisites(properties: UnitProperties): Promise<string[]> {
   const files = properties("EnvironmentFiles").flatMap(
     (each) => /^([^*?[]+) \(ignore_errors=no\)$/.exec(each)?.[1] ?? [],
@@ -57,7 +57,10 @@ export async function findMissingPrerequisites(properties: UnitProperties): Prom
   return problems.flat();
 }
 
-/** A separate process looks at the path, because its file system may not answer. */
+/**
+ * Returns a message if the path in a unit's setting cannot be accessed. A separate process looks at the path, because
+ * its file system may not answer.
+ */
 function checkPath(setting: string, path: string): Promise<string[]> {
   return readOutput("stat", ["-L", "--", path]).then(
     () => [],

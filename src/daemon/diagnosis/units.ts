@@ -32,7 +32,10 @@ export interface LogEntry {
   readonly wasKilled: boolean;
 }
 
-/** `matches` must use only fields that journald sets itself, because any user can write the others. */
+/**
+ * Returns the latest matching journal entries of this boot, oldest first. `matches` must use only fields that journald
+ * sets itself, because any user can write the others.
+ */
 async function readJournal(matches: readonly string[]): Promise<LogEntry[]> {
   const options = ["--boot", "--quiet", `--lines=${MAX_ENTRIES}`, "--output=json", `--output-fields=${FIELDS}`];
   // Only in reverse do all versions of journalctl count the lines back from --until.
@@ -66,7 +69,7 @@ function parseFields(line: string): Readonly<Record<string, unknown>> {
   }
 }
 
-/** The line of the program's latest run that most likely says why it has ended. A killed program has none. */
+/** Returns the line of the program's latest run that most likely says why it has ended. A killed program has none. */
 export function selectError(entries: readonly LogEntry[]): string | undefined {
   const invocation = entries.findLast((entry) => !entry.isFromSystemd)?.invocation;
   const run = entries.filter((entry) => entry.invocation === invocation);
@@ -77,7 +80,9 @@ export function selectError(entries: readonly LogEntry[]): string | undefined {
   return messages.find((message) => ERROR_WORDS.test(message)) ?? messages.at(-1);
 }
 
-/** The error that the unit's program has logged at or after `since` (milliseconds since 1970). Never rejects. */
+/**
+ * Returns the error that the unit's program has logged at or after `since` (milliseconds since 1970). Never rejects.
+ */
 export async function readUnitError(type: string, since: number): Promise<string | undefined> {
   const unit = unitName(type);
   if (unit === undefined || !isSystemdRunning()) return undefined;
@@ -90,8 +95,8 @@ export async function readUnitError(type: string, since: number): Promise<string
 }
 
 /**
- * The last distinct messages, each with its time. Restarts and stack traces would push the program's error out of view,
- * so the key entries are always included.
+ * Returns the last distinct messages, each with its time. Restarts and stack traces would push the program's error out
+ * of view, so the key entries are always included.
  */
 export function formatEntries(entries: readonly LogEntry[]): string[] {
   const distinct = entries.filter((entry) => entry === entries.findLast(({ message }) => message === entry.message));
@@ -133,7 +138,7 @@ export function selectIncident(entries: readonly LogEntry[], failedAt = Number.P
   );
 }
 
-/** The entries around `failedAt` (milliseconds since 1970), or else the latest ones. */
+/** Returns the entries around `failedAt` (milliseconds since 1970), or else the latest ones. */
 export async function journalExcerpt(source: string, matches: readonly string[], failedAt?: number): Promise<Excerpt> {
   // The next run may log so much that the failure would be out of view.
   const until = failedAt === undefined ? [] : [`--until=@${Math.ceil(failedAt / 1000)}`];
@@ -142,7 +147,9 @@ export async function journalExcerpt(source: string, matches: readonly string[],
   return { ...excerpt, keyLines: selectKeyEntries(await entries.catch(() => [])).map(formatEntry) };
 }
 
-/** The state and the journal of a unit, what it lacks, and the journals of the failed units that it depends on. */
+/**
+ * Returns the state and the journal of a unit, what it lacks, and the journals of the failed units that it depends on.
+ */
 export async function unitExcerpts(type: string, failedAt?: number): Promise<Excerpt[]> {
   const unit = unitName(type);
   if (unit === undefined || !isSystemdRunning()) return [];
@@ -176,7 +183,7 @@ export async function unitExcerpts(type: string, failedAt?: number): Promise<Exc
   ];
 }
 
-/** Empty if systemd does not answer. */
+/** Returns the names of the failed units, or none if systemd does not answer. */
 export async function listFailedUnits(): Promise<string[]> {
   if (!isSystemdRunning()) return [];
   const output = await readOutput("systemctl", ["--failed", "--plain", "--full", "--no-legend"]).catch(() => "");

@@ -57,7 +57,7 @@ export class EtcdClient {
     return result;
   }
 
-  /** Requests in flight are completed. */
+  /** Closes the client. Requests in flight are completed. */
   close(): void {
     this.closed = true;
     for (const endpoint of this.endpoints) endpoint.close();

@@ -35,7 +35,10 @@ async function readFile(file: string | undefined, { isSent = false } = {}): Prom
   }
 }
 
-/** The files often belong to etcd's user, who must not make root wait, or send one of root's files as the password. */
+/**
+ * Returns the content of a credentials file. The files often belong to etcd's user, who must not make root wait, or
+ * send one of root's files as the password.
+ */
 async function readContent(path: string, isSent: boolean): Promise<Buffer> {
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
   try {

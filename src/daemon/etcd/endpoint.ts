@@ -37,8 +37,9 @@ const TCP_KEEPALIVE_MS = 1000;
 const MIN_TOKEN_AGE_FACTOR = 4;
 
 /**
- * The least delay after a rejected login that took `loginMs`. Checking a password costs etcd about 100 ms of CPU time,
- * and a slower login shows that many nodes are trying. The backoff never shrinks, or they would overload etcd again.
+ * Returns the least delay after a rejected login that took `loginMs`. Checking a password costs etcd about 100 ms of
+ * CPU time, and a slower login shows that many nodes are trying. The backoff never shrinks, or they would overload etcd
+ * again.
  */
 export function nextLoginBackoff(previousMs: number, loginMs: number): number {
   return Math.min(Math.max(MIN_LOGIN_BACKOFF_MS, previousMs, LOGIN_BACKOFF_FACTOR * loginMs), MAX_LOGIN_BACKOFF_MS);
@@ -138,7 +139,10 @@ export class Endpoint {
     }
   }
 
-  /** `connectedLimitMs` replaces the deadline from the moment when a new connection is established. */
+  /**
+   * Returns the JSON reply to a gateway call, or throws EtcdError. `connectedLimitMs` replaces the deadline from the
+   * moment when a new connection is established.
+   */
   private async call(
     call: GatewayCall,
     token: string | undefined,

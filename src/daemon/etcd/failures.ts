@@ -29,7 +29,10 @@ export class StaleTokenError extends EtcdError {}
 /** The login is not needed. */
 export class AuthenticationDisabledError extends EtcdError {}
 
-/** etcd's messages are the only way to tell its errors apart: many share one gRPC code. */
+/**
+ * Returns the EtcdError for an error message from etcd. etcd's messages are the only way to tell its errors apart: many
+ * share one gRPC code.
+ */
 export function serverError(message: string, endpoint: string, options: EtcdOptions): EtcdError {
   const { user, passwordFile, prefix, certFile } = options;
   const says = (pattern: RegExp) => pattern.test(message);
@@ -82,7 +85,10 @@ export function invalidResponse(endpoint: string, detail: string): EtcdError {
   return new EtcdError("other", `unexpected response from ${endpoint} (${quote(detail)}); ${remedy}`, true);
 }
 
-/** The text is shown on terminals, and comes from the network. */
+/**
+ * Returns the text shortened and reduced to printable ASCII, because it comes from the network and is shown on
+ * terminals.
+ */
 function quote(text: string): string {
   return text
     .slice(0, MAX_QUOTED_LENGTH)
@@ -90,7 +96,10 @@ function quote(text: string): string {
     .trim();
 }
 
-/** `wasConnected` tells whether the request may have been sent. */
+/**
+ * Returns the EtcdError for a failure of the connection or of TLS. `wasConnected` tells whether the request may have
+ * been sent.
+ */
 export async function connectionError(
   { code = "", message }: NodeJS.ErrnoException,
   wasConnected: boolean,
@@ -137,7 +146,10 @@ function findInvalidPeriod(name: string, pemOrDer: Buffer | undefined): string |
   return undefined;
 }
 
-/** Node.js does not reveal a certificate that it has rejected. This connection sends no credentials and no data. */
+/**
+ * Returns the endpoint's certificate without verifying it, or undefined on failure. Node.js does not reveal a
+ * certificate that it has rejected. This connection sends no credentials and no data.
+ */
 function fetchCertificate(endpoint: string): Promise<Buffer | undefined> {
   const { hostname, port } = new URL(endpoint);
   return new Promise((resolve) => {

@@ -42,7 +42,10 @@ function encodeOperation(operation: EtcdOperation, prefix: string): object {
   return operation.kind === "get" ? { request_range: range } : { request_delete_range: range };
 }
 
-/** The first key after all that start with `key`. The last byte cannot overflow, because UTF-8 never contains 0xff. */
+/**
+ * Returns the first key after all that start with `key`. The last byte cannot overflow, because UTF-8 never contains
+ * 0xff.
+ */
 function rangeEnd(key: string): string {
   const bytes = Buffer.from(key);
   bytes.writeUInt8(bytes.readUInt8(bytes.length - 1) + 1, bytes.length - 1);
@@ -84,7 +87,7 @@ const ERROR = z.object({ error: z.union([z.string(), z.object({ message: z.strin
 const STATUS = z.object({ code: z.number(), message: z.string() });
 const TOKEN = z.object({ token: z.string().check(z.regex(/^[!-~]+$/)) });
 
-/** Undefined if `json` is not a valid response. An expired lease has a TTL of 0 or less. */
+/** Returns the decoded response, or undefined if `json` is not a valid one. An expired lease has a TTL of 0 or less. */
 export function decodeResponse(request: EtcdRequest, json: unknown, prefix: string): EtcdSuccess | undefined {
   const response =
     request.kind === "lease-keepalive" ? STREAM_RESPONSE.safeParse(json).data?.result : RESPONSE.safeParse(json).data;
@@ -113,7 +116,7 @@ function decodeEntry(entry: z.infer<typeof KEY_VALUE>, prefix: string): EtcdEntr
   };
 }
 
-/** The message of an error response, or undefined if `json` is none. */
+/** Returns the message of an error response, or undefined if `json` is not one. */
 export function decodeError(json: unknown): string | undefined {
   const error = ERROR.safeParse(json).data?.error ?? STATUS.safeParse(json).data;
   return typeof error === "object" ? error.message : error;

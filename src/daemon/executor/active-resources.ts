@@ -9,7 +9,10 @@ import type { ResourceId } from "../../core/model/names.js";
 const DIRECTORY = "active";
 const SUFFIX = ".json";
 
-/** Without `spec`, removes the record. Only the owner may read it, because the parameters may contain secrets. */
+/**
+ * Records that a resource is active, or removes the record if `spec` is undefined. Only the owner may read it, because
+ * the parameters may contain secrets.
+ */
 export function writeActiveResource(runDirectory: string, resource: ResourceId, spec: OperationSpec | undefined): void {
   const directory = join(runDirectory, DIRECTORY);
   const file = join(directory, encodeURIComponent(resource) + SUFFIX);

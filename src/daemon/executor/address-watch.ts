@@ -13,9 +13,9 @@ export interface WatchedAddress extends InterfaceAddress {
 export interface AddressEvents {
   /** Called once per resource. `description` is for the log. */
   readonly removed: (resource: ResourceId, description: string) => void;
-  /** An interface that carries one of the resource's addresses has lost carrier, or was set down. */
+  /** Called when an interface with one of the resource's addresses has lost carrier, or was set down. */
   readonly linkDown: (resource: ResourceId) => void;
-  /** An interface that carries one of the resource's addresses has regained carrier, or has a new MAC address. */
+  /** Called when an interface with one of the resource's addresses has regained carrier, or has a new MAC address. */
   readonly linkUp: (resource: ResourceId) => void;
   readonly warn: (message: string) => void;
 }

@@ -40,7 +40,10 @@ export class AgentAttributes {
       publication.timer = setTimeout(() => void this.send(publication), CLEAR_DELAY_MS).unref();
   }
 
-  /** One update at a time, each with the latest values, so that stale values cannot reappear. */
+  /**
+   * Sends the changed attributes. Updates go one at a time, each with the latest values, so that stale values cannot
+   * reappear.
+   */
   private async send(publication: Publication): Promise<void> {
     const { wanted, accepted, names, isSending } = publication;
     if (isSending || isDeepStrictEqual(wanted, accepted)) return;

@@ -73,7 +73,10 @@ export class AlertRunner {
   }
 }
 
-/** Undefined after a success. The exit codes are not those of OCF: curl's 7, for example, is an error. */
+/**
+ * Returns why an alert agent has failed, or undefined after a success. The exit codes are not those of OCF: curl's 7,
+ * for example, is an error.
+ */
 function describeFailure(result: AgentResult, run: AlertRun): string | undefined {
   if (result.kind === "not-run") return exitReason(result, run.timeoutMs);
   const secrets = alertRunSecrets(run);

@@ -54,7 +54,7 @@ export class ExecutorProxy {
     return this.prepare(this.worker.first, false);
   }
 
-  /** Never rejects. */
+  /** Runs an operation in the worker, and returns its result. Never rejects. */
   async runOperation(run: OperationRun): Promise<OperationResult> {
     const running = this.runWithRepetitions(run);
     if (run.operation === "stop") this.runningStops.add(running);
@@ -170,7 +170,10 @@ export class ExecutorProxy {
   };
 }
 
-/** The result of an operation whose worker died: a generic error, because the agent may have done part of its work. */
+/**
+ * Returns the result of an operation whose worker died: a generic error, because the agent may have done part of its
+ * work.
+ */
 function interrupted(error: unknown) {
   return { kind: "exited", rc: OcfRc.error, exitReason: errorSummary(error), execMs: 0 } as const;
 }

@@ -98,9 +98,9 @@ const STARTING_OPERATIONS: ReadonlySet<string> = new Set(["start", "promote", "m
 export interface ExecutorCallbacks {
   readonly processGone: (resource: ResourceId, mayBeRestart: boolean) => void;
   readonly addressGone: (resource: ResourceId, description: string) => void;
-  /** The interface of one of the resource's addresses has lost carrier. */
+  /** Called when the interface of one of the resource's addresses has lost carrier. */
   readonly carrierLost?: (resource: ResourceId) => void;
-  /** The agent has written handover data, which must be sent to the other nodes. */
+  /** Called when the agent has written handover data, which must be sent to the other nodes. */
   readonly handoverData: (resource: ResourceId, text: string, isUrgent: boolean) => void;
   /** Replaces the resource's addresses whose leases may be renewed. Resolves once the change has taken effect. */
   readonly addressesChanged?: (resource: ResourceId, addresses: readonly WatchedAddress[]) => Promise<void>;
@@ -110,7 +110,7 @@ export interface ExecutorCallbacks {
   /** See the inputs `operation-extended` and `check-restarted`. */
   readonly operationExtended?: (resource: ResourceId) => void;
   readonly checkRestarted?: (resource: ResourceId) => void;
-  /** A trace or another auxiliary file could not be written. */
+  /** Called when a trace or another auxiliary file could not be written. */
   readonly warn: (message: string) => void;
 }
 
@@ -202,7 +202,10 @@ export class Executor {
     setLauncherLockFile(join(runDirectory, "launcher.lock"));
   }
 
-  /** A daemon with a custom `run` directory may share its machine with others, whose drains it cannot tell from its own. */
+  /**
+   * Removes the rules of orphaned drains, but only with the default `run` directory. A daemon with a custom `run`
+   * directory may share its machine with others, whose drains it cannot tell from its own.
+   */
   private cleanUpKernel(): void {
     if (this.runDirectory !== DEFAULT_PATHS.runDir) return;
     try {
@@ -212,13 +215,13 @@ export class Executor {
     }
   }
 
-  /** Never rejects. */
+  /** Runs an operation after the resource's earlier ones, and returns its result. Never rejects. */
   runOperation(spec: OperationRun): Promise<OperationResult> {
     const queuedAt = performance.now();
     return this.enqueue(spec.resource, () => this.runThrottled(spec, queuedAt));
   }
 
-  /** Never rejects. */
+  /** Returns the result of a task that inspects or changes this host. Never rejects. */
   runHostTask(task: HostTaskRun, alerts: AlertRunner): Promise<HostTaskResult> {
     return runHostTask(task, this.directories, {
       runCheck: (run) => this.checks.runNow(run),
@@ -264,7 +267,7 @@ export class Executor {
     return toResult(method, await run.finally(release));
   }
 
-  /** Never rejects. */
+  /** Returns the result of a task on managed files. Never rejects. */
   runFileTask(task: FileTask): Promise<FileTaskResult> {
     return this.files.run(task);
   }
@@ -327,7 +330,10 @@ export class Executor {
     return exitReason(result, timeoutMs) || `${operation.operation} failed with exit code ${rc}`;
   }
 
-  /** A check's command gets the environment of an agent, so that it can read parameters and call the cluster's tools. */
+  /**
+   * Returns the environment for a check's command. It is that of an agent, so that the command can read parameters and
+   * call the cluster's tools.
+   */
   private checkEnvironment({ resource, params }: CheckRun): Readonly<Record<string, string>> {
     const agent = { class: "ocf", provider: "quorate", type: "check" } as const;
     const spec = { resource, agent, operation: "monitor", interval: 0, timeoutMs: 0, params };
@@ -336,7 +342,7 @@ export class Executor {
     return environment.ok ? environment.variables : {};
   }
 
-  /** Runs once for all operations that begin together. */
+  /** Prepares the agents' directories, once for all operations that begin together. */
   private prepareDirectories(): void {
     if (this.isPrepared) return;
     this.isPrepared = true;
@@ -353,7 +359,10 @@ export class Executor {
     this.bestEffort("make room for the agents' files", () => this.spareSpace.ensureWritable());
   }
 
-  /** Housekeeping must not fail an operation: a failed stop gets the node fenced. */
+  /**
+   * Runs `action`, and only warns if it throws. Housekeeping must not fail an operation: a failed stop gets the node
+   * fenced.
+   */
   private bestEffort(description: string, action: () => void): void {
     try {
       action();
@@ -522,15 +531,18 @@ export class Executor {
 }
 
 /**
- * A lease must be renewed for as long as the address is needed during `migrate_to`. A routed address stays, and a
- * built-in agent ends the watch itself once it has prepared the handover.
+ * Returns whether the resource's watch ends before the operation runs. A lease must be renewed for as long as the
+ * address is needed during `migrate_to`. A routed address stays, and a built-in agent ends the watch itself once it has
+ * prepared the handover.
  */
 function endsWatchFirst(spec: OperationSpec): boolean {
   if (spec.operation !== "migrate_to") return !READ_ONLY_OPERATIONS.has(spec.operation);
   return releasesResource(spec) && !isBuiltIn(spec.agent);
 }
 
-/** The exit reason. systemd only says that a unit has failed, so the unit's own error is added from its journal. */
+/**
+ * Returns the exit reason. systemd only says that a unit has failed, so the unit's own error is added from its journal.
+ */
 async function describeResult(spec: OperationSpec, result: AgentResult, execMs: number): Promise<string> {
   const reason = exitReason(result, spec.timeoutMs);
   const shouldRun = spec.operation === "start" || (spec.operation === "monitor" && spec.interval > 0);
@@ -540,7 +552,7 @@ async function describeResult(spec: OperationSpec, result: AgentResult, execMs: 
   return error === undefined ? reason : `${reason}; it logged "${error}"`;
 }
 
-/** Whether the result of a start or probe shows that the resource is active with the operation's parameters. */
+/** Returns whether the result of a start or probe shows that the resource is active with the operation's parameters. */
 function isRunningAfter({ operation, interval }: OperationSpec, rc: number): boolean {
   if (operation === "monitor") return interval === 0 && rc !== OcfRc.notRunning && rc !== OcfRc.notInstalled;
   return rc === OcfRc.ok && STARTING_OPERATIONS.has(operation);
@@ -566,7 +578,7 @@ function isFileName(id: ResourceId): boolean {
   return id !== "" && id !== "." && id !== ".." && !/[/\0]/.test(id);
 }
 
-/** False for systemd units, which are controlled over D-Bus. */
+/** Returns whether the agent is a program, as opposed to a systemd unit, which is controlled over D-Bus. */
 function runsAsProcess(agent: AgentName): boolean {
   return agent.class === "service" ? isInstalled(agent) : agent.class !== "systemd";
 }

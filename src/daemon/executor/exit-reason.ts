@@ -39,7 +39,9 @@ export function oneLine(text: string): string {
   return line.length > MAX_LENGTH ? `${line.slice(0, MAX_LENGTH - 1)}…` : line;
 }
 
-/** The last `ocf-exit-reason:` line. The shell trace is searched too, because dash sends standard error there. */
+/**
+ * Returns the last `ocf-exit-reason:` line. The shell trace is searched too, because dash sends standard error there.
+ */
 function reportedReason({ stderr, trace = "" }: AgentOutput): string | undefined {
   return [...`${trace}\n${stderr}`.matchAll(/^ocf[-_]exit[-_]reason:(.*)$/gm)].at(-1)?.[1]?.trim();
 }

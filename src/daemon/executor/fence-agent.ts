@@ -25,7 +25,7 @@ export async function runFenceAgent(spec: FenceAgentSpec, path?: string): Promis
   return { ...toOutcome(result), output, exitReason: exitReason(result, spec.timeoutMs), execMs };
 }
 
-/** Like `runFenceAgent`, but returns the raw result of the process. */
+/** Runs a fence agent like `runFenceAgent`, but returns the raw result of the process. */
 export async function invokeFenceAgent(spec: Omit<FenceAgentSpec, "device">): Promise<AgentResult> {
   if (isGluePlugin(spec.agent)) return invokeGluePlugin(spec);
   if (/^external\/\w[\w.+-]*$/.test(spec.agent))

@@ -201,7 +201,10 @@ class CheckLoop {
     clearTimeout(this.timer);
   }
 
-  /** An attempt after an event counts only if its outcome is new, and then begins a new interval. */
+  /**
+   * Makes one attempt, records its outcome, and schedules the next. An attempt after an event counts only if its
+   * outcome is new, and then begins a new interval.
+   */
   private async attempt(followsEvent: boolean): Promise<void> {
     const { settings, isPaused, peers } = this.run;
     clearTimeout(this.timer);
@@ -275,7 +278,10 @@ function saveProgress(host: HealthCheckHost, resource: ResourceId, progress: Che
   tryTo(host, `write ${file}`, () => writeProgress(file, progress));
 }
 
-/** Without its file, a check only loses its streak when the executor restarts. */
+/**
+ * Runs `action`, and only warns if it throws. Without its file, a check only loses its streak when the executor
+ * restarts.
+ */
 function tryTo(host: HealthCheckHost, description: string, action: () => void): void {
   try {
     action();

@@ -55,7 +55,10 @@ export class NetworkProber {
 
 const pingsOfBatch = batched(() => new Map<string, Promise<boolean>>());
 
-/** The addresses of one network share a ping, because a router limits its replies. */
+/**
+ * Returns whether the neighbour answers a ping. The addresses of one network share a ping, because a router limits its
+ * replies.
+ */
 async function pingOnce({ address, index }: Neighbour, waitMs: Millis): Promise<boolean> {
   const pings = await pingsOfBatch(undefined);
   const key = `${index} ${address} ${waitMs}`;

@@ -31,7 +31,10 @@ export type Environment =
   | { readonly ok: true; readonly variables: Readonly<Record<string, string>> }
   | { readonly ok: false; readonly reason: string };
 
-/** `managedFiles` become QUORATE_MANAGED_FILES, one path per line: the cluster reloads the resource when they change. */
+/**
+ * Returns the environment of an OCF agent, or why a parameter cannot be passed. `managedFiles` become
+ * QUORATE_MANAGED_FILES, one path per line: the cluster reloads the resource when they change.
+ */
 export function ocfEnvironment(
   spec: OperationSpec,
   directories: AgentDirectories,

@@ -10,7 +10,7 @@ const MIN_FREE_BYTES = 100e6;
 /** The result if there is no way to check. */
 export const UNCHECKED: ReadinessResult = { method: "none", kind: "exited", rc: OcfRc.ok, exitReason: "" };
 
-/** The best check that an OCF agent advertises. */
+/** Returns the best check that an OCF agent advertises. */
 export function checkMethod(metadata: AgentMetadata | undefined): ReadinessResult["method"] {
   const methods = ["ready", "validate-all"] as const;
   return methods.find((method) => metadata?.actions.some(({ name }) => name === method)) ?? "none";
@@ -20,7 +20,10 @@ export function notInstalled(exitReason: string): ReadinessResult {
   return { method: "none", kind: "not-run", rc: OcfRc.notInstalled, exitReason };
 }
 
-/** Only ever warns, because a node with a full disk can still run resources. The status has room for one exposed path. */
+/**
+ * Returns the readiness of the node itself. It is at worst degraded, because a node with a full disk can still run
+ * resources. The status has room for one exposed path.
+ */
 export function checkWholeNode(stateDirectory: string, exposures: readonly string[]): ReadinessResult {
   const exitReason = findDiskProblem(stateDirectory) || (exposures[0] ?? "");
   return { method: "ready", kind: "exited", rc: exitReason ? OcfRc.degraded : OcfRc.ok, exitReason };

@@ -54,7 +54,10 @@ function runName({ resource, operation, interval }: OperationRun): string {
   return `${resource}.${operation}${interval > 0 ? `_${formatDuration(interval)}` : ""}`;
 }
 
-/** Other users may control a configured directory. Its descriptor keeps them from redirecting the asynchronous calls. */
+/**
+ * Writes a trace file, and removes the oldest ones beyond the limit. Other users may control a configured directory.
+ * Its descriptor keeps them from redirecting the asynchronous calls.
+ */
 async function writeTrace(path: string, name: string, startedAt: Date, text: string): Promise<void> {
   const descriptor = withPinnedPath(`${path}/`, { directoryMode: 0o700 }, (pinned) => openSync(pinned, "r"));
   const directory = `/proc/self/fd/${descriptor}`;
@@ -70,7 +73,8 @@ async function writeTrace(path: string, name: string, startedAt: Date, text: str
 }
 
 /**
- * A timestamp for file names that sorts chronologically. It has no colon, which scp would take for a host separator.
+ * Returns a timestamp for file names that sorts chronologically. It has no colon, which scp would take for a host
+ * separator.
  */
 function formatStamp(time: Date): string {
   return time.toISOString().replace(/[-:]/g, "");

@@ -86,7 +86,10 @@ export class SystemdExecutor {
     this.units.close();
   }
 
-  /** A unit that runs or is enabled outside the cluster causes a warning on a standby, and an error if it is proposed. */
+  /**
+   * Returns the result of the unit's readiness test. A unit that runs or is enabled outside the cluster causes a
+   * warning on a standby, and an error if it is proposed.
+   */
   private async ready(unit: string, deadline: number, params: Values): Promise<UnitResult> {
     const isProposed = readProposal((name) => params[name]).isStrict;
     const objection = isProposed ? OcfRc.error : OcfRc.degraded;
@@ -223,7 +226,9 @@ export class SystemdExecutor {
     }
   }
 
-  /** A unit stays active if its reload fails, so only the job's result tells. */
+  /**
+   * Reloads the unit, and returns the result. A unit stays active if its reload fails, so only the job's result tells.
+   */
   private async reload(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
     const { state: before } = await this.units.settle(unit, limit);
     if (!RUNNING.includes(before.active)) return exited(OcfRc.notRunning, `${unit} is ${before.active}`);
@@ -280,7 +285,10 @@ export class SystemdExecutor {
     }
   }
 
-  /** Finds the parts anew, because a `daemon-reload` runs the generators, which may add instances. */
+  /**
+   * Returns the result of a start or reload after checking the unit's parts. It looks them up again, because a
+   * `daemon-reload` runs the generators, which may add instances.
+   */
   private async runningResult(
     operation: "start" | "reload",
     unit: string,
@@ -299,7 +307,7 @@ export class SystemdExecutor {
   }
 }
 
-/** See core/node/executor/other-units.ts. */
+/** Returns the units of the cluster's other resources. See core/node/executor/other-units.ts. */
 function otherUnits(params: Values): string[] {
   return (params.CRM_meta_other_units ?? "").split(" ").flatMap((type) => unitName(type) ?? []);
 }
@@ -371,7 +379,10 @@ function timedOut(reason: string): UnitResult {
   return { result: { kind: "timed-out", stdout: "", stderr: "", reason }, pids: [] };
 }
 
-/** A unit that does not exist is already stopped. */
+/**
+ * Returns success for a stop, and "not installed" for any other operation. A unit that does not exist is already
+ * stopped.
+ */
 function missingUnitResult(operation: string, reason: string): UnitResult {
   return operation === "stop" ? exited(OcfRc.ok) : notRun("ENOENT", reason);
 }

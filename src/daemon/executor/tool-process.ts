@@ -70,7 +70,7 @@ export class ToolProcess {
     }
   }
 
-  /** The helper still finishes the calls that it has. */
+  /** Tells the helper to exit once it has finished its calls. Does nothing while a call is being passed to it. */
   private retireHelper(): void {
     if (this.inTransit.size > 0) return;
     this.helper?.removeAllListeners("exit").send("retire", () => undefined);

@@ -48,7 +48,10 @@ function parseAddresses(lines: readonly (readonly string[])[]): WatchedAddress[]
   });
 }
 
-/** The renewal of a lifetime needs this, but must not wait for the kernel's list. */
+/**
+ * Returns the addresses, marking those that share their IPv6 route with another. The renewal of a lifetime needs this,
+ * but must not wait for the kernel's list.
+ */
 function markSharedRoutes(addresses: readonly WatchedAddress[]): readonly WatchedAddress[] {
   if (!addresses.some(({ address }) => isIPv6(address))) return addresses;
   const listed = unlessThrown(() => sharedSocket(NETLINK_ROUTE).dump(ADDRESSES)) ?? [];

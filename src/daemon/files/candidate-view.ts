@@ -96,7 +96,7 @@ async function prepareMirror(original: string, mirror: string, added: readonly L
   return [...mounts, [mirror, original]];
 }
 
-/** A line of fstab(5). */
+/** Returns a bind mount as a line of fstab(5). */
 function formatMount(mount: Mount): string {
   const toOctal = (character: string) => `\\${character.charCodeAt(0).toString(8).padStart(3, "0")}`;
   return `${mount.map((path) => path.replace(/[ \t\n\r\\]/g, toOctal)).join(" ")} none rbind 0 0\n`;

@@ -27,7 +27,7 @@ export class ContentStore {
     private readonly warn: (message: string) => void,
   ) {}
 
-  /** Undefined if the content is missing or damaged. */
+  /** Returns the content with this hash, or undefined if it is missing or damaged. */
   async load(hash: string): Promise<Buffer | undefined> {
     const content = await readFile(this.pathOf(hash)).catch(() => undefined);
     if (content && contentHash(content) === hash) return content;

@@ -19,7 +19,10 @@ export interface Destination {
   readonly stats?: Stats;
 }
 
-/** `reserved` are Quorate's own files and directories. Rejects with a message for the user if `path` is unsafe. */
+/**
+ * Returns the deepest existing directory of `path`, and the file's metadata if it exists. `reserved` are Quorate's own
+ * files and directories. Rejects with a message for the user if `path` is unsafe.
+ */
 export async function checkDestination(path: string, reserved: readonly string[]): Promise<Destination> {
   if (!path.startsWith("/") || path.endsWith("/") || normalize(path) !== path)
     throw new Error(`${path} is not the absolute, normalized path of a file`);

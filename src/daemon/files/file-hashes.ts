@@ -9,7 +9,7 @@ const SETTLE_MS = 2000;
 export class FileHashes {
   private readonly known = new Map<string, { readonly stamp: string; readonly hash: string }>();
 
-  /** SHA-256, in hexadecimal. Rejects if the file is unreadable. */
+  /** Returns the file's SHA-256 hash in hexadecimal. Rejects if the file is unreadable. */
   async of(path: string): Promise<string> {
     const { dev, ino, size, ctimeMs } = await stat(path);
     const stamp = [dev, ino, size, ctimeMs].join();

@@ -1,5 +1,5 @@
 /**
- * What a node remembers about its managed files, in a directory that only root can read:
+ * A node's records of its managed files, in a directory that only root can read:
  *
  *   - `record.json`: the core's record.
  *   - `originals/`: the file that was at each path before it became managed.
@@ -23,7 +23,7 @@ const KEPT_REPLACED_COPIES = 5;
 export class FileStore {
   constructor(private readonly directory: string) {}
 
-  /** Empty if it is missing or damaged. */
+  /** Returns the values in record.json, or none if it is missing or damaged. */
   async readRecord(): Promise<Values> {
     const record: unknown = await this.readJson(join(this.directory, "record.json")).catch(() => undefined);
     const entries = Object.entries(record ?? {});
@@ -34,7 +34,7 @@ export class FileStore {
     return this.write(join(this.directory, "record.json"), JSON.stringify(record));
   }
 
-  /** `file` is undefined if there is none at `path`. */
+  /** Saves the original file, so that it can be restored. `file` is undefined if there is none at `path`. */
   saveOriginal(path: string, file: LocalFile | undefined): Promise<void> {
     const saved = file ? { ...file, content: file.content.toString("base64") } : null;
     return this.write(this.originalPath(path), JSON.stringify(saved));

@@ -56,13 +56,13 @@ export class FileTasks {
     this.workDirectory = join(host.runDirectory, "candidates");
   }
 
-  /** The managed files whose rollouts reload the resource, which may be an instance of a clone. */
+  /** Returns the managed files whose rollouts reload the resource, which may be an instance of a clone. */
   pathsOf(resource: ResourceId): readonly string[] {
     const primitive = primitiveId(resource);
     return this.managed.filter(({ resources }) => resources.includes(primitive)).map(({ path }) => path);
   }
 
-  /** See `FileTask` for the calls that may overlap. Never rejects. */
+  /** Runs a task, and returns its result or error. See `FileTask` for the calls that may overlap. Never rejects. */
   async run(task: FileTask): Promise<FileTaskResult> {
     try {
       if (task.kind === "read") {
@@ -168,7 +168,7 @@ export class FileTasks {
     return localFiles;
   }
 
-  /** The content that this node installs. */
+  /** Returns the content that this node installs. */
   private async contentOf({ path, hash, template }: ManagedFile): Promise<Buffer> {
     const content = await this.contents.load(hash);
     if (!content) throw new Error(`the stored content of ${path} is damaged or missing`);
@@ -192,7 +192,10 @@ export class FileTasks {
     }
   }
 
-  /** Runs before the record loses the other paths, so that it is repeated after a failure. */
+  /**
+   * Removes the stored data of all files except `paths`. Runs before the record loses the other paths, so that it is
+   * repeated after a failure.
+   */
   private async forgetAllExcept(paths: readonly string[]): Promise<void> {
     const dropped = Object.keys(await this.store.readRecord()).filter((path) => !paths.includes(path));
     if (dropped.length === 0) return;
@@ -217,7 +220,10 @@ export class FileTasks {
     await syncDirectory(dirname(path));
   }
 
-  /** An edit that is being rolled out is saved too, because a rollback would leave no other copy of it. */
+  /**
+   * Saves a copy of the file unless its content is known to the cluster. An edit that is being rolled out is saved too,
+   * because a rollback would leave no other copy of it.
+   */
   private async keepUnknownContent(path: string, replacement?: Buffer, version?: ManagedFile): Promise<void> {
     const file = await this.read(path);
     if (!file || contentHash(file.content) === this.knownHashes.get(path)) return;
@@ -228,7 +234,7 @@ export class FileTasks {
     this.host.warn(`replacing ${path}, which is not the cluster's version: saved a copy as ${copy}${until}`);
   }
 
-  /** Undefined if there is no file. Rejects if the path is unsafe. */
+  /** Returns the file's content, owner and mode, or undefined if there is no file. Rejects if the path is unsafe. */
   private async read(path: string): Promise<LocalFile | undefined> {
     const { stats } = await checkDestination(path, this.reserved);
     if (!stats) return undefined;
@@ -237,7 +243,10 @@ export class FileTasks {
   }
 }
 
-/** Names are resolved on each node, because the ids of system accounts differ. */
+/**
+ * Returns the uid and gid for a managed file, or rejects if an account is missing. Names are resolved on each node,
+ * because the ids of system accounts differ.
+ */
 async function resolveOwner({ path, owner, group }: ManagedFile): Promise<{ uid: number; gid: number }> {
   const uid = owner === "root" ? 0 : (await userIds(owner))?.uid;
   const gid = group === "root" ? 0 : await groupId(group);

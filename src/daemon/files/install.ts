@@ -20,7 +20,10 @@ export interface LocalFile {
   readonly mode: number;
 }
 
-/** Calls must not overlap. Rejects with a message for the user; unless a rename failed, no file has then changed. */
+/**
+ * Writes the files to their destinations. Calls must not overlap. Rejects with a message for the user; unless a rename
+ * failed, no file has then changed.
+ */
 export async function installFiles(files: readonly LocalFile[], reserved: readonly string[]): Promise<void> {
   for (const { path } of files) await checkDestination(path, reserved);
   const directories = [...new Set(files.map(({ path }) => dirname(path)))];

@@ -6,7 +6,10 @@ import type { OperationSpec } from "../../core/cib/operations/operation-spec.js"
 import { proposalParameters } from "../../core/cib/operations/proposal.js";
 import { checkMethod } from "../executor/readiness.js";
 
-/** `metadata` is that of an OCF agent. Undefined if the resource has no way to validate. */
+/**
+ * Returns the operation that validates a resource's files, or undefined if it has none. `metadata` is that of an OCF
+ * agent.
+ */
 export function validationOperation(
   spec: OperationSpec,
   metadata: AgentMetadata | undefined,

@@ -64,7 +64,10 @@ export class AddressLifetimes {
     this.socket = undefined;
   }
 
-  /** The kernel executes each request by itself, so an error affects only its own address. Never rejects. */
+  /**
+   * Sends the changes of lifetimes to the kernel. The kernel executes each request by itself, so an error affects only
+   * its own address. Never rejects.
+   */
   private async execute(changes: readonly Change[]): Promise<void> {
     const requests = changes.flatMap((change) => this.requestsFor(change).map((message) => ({ ...change, message })));
     if (requests.length === 0) return;

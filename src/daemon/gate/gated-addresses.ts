@@ -72,7 +72,7 @@ export class GatedAddresses {
     return contents;
   }
 
-  /** The time at which a gate that contains `applied` must be updated, or Infinity. */
+  /** Returns the time at which a gate that contains `applied` must be updated, or Infinity. */
   nextUpdateAt(applied: GateContents, now: Millis): Millis {
     const wanted = this.wanted(now);
     if (wanted.size !== applied.size || [...wanted].some(([address, lease]) => applied.get(address) !== lease))
@@ -82,8 +82,9 @@ export class GatedAddresses {
 }
 
 /**
- * Linux answers for an address on all interfaces, unless it is link-local, so it is gated on all. If resources have it
- * on different interfaces, each is also gated on its own, because their leases may end at different times.
+ * Returns the gate keys of each resource, as `ADDRESS` or `ADDRESS%NIC`. Linux answers for an address on all
+ * interfaces, unless it is link-local, so it is gated on all. If resources have it on different interfaces, each is
+ * also gated on its own, because their leases may end at different times.
  */
 function assignKeys(placements: ReadonlyMap<ResourceId, readonly Placement[]>): Map<ResourceId, readonly string[]> {
   const nics = new Map<string, Set<string | undefined>>();

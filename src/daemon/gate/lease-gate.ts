@@ -31,7 +31,7 @@ const STABLE_MS: Millis = 30_000;
 const REMEDY = "the lease gate needs root, and Linux 5.13 or later with nftables";
 
 export interface LeaseGateHost {
-  /** The clock of the deadlines. */
+  /** Returns the time on the clock that the deadlines use. */
   readonly now: () => Millis;
   /** Called when the gate is confirmed (without a problem), and whenever the problem changes. */
   readonly report: (problem: string | undefined) => void;
@@ -91,7 +91,7 @@ export class LeaseGate {
     return result;
   }
 
-  /** Addresses that outlive the daemon stay gated until their latest deadline. */
+  /** Stops maintaining the gate. Addresses that outlive the daemon stay gated until their latest deadline. */
   close(): Promise<void> {
     this.isEnabled = false;
     return this.enqueue(async () => {
@@ -181,8 +181,9 @@ export class LeaseGate {
   }
 
   /**
-   * Timeouts count from the moment when the kernel executes the transaction. That is before the nonce expires, and the
-   * nonce expires at most `nonceMs` after the kernel has confirmed it. So timeouts that count from then end by the deadline.
+   * Updates the gate in one transaction, and returns the error, if any. Timeouts count from the moment when the kernel
+   * executes the transaction. That is before the nonce expires, and the nonce expires at most `nonceMs` after the
+   * kernel has confirmed it. So timeouts that count from then end by the deadline.
    */
   private async tryUpdate(session: NftablesSession, nonceMs: Millis): Promise<string | undefined> {
     const error = await this.addNonce(session, nonceMs);

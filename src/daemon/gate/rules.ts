@@ -58,9 +58,9 @@ const TABLES: readonly GateTable[] = [
 ];
 
 /**
- * The tables of the session `owner`. An ordinary table survives the daemon, but not `flush ruleset`. An owned table
- * survives that, but not its socket. Its name is unique, because the kernel refuses a saved ruleset that mentions a
- * table which another process owns.
+ * Returns the tables of the session `owner`. An ordinary table survives the daemon, but not `flush ruleset`. An owned
+ * table survives that, but not its socket. Its name is unique, because the kernel refuses a saved ruleset that mentions
+ * a table which another process owns.
  */
 function tables(owner: string) {
   return TABLES.flatMap((table) => [
@@ -87,7 +87,10 @@ function dropIp(direction: "source" | "destination"): Rule[] {
   );
 }
 
-/** Idempotent. Keeps the elements of a previous daemon, whose addresses may still exist. */
+/**
+ * Returns the messages that install the gate. They are idempotent, and keep the elements of a previous daemon, whose
+ * addresses may still exist.
+ */
 export function installCommands(owner: string): readonly Message[] {
   const commands = tables(owner).flatMap((table) => [
     addTable(table, table.isOwned),
@@ -116,7 +119,7 @@ export interface AddressTimeouts {
   readonly guardedMs: Millis;
 }
 
-/** One transaction that fails as a whole once `nonce` has expired. Addresses must be distinct. */
+/** Returns one transaction that fails as a whole once `nonce` has expired. Addresses must be distinct. */
 export function updateCommands(
   owner: string,
   gated: readonly AddressTimeouts[],
@@ -160,7 +163,10 @@ function expiring(key: Buffer, timeoutMs: Millis): readonly SetElement[] {
   return timeoutMs < MIN_TIMEOUT_MS ? [] : [{ key, timeoutMs }];
 }
 
-/** Adding the elements first makes the deletion succeed if they have expired. */
+/**
+ * Returns the messages that remove elements from a set. Adding the elements first makes the deletion succeed if they
+ * have expired.
+ */
 function remove(table: Table, set: string, elements: readonly SetElement[]): readonly Message[] {
   return [...addElements(table, set, elements), ...deleteElements(table, set, elements)];
 }

@@ -120,7 +120,10 @@ export class AccessControl {
     return user ? this.checkRestricted(user, request) : { kind: "allowed", request };
   }
 
-  /** Any user may send this request to other nodes, so only two names and a number are passed on. */
+  /**
+   * Returns the access decision for `get-traffic`. Any user may send this request to other nodes, so only two names and
+   * a number are passed on.
+   */
   private authorizeTrafficQuery(user: User | undefined, query: RequestOf<"get-traffic">): AccessDecision {
     const { kind, resource, node, since } = query;
     if (Math.max(resource.length, node.length) > LIMITS.nameLength)
@@ -148,7 +151,10 @@ export class AccessControl {
     }
   }
 
-  /** Counts only what the user may see, so that the limit does not reveal the length of a hidden value. */
+  /**
+   * Returns an estimate of the bytes that a request adds. Counts only what the user may see, so that the limit does not
+   * reveal the length of a hidden value.
+   */
   private addedBytes(user: User, request: Request): number {
     if (request.kind !== "replace-configuration") return estimateBytes(request);
     const shown = this.filterConfiguration(this.currentRevision().configuration, user);
@@ -161,7 +167,7 @@ export class AccessControl {
     return user && this.checkPermission(user, "cib");
   }
 
-  /** The part of a response that the caller may see. */
+  /** Returns the part of a response that the caller may see. */
   filterResponse(caller: Caller, unfiltered: Response): Response {
     const user = this.restrictedUser(caller);
     if (unfiltered.kind === "refused" || unfiltered.kind === "operation") {
@@ -188,8 +194,8 @@ export class AccessControl {
   }
 
   /**
-   * The data that a restricted user may see. Comments and agent output can quote any value, so they are shown only to
-   * users who may read the whole configuration.
+   * Returns the data that a restricted user may see. Comments and agent output can quote any value, so they are shown
+   * only to users who may read the whole configuration.
    */
   private projection(user: User): Projection {
     const current = this.state().revision;
@@ -225,14 +231,17 @@ export class AccessControl {
       : denied(user, `change ${attribute} of node ${request.node}`, "write cib");
   }
 
-  /** `write status` and `write cib` do not extend to a resource that the user may not see. */
+  /**
+   * Returns a refusal if the request names a hidden resource. `write status` and `write cib` do not extend to a
+   * resource that the user may not see.
+   */
   private checkTargetVisible(user: User, request: Request): Refused | undefined {
     const id = request.kind === "query-device" ? request.device : "resource" in request ? request.resource : undefined;
     if (id === undefined || !this.hiddenResourceIds(user).has(primitiveId(id))) return undefined;
     return denied(user, `act on ${id}`, `read ref:${id}`);
   }
 
-  /** Undefined if the caller is unrestricted. */
+  /** Returns the caller with their ACL permissions, or undefined if the caller is unrestricted. */
   private restrictedUser({ name, isUnderPacemakerAcls }: Caller): User | undefined {
     const { revision, membership } = this.state();
     const { configuration } = revision;
@@ -356,7 +365,10 @@ export class AccessControl {
 /** Bounds the work of masking. Far less of a comment is kept. */
 const MAX_EXAMINED_COMMENT = 16 * 1024;
 
-/** A comment quotes a command line, and goes into the history and the journal even if the DC refuses the request. */
+/**
+ * Returns the request with its comment masked and shortened. A comment quotes a command line, and goes into the history
+ * and the journal even if the DC refuses the request.
+ */
 function withStorableComment(request: Request): Request {
   if (!("comment" in request)) return request;
   const { comment } = request;
@@ -402,7 +414,7 @@ const paramOwners = memoize((configuration: Configuration): ReadonlySet<string> 
   return owners;
 });
 
-/** The part of the configuration that the permissions allow reading, without objects that need a hidden one. */
+/** Returns the part of the configuration that the permissions allow reading, without objects that need a hidden one. */
 function visibleConfiguration(
   unfiltered: Configuration,
   cib: XmlElement,

@@ -46,7 +46,7 @@ export class UserQueue {
     this.jobs = this.jobs.filter((job) => job.owner !== owner);
   }
 
-  /** An exception closes only the connection that caused it. */
+  /** Runs the next job. An exception closes only the connection that caused it. */
   private runNext(): void {
     const job = this.jobs.shift();
     try {

@@ -21,7 +21,7 @@ const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
   "change-host": "change the programs of a node",
 };
 
-/** Undefined if the request may go on. */
+/** Returns a refusal if the request is reserved for root and the caller is not root, and otherwise undefined. */
 export function checkFileRequest(caller: Caller, request: Request): Refused | undefined {
   const action =
     request.kind === "inspect-host" && request.task === "test-alert" ? "test alerts" : ROOT_ONLY[request.kind];
@@ -29,7 +29,10 @@ export function checkFileRequest(caller: Caller, request: Request): Refused | un
   return { kind: "refused", code: "not-permitted", message: `only root may ${action}` };
 }
 
-/** A hash would let its reader test guesses at a key or a password offline. The values of a template are content. */
+/**
+ * Returns the response without the hashes and template values of managed files, unless the caller is root. A hash would
+ * let its reader test guesses at a key or a password offline. The values of a template are content.
+ */
 export function withoutFileHashes(caller: Caller, response: Response): Response {
   if (isRoot(caller)) return response;
   if (response.kind === "history") return { ...response, revisions: response.revisions.map(withoutHashes) };

@@ -28,16 +28,16 @@ const GOODBYE_TIMEOUT_MS = 1000;
 
 export interface ClientEvents {
   readonly authenticate: () => Caller | Promise<Caller>;
-  /** A request was denied because the socket is read-only. */
+  /** Called when a request is denied because the socket is read-only. */
   readonly onRefused: (caller: Caller, request: Request, message: string) => void;
   readonly onRequest: (client: IpcClient, id: number, caller: Caller, request: Request) => void;
-  /** The client requests a join token. */
+  /** Called when the client requests a join token. */
   readonly onInvite: (client: IpcClient, id: number, caller: Caller) => void;
-  /** The state to send to a subscriber, or undefined if it may not see any. */
+  /** Returns the state to send to a subscriber, or undefined if it may not see any. */
   readonly stateFor: (client: IpcClient) => ClusterState | undefined;
   /** Runs `job` when it is this client's turn. */
   readonly schedule: (job: () => void) => void;
-  /** `bufferedBytes` has grown. */
+  /** Called when `bufferedBytes` has grown. */
   readonly onBuffered: () => void;
   readonly onClosed: (client: IpcClient) => void;
 }
@@ -74,7 +74,7 @@ export class IpcClient {
     socket.on("close", () => this.end());
   }
 
-  /** Anonymous until the client has sent its hello. */
+  /** Returns the client's user, who is anonymous until the client has sent its hello. */
   get caller(): Caller {
     return this.identity ?? { name: "", isUnnamed: true };
   }
@@ -91,14 +91,17 @@ export class IpcClient {
     this.answerEncoded(id, serverFrameCodec.encode({ kind: "response", id, response }));
   }
 
-  /** `payload` is an encoded ServerFrame. */
+  /** Answers a request. `payload` is an encoded ServerFrame. */
   answerEncoded(id: number, payload: Uint8Array): void {
     this.openRequests.delete(id);
     if (this.awaitedId === id) this.awaitedId = undefined;
     this.send(payload);
   }
 
-  /** A subscriber that reads slowly skips states and gets the latest one when it is ready. */
+  /**
+   * Schedules an update for each of the client's subscriptions. A subscriber that reads slowly skips states and gets
+   * the latest one when it is ready.
+   */
   stateChanged(): void {
     for (const id of this.watches) this.staleWatches.add(id);
     this.advance();

@@ -32,7 +32,7 @@ export interface IpcHost {
   readonly state: () => ClusterState;
   /** Brings `state` up to date, if it is a replica. */
   readonly refresh?: () => Promise<void>;
-  /** Whether a Pacemaker on this machine has ACLs. Never rejects. */
+  /** Returns whether a Pacemaker on this machine has ACLs. Never rejects. */
   readonly hasPacemakerAcls?: () => Promise<boolean>;
   /** Creates a join token. */
   readonly invite: (author: string) => string | Promise<string>;
@@ -186,7 +186,10 @@ export class IpcServer {
     this.host.request(this.lastId, caller.name, decision.request);
   }
 
-  /** A request has not been validated yet, so one that makes the checks throw must not end this process. */
+  /**
+   * Returns the access decision, which is a refusal if the checks throw. A request has not been validated yet, so one
+   * that makes the checks throw must not end this process.
+   */
   private authorize(caller: Caller, request: Request): AccessDecision {
     try {
       return this.access.authorize(caller, request);

@@ -36,7 +36,7 @@ export async function listenAt(path: string, group: string, accept: (socket: Soc
   return server;
 }
 
-/** Does nothing without root. If the group `name` does not exist, the file gets root's. */
+/** Assigns the file to a group. Does nothing without root. If the group `name` does not exist, the file gets root's. */
 async function setGroup(path: string, name: string): Promise<void> {
   // The cluster must keep working if the directory service (such as LDAP) is down.
   const group = await groupId(name).catch((error: Error) => {

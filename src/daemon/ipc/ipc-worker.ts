@@ -17,7 +17,7 @@ const SOCKET_CHECK_MS = 2000;
 
 export interface IpcService {
   open(runDirectory: string): Promise<void>;
-  /** The state has changed since it was last pulled. */
+  /** Tells the worker that the state has changed since it was last pulled. */
   changed(): void;
   close(): void;
 }

@@ -19,7 +19,10 @@ export class PacemakerAcls {
 
   constructor(private readonly path = PACEMAKER_CIB) {}
 
-  /** Never rejects: in doubt, they are enabled. Any user can cause a call, so only one read runs at a time. */
+  /**
+   * Returns whether Pacemaker's ACLs are enabled. Never rejects: in doubt, they are enabled. Any user can cause a call,
+   * so only one read runs at a time.
+   */
   areEnabled(): Promise<boolean> {
     this.pending ??= this.read()
       .catch(({ code = "" }: NodeJS.ErrnoException) => !ABSENT.includes(code))

@@ -15,7 +15,10 @@ export function isRoot({ name }: Caller): boolean {
   return name === "root";
 }
 
-/** Whose quotas a caller uses. Unnamed users share theirs, because one person can have thousands of uids (subuid(5)). */
+/**
+ * Returns the name under which a caller's quotas are counted. Unnamed users share theirs, because one person can have
+ * thousands of uids (subuid(5)).
+ */
 export function quotaOwner({ name, isUnnamed }: Caller): string {
   return isUnnamed ? "" : name;
 }
@@ -24,7 +27,7 @@ export function quotaOwner({ name, isUnnamed }: Caller): string {
 export class ClientAuthenticator {
   private queue: Promise<unknown> = Promise.resolve();
 
-  /** Never rejects. */
+  /** Returns the user at the other end of the socket. Never rejects. */
   authenticate(socket: Socket): Caller | Promise<Caller> {
     const descriptor = descriptorOf(socket);
     if (descriptor === undefined) return { name: "", isUnnamed: true };

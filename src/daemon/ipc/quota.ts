@@ -33,7 +33,7 @@ const ROOT: Limits = {
   trafficQueriesPerSecond: 1024,
 };
 
-/** `caller` is undefined before the hello. */
+/** Returns the limits of a connection. `caller` is undefined before the hello. */
 export function limitsFor(readOnly: boolean, caller: Caller | undefined): Limits {
   if (!caller) return BEFORE_HELLO;
   if (readOnly) return READER;
@@ -65,8 +65,9 @@ export class Quota {
   ) {}
 
   /**
-   * A new connection is always admitted, or idle ones could lock out every client that shares the quota. Evicting the
-   * connection of median age spares both long-lived subscribers and commands that have only just connected.
+   * Adds a connection, and evicts another if that exceeds the limit. A new connection is always admitted, or idle ones
+   * could lock out every client that shares the quota. Evicting the connection of median age spares both long-lived
+   * subscribers and commands that have only just connected.
    */
   admit(connection: Connection): void {
     this.connections.add(connection);

@@ -42,7 +42,7 @@ export class ListReplica<T> {
 
   constructor(private readonly pull: () => Promise<ListUpdate>) {}
 
-  /** The current list. Concurrent reads take turns, so at most one pull waits for the main process. */
+  /** Returns the current list. Concurrent reads take turns, so at most one pull waits for the main process. */
   read(): Promise<readonly T[]> {
     const list = this.reading.then(() => this.catchUp());
     this.reading = list;

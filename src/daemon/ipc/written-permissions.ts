@@ -38,7 +38,10 @@ export function withWrittenMatches(
   return [...permissions, ...added];
 }
 
-/** A write permission that tests a value allows only that value, so it cannot be replaced by the element's path. */
+/**
+ * Returns whether a permission can be replaced by one for the paths of the elements that it matches. A write permission
+ * that tests a value allows only that value, so it cannot be replaced by the element's path.
+ */
 function isTransferable({ kind, xpath }: Permission): boolean {
   const names = xpath.flatMap(({ conditions }) => conditions.map(({ name }) => name));
   return kind !== "write" || names.every((name) => ["id", "name", "uname"].includes(name));
@@ -52,7 +55,10 @@ function withNameAsNodeId(each: XmlElement): XmlElement {
   return each.tag === "node" ? { ...each, attributes: { ...each.attributes, id: each.attributes.uname ?? "" } } : each;
 }
 
-/** Starts at the innermost resource, so that the path also applies to revisions in which it has another parent. */
+/**
+ * Returns the XPath of an element. It starts at the innermost resource, so that it also applies to revisions in which
+ * that has another parent.
+ */
 function pathTo(chain: Chain): XPath {
   const resourceIndex = chain.findLastIndex(({ tag }) => ["primitive", "group", "clone"].includes(tag));
   return chain.slice(Math.max(0, resourceIndex)).map(({ tag, attributes: { id } }, index) => ({

@@ -44,7 +44,7 @@ export class AnnouncementSeal {
     ]);
   }
 
-  /** Whether the datagram's header names one of `keys`. Anyone can forge the header. */
+  /** Returns whether the datagram's header names one of `keys`. Anyone can forge the header. */
   namesKey(datagram: Buffer, keys: readonly ClusterKey[]): boolean {
     return this.findKey(datagram, keys) !== undefined;
   }

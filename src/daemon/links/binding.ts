@@ -65,7 +65,10 @@ export class Bindings<T extends Listener> {
     return bindings;
   }
 
-  /** The listener on a link. While the machine lacks that link's address: the previous listener, or else undefined. */
+  /**
+   * Returns the listener on a link. While the machine lacks that link's address, it returns the previous listener, if
+   * any.
+   */
   at(link: number): Slot<T> | undefined {
     const slot = this.slots[link];
     return !slot || slot.listener ? slot : [...this.spares.values()].find((spare) => spare.link === link);
@@ -109,7 +112,10 @@ export class Bindings<T extends Listener> {
     this.spares.set(address, { address, link, listener, expiry });
   }
 
-  /** A spare that serves another link is closed, to free its address. */
+  /**
+   * Removes and returns the spare listener for the address and link, if any. A spare that serves another link is
+   * closed, to free its address.
+   */
   private takeSpare(address: string, link: number): T | undefined {
     const spare = this.spares.get(address);
     if (!spare) return undefined;

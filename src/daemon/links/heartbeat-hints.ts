@@ -39,7 +39,10 @@ export class HeartbeatHints {
     if (this.ownerOf(address) !== from) this.report(from, { setting: "address", link, address });
   }
 
-  /** Datagrams from addresses outside the cluster are ignored. */
+  /**
+   * Reports the mismatched setting that a dropped heartbeat suggests. Datagrams from addresses outside the cluster are
+   * ignored.
+   */
   onRejected(reason: DropReason, address: string): void {
     const setting = SETTINGS[reason];
     const from = setting && this.ownerOf(address);

@@ -37,7 +37,7 @@ export interface Source {
 export interface LinkObserver {
   readonly onProbe: (datagram: Buffer) => void;
   readonly onAnnouncement: (datagram: Buffer, source: Source) => void;
-  /** The node that is configured with this address. */
+  /** Returns the node that is configured with this address. */
   readonly ownerOf: (address: string) => NodeName | undefined;
   readonly onAccepted: (from: NodeName, source: Source) => void;
   readonly onRejected: (reason: DropReason, source: Source) => void;
@@ -97,7 +97,7 @@ export class HeartbeatLink {
     this.opener.setNodeIds(nodeIds);
   }
 
-  /** `payload` is an encoded heartbeat. */
+  /** Seals an encoded heartbeat, and sends it to each destination. */
   send(socket: Socket, port: number, to: readonly Destination[], payload: Uint8Array): void {
     const datagram = this.sealer.seal(payload);
     for (const { peer, address } of to) {

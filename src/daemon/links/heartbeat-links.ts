@@ -106,12 +106,15 @@ export class HeartbeatLinks {
     announcements.deliver(sealed, link, address);
   }
 
-  /** A failure to send counts as packet loss. */
+  /** Sends a probe datagram over a link. A failure to send counts as packet loss. */
   sendProbe(link: number, address: string, probe: Uint8Array): void {
     this.bindings?.at(link)?.listener?.send(probe, this.settings.port, address, () => undefined);
   }
 
-  /** See `Bindings.prepare`. Resolves with undefined after `close`. */
+  /**
+   * Returns a socket that listens on an address before the link uses it (see `Bindings.prepare`), or undefined after
+   * `close`.
+   */
   async prepare(address: string, link: number): Promise<Socket | undefined> {
     return this.bindings?.prepare(address, link);
   }
@@ -130,7 +133,7 @@ export class HeartbeatLinks {
     for (const link of this.links) link.setKeys(this.settings);
   }
 
-  /** Dropped datagrams on that link since the start, by reason. */
+  /** Returns the number of datagrams dropped on the link since the start, by reason. */
   dropped(link: number): ReadonlyMap<string, number> {
     return this.linkAt(link).dropped;
   }

@@ -10,7 +10,10 @@ import { type Decoded, heartbeatCodec } from "../../wire/message-codecs.js";
 export class HeartbeatReader {
   private readonly latest = new Map<NodeName, { readonly payload: Buffer; readonly decoded: Decoded<Heartbeat> }>();
 
-  /** `from` must be a configured node, which bounds the cache. */
+  /**
+   * Returns the decoded heartbeat, from a cache if it equals the sender's previous one. `from` must be a configured
+   * node, which bounds the cache.
+   */
   read(from: NodeName, payload: Buffer): Decoded<Heartbeat> {
     const previous = this.latest.get(from);
     if (previous?.payload.equals(payload)) return previous.decoded;

@@ -135,7 +135,7 @@ export class HeartbeatOpener {
     this.senders = new Map(peers.map(([name, id]) => [id, previousSenders.get(name) ?? this.newSender(name)]));
   }
 
-  /** The replay windows are kept, because a sender's counter continues across a key rotation. */
+  /** Replaces the keys. The replay windows are kept, because a sender's counter continues across a key rotation. */
   setKeys({ clusterKey, alternateKey }: LinkKeys): void {
     this.settings = { ...this.settings, clusterKey, alternateKey };
     for (const sender of this.senders.values()) {
@@ -162,8 +162,9 @@ export class HeartbeatOpener {
   }
 
   /**
-   * `sourceNode` is the node that has the datagram's source address. It is tried if the id fails, because a node that was
-   * removed and added again has a new id, which one side may not know yet. The key proves the sender's name either way.
+   * Returns the sender and payload of an authentic datagram, or the reason for dropping it. `sourceNode` is the node
+   * that has the datagram's source address. It is tried if the id fails, because a node that was removed and added
+   * again has a new id, which one side may not know yet. The key proves the sender's name either way.
    */
   open(datagram: Buffer, sourceNode?: NodeName): OpenResult {
     const headerError = this.checkHeader(datagram);
@@ -257,7 +258,10 @@ function saltedKey(key: Buffer, salt: Buffer): KeyObject {
   return createSecretKey(createHmac("sha256", key).update(salt).digest());
 }
 
-/** Not a secret. The tag only lets the log distinguish another cluster's datagram from a wrong key. */
+/**
+ * Returns a 32-bit hash of the cluster's name. It is no secret, and only lets the log distinguish another cluster's
+ * datagram from a wrong key.
+ */
 function clusterTag(cluster: string): number {
   return createHash("sha256").update(cluster).digest().readUInt32BE(0);
 }

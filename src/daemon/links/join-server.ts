@@ -49,7 +49,7 @@ export interface JoinServerSettings extends Pick<JoinWelcome, "cluster" | "token
 
 export interface JoinServerHost {
   readonly membership: () => MembershipConfig;
-  /** The other members of the current view. */
+  /** Returns the other members of the current view. */
   readonly onlinePeers: () => readonly NodeName[];
   readonly credentials: () => Credentials;
   readonly keyring: () => Keyring;
@@ -59,7 +59,7 @@ export interface JoinServerHost {
 
 type JoinResponse = Exclude<JoinFrame, { kind: "request" | "test" }>;
 
-/** A random token that points to this node. It is valid only after the cluster has recorded it. */
+/** Returns a random token that points to this node. It is valid only after the cluster has recorded it. */
 export function newToken(
   { cluster, self, port }: Pick<JoinServerSettings, "cluster" | "self" | "port">,
   { nodes }: MembershipConfig,
@@ -179,10 +179,9 @@ function checkJoiningNode({ node, addresses }: JoiningNode, remoteAddress: strin
 }
 
 /**
- * The member's half of the test with which `crm cluster join` begins (client/join-path-test.ts).
- *
- * Tests the path to the machine at the other end of `connection`, on the link that the connection uses. Probes are sent
- * until the connection closes, because that machine may still be waiting for one.
+ * Returns whether UDP and TCP are open to the machine at the other end of `connection`, on the link that the connection
+ * uses. This is the member's half of the test with which `crm cluster join` begins (client/join-path-test.ts). Probes
+ * are sent until the connection closes, because that machine may still be waiting for one.
  */
 async function testJoinPath(
   links: ProbeLinks,

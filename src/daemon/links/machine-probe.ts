@@ -33,7 +33,9 @@ export async function mayBeUp(addresses: readonly string[]): Promise<boolean> {
   }
 }
 
-/** The addresses that this process can resolve afresh. A probe would delete an administrator's permanent entry. */
+/**
+ * Returns the addresses that this process can resolve afresh. A probe would delete an administrator's permanent entry.
+ */
 function selectNeighbours(addresses: readonly string[]): Neighbour[] {
   if (!hasCapability("CAP_NET_ADMIN")) return [];
   const kernel = sharedSocket(NETLINK_ROUTE);
@@ -47,8 +49,8 @@ function selectNeighbours(addresses: readonly string[]): Neighbour[] {
 }
 
 /**
- * Whether the machine is up and its daemon may be running: the port is open, or only a ping gets through. A closed port
- * means that the daemon is stopped. Never rejects.
+ * Returns whether the machine is up and its daemon may be running: the port is open, or only a ping gets through. A
+ * closed port means that the daemon is stopped. Never rejects.
  */
 export async function mayBeBehindFirewall(addresses: readonly string[], port: number): Promise<boolean> {
   const states = await Promise.all(addresses.map((host) => probePort(host, port)));

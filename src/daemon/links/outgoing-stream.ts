@@ -44,7 +44,7 @@ export class OutgoingStream {
     this.unacknowledged.splice(0, acknowledgedCount);
   }
 
-  /** The next message after that number, if there is one. */
+  /** Returns the next message after that number, if there is one. */
   after(number: number): NumberedMessage | undefined {
     const first = this.unacknowledged[0];
     return first && this.unacknowledged[Math.max(0, number + 1 - first.number)];

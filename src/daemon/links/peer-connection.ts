@@ -61,12 +61,15 @@ export class PeerConnection {
     socket.on("close", () => this.close("socket closed"));
   }
 
-  /** The peer closed the connection without a goodbye. This indicates a crashed daemon on a live machine. */
+  /**
+   * Returns whether the peer closed the connection without a goodbye, which indicates a crashed daemon on a live
+   * machine.
+   */
   get closedByPeer(): boolean {
     return this.peerClosed;
   }
 
-  /** The peer has accepted our hello, so the connection works in both directions. */
+  /** Returns whether the peer has accepted our hello, so that the connection works in both directions. */
   get isConfirmed(): boolean {
     return this.confirmed;
   }
@@ -90,7 +93,7 @@ export class PeerConnection {
     }
   }
 
-  /** Called once per token timeout. */
+  /** Sends a keepalive, or closes a connection that has been silent for too long. Call it once per token timeout. */
   tick(): void {
     this.silentTicks += 1;
     if (this.silentTicks > SILENT_TICKS) this.close("keepalive timeout");

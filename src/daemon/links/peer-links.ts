@@ -155,7 +155,7 @@ export class PeerLinks {
     this.updateDials(peer);
   }
 
-  /** Called for each authenticated heartbeat. Detects a restarted peer, and dials if there is no connection. */
+  /** Detects a restarted peer, and dials if there is no connection. Call it for each authenticated heartbeat. */
   onHeartbeat(name: NodeName, incarnation: number): void {
     const peer = this.peers.get(name);
     if (!peer || this.closed) return;
@@ -168,7 +168,10 @@ export class PeerLinks {
     this.updateDials(peer);
   }
 
-  /** Statistics from which the core determines whether the peer's messages arrive. Undefined for an unknown peer. */
+  /**
+   * Returns the statistics from which the core determines whether the peer's messages arrive, or undefined for an
+   * unknown peer.
+   */
   sample(name: NodeName): ConnectionSample | undefined {
     const peer = this.peers.get(name);
     if (!peer) return undefined;
@@ -184,7 +187,7 @@ export class PeerLinks {
     };
   }
 
-  /** See `Bindings.prepare`. */
+  /** Listens on an address before the link uses it. See `Bindings.prepare`. */
   async prepare(address: string, link: number): Promise<void> {
     await this.listeners?.prepare(address, link);
   }
@@ -244,7 +247,9 @@ export class PeerLinks {
     this.disconnect(peer, "send buffer full");
   }
 
-  /** The connections to send on. In passive mode this is the newest confirmed one, which is the dialer's choice. */
+  /**
+   * Returns the connections to send on. In passive mode this is the newest confirmed one, which is the dialer's choice.
+   */
   private sendingConnections(peer: Peer): readonly PeerConnection[] {
     const connections = [...peer.connections.values()];
     if (this.settings.mode === "active") return connections;
@@ -372,7 +377,7 @@ export class PeerLinks {
     for (const link of links) if (!peer.connections.has(link) && !peer.dials.has(link)) this.dial(peer, link);
   }
 
-  /** The preferred link. While there is no connection, each failure moves on to the next link. */
+  /** Returns the preferred link. While there is no connection, each failure moves on to the next link. */
   private bestLink(peer: Peer): readonly number[] {
     const link = peer.connections.size > 0 ? peer.route[0] : peer.route[peer.failures % peer.route.length];
     return link === undefined ? [] : [link];
@@ -422,8 +427,8 @@ export class PeerLinks {
   }
 
   /**
-   * With several links, the timeout starts at a quarter of the token timeout. It doubles after each round of failed
-   * dials, in case all links are slow.
+   * Returns the timeout of a dial in milliseconds. With several links, the timeout starts at a quarter of the token
+   * timeout. It doubles after each round of failed dials, in case all links are slow.
    */
   private connectTimeout(peer: Peer): number {
     const { length } = peer.route;
@@ -548,7 +553,10 @@ export class PeerLinks {
   }
 }
 
-/** Only an unanswered TCP connect is stale. On a busy machine, a handshake can outlast the heartbeat interval. */
+/**
+ * Returns whether a dial's TCP connect has been unanswered for too long. A handshake does not count, because on a busy
+ * machine it can outlast the heartbeat interval.
+ */
 function isStale({ socket, startedAt }: Dial): boolean {
   return socket.connecting && performance.now() - startedAt >= STALE_DIAL_MS;
 }

@@ -8,7 +8,7 @@ export const PROBE_NAME = "+probe";
 /** The answer on a test connection. It spans several packets, so that a path with a wrong MTU fails. */
 export const PROBE_ANSWER = Buffer.alloc(10_000);
 
-/** A datagram that only a holder of the key can create. `path` makes it unique to one test and direction. */
+/** Returns a datagram that only a holder of the key can create. `path` makes it unique to one test and direction. */
 export function buildProbe(clusterKey: Buffer, ...path: readonly (string | number)[]): Buffer {
   return probeDatagram(deriveKey(clusterKey, "quorate probe", ...path));
 }

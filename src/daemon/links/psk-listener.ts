@@ -16,7 +16,7 @@ export const MAX_HANDSHAKES = 128;
 const HANDSHAKE_TIMEOUT_MS = 5000;
 
 export interface ListenerHost {
-  /** The key that a client with this identity must prove. Undefined rejects the client. */
+  /** Returns the key that a client with this identity must prove, or undefined to reject the client. */
   readonly keyFor: (identity: PskIdentity) => Buffer | undefined;
   readonly accept: (socket: TLSSocket, identity: PskIdentity) => void;
 }
@@ -106,7 +106,7 @@ export class PskListener {
     this.abort(victim);
   }
 
-  /** Does nothing if the handshake has finished. */
+  /** Closes the connection, unless its handshake has finished. */
   private abort(handshake: Handshake): void {
     if (this.handshakes.get(handshake.origin) !== handshake) return;
     this.handshakes.delete(handshake.origin);
@@ -148,7 +148,10 @@ export class PskListener {
   }
 }
 
-/** Node.js has no public link from a TLS socket to its TCP socket, so they are matched by their endpoints. */
+/**
+ * Returns a key that identifies the connection. Node.js has no public link from a TLS socket to its TCP socket, so they
+ * are matched by their endpoints.
+ */
 function endpointKey(socket: Socket): string {
   return `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
 }

@@ -64,12 +64,17 @@ export async function takePort<Socket extends EventEmitter & { address(): unknow
   }
 }
 
-/** Whether a bind has failed with `error` only because of an unprivileged user, from whom `takePort` takes the port. */
+/**
+ * Returns whether a bind has failed with `error` only because of an unprivileged user, from whom `takePort` takes the
+ * port.
+ */
 export function isBoundByAnotherUser(endpoint: Endpoint, error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === "EADDRINUSE" && !hasTrustedHolder(endpoint);
 }
 
-/** Whether root or this user listens there, as corosync or a second daemon would. Also true if the kernel cannot tell. */
+/**
+ * Returns true if root or this user listens there, as corosync or a second daemon would, or if the kernel cannot tell.
+ */
 function hasTrustedHolder({ protocol, address, port }: Endpoint): boolean {
   const own = address && canonicalAddress(withoutZone(address));
   const overlaps = ({ local, isIpv6Only }: TcpSocket) =>
@@ -97,7 +102,10 @@ function redirect(endpoint: Endpoint, spare: number, socket: EventEmitter): Prom
   return session.run(redirectionRules(`quorate_port_${session.id}`, endpoint, spare), TIMEOUT_MS);
 }
 
-/** A table with an owner survives `nft flush ruleset`, and disappears with its owner. */
+/**
+ * Returns the nftables messages that redirect the endpoint to the `spare` port. A table with an owner survives `nft
+ * flush ruleset`, and disappears with its owner.
+ */
 function redirectionRules(name: string, { protocol, address, port }: Endpoint, spare: number): readonly Message[] {
   const table = { family: "inet", name } as const;
   const rewrite = (direction: "source" | "destination", from: number, to: number) => [

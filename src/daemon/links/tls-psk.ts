@@ -9,17 +9,17 @@ export interface PskSettings extends LinkKeys {
   readonly self: NodeName;
 }
 
-/** The TLS options for connecting to a peer with the current cluster key. */
+/** Returns the TLS options for connecting to a peer with the current cluster key. */
 export function clientOptions({ cluster, self, clusterKey }: PskSettings): ConnectionOptions {
   return pskClientAs(cluster, self, messageKey(cluster, clusterKey));
 }
 
-/** The id of the key that `clientOptions` uses. */
+/** Returns the id of the key that `clientOptions` uses. */
 export function clientKeyId({ cluster, clusterKey }: PskSettings): string {
   return keyId(messageKey(cluster, clusterKey));
 }
 
-/** The keys that peers may use, by key id. */
+/** Returns the keys that peers may use, by key id. */
 export function acceptedMessageKeys(settings: PskSettings): ReadonlyMap<string, Buffer> {
   const keys = acceptedKeys(settings).map((key) => messageKey(settings.cluster, key));
   return new Map(keys.map((key) => [keyId(key), key]));

@@ -24,7 +24,10 @@ export class SchedulerRehearsal {
 
   constructor(private readonly host: RehearsalHost) {}
 
-  /** A standby changes only the nodes. It leaves the scheduler's caches valid, and its moves need the processor. */
+  /**
+   * Schedules a rehearsal if the configuration has changed in more than its nodes. A standby changes only the nodes. It
+   * leaves the scheduler's caches valid, and its moves need the processor.
+   */
   update({ nodes: _nodes, ...rest }: Configuration): void {
     const parts = Object.values(rest);
     if (areIdentical(parts, this.parts)) return;

@@ -10,7 +10,10 @@ export type Reply = { readonly result: SchedulerResult } | { readonly error: unk
 /** V8 starts to optimize property accesses only after several calls of a function. */
 const WARM_UP_ROUNDS = 4;
 
-/** The entry point in bin/command.js. The thread keeps running after it returns. */
+/**
+ * Warms up the scheduler, and starts accepting jobs. This is the entry point for bin/command.js, and the thread keeps
+ * running after it returns 0.
+ */
 export function runSchedulerThread(): number {
   for (let round = 0; round < WARM_UP_ROUNDS; round++) for (const job of WARM_UP_JOBS) runSchedulerJob(job);
 

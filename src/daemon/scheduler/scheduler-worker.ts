@@ -43,14 +43,14 @@ export class SchedulerWorker {
     this.worker = this.startWorker();
   }
 
-  /** Never rejects. */
+  /** Queues a job, and returns its result. Never rejects. */
   submit(job: SchedulerJob): Promise<SchedulerResult> {
     return new Promise((resolve) => {
       if (this.queue.push({ job, resolve }) === 1) this.run(job);
     });
   }
 
-  /** Pending jobs never resolve. */
+  /** Stops the scheduler's thread. Pending jobs never resolve. */
   async close(): Promise<void> {
     this.queue.length = 0;
     clearTimeout(this.timer);

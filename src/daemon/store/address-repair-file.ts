@@ -15,7 +15,10 @@ const schema = z.object({
   nodes: z.array(z.object({ node: z.string(), stored: addresses, addresses })),
 });
 
-/** Undefined if there was no repair. Throws StateDirectoryError if the file is damaged. */
+/**
+ * Returns the recorded address repair, or undefined if there was none. Throws StateDirectoryError if the file is
+ * damaged.
+ */
 export async function readAddressRepair(directory: string): Promise<AddressRepair | undefined> {
   const path = join(directory, FILE);
   const { content } = await readStateFile(path);

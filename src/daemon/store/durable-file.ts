@@ -27,7 +27,7 @@ export async function overwrite(path: string, content: string, position: number)
   });
 }
 
-/** A new or renamed file survives a power failure only if its directory is synced too. */
+/** Flushes a directory to disk. A new or renamed file survives a power failure only if its directory is synced too. */
 export async function syncDirectory(path: string): Promise<void> {
   await withFile(path, "r", (directory) => directory.sync());
 }

@@ -86,7 +86,10 @@ async function create(path: string, content: string): Promise<boolean> {
   }
 }
 
-/** ext4 stores targets of less than 60 bytes in the inode. */
+/**
+ * Returns the lock's content in a short form, as the target of a symbolic link. ext4 stores targets of less than 60
+ * bytes in the inode.
+ */
 function toLinkTarget(content: string): string {
   const { pid, startTime, bootId } = holderSchema.parse(JSON.parse(content));
   return `${pid} ${startTime} ${bootId}`;
@@ -122,7 +125,9 @@ async function describeProcess(pid: number): Promise<Holder> {
   return { pid, startTime: processStartTime(pid) ?? "", bootId: await bootId() };
 }
 
-/** The pid of the lock's holder, if it is alive. An unparsable lock, as after a power failure, has no holder. */
+/**
+ * Returns the pid of the lock's holder, if it is alive. An unparsable lock, as after a power failure, has no holder.
+ */
 async function livePid(text: string): Promise<number | undefined> {
   const holder = parseHolder(text);
   if (!holder || holder.bootId !== (await bootId())) return undefined;

@@ -41,7 +41,10 @@ export class StoreProxy {
     }
   }
 
-  /** See `Store.persist`. A write that the worker's death interrupts has failed, but may be on disk. */
+  /**
+   * Writes a record (see `Store.persist`), and returns the failure, if any. A write that the worker's death interrupts
+   * has failed, but may be on disk.
+   */
   persist(record: DiskRecord): Promise<WriteFailure | undefined> {
     return this.worker
       .use((store) =>
@@ -52,13 +55,16 @@ export class StoreProxy {
       .catch((error) => ({ error: new WriteInDoubtError(errorSummary(error)).message, isInDoubt: true }));
   }
 
-  /** Call once the run directory exists, and before `runScheduler`. */
+  /** Opens the archive of scheduler inputs. Call it once the run directory exists, and before `runScheduler`. */
   openArchive(stateDir: string, runDir: string): void {
     this.archiveDirectories = [stateDir, runDir];
     this.worker.notify("openArchive", stateDir, runDir);
   }
 
-  /** See `SchedulerWorker.submit`. A job that the worker's death interrupts is repeated once. */
+  /**
+   * Returns the result of a scheduler job (see `SchedulerWorker.submit`). A job that the worker's death interrupts is
+   * repeated once.
+   */
   runScheduler(job: SchedulerJob): Promise<SchedulerResult> {
     const attempt = () => this.worker.use((store) => store.call("runScheduler", this.encoders.jobs.encode(job)), false);
     return attempt()

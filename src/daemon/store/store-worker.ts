@@ -25,7 +25,7 @@ export interface StoreService {
   openArchive(stateDir: string, runDir: string): void;
   /** Resolves with undefined once the record is on disk. */
   persist(record: DiskRecord): Promise<WriteFailure | undefined>;
-  /** Like `persist`, for a revision encoded as a delta against the previous one. */
+  /** Writes a revision that is encoded as a delta against the previous one, and returns the failure, if any. */
   persistRevision(revision: Delta): Promise<WriteFailure | undefined>;
   runScheduler(job: Delta): Promise<SchedulerResult>;
   close(): Promise<void>;

@@ -187,7 +187,7 @@ export class Store {
     }
   }
 
-  /** All records must be of the same kind. */
+  /** Writes a batch of records, which must all be of the same kind. */
   private async write(records: readonly DiskRecord[]): Promise<void> {
     const [first] = records;
     switch (first?.kind) {

@@ -13,7 +13,7 @@ const CACHE_MS: Millis = 60_000;
 /** The exit code of getent for a key that does not exist. */
 const NOT_FOUND = 2;
 
-/** Undefined if there is no such group. Rejects if the lookup fails. */
+/** Returns the gid, or undefined if there is no such group. Rejects if the lookup fails. */
 export async function groupId(name: string): Promise<number | undefined> {
   const entry = await lookUp("group", name);
   return entry && Number(entry[2]);
@@ -25,13 +25,13 @@ export interface UserIds {
   readonly home: string;
 }
 
-/** Undefined if there is no such user. Rejects if the lookup fails. */
+/** Returns the uid, gid and home directory, or undefined if there is no such user. Rejects if the lookup fails. */
 export async function userIds(name: string): Promise<UserIds | undefined> {
   const entry = await lookUp("passwd", name);
   return entry && { uid: Number(entry[2]), gid: Number(entry[3]), home: entry[5] ?? "/" };
 }
 
-/** Undefined if there is no such user or the lookup fails. */
+/** Returns the name for a uid, or undefined if there is no such user or the lookup fails. */
 export async function userName(uid: number): Promise<string | undefined> {
   const entry = await lookUp("passwd", String(uid)).catch(() => undefined);
   return entry?.[0];

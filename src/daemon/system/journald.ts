@@ -7,7 +7,10 @@ const PRIORITIES: Readonly<Record<string, number>> = { fatal: 2, error: 3, warn:
 /** The journal has the time and the host, and `machine` repeats the start of `event`. */
 const REDUNDANT_FIELDS: ReadonlySet<string> = new Set(["time", "node", "machine"]);
 
-/** JOURNAL_STREAM is inherited even if the descriptor was redirected, so it is compared (systemd.exec(5)). */
+/**
+ * Returns whether the descriptor is connected to journald. JOURNAL_STREAM is inherited even if the descriptor was
+ * redirected, so it is compared (systemd.exec(5)).
+ */
 export function isJournal(fd: number): boolean {
   if (!process.env.JOURNAL_STREAM) return false;
   const { dev, ino } = fstatSync(fd, { bigint: true });

@@ -3,8 +3,8 @@ import { networkInterfaces } from "node:os";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 
 /**
- * Whether an interface that is up and has carrier has this address. A successful bind(2) would prove nothing, because
- * proxy hosts often set net.ipv4.ip_nonlocal_bind.
+ * Returns whether an interface that is up and has carrier has this address. A successful bind(2) would prove nothing,
+ * because proxy hosts often set net.ipv4.ip_nonlocal_bind.
  */
 export function isLocalAddress(address: string): boolean {
   const local = Object.values(networkInterfaces()).flatMap((all) => all ?? []);
@@ -13,7 +13,9 @@ export function isLocalAddress(address: string): boolean {
   );
 }
 
-/** Briefly listens on a TCP port, or on any free one if `port` is 0. Resolves with the error if that fails. */
+/**
+ * Returns the error from briefly listening on a TCP port, or undefined if that works. Port 0 stands for any free one.
+ */
 export function bindError(address: string, port: number): Promise<NodeJS.ErrnoException | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy()).once("error", resolve);

@@ -47,7 +47,10 @@ export async function watchMachine(
   }
 }
 
-/** `root` is prefixed to the paths below /proc and /sys. */
+/**
+ * Returns whether the CPU flags or the DMI names show a hypervisor. `root` is prefixed to the paths below /proc and
+ * /sys.
+ */
 export async function isVirtualMachine(root = ""): Promise<boolean> {
   if (/^flags\s*:.* hypervisor\b/m.test(await read(`${root}/proc/cpuinfo`))) return true;
   const names = await Promise.all(
@@ -76,7 +79,10 @@ export class SbdFinder {
     return this.last && { disks: this.last.disks, hasWatchdog: this.last.hasWatchdog };
   }
 
-  /** A killed sbd leaves its watchdog running. That resets the machine as surely as a message would. */
+  /**
+   * Returns whether the watchdog of an sbd that has gone is about to expire. A killed sbd leaves its watchdog running.
+   * The watchdog resets the machine as surely as a message would.
+   */
   private async isResetPending(): Promise<boolean> {
     const { watchdog, seenAt = 0 } = this.last ?? {};
     if (!watchdog || (await read(join(watchdog, "state"))).trim() !== "active") return false;
@@ -115,7 +121,7 @@ export class SbdFinder {
     return processes;
   }
 
-  /** The known inquisitor and its children, or else all processes. Not every kernel lists children. */
+  /** Returns the known inquisitor and its children, or else all processes. Not every kernel lists children. */
   private async listCandidates(): Promise<readonly string[]> {
     const pid = this.last?.pid;
     const children = pid && (await read(`${this.root}/proc/${pid}/task/${pid}/children`)).match(/\d+/g);
@@ -134,7 +140,10 @@ export class SbdFinder {
     return undefined;
   }
 
-  /** A fence device may name the disk by another of udev's links than sbd does. */
+  /**
+   * Returns all paths that lead to the same disk. A fence device may name the disk by another of udev's links than sbd
+   * does.
+   */
   private async pathsOfDisk(path: string): Promise<readonly string[]> {
     const resolve = (each: string) => realpath(this.root + each).catch(() => this.root + each);
     const device = await resolve(path);
@@ -148,7 +157,7 @@ export class SbdFinder {
   }
 }
 
-/** Processes can exit at any time, so a file that cannot be read counts as empty. */
+/** Returns the content of a file, or "" if it cannot be read, because processes can exit at any time. */
 function read(file: string): Promise<string> {
   return readFile(file, "utf8").catch(() => "");
 }

@@ -18,21 +18,27 @@ const MAX_UNOPTIMIZED_PRIMITIVES = 500;
 
 const appliedFlags = new Set<string>();
 
-/** Only the process that sends heartbeats passes its nodes and token. */
+/**
+ * Enables V8's optimizing compilers and a larger heap if the cluster is big enough to need them. Only the process that
+ * sends heartbeats passes its nodes and token.
+ */
 export function optimizeIfBusy(configuration: Configuration, nodeCount = 0, tokenMs: Millis = 0): void {
   if (isLarge(configuration)) letHeapGrow();
   const hasManyHeartbeats = nodeCount > MAX_UNOPTIMIZED_NODES && tokenMs >= MIN_TOKEN_MS;
   if (hasManyHeartbeats || countPrimitives(configuration) > MAX_UNOPTIMIZED_PRIMITIVES) enableCompilers();
 }
 
-/** For the executor, whose idle time goes to the attempts of its health checks. */
+/**
+ * Enables V8's optimizing compilers and a larger heap if the executor has many health checks, whose attempts take up
+ * its idle time.
+ */
 export function optimizeForChecks(checkCount: number): void {
   if (checkCount <= MAX_UNOPTIMIZED_CHECKS) return;
   letHeapGrow();
   enableCompilers();
 }
 
-/** A tight heap would need a full collection every few seconds. */
+/** Stops V8 from optimizing for size. A tight heap would need a full collection every few seconds. */
 function letHeapGrow(): void {
   setFlag("--no-optimize-for-size");
 }

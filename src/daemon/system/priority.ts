@@ -30,8 +30,8 @@ export function setRealtimePriority(): string | undefined {
 }
 
 /**
- * A machine that is short of memory evicts program code, and heartbeats would then wait for the disk. Returns a warning
- * on failure.
+ * Locks the program in memory, and returns a warning on failure. A machine that is short of memory evicts program code,
+ * and heartbeats would then wait for the disk.
  */
 export function lockProgram(): string | undefined {
   try {
@@ -42,7 +42,7 @@ export function lockProgram(): string | undefined {
   }
 }
 
-/** libuv creates its threads, which make the netlink calls, when it gets its first job. */
+/** Starts the thread pool now. libuv creates its threads, which make the netlink calls, when it gets its first job. */
 function startThreadPool(): void {
   process.env.UV_THREADPOOL_SIZE = String(POOL_THREADS);
   access("/", () => undefined);

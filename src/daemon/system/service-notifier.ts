@@ -13,7 +13,10 @@ const STOP_EXTENSION_MS = 600_000;
 
 const WAITING_STATUS = "Waiting for the address of this node";
 
-/** Like `ServiceNotifier.reportWaitingForAddress`, before the daemon has a logger. */
+/**
+ * Tells systemd that the daemon is waiting for its address. Unlike `ServiceNotifier.reportWaitingForAddress`, it needs
+ * no logger.
+ */
 export function notifyWaitingForAddress(): void {
   const socket = process.env.NOTIFY_SOCKET;
   const error = socket && notify(socket, WAITING_STATUS);
@@ -40,12 +43,15 @@ export class ServiceNotifier {
     delete process.env.NOTIFY_SOCKET;
   }
 
-  /** The first report also tells systemd that the daemon is ready. */
+  /** Sends the status line to systemd. The first report also tells systemd that the daemon is ready. */
   report(state: ClusterState): void {
     this.send(statusLine(state));
   }
 
-  /** Counts as ready. The wait has no limit, and systemd would otherwise restart the daemon after each start timeout. */
+  /**
+   * Tells systemd that the daemon is waiting for its address, which counts as ready. The wait has no limit, and systemd
+   * would otherwise restart the daemon after each start timeout.
+   */
   reportWaitingForAddress(): void {
     this.send(WAITING_STATUS);
   }

@@ -17,7 +17,7 @@ const WALL_JUMP_MS = 20;
 export interface Clocks {
   readonly monotonic: () => Millis;
   readonly sinceBoot: () => Millis;
-  /** Can jump at any time. */
+  /** Returns the wall-clock time, which can jump at any moment. */
   readonly wall: () => Millis;
 }
 

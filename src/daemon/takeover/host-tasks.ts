@@ -64,7 +64,7 @@ interface ExecutorTasks {
   testAlert(run: AlertRun): Promise<unknown>;
 }
 
-/** Never rejects. */
+/** Runs a task on this host, and returns its result as JSON, or its error. Never rejects. */
 export async function runHostTask(
   task: HostTaskRun,
   directories: Directories,
@@ -133,7 +133,10 @@ function parseProgram(name: string): HostProgram {
   return program;
 }
 
-/** keepalived's configuration names commands that root runs. */
+/**
+ * Returns the files that match the pattern, and throws if another user can change one. keepalived's configuration names
+ * commands that root runs.
+ */
 function readTrustedFiles(pattern: string): readonly TextFile[] {
   const path = findUntrustedMatch(pattern);
   if (path === undefined) return readMatchingFiles(pattern);
@@ -168,13 +171,16 @@ async function report(directories: Directories): Promise<HostReport> {
   };
 }
 
-/** HAProxy reads the files in a directory. */
+/** Returns the path and, for a directory, its entries, which HAProxy reads too. */
 function withEntries(path: string): string[] {
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory();
   return [path, ...(isDirectory ? readdirSync(path).map((name) => `${path}/${name}`) : [])];
 }
 
-/** Some distributions start HAProxy with a second `-f`, for a directory that is empty at first. */
+/**
+ * Returns whether the path is a directory without entries. Some distributions start HAProxy with a second `-f`, for a
+ * directory that is empty at first.
+ */
 function isEmptyDirectory(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true && readdirSync(path).length === 0;
 }

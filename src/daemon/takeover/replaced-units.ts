@@ -11,7 +11,10 @@ import { readRecord } from "./retirement.js";
 /** The units that distributions ship for the servers of the built-in agents. */
 const SERVER_UNITS = { haproxy: ["haproxy"], nginx: ["nginx"], httpd: ["apache2", "httpd"], lvs: ["keepalived"] };
 
-/** Sorted full names, including units that are not installed. `persistent` has the records of retired programs. */
+/**
+ * Returns the sorted full names of the units whose work the cluster has taken over, even if they are not installed.
+ * `persistent` has the records of retired programs.
+ */
 export function listReplacedUnits(configuration: Configuration, persistent: string): string[] {
   const managed = configuration.resources.flatMap(primitivesOf).flatMap((each) => unitsOf(each, configuration));
   const retired = [...HOST_PROGRAMS, ...PACEMAKER_PROGRAMS].flatMap(

@@ -49,7 +49,7 @@ const STARTUP_MS: Millis = 300;
 /** Makes a stop kill only the main process, because scripts may have started the proxy within keepalived's unit. */
 const KILL_SETTINGS = "[Service]\nExecStop=\nKillMode=process\nKillSignal=SIGKILL\nSuccessExitStatus=SIGKILL\n";
 
-/** The main processes that do not belong to a resource. */
+/** Returns the main processes that do not belong to a resource. */
 export function findUnmanaged(program: HostProgram, { watch }: Directories): number[] {
   const files = existsSync(watch) ? readdirSync(watch) : [];
   const managed = files.flatMap((file) => readIfPresent(join(watch, file)).split("\n"));
@@ -103,7 +103,10 @@ export async function storePacemakerSecrets(secrets: SecretValues): Promise<void
   }
 }
 
-/** The command of `restore`, now or after `retire`. Undefined if the program is neither retired nor running. */
+/**
+ * Returns the command that `restore` would run, now or after `retire`, or undefined if the program is neither retired
+ * nor running.
+ */
 export async function restoreCommand(program: HostProgram, directories: Directories) {
   const [main] = findUnmanaged(program, directories);
   // The process may exit while it is described.
@@ -132,7 +135,10 @@ async function describeProcess(program: HostProgram, pid: number): Promise<Retir
   };
 }
 
-/** All processes are suspended first, because each one cleans up when it sees that another has died. */
+/**
+ * Kills the processes, and stops their unit if they have one. All processes are suspended first, because each one
+ * cleans up when it sees that another has died.
+ */
 async function kill(processes: readonly number[], unit: string | undefined): Promise<void> {
   const killAll = (signal: NodeJS.Signals) => {
     for (const pid of processes) sendSignal(pid, signal);
@@ -180,7 +186,7 @@ function recordPath(program: HostProgram, directories: Pick<Directories, "persis
   return join(directories.persistent, `retired-${program}.json`);
 }
 
-/** Undefined unless the program is retired. */
+/** Returns the record of a program's retirement, or undefined if it is not retired. */
 export function readRecord(program: HostProgram, directories: Pick<Directories, "persistent">): Retirement | undefined {
   const path = recordPath(program, directories);
   return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : undefined;

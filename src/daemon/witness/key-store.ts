@@ -34,7 +34,10 @@ export class WitnessKeyStore {
     private entries: readonly Entry[],
   ) {}
 
-  /** `configured`: keys by cluster. Rejects if the file is damaged, because falling back would revive revoked keys. */
+  /**
+   * Returns the key store in `directory`. `configured` has the configured key of each cluster. Rejects if the file is
+   * damaged, because falling back would revive revoked keys.
+   */
   static async open(directory: string, configured: ReadonlyMap<string, Buffer>): Promise<WitnessKeyStore> {
     const path = join(directory, "keys.json");
     try {

@@ -47,7 +47,7 @@ export async function quorateWitness(argv: readonly string[]): Promise<number> {
     const config = await readConfig(options.config);
     if (options.check && process.geteuid?.() === 0 && uid === undefined && (await isForService(config))) {
       await actAs(SERVICE_USER);
-      // That user must be able to read the configuration too.
+      // The service's user must be able to read the configuration too.
       await readConfig(options.config);
     }
     const keys = await readKeys(config, options.config);
@@ -60,7 +60,7 @@ export async function quorateWitness(argv: readonly string[]): Promise<number> {
   });
 }
 
-/** Whether the witness will run as the service's user: systemd starts it, or that user owns one of the keys. */
+/** Returns whether the witness will run as the service's user: systemd starts it, or that user owns one of the keys. */
 async function isForService({ clusters }: WitnessConfig): Promise<boolean> {
   const account = await userIds(SERVICE_USER);
   if (!account) return false;

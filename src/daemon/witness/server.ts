@@ -106,7 +106,7 @@ export class WitnessServer {
     stream.send({ kind: "hello", ...PROTOCOL });
   }
 
-  /** Never rejects. */
+  /** Stores a step of a key rotation, and closes the connections whose key is no longer accepted. Never rejects. */
   private async updateKey(
     { cluster, keyId }: PskIdentity,
     stream: WitnessStream,

@@ -49,7 +49,7 @@ export class Channel<Remote> {
     });
   }
 
-  /** A call without a result. An exception is uncaught in the other process. */
+  /** Calls a method without waiting for a result. An exception is uncaught in the other process. */
   notify<K extends keyof Remote & string>(method: K, ...args: Arguments<Remote[K]>): void {
     this.post({ kind: "call", method, args });
   }

@@ -20,7 +20,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export class DeltaEncoder<T> {
   private last: T | undefined;
 
-  /** `value` must never be modified afterwards. */
+  /** Returns the difference from the previously encoded value. `value` must never be modified afterwards. */
   encode(value: T): Delta {
     const delta = diff(this.last, value);
     this.last = value;

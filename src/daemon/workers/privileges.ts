@@ -12,7 +12,10 @@ const MEMORY_MIB = Math.min(totalmem(), process.constrainedMemory() || totalmem(
 /** Low enough that a worker hits this limit before the kernel has to kill a process. */
 export const MAX_HEAP_MIB = Math.min(2048, Math.floor(MEMORY_MIB / 2));
 
-/** A worker that outlived its daemon could interfere with the next one. Must be repeated after each change of user. */
+/**
+ * Makes the kernel kill this worker when the daemon exits, because it could interfere with the next daemon. The call
+ * must be repeated after each change of user.
+ */
 export function dieWithDaemon(): void {
   // The daemon has created the channel, which therefore names it even if it has already died.
   const channel = process.channel as { readonly fd: number } | null | undefined;
@@ -20,15 +23,18 @@ export function dieWithDaemon(): void {
   else process.exit();
 }
 
-/** The unit file shields the daemon from the OOM killer. A worker can be restarted, so it goes before any service. */
+/**
+ * Resets this worker's OOM score adjustment. The unit file shields the daemon from the OOM killer. A worker can be
+ * restarted, so it goes before any service.
+ */
 export function dropOomProtection(): void {
   // Only lowering the value can be refused, so there was no protection.
   unlessThrown(() => writeFileSync("/proc/self/oom_score_adj", "0"));
 }
 
 /**
- * The account for `dropRoot`. Undefined if this process is not root, or if the account does not exist, is not mapped in
- * this user namespace, or cannot reach `directory`.
+ * Returns the account for `dropRoot`. The result is undefined if this process is not root, or if the account does not
+ * exist, is not mapped in this user namespace, or cannot reach `directory`.
  */
 export async function unprivilegedAccount(directory: string, logger: WorkerLogger): Promise<UserIds | undefined> {
   if (process.getuid?.() !== 0) return undefined;
@@ -57,7 +63,7 @@ function checkAccess({ uid, gid }: UserIds, directory: string): void {
   }
 }
 
-/** Irreversible. */
+/** Switches this process to the account irreversibly. Does nothing without an account. */
 export function dropRoot(account: UserIds | undefined): void {
   if (!account) return;
   setgid(account.gid);

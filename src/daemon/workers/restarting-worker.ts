@@ -13,7 +13,7 @@ export interface RestartSettings<Remote> {
   readonly served: object;
   /** Prepares a replacement before it gets other calls. `hasHung` tells whether its predecessor stopped responding. */
   readonly reopen: (worker: WorkerProcess<Remote>, hasHung: boolean) => Promise<unknown>;
-  /** No replacement could be started. */
+  /** Called if no replacement could be started. */
   readonly onFatal: (error: unknown) => void;
 }
 
@@ -32,7 +32,7 @@ export class RestartingWorker<Remote> {
     this.worker = this.spawn();
   }
 
-  /** For the first call, which fails if the worker cannot start. */
+  /** Returns the worker for the first call, which fails if the worker cannot start. */
   get first(): WorkerProcess<Remote> {
     return this.worker;
   }

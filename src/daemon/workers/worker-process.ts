@@ -118,7 +118,7 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
     return (this as unknown as Channel<Liveness>).call("ping");
   }
 
-  /** Whether a message has arrived after this value of `performance.now()`. */
+  /** Returns whether a message has arrived after this value of `performance.now()`. */
   wasHeardSince(time: number): boolean {
     return this.heardAt !== undefined && this.heardAt > time;
   }
@@ -139,7 +139,10 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
       this.timer = setTimeout(() => this.killIfUnresponsive(), delayMs).unref();
   }
 
-  /** Counts intervals instead of time, so that a pause of the whole machine is not blamed on the worker. */
+  /**
+   * Kills a worker that has been silent for too long. Counts intervals instead of time, so that a pause of the whole
+   * machine is not blamed on the worker.
+   */
   private killIfUnresponsive(): void {
     const hasStarted = this.heardAt !== undefined;
     const limit = hasStarted ? FROZEN_INTERVALS[processState(this.child.pid ?? 0)] : undefined;
@@ -161,7 +164,9 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
   }
 }
 
-/** Called in a worker. Lets the main process call the functions in `served`, and returns a channel for calling it. */
+/**
+ * Returns a worker's channel to the main process and its logger. Lets the main process call the functions in `served`.
+ */
 export function connectToMain<Main>(served: object): { main: Channel<Main>; logger: WorkerLogger } {
   dieWithDaemon();
   dropOomProtection();
