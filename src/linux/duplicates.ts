@@ -66,7 +66,10 @@ async function askWithArp(held: readonly HeldAddress[], waitMs: number): Promise
   }
 }
 
-/** An advertisement has its target at offset 8, and then an option with the hardware address (RFC 4861, section 4.4). */
+/**
+ * Returns the answers to a neighbour solicitation for the address. An advertisement has its target at offset 8, and
+ * then an option with the hardware address (RFC 4861, section 4.4).
+ */
 async function askWithNdp(held: HeldAddress, waitMs: number): Promise<Claim[]> {
   const raw = new RawSocket(AF_INET6, IPPROTO_ICMPV6);
   const target = addressBytes(held.address);

@@ -50,7 +50,10 @@ export async function tryHandshake(source: string, server: Endpoint, waitMs: num
   }
 }
 
-/** The queue may begin with other packets, which arrived before the filter was attached. */
+/**
+ * Returns whether the SYN was accepted or refused, or undefined if no answer has arrived. The queue may begin with
+ * other packets, which arrived before the filter was attached.
+ */
 function readAnswer(fd: number, hasIpv4Header: boolean, acknowledgement: number): HandshakeOutcome | undefined {
   const packet = Buffer.alloc(128);
   while (receive(fd, packet) !== undefined) {

@@ -18,12 +18,12 @@ export function isFamily(family: number): family is Family {
   return family === AF_INET || family === AF_INET6;
 }
 
-/** The prefix length of a single address: 32 or 128. */
+/** Returns the prefix length of a single address: 32 or 128. */
 export function hostPrefix(address: string): number {
   return familyOf(address) === AF_INET ? 32 : 128;
 }
 
-/** The 4 or 16 bytes of an address. Throws if the text is not an address. */
+/** Returns the 4 or 16 bytes of an address. Throws if the text is not an address. */
 export function addressBytes(address: string): Buffer {
   const bytes = Buffer.allocUnsafe(hostPrefix(address) / 8);
   if (inetPton(familyOf(address), address, bytes) !== 1) throw new Error(`${address} is not an IP address`);
@@ -33,7 +33,7 @@ export function addressBytes(address: string): Buffer {
 /** INET6_ADDRSTRLEN bytes. Allocating them would cost more than the conversion. */
 const ADDRESS_TEXT = Buffer.alloc(46);
 
-/** The address as `ip` prints it (RFC 5952). Throws unless there are 4 or 16 bytes. */
+/** Returns the address as `ip` prints it (RFC 5952). Throws unless there are 4 or 16 bytes. */
 export function addressText(bytes: Buffer): string {
   if (bytes.length === 4) return ipv4Text(bytes, 0);
   if (bytes.length !== 16) throw new RangeError(`an IP address cannot have ${bytes.length} bytes`);
@@ -41,7 +41,7 @@ export function addressText(bytes: Buffer): string {
   return ADDRESS_TEXT.toString("latin1", 0, ADDRESS_TEXT.indexOf(0));
 }
 
-/** The IPv4 address whose four bytes begin at `offset`. */
+/** Returns the IPv4 address whose four bytes begin at `offset`. */
 export function ipv4Text(bytes: Buffer, offset: number): string {
   return `${bytes[offset]}.${bytes[offset + 1]}.${bytes[offset + 2]}.${bytes[offset + 3]}`;
 }
@@ -55,7 +55,7 @@ export function isInNetwork(address: string, network: string, prefix: number): b
   );
 }
 
-/** A sockaddr_in or sockaddr_in6 without a port. `index` is the interface of a link-local address. */
+/** Returns a sockaddr_in or sockaddr_in6 without a port. `index` is the interface of a link-local address. */
 export function socketAddress(address: string, index: number): Buffer {
   const family = familyOf(address);
   const result = Buffer.allocUnsafe(family === AF_INET ? 16 : 28).fill(0);
@@ -89,7 +89,7 @@ export class RawSocket {
   }
 }
 
-/** The checksum of RFC 1071, for an even number of bytes. */
+/** Returns the checksum of RFC 1071, for an even number of bytes. */
 export function internetChecksum(bytes: Buffer): number {
   let sum = 0;
   for (let offset = 0; offset < bytes.length; offset += 2)

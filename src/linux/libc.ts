@@ -26,7 +26,10 @@ export interface SystemCall<Args extends readonly unknown[]> {
 
 const libc = koffi.load("libc.so.6");
 
-/** `prototype` is the function's declaration in C. */
+/**
+ * Returns a wrapper of a libc function, which throws a SystemError for the result -1. `prototype` is the function's
+ * declaration in C.
+ */
 export function systemCall<Args extends readonly unknown[]>(prototype: string): SystemCall<Args> {
   const call = libc.func(prototype);
   const direct = (...args: Args): number => {
@@ -44,7 +47,7 @@ export function systemCall<Args extends readonly unknown[]>(prototype: string): 
   return Object.assign(direct, { inThread });
 }
 
-/** Like `systemCall`, but the function returns undefined if the call would have had to wait. */
+/** Returns a wrapper like that of `systemCall`, whose result is undefined if the call would have had to wait. */
 function nonBlockingCall<Args extends readonly unknown[]>(prototype: string): (...args: Args) => number | undefined {
   const call = libc.func(prototype);
   return (...args) => {

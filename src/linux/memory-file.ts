@@ -17,7 +17,7 @@ export function createMemoryFile(name: string): number {
   return fd;
 }
 
-/** From now on, a write beyond the end of the file fails with EPERM in every process. Throws a SystemError. */
+/** Seals the file, so that a write beyond its end fails with EPERM in every process. Throws a SystemError. */
 export function forbidGrowth(fd: number): void {
   fcntl(fd, F_ADD_SEALS, F_SEAL_GROW);
 }

@@ -140,7 +140,7 @@ function broadcastArp(index: number, hardware: LinkHardware, packet: Buffer): vo
   sendto(packetSocket, packet, packet.length, MSG_DONTWAIT, destination, destination.length);
 }
 
-/** RFC 826. Linux takes a reply for gratuitous only if both hardware addresses are the same. */
+/** Returns an ARP packet (RFC 826). Linux takes a reply for gratuitous only if both hardware addresses are the same. */
 function arpPacket(
   operation: number,
   { type, address, broadcast }: LinkHardware,
@@ -157,7 +157,10 @@ const IPV6_MULTICAST_HOPS = 18;
 const IPV6_MULTICAST_LOOP = 19;
 const ALL_NODES = "ff02::1";
 
-/** The kernel fills in the checksum. Receivers require a hop limit of 255 (RFC 4861, section 7.1.2). */
+/**
+ * Sends an NDP packet to a multicast group. The kernel fills in the checksum. Receivers require a hop limit of 255 (RFC
+ * 4861, section 7.1.2).
+ */
 function sendNdp(index: number, group: string, packet: Buffer, source?: string): void {
   const raw = new RawSocket(AF_INET6, IPPROTO_ICMPV6);
   try {
@@ -170,7 +173,7 @@ function sendNdp(index: number, group: string, packet: Buffer, source?: string):
   }
 }
 
-/** RFC 4291, section 2.7.1. */
+/** Returns the solicited-node multicast address of the target (RFC 4291, section 2.7.1). */
 function solicitedNodeAddress(target: string): string {
   return addressText(
     Buffer.concat([addressBytes("ff02::1:ff00:0").subarray(0, 13), addressBytes(target).subarray(13)]),
@@ -186,15 +189,15 @@ export const TARGET_LINK_LAYER_ADDRESS = 2;
 const ARPHRD_INFINIBAND = 32;
 
 /**
- * RFC 4861, section 4.4. A host that receives an advertisement without the Router flag deletes its routes through that
- * address (section 7.2.5).
+ * Returns a Neighbor Advertisement (RFC 4861, section 4.4). A host that receives one without the Router flag deletes
+ * its routes through that address (section 7.2.5).
  */
 function neighbourAdvertisement(hardware: LinkHardware, target: string, isRouter: boolean): Buffer {
   const header = Buffer.from([ADVERTISEMENT, 0, 0, 0, OVERRIDE | (isRouter ? ROUTER : 0), 0, 0, 0]);
   return Buffer.concat([header, addressBytes(target), linkLayerOption(TARGET_LINK_LAYER_ADDRESS, hardware)]);
 }
 
-/** RFC 4861, section 4.3. */
+/** Returns a Neighbor Solicitation (RFC 4861, section 4.3). */
 function neighbourSolicitation(hardware: LinkHardware, target: string): Buffer {
   const header = Buffer.from([SOLICITATION, 0, 0, 0, 0, 0, 0, 0]);
   return Buffer.concat([header, addressBytes(target), linkLayerOption(SOURCE_LINK_LAYER_ADDRESS, hardware)]);

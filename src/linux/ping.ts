@@ -25,7 +25,10 @@ export function ping(address: string, index: number, waitMs: number): Promise<bo
   if (isIpv4) packet.writeUInt16BE(internetChecksum(packet), 2);
   const buffer = Buffer.alloc(128);
 
-  /** IPv4 packets arrive with their IP header, so the reply is found from the end. */
+  /**
+   * Returns whether the echo reply has arrived. IPv4 packets arrive with their IP header, so the reply is found from
+   * the end.
+   */
   const hasReply = () => {
     for (let count = 0; count < MAX_PACKETS_PER_TURN; count++) {
       const end = receive(raw.fd, buffer);

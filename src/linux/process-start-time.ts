@@ -11,8 +11,8 @@ export function processStartTime(pid: number): string | undefined {
 }
 
 /**
- * The state of the main thread: R (running), S (asleep), D (waiting for a disk), T or t (stopped), and so on. A sleeping
- * one counts as running while another thread or a child is busy, because it may be waiting for that.
+ * Returns the state of the main thread: R (running), S (asleep), D (waiting for a disk), T or t (stopped), and so on. A
+ * sleeping one counts as running while another thread or a child is busy, because it may be waiting for that.
  */
 export function processState(pid: number): string {
   const [state = "X"] = readStat(pid);
@@ -30,7 +30,7 @@ function threadsAndChildren(pid: number): readonly number[] {
   return ids.map(Number);
 }
 
-/** The fields of /proc/PID/stat (proc(5)) from the third on. Empty if the process does not exist. */
+/** Returns the fields of /proc/PID/stat (proc(5)) from the third on, or none if the process does not exist. */
 function readStat(pid: number): readonly string[] {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "latin1");

@@ -48,7 +48,7 @@ export function closeDescriptorsOnExec(): void {
     if (fd > 2) unlessCode(["EBADF"], () => fcntl(fd, F_SETFD, FD_CLOEXEC));
 }
 
-/** Undefined if there is no such process. */
+/** Returns the process group id, or undefined if there is no such process. */
 export function processGroupOf(pid: number): number | undefined {
   try {
     return getpgid(pid);
@@ -58,7 +58,7 @@ export function processGroupOf(pid: number): number | undefined {
 }
 
 /**
- * Has the kernel kill this process when its parent exits, or kills it now if `parent` is no longer its parent. Any
+ * Makes the kernel kill this process when its parent exits, or kills it now if `parent` is no longer its parent. Any
  * change of the effective user or group cancels this (prctl(2)).
  */
 export function dieWithParent(parent: number): void {
@@ -78,7 +78,10 @@ export function lockProgramInMemory(): void {
     mlock2(BigInt(`0x${start}`), BigInt(`0x${end}`) - BigInt(`0x${start}`), MLOCK_ONFAULT);
 }
 
-/** glibc keeps freed memory for reuse, including several MiB that V8 needed only to parse the program (malloc_trim(3)). */
+/**
+ * Starts timers that give freed memory back to the kernel. glibc keeps freed memory for reuse, including several MiB
+ * that V8 needed only to parse the program (malloc_trim(3)).
+ */
 export function releaseFreeMemoryRegularly(): void {
   setTimeout(() => mallocTrim(0), FIRST_TRIM_MS).unref();
   setInterval(() => mallocTrim(0), TRIM_INTERVAL_MS).unref();

@@ -13,19 +13,22 @@ const SET_USER_ID = 0o4000;
 const MAX_DESCRIPTORS = 4096;
 const SEARCH_MS = 50;
 
-/** Root, or the user of this process, who can do anything that this process can. */
+/** Returns whether the uid is root, or the user of this process, who can do anything that this process can. */
 export function isRoot(uid: number): boolean {
   return uid === 0 || uid === process.geteuid?.();
 }
 
-/** Root and the accounts of services: below UID_MIN of login.defs(5), or in the range of systemd's DynamicUser=. */
+/**
+ * Returns whether the uid is root or a service account: below UID_MIN of login.defs(5), or in the range of systemd's
+ * DynamicUser=.
+ */
 export function isSystemUser(uid: number): boolean {
   return isRoot(uid) || uid < 1000 || (uid >= 61184 && uid <= 65519);
 }
 
 /**
- * Whether the process runs `program`, which is the real path or the file name of an executable, for a real user who
- * passes `isUser`. A set-user-ID executable never counts, because any user can start it through a link of any name.
+ * Returns whether the process runs `program`, which is the real path or the file name of an executable, for a real user
+ * who passes `isUser`. A set-user-ID executable never counts, because any user can start it through a link of any name.
  */
 export function runsProgram(pid: number, program: string, isUser: (uid: number) => boolean = isRoot): boolean {
   const path = executableOf(pid);
@@ -36,29 +39,41 @@ export function runsProgram(pid: number, program: string, isUser: (uid: number) 
   return unlessGone(() => (statSync(`/proc/${pid}/exe`).mode & SET_USER_ID) === 0) ?? false;
 }
 
-/** All processes that pass `runsProgram`, including those in containers. Costs one system call per other process. */
+/**
+ * Returns all processes that pass `runsProgram`, including those in containers. Costs one system call per other
+ * process.
+ */
 export function findProcesses(program: string, isUser: (uid: number) => boolean = isRoot): number[] {
   return listPids().filter((pid) => runsProgram(pid, program, isUser));
 }
 
-/** The path from which the process was started, even if an upgrade has replaced the file. Undefined if it is gone. */
+/**
+ * Returns the path from which the process was started, even if an upgrade has replaced the file, or undefined if the
+ * process is gone.
+ */
 export function executableOf(pid: number): string | undefined {
   return readLink(pid, "exe")?.replace(/ \(deleted\)$/, "");
 }
 
-/** The real user id. Undefined if the process is gone. */
+/** Returns the real user id, or undefined if the process is gone. */
 export function userOf(pid: number): number | undefined {
   // The kernel escapes a line feed in the name, which comes first, but not the other characters that end a line for `^`.
   const uid = /\nUid:\t(\d+)/.exec(readFile(pid, "status"))?.[1];
   return uid === undefined ? undefined : Number(uid);
 }
 
-/** The system service that contains the process. Cgroups below a service or a user's manager have arbitrary names. */
+/**
+ * Returns the system service that contains the process. Cgroups below a service or a user's manager have arbitrary
+ * names.
+ */
 export function unitOf(pid: number): string | undefined {
   return unitInCgroups(readFile(pid, "cgroup"), readFile(1, "cgroup"));
 }
 
-/** Like `unitOf`, for the contents of /proc/PID/cgroup (cgroups(7)). The kernel allows no line feed in a cgroup's name. */
+/**
+ * Returns the result of `unitOf` from the contents of /proc/PID/cgroup (cgroups(7)). The kernel allows no line feed in
+ * a cgroup's name.
+ */
 export function unitInCgroups(ofProcess: string, ofInit: string): string | undefined {
   // systemd's own scope shows which hierarchy it manages, and where its tree begins in a container.
   const tops = ofInit.split("\n").flatMap((line) => /^(\d+:(?:name=systemd)?:.*)init\.scope$/.exec(line)?.[1] ?? []);
@@ -69,7 +84,9 @@ export function unitInCgroups(ofProcess: string, ofInit: string): string | undef
   return unit?.endsWith(".service") && !unit.startsWith("user@") ? unit : undefined;
 }
 
-/** Whether the process has the same pid and network namespaces as this one, as opposed to being in a container. */
+/**
+ * Returns whether the process has the same pid and network namespaces as this one, as opposed to being in a container.
+ */
 export function isOnHost(pid: number): boolean {
   return sharesNamespace(pid, "pid") && sharesNamespace(pid, "net");
 }
@@ -78,12 +95,14 @@ export function sharesNamespace(pid: number, kind: "pid" | "net"): boolean {
   return readLink(pid, `ns/${kind}`) === readLink("self", `ns/${kind}`);
 }
 
-/** The inodes of the sockets among the first 4,096 descriptors of a process. */
+/** Returns the inodes of the sockets among the first 4,096 descriptors of a process. */
 export function socketsOf(pid: number): Set<number> {
   return new Set(listDescriptors(pid).flatMap((descriptor) => socketAt(pid, descriptor) ?? []));
 }
 
-/** The first 4,096 descriptors of a process. It may have a million, so the rest of the directory is not read. */
+/**
+ * Returns the first 4,096 descriptors of a process. It may have a million, so the rest of the directory is not read.
+ */
 export function listDescriptors(pid: number): number[] {
   const directory = unlessGone(() => opendirSync(`/proc/${pid}/fd`));
   const descriptors: number[] = [];
@@ -99,15 +118,15 @@ export function listDescriptors(pid: number): number[] {
   return descriptors;
 }
 
-/** The inode of the socket that a descriptor refers to. Undefined for any other file. */
+/** Returns the inode of the socket that a descriptor refers to, or undefined for any other file. */
 export function socketAt(pid: number, descriptor: number): number | undefined {
   const inode = /^socket:\[(\d+)\]$/.exec(readLink(pid, `fd/${descriptor}`) ?? "")?.[1];
   return inode === undefined ? undefined : Number(inode);
 }
 
 /**
- * A process that has the socket open, for use in messages. Gives up after 50 ms of processor time. Processes that
- * belong to the socket's user are tried first, and among those the newest.
+ * Returns a process that has the socket open, for use in messages. Gives up after 50 ms of processor time. Processes
+ * that belong to the socket's user are tried first, and among those the newest.
  */
 export function findSocketOwner({ inode, uid }: { readonly inode: number; readonly uid: number }): number | undefined {
   const start = process.cpuUsage();
@@ -140,7 +159,10 @@ function readFile(pid: number, name: string): string {
   return unlessGone(() => readFileSync(`/proc/${pid}/${name}`, "latin1")) ?? "";
 }
 
-/** A user can cause many errors, such as ENAMETOOLONG. Only our own lack of resources must not hide a process. */
+/**
+ * Returns the result of `read`, or undefined on an error, because a user can cause many, such as ENAMETOOLONG. Only our
+ * own lack of resources is thrown: it must not hide a process.
+ */
 function unlessGone<T>(read: () => T): T | undefined {
   try {
     return read();

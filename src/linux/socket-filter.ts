@@ -32,7 +32,7 @@ interface PayloadMatch {
   readonly word: number;
 }
 
-/** From now on, the raw socket receives only the packets that match. Throws a SystemError. */
+/** Attaches a filter, so that the raw socket receives only the packets that match. Throws a SystemError. */
 export function acceptOnly(fd: number, { hasIpv4Header, offset, word }: PayloadMatch): void {
   const filter = [
     { code: hasIpv4Header ? LOAD_HEADER_LENGTH : LOAD_INDEX, jt: 0, jf: 0, k: 0 },

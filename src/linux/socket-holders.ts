@@ -18,7 +18,10 @@ export interface SocketHolder {
   readonly inode: number;
 }
 
-/** Up to 16 processes that hold one of the sockets. Lets other work run, and returns what it has after `maxSteps`. */
+/**
+ * Returns up to 16 processes that hold one of the sockets. Lets other work run, and returns what it has after
+ * `maxSteps`.
+ */
 export async function findSocketHolders(
   sockets: readonly Socket[],
   signal: AbortSignal,

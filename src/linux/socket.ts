@@ -9,19 +9,25 @@ const getsockopt = systemCall<[fd: number, level: number, name: number, value: U
   "int getsockopt(int, int, int, void *, void *)",
 );
 
-/** Node.js has no public way to get the descriptor of a socket. A destroyed socket has none. */
+/** Returns the descriptor of a socket, or undefined if it is destroyed. Node.js has no public way to get it. */
 export function descriptorOf(socket: Socket): number | undefined {
   return (socket as Socket & { _handle: { fd: number } | null })._handle?.fd;
 }
 
-/** The process that connected, listened or created the pair at the other end, and its effective user at that time. */
+/**
+ * Returns the process that connected, listened or created the pair at the other end, and its effective user at that
+ * time.
+ */
 export function peerCredentials(fd: number): { readonly pid: number; readonly uid: number } {
   const ucred = new Uint32Array(3);
   getsockopt(fd, SOL_SOCKET, SO_PEERCRED, ucred, Uint32Array.of(ucred.byteLength));
   return { pid: ucred[0] as number, uid: ucred[1] as number };
 }
 
-/** A `path` that begins with @ is an abstract name. Throws EAGAIN instead of waiting for a full queue. */
+/**
+ * Sends a datagram to a Unix socket. A `path` that begins with @ is an abstract name. Throws EAGAIN instead of waiting
+ * for a full queue.
+ */
 export function sendDatagram(path: string, text: string): void {
   const address = Buffer.concat([Buffer.of(AF_UNIX, 0), Buffer.from(path.replace(/^@/, "\0"))]);
   const data = Buffer.from(text);

@@ -6,7 +6,7 @@ import { unlessCode } from "./errors.js";
 /** Has a line `NAME OLD NEW` for each change since the boot. Removing the package undoes them (deploy/debian/postrm). */
 const CHANGES_FILE = "/run/quorate/sysctl-changes";
 
-/** Undefined if this kernel or interface does not have the setting. */
+/** Returns the number in /proc/sys/NAME, or undefined if this kernel or interface does not have the setting. */
 export function readSetting(name: string): number | undefined {
   return unlessCode(["ENOENT"], () => Number(readFileSync(`/proc/sys/${name}`, "latin1")));
 }

@@ -3,7 +3,7 @@ import { ATTRIBUTE_HEADER_BYTES, attributeBytes, NLA_F_NESTED } from "./message.
 
 export const UINT64_BYTES = 8;
 
-/** The size of an ASCII string with its terminator. */
+/** Returns the size of an ASCII string with its terminator. */
 export function textBytes(value: string): number {
   return value.length + 1;
 }
@@ -15,7 +15,10 @@ export class AttributeWriter {
     private offset: number,
   ) {}
 
-  /** The attributes that are written next, `contentBytes` in all, become its content. */
+  /**
+   * Writes the header of a nested attribute. The attributes that are written next, `contentBytes` in all, become its
+   * content.
+   */
   beginNested(type: number, contentBytes: number): void {
     this.offset = this.writeHeader(NLA_F_NESTED | type, contentBytes);
   }
@@ -24,7 +27,7 @@ export class AttributeWriter {
     this.buffer.set(value, this.reserve(type, value.length));
   }
 
-  /** `value` must be ASCII. */
+  /** Writes a string attribute. `value` must be ASCII. */
   writeText(type: number, value: string): void {
     const start = this.reserve(type, textBytes(value));
     for (let index = 0; index < value.length; index++) this.buffer[start + index] = value.charCodeAt(index);

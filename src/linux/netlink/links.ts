@@ -54,7 +54,9 @@ export const LINKS: Dump<Link> = {
   decode: decodeLink,
 };
 
-/** Undefined for a message about a bridge port, which has an address family. */
+/**
+ * Returns the interface in a link message, or undefined for a message about a bridge port, which has an address family.
+ */
 function decodeLink(payload: Buffer): Link | undefined {
   if (payload.readUInt8(0) !== 0) return undefined;
   const flags = payload.readUInt32LE(8);
@@ -76,7 +78,7 @@ function decodeLink(payload: Buffer): Link | undefined {
 
 const nameToIndex = systemCall<[name: string]>("uint if_nametoindex(const char *)");
 
-/** Undefined if there is no such interface. */
+/** Returns the index of an interface, or undefined if it does not exist. */
 export function linkIndex(name: string): number | undefined {
   return nameToIndex(name) || undefined;
 }

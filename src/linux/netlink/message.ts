@@ -35,7 +35,7 @@ export function message(type: number, flags: number, ...parts: readonly Buffer[]
   return { type, flags, payload: Buffer.concat(parts) };
 }
 
-/** One datagram, in which the messages have consecutive sequence numbers. */
+/** Returns one datagram, in which the messages have consecutive sequence numbers. */
 export function encodeMessages(messages: readonly Message[], firstSequence: number): Buffer {
   const datagram = Buffer.alloc(messages.reduce((sum, { payload }) => sum + HEADER_BYTES + align(payload.length), 0));
   let offset = 0;
@@ -50,7 +50,7 @@ export function encodeMessages(messages: readonly Message[], firstSequence: numb
   return datagram;
 }
 
-/** The payloads share their memory with `datagram`. */
+/** Returns the messages in a datagram. The payloads share their memory with `datagram`. */
 export function decodeMessages(datagram: Buffer): ReceivedMessage[] {
   const messages: ReceivedMessage[] = [];
   for (let offset = 0; offset < datagram.length; ) {
@@ -68,7 +68,7 @@ export function decodeMessages(datagram: Buffer): ReceivedMessage[] {
   return messages;
 }
 
-/** The size of an attribute with its header and padding. */
+/** Returns the size of an attribute with its header and padding. */
 export function attributeBytes(valueBytes: number): number {
   return ATTRIBUTE_HEADER_BYTES + align(valueBytes);
 }
@@ -92,7 +92,7 @@ export function uint32(value: number): Buffer {
   return bytes;
 }
 
-/** Netfilter's numbers are signed or unsigned 32-bit integers in network byte order. */
+/** Returns a 32-bit integer in network byte order, the format of Netfilter's signed and unsigned numbers. */
 export function bigEndian(value: number): Buffer {
   const bytes = Buffer.allocUnsafe(4);
   bytes.writeInt32BE(value);
@@ -108,7 +108,7 @@ export function decodeString(value: Buffer): string {
   return value.toString("utf8", 0, end < 0 ? value.length : end);
 }
 
-/** The attributes that begin at `offset`, in order. */
+/** Returns the attributes that begin at `offset`, in order. */
 export function attributeList(bytes: Buffer, offset = 0): [type: number, value: Buffer][] {
   if (offset > bytes.length) throw new RangeError("a netlink header is truncated");
   const list: [number, Buffer][] = [];

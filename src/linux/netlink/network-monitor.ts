@@ -27,7 +27,10 @@ export interface NetworkChange {
 export interface NetworkListener {
   /** Called after the first listing and after each change, but not if only the lifetime of an address has changed. */
   readonly changed: (change: NetworkChange) => void;
-  /** The kernel could not be asked. The monitor keeps its copy, and tries again without reporting each attempt. */
+  /**
+   * Called if the kernel could not be asked. The monitor keeps its copy, and tries again without reporting each
+   * attempt.
+   */
   readonly failed: (error: Error) => void;
 }
 

@@ -29,13 +29,16 @@ export interface AddressField {
 /** RFC 826, with Ethernet addresses. */
 export const ARP_SENDER: AddressField = { offset: 14, length: 4 };
 
-/** RFC 791 and RFC 8200. */
+/** Returns the position of the source or destination address in an IP header (RFC 791 and RFC 8200). */
 export function ipField(family: Family, direction: Direction): AddressField {
   const [source, length] = family === AF_INET6 ? [8, 16] : [12, 4];
   return { family, offset: direction === "source" ? source : source + length, length };
 }
 
-/** `KEY @INCLUDED KEY != @EXCLUDED drop`. The key is the field, or with `side`, `iifname . FIELD` or `oifname . FIELD`. */
+/**
+ * Returns the rule `KEY @INCLUDED KEY != @EXCLUDED drop`. The key is the field, or with `side`, `iifname . FIELD` or
+ * `oifname . FIELD`.
+ */
 export function dropDifference(field: AddressField, included: string, excluded: string, side?: "in" | "out"): Rule {
   const { family, offset, length } = field;
   const lookUp = (set: string, isInverted: boolean) => [
@@ -48,13 +51,13 @@ export function dropDifference(field: AddressField, included: string, excluded: 
   return [...(family ? meta(META_NFPROTO, family) : []), ...lookUp(included, false), ...lookUp(excluded, true), drop];
 }
 
-/** `ip saddr ADDRESS`, and likewise for the destination and for IPv6. */
+/** Returns the match `ip saddr ADDRESS`, and likewise for the destination and for IPv6. */
 export function hasAddress(direction: Direction, address: string): Rule {
   const { family = AF_INET, offset, length } = ipField(familyOf(address), direction);
   return [...meta(META_NFPROTO, family), load(NETWORK_HEADER, offset, length), equals(addressBytes(address))];
 }
 
-/** `fib daddr type local` */
+/** Returns the match `fib daddr type local`. */
 export function hasLocalDestination(): Rule {
   const RESULT_ADDRESS_TYPE = 3;
   const BY_DESTINATION = 2;
@@ -65,7 +68,7 @@ export function hasLocalDestination(): Rule {
 
 const TRANSPORTS = { tcp: { number: 6, checksumOffset: 16 }, udp: { number: 17, checksumOffset: 6 } };
 
-/** `tcp dport FROM tcp dport set TO`, and likewise for the source and for UDP. */
+/** Returns the rule `tcp dport FROM tcp dport set TO`, and likewise for the source and for UDP. */
 export function rewritePort(protocol: keyof typeof TRANSPORTS, direction: Direction, from: number, to: number): Rule {
   const { number, checksumOffset } = TRANSPORTS[protocol];
   const offset = direction === "source" ? 0 : 2;
@@ -103,7 +106,7 @@ function data(value: Buffer): readonly Buffer[] {
   return [attribute(1, value)];
 }
 
-/** A list of attributes is nested. */
+/** Returns an encoded expression, whose `values` are keyed by attribute type. A list of attributes is nested. */
 function expression(name: string, values: Readonly<Record<number, Buffer | readonly Buffer[]>>): Buffer {
   const attributes = Object.entries(values).map(([type, value]) =>
     Buffer.isBuffer(value) ? attribute(Number(type), value) : nested(Number(type), ...value),

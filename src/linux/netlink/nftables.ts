@@ -106,15 +106,15 @@ export function transaction(commands: readonly Message[]): Message[] {
 }
 
 /**
- * Like all `add` commands, this succeeds if the object exists. An owned table (Linux 5.13) can be changed only through
- * the socket that added it, and is deleted when that socket is closed.
+ * Returns the message that adds a table. Like all `add` commands, this succeeds if the object exists. An owned table
+ * (Linux 5.13) can be changed only through the socket that added it, and is deleted when that socket is closed.
  */
 export function addTable(table: Table, isOwned = false): Message {
   const ownership = isOwned ? [numberAttribute(TABLE.flags, NFT_TABLE_F_OWNER)] : [];
   return command("newTable", NLM_F_CREATE, table, ...ownership);
 }
 
-/** Adding the table first makes the deletion succeed if it does not exist. */
+/** Returns the messages that delete a table. Adding the table first makes the deletion succeed if it does not exist. */
 export function deleteTable(table: Table): Message[] {
   return [addTable(table), command("deleteTable", NO_FLAGS, table)];
 }
@@ -127,7 +127,7 @@ export function deleteEmptyTable(table: Table): Message {
 /** A chain, set or counter. */
 export interface TableMember {
   readonly name: string;
-  /** The command that deletes it. It fails with EBUSY while a rule refers to the member. */
+  /** Returns the command that deletes it. It fails with EBUSY while a rule refers to the member. */
   readonly remove: () => Message;
 }
 
@@ -152,7 +152,7 @@ export function tableMembers(table: Table, kind: keyof typeof MEMBER_KINDS): Dum
   };
 }
 
-/** The key is the concatenation of `types`. */
+/** Returns the message that adds a set whose elements can expire. The key is the concatenation of `types`. */
 export function addTimeoutSet(table: Table, set: string, types: readonly (keyof typeof KEY_TYPES)[]): Message {
   const typeNumber = types.reduce((sum, type) => (sum << KEY_TYPE_BITS) + KEY_TYPES[type].typeNumber, 0);
   const length = types.reduce((sum, type) => sum + KEY_TYPES[type].bytes, 0);
@@ -197,8 +197,9 @@ function encodeLists(elements: readonly SetElement[]): readonly Buffer[] {
 }
 
 /**
- * Written in one piece, because the lease gate sends up to a thousand of these messages per second, and allocating a
- * buffer for each attribute would be most of their cost. The names must be ASCII.
+ * Returns the payload of a message about set elements. It is written in one piece, because the lease gate sends up to a
+ * thousand of these messages per second, and allocating a buffer for each attribute would be most of their cost. The
+ * names must be ASCII.
  *
  *     header
  *     TABLE.name
@@ -229,7 +230,7 @@ function writeElement(writer: AttributeWriter, element: SetElement): void {
   if (timeoutMs !== undefined) writer.writeBigEndian64(ELEMENT.timeout, Math.floor(timeoutMs));
 }
 
-/** The size of the content of a LIST_ELEMENT. */
+/** Returns the size of the content of a LIST_ELEMENT. */
 function elementBytes({ key, timeoutMs }: SetElement): number {
   const dataBytes = attributeBytes(key.length);
   const timeoutBytes = timeoutMs === undefined ? 0 : attributeBytes(UINT64_BYTES);
@@ -274,7 +275,10 @@ export function tableNames(family: Table["family"]): Dump<string> {
   };
 }
 
-/** The keys that have not expired, in groups. Fails with ENOENT if the table or the set does not exist. */
+/**
+ * Returns a dump request for the keys that have not expired, in groups. The dump fails with ENOENT if the table or the
+ * set does not exist.
+ */
 export function setKeys(table: Table, set: string): Dump<Buffer[]> {
   return {
     request: command("getElements", NLM_F_DUMP, table, textAttribute(ELEMENT_LIST.set, set)),
@@ -311,12 +315,15 @@ function dumpRequest(type: Command, family: number): Message {
   return message(messageType(type), NLM_F_DUMP, netfilterHeader(family));
 }
 
-/** The high byte selects the subsystem of netfilter. */
+/** Returns the netlink message type of a command. The high byte selects the subsystem of netfilter. */
 function messageType(type: Command): number {
   return (NFNL_SUBSYS_NFTABLES << 8) | MESSAGES[type];
 }
 
-/** struct nfgenmsg (linux/netfilter/nfnetlink.h). The resource id is big-endian, and names the subsystem of a batch. */
+/**
+ * Returns a struct nfgenmsg (linux/netfilter/nfnetlink.h). The resource id is big-endian, and names the subsystem of a
+ * batch.
+ */
 function netfilterHeader(family: number, resourceId = 0): Buffer {
   return Buffer.from([family, NFNETLINK_V0, resourceId >> 8, resourceId & 0xff]);
 }

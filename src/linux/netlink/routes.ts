@@ -63,7 +63,7 @@ interface NextHop {
   readonly gateway?: string;
 }
 
-/** The routes of one type in all tables. `local` routes deliver to this host. */
+/** Returns a dump request for the routes of one type in all tables. `local` routes deliver to this host. */
 export function routes(family: Family, type: keyof typeof ROUTE_TYPES): Dump<Route> {
   const header = Buffer.from([family, 0, 0, 0, 0, 0, 0, ROUTE_TYPES[type], 0, 0, 0, 0]);
   return {
@@ -88,7 +88,7 @@ function decodeRoute(payload: Buffer): Route {
   };
 }
 
-/** A list of struct rtnexthop, each followed by its attributes. */
+/** Returns the next hops in a list of struct rtnexthop, each of which is followed by its attributes. */
 function decodeMultipath(bytes: Buffer): NextHop[] {
   const nextHops: NextHop[] = [];
   for (let offset = 0; offset < bytes.length; offset += bytes.readUInt16LE(offset)) {
@@ -104,7 +104,10 @@ function decodeNextHop(index: number, attributes: Attributes): NextHop {
   return gateway ? { index, gateway: addressText(gateway) } : { index };
 }
 
-/** Like `ip route replace local ADDRESS dev lo table TABLE metric METRIC`. A metric of 0 is the default one. */
+/**
+ * Returns the message for `ip route replace local ADDRESS dev lo table TABLE metric METRIC`. A metric of 0 is the
+ * default one.
+ */
 export function setLocalRoute(address: string, table: number, metric = 0): Message {
   return message(
     RTM_NEWROUTE,

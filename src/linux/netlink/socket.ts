@@ -75,7 +75,7 @@ export class NetlinkSocket {
     return new NetlinkSocket(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol));
   }
 
-  /** Opening may have to load a kernel module. */
+  /** Returns a socket that is opened in another thread, because opening may have to load a kernel module. */
   static async openInThread(protocol: number): Promise<NetlinkSocket> {
     return new NetlinkSocket(await socket.inThread(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol));
   }
@@ -96,7 +96,7 @@ export class NetlinkSocket {
     return errors;
   }
 
-  /** Like `request`, in a single datagram, as a transaction needs it. */
+  /** Sends the requests in a single datagram, as a transaction requires, and returns the error of each, if any. */
   requestAtOnce(requests: readonly Message[]): (SystemError | undefined)[] {
     const datagram = this.encode(requests);
     sendto(this.fd, datagram, datagram.length, 0, null, 0);
@@ -141,7 +141,10 @@ export class NetlinkSocket {
     close(this.fd);
   }
 
-  /** Closing a netfilter socket waits for the kernel to free the objects that it has deleted. */
+  /**
+   * Closes the socket in another thread. Closing a netfilter socket waits for the kernel to free the objects that it
+   * has deleted.
+   */
   async closeInThread(): Promise<void> {
     await close.inThread(this.fd);
   }
@@ -193,7 +196,7 @@ class DumpReader<T> {
     }
   }
 
-  /** False if the objects changed during the dump. Throws the first error. */
+  /** Returns false if the objects changed during the dump. Throws the first error. */
   isConsistent(): boolean {
     if (this.error) throw this.error;
     return !this.wasInterrupted;
@@ -213,7 +216,10 @@ export function decodeError({ type, flags, payload }: Message): SystemError | un
   return new SystemError(errno, detail && decodeString(detail));
 }
 
-/** The options only improve errors and limits, and an older kernel or an unprivileged process may not set them. */
+/**
+ * Sets a socket option, and ignores a refusal. The options only improve errors and limits, and an older kernel or an
+ * unprivileged process may not set them.
+ */
 function trySetOption(fd: number, level: number, name: number, value: number): void {
   try {
     setSocketOption(fd, level, name, value);
@@ -224,7 +230,9 @@ function trySetOption(fd: number, level: number, name: number, value: number): v
 
 const sharedSockets = new Map<number, NetlinkSocket>();
 
-/** This process's socket for blocking calls in a protocol. It stays open, so it works when descriptors run out. */
+/**
+ * Returns this process's socket for blocking calls in a protocol. It stays open, so it works when descriptors run out.
+ */
 export function sharedSocket(protocol: number): NetlinkSocket {
   const shared = sharedSockets.get(protocol) ?? NetlinkSocket.open(protocol);
   sharedSockets.set(protocol, shared);

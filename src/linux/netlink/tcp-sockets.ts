@@ -43,7 +43,7 @@ export interface TcpSocket {
   /** The user who created the socket. 0 in the states syn-recv and time-wait. */
   readonly uid: number;
   readonly inode: number;
-  /** Of a listener: the connections that wait to be accepted. */
+  /** For a listener, the number of connections that wait to be accepted. */
   readonly queued: number;
   /** A listener on `::` that accepts no IPv4 connections. */
   readonly isIpv6Only: boolean;
@@ -68,8 +68,8 @@ export interface SocketQuery {
 }
 
 /**
- * The matching sockets of both families. Other users decide how many sockets there are, so the kernel applies the filter.
- * An empty list of addresses or ports matches nothing.
+ * Returns the matching sockets of both families. Other users decide how many sockets there are, so the kernel applies
+ * the filter. An empty list of addresses or ports matches nothing.
  */
 export function listTcpSockets(query: SocketQuery): TcpSocket[] {
   if ([query.addresses, query.ports, query.peers].some((list) => list?.length === 0)) return [];
@@ -155,21 +155,24 @@ function portTests([first, last]: readonly [number, number]): Test[] {
   ];
 }
 
-/** A struct inet_diag_hostcond for any port. An IPv4 address also matches its mapped form. */
+/** Returns a struct inet_diag_hostcond for any port. An IPv4 address also matches its mapped form. */
 function networkTest(code: number, address: string, prefix = hostPrefix(address)): Test {
   const header = Buffer.from([familyOf(address), prefix, 0, 0]);
   return [code, Buffer.concat([header, uint32(0xffffffff), addressBytes(address)])];
 }
 
 /**
- * The bytecode for "in each clause, some alternative passes all its tests, and no exception passes", as a list of at most
- * one attribute. A socket matches if the program ends exactly at its end, so a jump beyond that rejects it. The program
- * is built backwards, because all jumps lead forwards. A clause that would not fit is left to the decoder.
+ * Returns the bytecode for "in each clause, some alternative passes all its tests, and no exception passes", as a list
+ * of at most one attribute. A socket matches if the program ends exactly at its end, so a jump beyond that rejects it.
+ * The program is built backwards, because all jumps lead forwards. A clause that would not fit is left to the decoder.
  */
 function compileFilter(clauses: readonly (readonly Test[][] | undefined)[], exceptions: readonly Test[]): Buffer[] {
   const program: Buffer[] = [];
   let length = 0;
-  /** `target` is where a failed test continues, in bytes before the end. A jump always fails. */
+  /**
+   * Adds a test to the front of the program. `target` is where a failed test continues, in bytes before the end. A jump
+   * always fails.
+   */
   const prepend = ([code, operand]: Test, target: number) => {
     length += 4 + operand.length;
     const operation = Buffer.from([code, 4 + operand.length, 0, 0]);
