@@ -9,7 +9,7 @@ import { MARGIN } from "./table.js";
 import { tableRows } from "./tables-view.js";
 import { fit, justify, type Line, lineWidth, type Row, span } from "./text.js";
 
-/** `now` is in milliseconds since the epoch. */
+/** Returns all rows of the screen. `now` is in milliseconds since the epoch. */
 export function renderFrame(model: LiveModel, now: number): readonly Row[] {
   const { connection, page, rows, columns } = model;
   const header = headerLines(model, heightAboveFooter(model), now).map((spans) => ({ spans }));
@@ -40,7 +40,10 @@ export function lastPageTop(page: Page, model: LiveModel, now: number): number {
   return Math.max(0, lines.length - (bodyHeight(model, now) - 1));
 }
 
-/** Stale data must not look healthy, with or without colour. */
+/**
+ * Returns the row dimmed, with `?` in place of the symbol for health. Stale data must not look healthy, with or without
+ * colour.
+ */
 function markStale({ spans }: Row): Row {
   return {
     spans: spans.map(({ text, style }) => span(text.replace(/^● /, "? "), style === "columns" ? style : "quiet")),

@@ -72,7 +72,7 @@ function identity({ cluster, self, dc, quorate, quorum }: Overview): Line {
   ];
 }
 
-/** The ticking clock shows that the screen is not frozen. */
+/** Returns the title, with the time if there is room. The ticking clock shows that the screen is not frozen. */
 function titleLine(title: Line, columns: number, now: number): Line {
   return justify(title, columns < 60 ? [] : [span(` ${formatTime(now)}`, "quiet")], columns);
 }

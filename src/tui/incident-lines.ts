@@ -46,7 +46,7 @@ export function incidentLines(incident: Incident, width: number, now: number, wi
   return [...lines, [span(" ".repeat(INDENT)), span(steps.join(" › "), "quiet")]];
 }
 
-/** No-break spaces keep each part of the outcome on one line. */
+/** Returns the styled outcome of an incident. No-break spaces keep each part of the outcome on one line. */
 function outcomeSpan(incident: Incident, now: number) {
   return span(describeOutcome(incident, now).replace(/(?<!,) /g, "\u00a0"), OUTCOME_STYLES[incident.outcome]);
 }

@@ -23,7 +23,10 @@ export interface KeyResult {
 
 const BROWSE = { kind: "browse" } as const;
 
-/** `key` is a printable character or a key name such as `up`, `pagedown` or `C-c`. */
+/**
+ * Returns the model after a key press and any `crm` command to run, or "quit". `key` is a printable character or a key
+ * name such as `up`, `pagedown` or `C-c`.
+ */
 export function pressKey(previous: LiveModel, key: string, now: number): KeyResult | "quit" {
   const model = { ...previous, notice: "" };
   if (key === "C-c") return "quit";

@@ -11,7 +11,10 @@ import type { StatusModel } from "../status/model.js";
 /** The placement of each instance after the outstanding leases have expired. */
 export type TakeoverPlacements = Readonly<Record<string, Placement>>;
 
-/** The leases whose expiry the DC awaits. Without quorum it awaits none: the other partition may be renewing them. */
+/**
+ * Returns the leases whose expiry the DC awaits. Without quorum it awaits none: the other partition may be renewing
+ * them.
+ */
 export function awaitedLeases({ status: { leases }, quorate }: ClusterState): LeaseStatus | undefined {
   return quorate && leases?.expired === false ? leases : undefined;
 }

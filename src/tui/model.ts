@@ -106,7 +106,7 @@ export function markDisconnected(model: LiveModel, reason: string, now: number):
   return { ...model, connection: { kind: "lost", why: reason, since } };
 }
 
-/** `entries` must be sorted oldest first. */
+/** Returns the model with the incidents in `entries`, which must be sorted oldest first. */
 export function applyJournal(model: LiveModel, entries: readonly JournalEntry[]): LiveModel {
   return rebuildTables({ ...model, incidents: findIncidents(entries), journalError: undefined });
 }

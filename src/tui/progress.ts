@@ -1,5 +1,5 @@
 /**
- * What the cluster is doing: expiring leases, fencing, drains, and pending operations with their elapsed time. If there are
+ * The work in progress: expiring leases, fencing, drains, and pending operations with their elapsed time. If there are
  * none, it is the DC's current activity, which is known only on the DC.
  */
 import { isProbe } from "../core/cib/operations/operation-result.js";

@@ -134,7 +134,7 @@ class LiveScreen {
     }
   }
 
-  /** The subscription skips to the newest state while this loop sleeps. */
+  /** Shows each new state, at a limited rate. The subscription skips to the newest state while this loop sleeps. */
   private async followState(client: ClusterClient): Promise<void> {
     for await (const state of client.watch()) {
       const began = performance.now();
@@ -170,7 +170,7 @@ class LiveScreen {
     }
   }
 
-  /** A burst of changes is painted once. */
+  /** Replaces the model, and schedules a repaint. A burst of changes is painted once. */
   private show(model: LiveModel): void {
     this.model = model;
     if (this.isPaintPending) return;

@@ -3,7 +3,7 @@ import type { Incident } from "../status/incidents/incidents.js";
 import type { FileRow, NodeRow, ResourceRow, ServerRow } from "../status/overview/overview.js";
 import { fit, formatAge, type Line, lineWidth, type Span, span } from "./text.js";
 
-/** What a selectable row stands for. */
+/** The object that a selectable row stands for. */
 export type Target =
   | { readonly kind: "node"; readonly node: NodeRow }
   | { readonly kind: "resource"; readonly resource: ResourceRow; readonly service?: string }

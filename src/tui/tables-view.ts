@@ -55,8 +55,8 @@ function stackedRows(model: LiveModel, height: number, now: number): Row[] {
 }
 
 /**
- * The selection stays visible. The services and the nodes then take their rows, and the other tables get the rest in turn.
- * If not every table gets any, those with a problem come first.
+ * Returns the height of each table. The selection stays visible. The services and the nodes then take their rows, and
+ * the other tables get the rest in turn. If not every table gets any, those with a problem come first.
  */
 function shareRows(tables: readonly Table[], needed: readonly number[], height: number, selected = ""): number[] {
   const priorities = tables.map(({ items }) =>

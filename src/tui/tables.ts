@@ -162,7 +162,7 @@ function cell(text: string | undefined, style?: Style): Line {
   return text ? [span(text, style)] : [];
 }
 
-/** Secondary columns are coloured only if they need attention. */
+/** Returns a cell for a secondary column, which is coloured only if it needs attention. */
 function noteCell(label: Label | undefined): Line {
   return cell(label?.text, label && isProblem(label) ? label.tone : undefined);
 }
@@ -222,7 +222,7 @@ function shownResources(status: StatusModel, { resources }: Overview, display: D
   return resources.filter(({ id }) => ids.has(id) || groups.has(id));
 }
 
-/** A filtered list is flat, because the group of a member may be hidden. */
+/** Returns the items of the resource table. A filtered list is flat, because the group of a member may be hidden. */
 function resourceItems(resources: readonly ResourceRow[], isFlat: boolean): Item[] {
   const severities = new Map<string, number>();
   for (const row of resources)
@@ -262,7 +262,10 @@ function resourceItem(resource: ResourceRow, branch: string): Item {
   };
 }
 
-/** A result stands for its resource, whose details have the results in full. */
+/**
+ * Returns the table item for a check's result. A result stands for its resource, whose details have the results in
+ * full.
+ */
 function checkItem(check: CheckRow, resources: readonly ResourceRow[]): Item[] {
   const { id, node, status, since } = check;
   const resource = resources.find((row) => row.id === id);
@@ -288,7 +291,7 @@ function serverItem(server: ServerRow, traffic: readonly CurrentTraffic[]): Item
   };
 }
 
-/** A backend whose servers are not reported stands for its proxy. */
+/** Returns the table item for a backend whose servers are not reported. It stands for the backend's proxy. */
 function backendItem({ resource: id, name, nodes, state }: BackendRow, resources: readonly ResourceRow[]): Item[] {
   const resource = resources.find((row) => row.id === id);
   if (!resource) return [];

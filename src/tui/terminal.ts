@@ -60,7 +60,7 @@ function formatRow({ spans, selected }: Row, { palette, unicode }: Capabilities)
 }
 
 export interface TerminalEvents {
-  /** A printable character, or a name such as `up`, `pagedown`, `S-tab` or `C-c`. */
+  /** Called with a printable character, or a name such as `up`, `pagedown`, `S-tab` or `C-c`. */
   readonly onKey: (key: string) => void;
   readonly onResize: () => void;
   readonly onHangup: () => void;
@@ -103,7 +103,7 @@ export class Terminal {
     this.screen.realloc();
   }
 
-  /** Every row must be sanitized and exactly as wide as the terminal. */
+  /** Draws the rows. Every row must be sanitized and exactly as wide as the terminal. */
   paint(rows: readonly Row[]): void {
     this.box.setContent(rows.map((row) => formatRow(row, this.capabilities)).join("\n"));
     this.screen.render();

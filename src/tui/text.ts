@@ -36,7 +36,10 @@ export const ASCII_SYMBOLS: Readonly<Record<string, string>> = {
 
 const TONE_SYMBOLS = { good: "●", warning: "▲", bad: "✗", quiet: "○" } as const;
 
-/** Each tone has its own symbol, so that no state depends on colour. */
+/**
+ * Returns a label with the symbol and colour of its tone. Each tone has its own symbol, so that no state depends on
+ * colour.
+ */
 export function labelSpan({ text, tone }: Label): Span {
   return span(`${TONE_SYMBOLS[tone]} ${text}`, tone);
 }
