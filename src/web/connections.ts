@@ -8,7 +8,9 @@ const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet("127.0.0.0", 8);
 LOOPBACK.addAddress("::1", "ipv6");
 
-/** `host` is a name or an IP address without brackets. */
+/**
+ * Returns whether the host is `localhost` or a loopback address. `host` is a name or an IP address without brackets.
+ */
 export function isLoopback(host: string): boolean {
   const family = isIP(host);
   return family === 0 ? host.toLowerCase() === "localhost" : LOOPBACK.check(host, family === 4 ? "ipv4" : "ipv6");
@@ -63,8 +65,9 @@ export function limitPipelining(server: HttpServer): void {
 const STOP_PARSING = 2;
 
 /**
- * Node.js parses the rest of a read even after the socket is destroyed, which takes about 20 ms, and has no public way
- * to stop that. If a later version lacks this internal hook, only the saving is lost.
+ * Destroys the socket, and stops its HTTP parser. Node.js parses the rest of a read even after the socket is destroyed,
+ * which takes about 20 ms, and has no public way to stop that. If a later version lacks this internal hook, only the
+ * saving is lost.
  */
 function abortConnection(socket: Socket & { parser?: { onIncoming: unknown } }): void {
   if (socket.parser) socket.parser.onIncoming = () => STOP_PARSING;

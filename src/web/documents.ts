@@ -13,7 +13,7 @@ export function availabilityOf({ journal, time }: Snapshot) {
   return findAvailability(journal, time);
 }
 
-/** Oldest first. */
+/** Returns the journal's entries as the API's events, oldest first. */
 export function eventsOf(snapshot: Snapshot) {
   return snapshot.cached("events", () => {
     const entries = new Map(snapshot.journal.map((entry) => [entryKey(entry.id), entry]));

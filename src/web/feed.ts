@@ -47,7 +47,7 @@ export class Feed {
 
   constructor(private readonly options: FeedOptions) {}
 
-  /** The current state, or the reason why there is none. Never returns a stale state. */
+  /** Returns the current state, or the reason why there is none. Never returns a stale state. */
   read(): Reading {
     const { state, confirmedAt } = this;
     if (!state || confirmedAt === undefined) return { error: this.error };
@@ -119,7 +119,7 @@ export class Feed {
   }
 }
 
-/** An account that ACLs do not allow to read the journal gets an empty one. */
+/** Returns up to `limit` journal entries, or none if ACLs do not allow the account to read them. */
 async function readJournal(client: ClusterClient, limit: number): Promise<readonly JournalEntry[]> {
   const response = await client.request({ kind: "get-journal", limit }, REQUEST_TIMEOUT_MS);
   return response.kind === "journal" ? response.entries : [];

@@ -39,7 +39,10 @@ export function checkResource(model: StatusModel, resource: CheckedResource, rol
   return checkMembership(model) ?? (problems.includes(undefined) ? checkFaults(model, resource, role) : problems[0]);
 }
 
-/** The parts of a service are required only in the role that the service needs. */
+/**
+ * Returns a description of the fatal faults on this node, or undefined if there are none. The parts of a service are
+ * required only in the role that the service needs.
+ */
 function checkFaults({ state, view }: StatusModel, { parts, promotable }: CheckedResource, role: CheckedRole) {
   const node = view.settings.nodesByName.get(state.self)?.index ?? 0;
   const needed =

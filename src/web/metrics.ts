@@ -316,7 +316,7 @@ function addMetric(registry: Registry, name: string, help: string, metricSamples
   for (const [labels, value] of metricSamples) gauge.set(labels, Number(value));
 }
 
-/** One sample for each state, of which only the current one is 1. */
+/** Returns one sample for each state, of which only the current one is 1. */
 function stateSamples(labels: Sample[0], states: readonly string[], current: string): Sample[] {
   return states.map((state) => [{ ...labels, state }, state === current]);
 }

@@ -126,7 +126,10 @@ function guardRequests(app: FastifyInstance, { tokenFile, log }: ServerOptions, 
   });
 }
 
-/** Without a token, a web page could read the API through a name of its own that resolves to 127.0.0.1. */
+/**
+ * Throws unless the Host header names the loopback interface. Without a token, a web page could read the API through a
+ * name of its own that resolves to 127.0.0.1.
+ */
 function checkHost({ headers: { host = "localhost" } }: FastifyRequest): void {
   if (!isLoopback(host.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1")))
     throw new HttpError(403, "without --token-file, the Host header must be localhost or a loopback address");

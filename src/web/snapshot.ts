@@ -17,7 +17,10 @@ export class Snapshot {
     return this.cached("model", () => buildStatusModel(this.state, this.time));
   }
 
-  /** Keys must come from a bounded set, never from unchecked input. */
+  /**
+   * Returns the result of `compute`, which runs once per key. Keys must come from a bounded set, never from unchecked
+   * input.
+   */
   cached<T>(key: string, compute: () => T): T {
     if (!this.results.has(key)) this.results.set(key, compute());
     return this.results.get(key) as T;

@@ -33,7 +33,7 @@ export class Streams {
     return this.clients.size >= MAX_STREAMS;
   }
 
-  /** The caller has written the headers. */
+  /** Adds a client to the event stream. The caller has written the headers. */
   add(response: ServerResponse): void {
     response.write("retry: 1000\n\n");
     // Events are not kept up to date while nobody listens.
@@ -45,7 +45,7 @@ export class Streams {
     this.broadcast();
   }
 
-  /** `now` is in milliseconds, by the monotonic clock. */
+  /** Brings the event up to date, and sends it to the clients. `now` is in milliseconds, by the monotonic clock. */
   broadcast(now = performance.now()): void {
     if (this.clients.size === 0) return;
     this.refresh();

@@ -38,7 +38,10 @@ export function Activity({ traffic, incidents, availability, isStale }: Props) {
   );
 }
 
-/** The percentage is rounded down, so that an outage is never shown as 100 %. */
+/**
+ * Returns a line with a service's availability and outage time. The percentage is rounded down, so that an outage is
+ * never shown as 100 %.
+ */
 function describeAvailability({ service, since, spanMs, outageMs, isExact }: Availability): string {
   const percent = Math.floor(100_000 * (1 - outageMs / Math.max(1, spanMs))) / 1000;
   const outage = outageMs > 0 ? `no service for ${isExact ? "" : "up to "}${formatElapsed(outageMs)}` : "no outage";
@@ -68,7 +71,7 @@ function Chart({ traffic, incidents }: { traffic: TrafficDocument; incidents: re
   return <div ref={container} class="chart" role="img" aria-label={label} />;
 }
 
-/** A time axis in seconds, and a series for each node. A node without figures for a step has a gap there. */
+/** Returns a time axis in seconds, and a series for each node. A node without figures for a step has a gap there. */
 function chartData({ time, histories }: TrafficDocument, nodes: readonly string[], incidents: readonly Incident[]) {
   const oldest = Math.min(
     time,

@@ -18,7 +18,10 @@ export interface Stream {
 
 type StreamEvent = { connected: true; overview: Overview; incidents: Incident[] } | { connected: false; error: string };
 
-/** Unlike the document's base URL, `location` has no user name and password, which `fetch` would refuse. */
+/**
+ * Returns the URL of an API path. Unlike the document's base URL, `location` has no user name and password, which
+ * `fetch` would refuse.
+ */
 function apiUrl(path: string): URL {
   return new URL(`api/v1/${path}`, location.origin + location.pathname);
 }

@@ -6,7 +6,7 @@ const DATE = new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
 const MINUTE = new Intl.DateTimeFormat(undefined, { timeStyle: "short", hourCycle: "h23" });
 const DAY = new Intl.DateTimeFormat(undefined, { month: "short", day: "numeric" });
 
-/** For tables: the time today, the day and minute within this year, and otherwise the date. */
+/** Returns a short form for tables: the time for today, the day and minute within this year, and otherwise the date. */
 export function formatShortTime(time: number): string {
   const date = new Date(time);
   const now = new Date();

@@ -82,7 +82,7 @@ function toneOf({ severity, outcome }: Incident): Tone {
   return severity === "critical" && outcome !== "recovered" ? "bad" : "warning";
 }
 
-/** A change that was completed without an outage needs no comment. */
+/** Returns the outcome of an incident, or "" for a change that was completed without an outage. */
 function outcomeText(incident: Incident): string {
   return incident.outcome === "completed" && !incident.outage ? "" : capitalize(describeOutcome(incident, Date.now()));
 }

@@ -18,7 +18,10 @@ export function ThemeSwitch() {
   );
 }
 
-/** A browser that blocks site data throws on any access. */
+/**
+ * Returns the result of `use`, or undefined if local storage is unavailable. A browser that blocks site data throws on
+ * any access.
+ */
 function withStorage<T>(use: (storage: Storage) => T): T | undefined {
   try {
     return use(localStorage);

@@ -49,7 +49,7 @@ export function Section({ title, isStale, tools, children }: SectionProps) {
   );
 }
 
-/** On a narrow screen each row becomes a block, in which `Cell` shows the column's name. */
+/** Renders a table. On a narrow screen each row becomes a block, in which `Cell` shows the column's name. */
 export function Table({ columns, children }: { columns: readonly string[]; children: ComponentChildren }) {
   return (
     <div class="scroll">
@@ -90,7 +90,7 @@ export function DetailsButton({ text, onClick }: { text: string; onClick: () => 
   );
 }
 
-/** A command line with a button that copies it. */
+/** Renders a command line with a button that copies it. */
 export function Command({ line }: { line: string }) {
   const code = useRef<HTMLElement>(null);
   const [notice, setNotice] = useState("");
