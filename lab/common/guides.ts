@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { LabError } from "./command.js";
 import { PROJECT } from "./project.js";
 
-/** The first `sh` block under the heading of a guide in docs/how-to. `crm setup` asks no question. */
+/** Returns the first `sh` block under the heading of a guide in docs/how-to. `crm setup` asks no question. */
 export function documentedCommands(guide: string, heading: string): string {
   const [, section = ""] = readFileSync(join(PROJECT, "docs/how-to", guide), "utf8").split(`# ${heading}\n`);
-  const commands = /```sh\n(.*?)```/s.exec(section)?.[1];
+  const commands = /```sh\b[^\n]*\n(.*?)```/s.exec(section)?.[1];
   if (commands === undefined) throw new LabError(`${guide} has no commands under "${heading}"`);
   return commands.replaceAll("crm setup ", "crm --yes setup ");
 }

@@ -1,0 +1,59 @@
+# shellcheck shell=bash
+# Functions for the hidden steps of the manual's pages. They run in the lab's shell, outside all machines.
+
+NODES=(lb1 lb2 lb3)
+
+# everywhere COMMAND...: runs the command on each node.
+everywhere() {
+  local node
+  for node in "${NODES[@]}"; do on "$node" "$@"; done
+}
+
+# put PATH [MODE]: writes standard input to that file on each node.
+put() {
+  local node text
+  text=$(cat)
+  for node in "${NODES[@]}"; do on "$node" install -D -m "${2:-644}" /dev/stdin "$1" <<<"$text"; done
+}
+
+# eventually 'COMMANDS': repeats the commands until they succeed, for up to 90 seconds.
+eventually() {
+  local end=$((SECONDS + 90))
+  until eval "$1" >"$LAB/eventually.log" 2>&1; do
+    [ $SECONDS -lt $end ] || { cat "$LAB/eventually.log"; return 1; }
+    sleep 0.5
+  done
+}
+
+install_quorate() {
+  everywhere dpkg --install /lab/quorate.deb >/dev/null
+}
+
+# create_cluster [NODE...]: installs the package, and forms the cluster "web" of lb1 and these nodes (default: all).
+create_cluster() {
+  local node join
+  [ $# -gt 0 ] || set -- lb2 lb3
+  install_quorate
+  join=$(on lb1 crm cluster init --yes --name web)
+  for node; do on "$node" sh -c "$join"; done
+}
+
+start_haproxy() {
+  put /etc/haproxy/haproxy.cfg <examples/three-nodes/haproxy.cfg
+  everywhere systemctl restart haproxy
+}
+
+# Sets up the load balancer "lb", with its address on lb1.
+create_load_balancer() {
+  start_haproxy
+  on lb1 crm --yes setup load-balancer --vip 198.18.0.100 --proxy haproxy
+  on lb1 crm resource locate lb-vip | grep -q lb1 || on lb1 crm --wait resource move lb lb1
+}
+
+# answer TEXT COMMAND: runs the command on a terminal, and types the text when it asks its question.
+answer() {
+  local screen
+  screen=$(mktemp -p "$LAB")
+  { eventually "grep -F -e '(y/n)?' -e COMMAND_EXIT_CODE $screen" && echo "$1"; } |
+    NO_COLOR=1 TERM=dumb script --quiet --return --flush --command "stty cols 120; $2" "$screen"
+}
