@@ -20,7 +20,7 @@ export interface Feature {
 }
 
 /** The features added since level 1, in ascending order of level. */
-const FEATURES: readonly Feature[] = [];
+export const FEATURES: readonly Feature[] = [];
 
 /** Returns the level of a build that has these features. */
 export function supportedLevel(features: readonly Feature[] = FEATURES): number {

@@ -18,7 +18,6 @@ import type { ManagedFiles } from "../../cib/files/managed-files.js";
 import type { Credentials } from "../../cib/membership/credentials.js";
 import { confirmedOffNodes, type MembershipConfig } from "../../cib/membership/membership-config.js";
 import { effectiveValues } from "../../cib/options/attribute-sets.js";
-import { newestFeatureUsed } from "../../cib/revisions/feature-level.js";
 import { isEmptyVersion } from "../../cib/revisions/history.js";
 import {
   type AppliedFile,
@@ -52,6 +51,7 @@ import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { journalRevision } from "../journal/replication.js";
 import { awaitsProbes, newLeaseError } from "../leases/new-leases.js";
+import { withFeatureLevel } from "../peers/compatibility.js";
 import { hasJustStartedListening } from "../peers/discovery.js";
 import { isOverruled } from "../peers/generations.js";
 import { mismatchReports } from "../peers/mismatches.js";
@@ -318,8 +318,7 @@ export function proposeRevision(
     ...content
   } = draft;
   const secrets = selectSecrets(context, draft);
-  const feature = newestFeatureUsed({ ...draft, timing, files, applied }, context.state.settings.features);
-  const revision: Revision = {
+  const revision = withFeatureLevel(context, {
     ...nextVersion(context, context.dc.replication.revision, generation),
     membership,
     ...(previousMembership ? { previousMembership } : {}),
@@ -330,9 +329,8 @@ export function proposeRevision(
     timing,
     ...(files ? { files } : {}),
     ...(applied ? { applied } : {}),
-    ...(feature ? { featureLevel: feature.level } : {}),
     time: context.now.wall,
-  };
+  });
   setConfigDcState(context, { writing: true, membersWithUncertainWrites: [], lastProposed: revision.version.number });
   replicate(context, memberNames(context.dc.view), { kind: "write-revision", revision }, buildContinuation(revision));
 }

@@ -65,10 +65,10 @@ function startCluster(core: NodeCore<NodeState>) {
       .map(({ text }) => text)
       .join("\n");
   };
-  const set = (name: string) =>
+  const set = (name: string, from = "b") =>
     run(() => {
       const edit = { kind: "node-attribute", node: "a", set: { [name]: "1" }, remove: [] } as const;
-      world.request("b", name, { kind: "edit", edit, comment: "" });
+      world.request(from, name, { kind: "edit", edit, comment: "" });
     });
   const attributesOn = (node: string) =>
     effectiveValues(world.stateOf(node)?.revision.configuration.nodes.a?.attributes);
@@ -90,11 +90,13 @@ for (const [title, mixedVersionCore] of [
       for (const node of ["a", "b", "c"]) assert.deepEqual(attributesOn(node), { rack: "1" });
     });
 
-    it("exits without needing to be fenced if the feature came into use during its absence", () => {
-      const { world, run, set, attributesOn } = startCluster(mixedVersionCore("c"));
+    it("exits without needing to be fenced if it returns with an older version than the cluster requires", () => {
+      const core = { ...mixedVersionCore("none") };
+      const { world, run, set, attributesOn } = startCluster(core);
       set("rack");
       run(() => world.shutdown("c"));
       set("zone");
+      Object.assign(core, mixedVersionCore("c"));
       assert.match(
         run(() => world.startDaemon("c")),
         /cannot store revision .*upgrade Quorate on c/,
@@ -105,6 +107,49 @@ for (const [title, mixedVersionCore] of [
     });
   });
 }
+
+it("an older node blocks the first use of a feature while it is offline", () => {
+  const { world, run, set, attributesOn } = startCluster(withLowerFeatureLevel("c"));
+  set("rack");
+  run(() => world.shutdown("c"));
+  assert.match(set("zone"), /^zone: .*upgrade Quorate on c first; start c/m);
+  assert.deepEqual(attributesOn("a"), { rack: "1" });
+});
+
+it("an offline node of unknown version blocks no feature that is in use", () => {
+  const { world, run, set, attributesOn } = startCluster(withLowerFeatureLevel("none"));
+  set("zone");
+  for (const node of ["c", "b", "a"]) run(() => world.shutdown(node));
+  for (const node of ["a", "b"]) run(() => world.startDaemon(node));
+  set("rack");
+  assert.deepEqual(attributesOn("a"), { rack: "1", zone: "1" });
+});
+
+it("an edit is not forwarded to a DC that would not recognize its new feature", () => {
+  const { set, attributesOn } = startCluster(withLowerFeatureLevel("a"));
+  assert.match(set("zone"), /^zone: .*does not support zones.*upgrade Quorate on a/m);
+  assert.deepEqual(attributesOn("a"), {});
+});
+
+it("a new option that an older DC has stored blocks no change, and raises the level after the upgrade", () => {
+  const core = { ...withLowerFeatureLevel("a") };
+  const { world, run, set, attributesOn } = startCluster(core);
+  const restartOldNode = () => {
+    run(() => world.shutdown("a"));
+    run(() => world.startDaemon("a"));
+  };
+  set("zone", "a");
+  set("rack");
+  restartOldNode();
+  assert.equal(world.stateOf("a")?.dc, "b");
+  set("row");
+  assert.deepEqual(attributesOn("a"), { zone: "1", rack: "1", row: "1" });
+  assert.equal(world.stateOf("a")?.revision.featureLevel, undefined);
+  Object.assign(core, withLowerFeatureLevel("none"));
+  restartOldNode();
+  set("room");
+  assert.equal(world.stateOf("a")?.revision.featureLevel, 2);
+});
 
 it("an older DC refuses a request that it cannot decode completely", () => {
   const { world, set, attributesOn } = startCluster(withOlderCodec("a"));
