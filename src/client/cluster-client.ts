@@ -149,7 +149,10 @@ export class ClusterClient {
     const decoded = serverFrameCodec.decode(bytes);
     if (decoded.ok) this.dispatch(decoded.value);
     else
-      this.disconnect(`the daemon at ${this.path} sent a message that this version cannot decode: ${decoded.reason}`);
+      this.disconnect(
+        `the daemon at ${this.path} sent a message that this version cannot decode: ${decoded.reason}; ` +
+          "if the daemon is a newer version of Quorate, install that version again",
+      );
   }
 
   private dispatch(message: ServerFrame): void {

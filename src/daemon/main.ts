@@ -11,7 +11,7 @@ import { processStartTime } from "../linux/process-start-time.js";
 import { withAnnouncedNodes } from "./config/announced-nodes.js";
 import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine, withStoredIdentity } from "./config/local-node.js";
-import { checkNode, checkResources, listUnits, repairAddresses } from "./config/offline-commands.js";
+import { checkNode, checkResources, listUnits, readHistory, repairAddresses } from "./config/offline-commands.js";
 import { waitUntilRecognized } from "./config/own-address.js";
 import {
   choosePort,
@@ -97,7 +97,7 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     else if (options.repairAddresses) await printResult(settings, repairAddresses);
     else if (options.listUnits) await printResult(settings, listUnits);
     else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
-    else if (options.restart) await stopRunningDaemon(settings.config, RESTART_SIGNAL);
+    else if (options.restart) await requestRestart(settings);
     else await run(settings);
   });
 }
@@ -107,6 +107,14 @@ async function printResult(settings: DaemonSettings, command: typeof checkNode):
     throw error instanceof StartupError ? error : toStartupError(settings.config, error);
   });
   process.stdout.write(lines.map((line) => `${line}\n`).join(""));
+}
+
+/** Leaves the daemon running if this version could not start on its state, as after a downgrade. */
+async function requestRestart(settings: DaemonSettings): Promise<void> {
+  await readHistory(settings).catch((error: Error) => {
+    throw toStartupError(settings.config, error);
+  });
+  await stopRunningDaemon(settings.config, RESTART_SIGNAL);
 }
 
 async function stopRunningDaemon({ stateDir }: QuorateConfig, signal: NodeJS.Signals): Promise<void> {

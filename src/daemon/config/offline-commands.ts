@@ -153,8 +153,8 @@ export async function listUnits(settings: DaemonSettings): Promise<readonly stri
   return newest ? listReplacedUnits(newest.configuration, join(settings.config.stateDir, "agents")) : [];
 }
 
-/** Returns the stored revisions, oldest first. A new node has none. */
-async function readHistory({ config, self }: DaemonSettings): Promise<readonly Revision[]> {
+/** Oldest first. Empty for a new node. */
+export async function readHistory({ config, self }: DaemonSettings): Promise<readonly Revision[]> {
   await checkNodeStateFormat(config.stateDir);
   const path = join(config.stateDir, "history");
   return (await HistoryFile.load(path, { cluster: config.cluster, node: self })).revisions;

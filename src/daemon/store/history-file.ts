@@ -19,9 +19,11 @@ import { shareStructure } from "../workers/delta.js";
 import { AppendOnlyFile } from "./append-only-file.js";
 import { formatLine, type Line, splitLines } from "./checksummed-line.js";
 import { readStateFile, replaceFile } from "./durable-file.js";
-import { STATE_FORMAT } from "./state-format.js";
-import { checkOwner, StateDirectoryError, type StateOwner } from "./state-owner.js";
+import { revisionVersionSchema } from "./schemas.js";
+import { STATE_FORMAT, StateFormatError } from "./state-format.js";
+import { checkOwner, type StateOwner } from "./state-owner.js";
 
+const versionSchema = z.object({ revision: z.object({ version: revisionVersionSchema }) });
 const headerSchema = z.object({ history: z.object({ cluster: z.string(), node: z.string() }) });
 
 /** A revision's line in the file. */
@@ -55,7 +57,7 @@ export class HistoryFile {
     private compactAt = 2 * HISTORY_LIMIT,
   ) {}
 
-  /** Reads the file. Throws StateDirectoryError if it is unreadable, too new, or belongs to another node. */
+  /** Reads the file. Throws StateFormatError if it is too new, and StateDirectoryError if it is unreadable or another node's. */
   static async load(path: string, owner: StateOwner): Promise<LoadedHistory> {
     const { content, damage: readDamage } = await readStateFile(path);
     const { lines, tornBytes } = splitLines(content ?? Buffer.alloc(0));
@@ -66,16 +68,19 @@ export class HistoryFile {
       previous = shareStructure(previous, readRevision(line.record));
       return { line, revision: previous };
     });
-    for (const { line, revision } of entries) if (!revision) refuseNewerFormat(path, line);
     const revisions = entries.flatMap(({ revision }) => revision ?? []);
+    const damagedLines = entries.map(({ line }) => line).filter(({ record }) => !isRevisionRecord(record));
     const damage = [
       ...(readDamage ? [readDamage] : []),
       ...(content && !hasHeader ? [`${path} has no valid header`] : []),
-      ...entries.filter(({ revision }) => !revision).map(({ line }) => `${path} is damaged at byte ${line.offset}`),
+      ...damagedLines.map(({ offset }) => `${path} is damaged at byte ${offset}`),
     ];
-    const valid = entries.flatMap(({ line, revision }) =>
-      revision ? { version: revision.version, bytes: line.bytes } : [],
-    );
+    const valid = entries
+      .filter(({ line }) => isRevisionRecord(line.record))
+      .map(({ line, revision }) => ({
+        version: revision?.version ?? requireSuperseded(path, line, revisions),
+        bytes: line.bytes,
+      }));
     const open = async () => {
       const isIntact = content && damage.length === 0;
       const repaired = Buffer.concat([header, ...valid.map(({ bytes }) => bytes)]);
@@ -174,14 +179,14 @@ function readRevision(record: unknown): Revision | undefined {
 }
 
 /**
- * Throws if an undecodable line has a valid checksum. Such a line was written by a newer version, and discarding it as
- * damage would lose an acknowledged change.
+ * Returns the version in a line that a newer Quorate has written, which stays in the file but is not loaded. Throws
+ * StateFormatError unless one of `readable` supersedes it, because skipping it would lose an acknowledged change.
  */
-function refuseNewerFormat(path: string, { record, offset }: Line): void {
-  if (!isRevisionRecord(record)) return;
-  throw new StateDirectoryError(
+function requireSuperseded(path: string, { record, offset }: Line, readable: readonly Revision[]): RevisionVersion {
+  const version = versionSchema.safeParse(record).data?.revision.version;
+  if (version && readable.some((revision) => compareVersions(revision.version, version) > 0)) return version;
+  throw new StateFormatError(
     `${path}: the revision at byte ${offset} was written by a newer version of Quorate. Install that version again. ` +
-      "To downgrade, remove the newer features from the configuration on another node, then move this state " +
-      "directory away; the node will fetch the configuration from its peers",
+      "To downgrade, first remove its new features from the configuration while this node runs it",
   );
 }

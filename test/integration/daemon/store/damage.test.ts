@@ -183,7 +183,23 @@ for (const addition of [{ futureField: "x" }, { featureLevel: 1000 }]) {
     const stored = revisionCodec.toWire(revision({ epoch: 12, number: 2 })) as object;
     appendFileSync(path, formatLine({ revision: { ...stored, ...addition } }));
     const before = readFileSync(path);
-    await assert.rejects(open(directory), /written by a newer version of Quorate/);
+    await assert.rejects(open(directory), {
+      name: "StateFormatError",
+      message: /written by a newer version of Quorate/,
+    });
+    assert.deepEqual(readFileSync(path), before);
+  });
+
+  test(`a superseded revision with ${JSON.stringify(addition)} is skipped, and stays in the file`, async (t) => {
+    const directory = join(temporaryDirectory(t), "state");
+    await writeState(directory, `${directory}.older`);
+    const path = join(directory, "history");
+    const stored = (number: number) => revisionCodec.toWire(revision({ epoch: 20, number })) as object;
+    appendFileSync(path, formatLine({ revision: { ...stored(1), ...addition } }) + formatLine({ revision: stored(2) }));
+    const before = readFileSync(path);
+    const loaded = await describeLoad(directory);
+    assert.match(loaded, /^intact .*20\.2/);
+    assert.doesNotMatch(loaded, /20\.1/);
     assert.deepEqual(readFileSync(path), before);
   });
 }
