@@ -11,6 +11,7 @@ import { WitnessKeyStore } from "../../../src/daemon/witness/key-store.js";
 import { RevisionsFile } from "../../../src/daemon/witness/revisions-file.js";
 import { keyId } from "../../../src/wire/psk.js";
 import { FIXTURES, frozenVersions, STORED } from "../../compatibility/frozen-node.js";
+import { patchedFiles } from "../../compatibility/next-version.js";
 import { MESSAGE_TYPES, SEAL_SETTINGS, toJson, type WireSample } from "../../compatibility/wire-samples.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
 
@@ -25,6 +26,10 @@ function withoutNewFields(decoded: unknown, frozen: unknown): unknown {
 function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null;
 }
+
+test("the patch of the rolling upgrade test still applies", () => {
+  assert.doesNotThrow(patchedFiles);
+});
 
 for (const version of frozenVersions()) {
   const read = (file: string) => readFileSync(join(FIXTURES, version, file), "utf8");
