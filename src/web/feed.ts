@@ -23,7 +23,7 @@ const SNAPSHOT_LIFETIME_MS = 5000;
 export const JOURNAL_ENTRIES = 1000;
 
 export interface FeedOptions {
-  /** Add redacted exit reasons and commands to the public view (SECURITY.md), which is otherwise all that is served. */
+  /** Add redacted exit reasons and commands to the public view (docs/internals/security.md), which is otherwise all that is served. */
   readonly showDetails: boolean;
   readonly staleAfterMs: Millis;
   readonly log: (message: string) => void;

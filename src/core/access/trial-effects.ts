@@ -1,6 +1,6 @@
 /**
  * Tells inert trials from those that run something of the client's choice. A preview runs only the former, and the DC
- * journals the latter. See "Previews" in SECURITY.md.
+ * journals the latter. See "Previews" in docs/internals/security.md.
  *
  * Never: an agent, a parameter or a kind of check counts as inert without being listed here.
  */

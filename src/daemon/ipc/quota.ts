@@ -1,4 +1,4 @@
-/** Limits on what one user's connections may consume together. SECURITY.md lists them. */
+/** Limits on what one user's connections may consume together. docs/internals/security.md lists them. */
 import { MAX_FRAME_BYTES } from "../../wire/framing.js";
 import type { JobOwner, UserQueue } from "./fair-queue.js";
 import { type Caller, isRoot, quotaOwner } from "./peer-credentials.js";
