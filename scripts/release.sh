@@ -5,7 +5,7 @@
 #
 # The build runs the code of npm packages, so it refuses to run beside a secret key. release/sign.sh signs the result.
 #
-# DIRECTORY is dist/release by default. --fast compresses less, for tests. See docs/internals/releasing.md.
+# DIRECTORY is dist/release by default. --fast compresses less, for tests. See docs/internals/release-build.md.
 set -euo pipefail
 caller=${INIT_CWD:-$PWD}
 cd "$(dirname "$0")/.."
@@ -56,7 +56,7 @@ unpack_runtime() {
   cp "$archive" "$work/archive"
   digest=$(sha256sum <"$work/archive" | cut -d ' ' -f 1)
   grep -q "^$digest " deploy/nodejs/SHA256SUMS ||
-    fail "$archive is not pinned: deploy/nodejs/SHA256SUMS lacks $digest; see \"Pin a runtime\" in docs/internals/releasing.md"
+    fail "$archive is not pinned: deploy/nodejs/SHA256SUMS lacks $digest; see \"Pin a runtime\" in docs/internals/release-build.md"
   mkdir "$directory"
   tar -xf "$work/archive" -C "$directory" --strip-components=1 --no-same-owner
   architecture=$(runtime_architecture "$directory/bin/node")

@@ -13,7 +13,7 @@ fail() {
 
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/quorate
 pins=$(grep -e "-linux-${1:-}" deploy/nodejs/SHA256SUMS) ||
-  fail "deploy/nodejs/SHA256SUMS pins no Node.js${1:+ for $1}; see \"Pin a runtime\" in docs/internals/releasing.md"
+  fail "deploy/nodejs/SHA256SUMS pins no Node.js${1:+ for $1}; see \"Pin a runtime\" in docs/internals/release-build.md"
 mkdir -p "$cache"
 partial=$(mktemp "$cache/partial.XXXXXX")
 trap 'rm -f "$partial"' EXIT
