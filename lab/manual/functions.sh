@@ -54,6 +54,9 @@ create_load_balancer() {
 answer() {
   local screen
   screen=$(mktemp -p "$LAB")
-  { eventually "grep -F -e '(y/n)?' -e COMMAND_EXIT_CODE $screen" && echo "$1"; } |
-    NO_COLOR=1 TERM=dumb script --quiet --return --flush --command "stty cols 120; $2" "$screen"
+  {
+    eventually "grep -F -e '(y/n)?' -e COMMAND_EXIT_CODE $screen" && echo "$1"
+    # script uses a whole core once its input has ended.
+    until grep -q COMMAND_EXIT_CODE "$screen"; do sleep 0.5; done
+  } | NO_COLOR=1 TERM=dumb script --quiet --return --flush --command "stty cols 120; $2" "$screen"
 }
