@@ -1,14 +1,21 @@
 /** The single node whose files the fixtures have a copy of. */
+import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT, programArgv } from "../../lab/common/project.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
+import type { AddressRepair } from "../../src/core/cib/membership/address-repair.js";
+import type { HandoverState } from "../../src/core/handover/state.js";
+import type { Announcement } from "../../src/core/protocol/announcement.js";
+import { eventually } from "../lab/support/eventually.js";
 
 /** Has one directory for each version. */
 export const FIXTURES = join(PROJECT, "test/fixtures/releases");
 /** Relative to a machine's disk, and to `node` in the fixtures. */
-export const NODE_DIRECTORIES = ["etc/quorate", "var/lib/quorate"];
+export const NODE_DIRECTORIES = ["etc/haproxy", "etc/quorate", "var/lib/quorate"];
+
+const DRAIN = { id: "drain", address: "198.18.0.100", nic: "eth0", deadline: 9000 };
 
 /** The data that the generator stores, and that every later version must find. */
 export const STORED = {
@@ -18,10 +25,29 @@ export const STORED = {
   passphrase: "frozen passphrase",
   witnessRevision: { epoch: 4, number: 2 },
   witnessKeys: [Buffer.alloc(32, 1), Buffer.alloc(32, 2)],
+  addresses: ["198.18.0.100", "198.18.0.101"],
+  announcement: { from: "lb1", revision: { epoch: 4, number: 2 }, content: { kind: "removed" } } satisfies Announcement,
+  addressRepair: {
+    since: { epoch: 4, number: 2 },
+    nodes: [{ node: "lb1", stored: ["192.0.2.11"], addresses: ["192.0.2.21"] }],
+  } satisfies AddressRepair,
+  handover: {
+    holds: [{ ...DRAIN, since: 1000, round: 1, baseline: 0, isEmpty: false }],
+    forwards: [{ ...DRAIN, node: "lb2", nextHop: "198.18.0.12", connections: [], keepUntil: 2000 }],
+    waits: [{ id: DRAIN.id, listeners: [], deadline: DRAIN.deadline }],
+  } satisfies HandoverState,
 } as const;
 
 export function frozenVersions(): string[] {
   return readdirSync(FIXTURES);
+}
+
+/** Waits until the machine has the address of each set-up. */
+export function waitForSetups(machine: Machine): Promise<void> {
+  return eventually("the set-ups have their addresses", async () => {
+    const addresses = await machine.runOrFail(["ip", "address"]);
+    for (const address of STORED.addresses) assert.ok(addresses.includes(`${address}/`), address);
+  });
 }
 
 export interface FrozenNode {

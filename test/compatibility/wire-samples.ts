@@ -1,8 +1,13 @@
 /** Samples of the wire formats: a few messages of each type, chosen so that together they use as many fields as possible. */
 import fc from "fast-check";
 import type { SealSettings } from "../../src/daemon/links/heartbeat-seal.js";
+import { messageKey } from "../../src/daemon/links/tls-psk.js";
+import { witnessKey } from "../../src/daemon/witness/tls.js";
+import { formatJoinToken } from "../../src/wire/join-token.js";
 import * as codecs from "../../src/wire/message-codecs.js";
+import { keyId } from "../../src/wire/psk.js";
 import * as any from "../unit/wire/arbitraries.js";
+import { fieldsIn, unionMembers } from "./wire-schema.js";
 
 export interface WireSample {
   readonly type: keyof typeof MESSAGE_TYPES;
@@ -11,7 +16,8 @@ export interface WireSample {
   readonly value: unknown;
 }
 
-const CANDIDATES = 3000;
+/** For each type. Enough to draw the kinds that are nested most deeply. */
+const CANDIDATES = 6000;
 
 function messageType<T>(codec: codecs.MessageCodec<T>, values: fc.Arbitrary<T>) {
   return { codec: codec as codecs.MessageCodec<unknown>, values: values as fc.Arbitrary<unknown> };
@@ -25,6 +31,8 @@ export const MESSAGE_TYPES = {
   serverFrame: messageType(codecs.serverFrameCodec, any.serverFrame),
   witnessFrame: messageType(codecs.witnessFrameCodec, any.witnessFrame),
   joinFrame: messageType(codecs.joinFrameCodec, any.joinFrame),
+  joinToken: messageType(codecs.joinTokenCodec, any.joinToken),
+  announcement: messageType(codecs.announcementCodec, any.announcement),
 };
 
 /** The settings of the sender of the frozen heartbeat datagram. */
@@ -45,32 +53,31 @@ export function toJson(value: unknown): unknown {
   return JSON.parse(text);
 }
 
-export function makeWireSamples(): WireSample[] {
-  const covered = new Set<string>();
-  return Object.entries(MESSAGE_TYPES).flatMap(([type, { codec, values }]) => {
-    const candidates = fc.sample(values, { seed: 1, numRuns: CANDIDATES }).map((value) => {
-      const base64 = Buffer.from(codec.encode(value)).toString("base64");
-      return { type, base64, value: toJson(value) } as WireSample;
-    });
-    const shortestFirst = candidates.sort((a, b) => a.base64.length - b.base64.length);
-    const uses = new Map<string, number>();
-    for (const { value } of candidates)
-      for (const each of new Set(features(value))) uses.set(each, (uses.get(each) ?? 0) + 1);
-    return shortestFirst.filter(({ value }) => {
-      const before = covered.size;
-      // A feature that hardly recurs is a random key of a dictionary.
-      for (const each of features(value))
-        if ((uses.get(each) ?? 0) >= 3 && /^[\w-]*[.=][a-z][\w-]+$/.test(each)) covered.add(each);
-      return covered.size > before;
-    });
-  });
+/** Returns the values that two versions must compute alike in order to connect. */
+export function derivedCredentials(): Record<string, string> {
+  const { cluster, clusterKey } = SEAL_SETTINGS;
+  return {
+    keyId: keyId(clusterKey),
+    messageKey: messageKey(cluster, clusterKey).toString("hex"),
+    witnessKey: witnessKey(cluster, clusterKey).toString("hex"),
+    joinToken: formatJoinToken({ cluster, secret: Buffer.alloc(16, 3), addresses: ["192.0.2.11"], port: 5405 }),
+  };
 }
 
-/** Lists the kinds in a message, as `PARENT=KIND`, and its fields, as `KIND-OR-PARENT.FIELD`. */
-function features(value: unknown, parent = ""): string[] {
-  if (Array.isArray(value)) return value.flatMap((item) => features(item, parent));
-  if (typeof value !== "object" || value === null) return [];
-  const { kind } = value as { kind?: string };
-  const fields = Object.entries(value).flatMap(([key, part]) => [`${kind ?? parent}.${key}`, ...features(part, key)]);
-  return kind === undefined ? fields : [`${parent}=${kind}`, ...fields];
+/** Returns the shortest candidate that has each field. Throws if a kind of message, request or event has none. */
+export function makeWireSamples(): WireSample[] {
+  const candidates = Object.entries(MESSAGE_TYPES).flatMap(([type, { codec, values }]) =>
+    fc.sample(values, { seed: 1, numRuns: CANDIDATES }).map((value) => ({ type, value, bytes: codec.encode(value) })),
+  );
+  const covered = new Set<string>();
+  const samples: WireSample[] = [];
+  for (const { type, value, bytes } of candidates.sort((a, b) => a.bytes.length - b.bytes.length)) {
+    const newFields = fieldsIn(type, bytes).filter((field) => !covered.has(field));
+    if (newFields.length === 0) continue;
+    for (const field of newFields) covered.add(field);
+    samples.push({ type, base64: Buffer.from(bytes).toString("base64"), value: toJson(value) } as WireSample);
+  }
+  const missing = unionMembers().filter((field) => !covered.has(field));
+  if (missing.length > 0) throw new Error(`no sample has ${missing.join(", ")}; raise CANDIDATES`);
+  return samples;
 }

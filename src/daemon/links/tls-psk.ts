@@ -25,6 +25,7 @@ export function acceptedMessageKeys(settings: PskSettings): ReadonlyMap<string, 
   return new Map(keys.map((key) => [keyId(key), key]));
 }
 
-function messageKey(cluster: string, clusterKey: Buffer): Buffer {
+/** Returns the pre-shared key of the connections between nodes. */
+export function messageKey(cluster: string, clusterKey: Buffer): Buffer {
   return deriveKey(clusterKey, "quorate messages", cluster);
 }

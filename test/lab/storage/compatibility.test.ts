@@ -1,6 +1,6 @@
-/** Starts the daemon on the files of earlier versions. See "Compatibility fixtures" in docs/internals/releasing.md. */
+/** Starts the daemon on the files of earlier versions. See "Compatibility fixtures" in docs/internals/release-build.md. */
 import assert from "node:assert/strict";
-import { cpSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { mountPrivateDirectories } from "../../../lab/namespaces/private-mounts.js";
@@ -10,6 +10,7 @@ import {
   NODE_DIRECTORIES,
   STORED,
   startFrozenNode,
+  waitForSetups,
 } from "../../compatibility/frozen-node.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
@@ -18,7 +19,7 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
   for (const [index, version] of frozenVersions().entries()) {
-    test(`a node of ${version} keeps its configuration, secret, file and journal`, async () => {
+    test(`a node of ${version} keeps its configuration, set-ups, secret, file and journal`, async () => {
       const machine = lab().addMachine(`lb${index + 1}`, "node");
       cpSync(join(FIXTURES, version, "node"), machine.disk, { recursive: true });
       machine.boot = () => mountPrivateDirectories(machine, lab());
@@ -35,6 +36,8 @@ await inLab(import.meta.url, () => {
       await eventually("the resources run", async () =>
         assert.match(await crm("resource", "locate", "web").catch(() => ""), /lb1/),
       );
+      assert.equal(await crm("setup", "show"), readFileSync(join(FIXTURES, version, "setups.txt"), "utf8"));
+      await waitForSetups(machine);
       assert.match(await crm("history", "events", "--from", "2026-01-01T00:00"), /crm configure load/);
       await crm("--force", "configure", "property", "dc-deadtime=61s");
       assert.doesNotMatch(await stop(), /damaged|"level":"?(error|50)/);

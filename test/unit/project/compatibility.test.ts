@@ -1,18 +1,29 @@
 // Tags: full
-/** Reads the messages and files that earlier versions wrote. See "Compatibility fixtures" in docs/internals/releasing.md. */
+/** Reads the messages and files that earlier versions wrote. See "Compatibility fixtures" in docs/internals/release-build.md. */
 import assert from "node:assert/strict";
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { readState } from "../../../src/agents/builtin/vip/handover/files.js";
 import { parseBackup } from "../../../src/client/backup-file.js";
+import { readActiveResources } from "../../../src/daemon/executor/active-resources.js";
+import { AnnouncementSeal } from "../../../src/daemon/links/announcement-seal.js";
 import { HeartbeatOpener } from "../../../src/daemon/links/heartbeat-seal.js";
+import { readAddressRepair } from "../../../src/daemon/store/address-repair-file.js";
 import { checkWitnessStateFormat } from "../../../src/daemon/store/state-format.js";
 import { WitnessKeyStore } from "../../../src/daemon/witness/key-store.js";
 import { RevisionsFile } from "../../../src/daemon/witness/revisions-file.js";
 import { keyId } from "../../../src/wire/psk.js";
 import { FIXTURES, frozenVersions, STORED } from "../../compatibility/frozen-node.js";
 import { patchedFiles } from "../../compatibility/next-version.js";
-import { MESSAGE_TYPES, SEAL_SETTINGS, toJson, type WireSample } from "../../compatibility/wire-samples.js";
+import {
+  derivedCredentials,
+  MESSAGE_TYPES,
+  SEAL_SETTINGS,
+  toJson,
+  type WireSample,
+} from "../../compatibility/wire-samples.js";
+import { describeSchema } from "../../compatibility/wire-schema.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
 
 /** A later version may add fields to a message. It decodes them with their defaults, and does not encode those. */
@@ -50,6 +61,34 @@ for (const version of frozenVersions()) {
     const opener = new HeartbeatOpener({ ...SEAL_SETTINGS, self: "lb2" }, 0);
     const result = opener.open(Buffer.from(read("heartbeat-datagram.hex").trim(), "hex"));
     assert.deepEqual(result, { ok: true, from: "lb1", incarnation: 7, payload: Buffer.from("payload") });
+  });
+
+  test(`every field of ${version} has the same name, number and type`, () => {
+    const current = new Set(describeSchema());
+    const frozen = read("schema.txt").trim().split("\n");
+    assert.deepEqual(
+      frozen.filter((line) => !current.has(line)),
+      [],
+    );
+  });
+
+  test(`an announcement that ${version} has sealed is accepted`, () => {
+    const datagram = Buffer.from(read("announcement-datagram.hex").trim(), "hex");
+    const opened = new AnnouncementSeal(SEAL_SETTINGS.cluster).open(datagram, SEAL_SETTINGS, []);
+    assert.deepEqual(opened?.announcement, STORED.announcement);
+  });
+
+  test(`keys and join tokens are derived as in ${version}`, () => {
+    assert.deepEqual(derivedCredentials(), JSON.parse(read("credentials.json")));
+  });
+
+  test(`the records that ${version} leaves for the next daemon can be read`, async () => {
+    const directory = join(FIXTURES, version, "records");
+    const address = readActiveResources(directory, assert.fail).find(({ resource }) => resource === "lb-vip");
+    assert.equal(address?.agent.type, "vip");
+    assert.ok(address.params.ip?.startsWith(STORED.addresses[0]));
+    assert.deepEqual(readState(join(directory, "vip-lb-vip.handover")), STORED.handover);
+    assert.deepEqual(await readAddressRepair(directory), STORED.addressRepair);
   });
 
   test(`an encrypted backup of ${version} can be read`, async () => {

@@ -36,10 +36,11 @@ import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.
 import type { JournalEvent } from "../../../src/core/journal/event.js";
 import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
 import { assumePublic } from "../../../src/core/model/public-text.js";
+import { type Announcement, REJECTION_REASONS } from "../../../src/core/protocol/announcement.js";
 import type { ClusterState, CredentialChange, Request, Response } from "../../../src/core/protocol/client-api.js";
 import { HOST_CHANGES, HOST_QUERIES } from "../../../src/core/protocol/host-tasks.js";
 import type { MembershipEdit } from "../../../src/core/quorum/membership-edits.js";
-import type { JoinFrame } from "../../../src/wire/codecs/join.js";
+import type { JoinFrame, JoinToken } from "../../../src/wire/codecs/join.js";
 import type { SentMessage } from "../../../src/wire/codecs/peer.js";
 import type { WitnessFrame } from "../../../src/wire/codecs/witness.js";
 import type { ClientFrame, PeerFrame, ServerFrame } from "../../../src/wire/frames.js";
@@ -1037,6 +1038,23 @@ export const witnessFrame = oneOf<WitnessFrame>({
     },
   ),
   goodbye: fc.record({ reason: text }),
+});
+
+export const announcement: fc.Arbitrary<Announcement> = fc.record({
+  from: name,
+  revision: version,
+  content: oneOf<Announcement["content"]>({
+    "node-list": fc.record({ membership: membershipConfig }),
+    rejection: withOptional({ node: name, reason: literals(...REJECTION_REASONS) }, { removedAt: number }),
+    removed: fc.constant({}),
+  }),
+});
+
+export const joinToken: fc.Arbitrary<JoinToken> = fc.record({
+  cluster: name,
+  secret: fc.uint8Array(),
+  addresses: fc.array(name, few),
+  port: fc.nat(65_535),
 });
 
 export const joinFrame = oneOf<JoinFrame>({
