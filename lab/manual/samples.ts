@@ -5,6 +5,7 @@ const DURATION = String.raw`\d+(?:\.\d+)? ?(?:ms|s|min|m|h|d|days?)`;
 
 /** Text that differs between runs, and the placeholder that both sides get for it. The order matters. */
 const VARYING: readonly (readonly [RegExp, string])[] = [
+  [/\b[A-Z][a-z]{2} [A-Z][a-z]{2} \d\d? \d\d:\d\d:\d\d \d{4}\b/g, "DATE TIME"],
   [/\b\d{4}-\d\d-\d\d|\b[A-Z][a-z]{2} \d\d?(?= \d\d:)/g, "DATE"],
   [/(?<![\d.])\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?!\d)/g, "TIME"],
   [new RegExp(String.raw`\b${DURATION}(?: ?${DURATION})*\b`, "g"), "DURATION"],
