@@ -237,8 +237,17 @@ function findObstacle(
   if (obstacle) return obstacle;
   const [failure] = recovery.failures;
   if (failure) return `${failure.resource} cannot start on ${failure.node}: ${failure.reason}`;
+  const [stop] = survivors.flatMap((node) => parts.flatMap(({ id }) => describePendingStop(id, node, view) ?? []));
+  if (stop) return stop;
   const unpromoted = faults.find(({ kind }) => kind === "unpromoted");
   return unpromoted ? `no other node can promote ${unpromoted.resource}` : "constraints allow no other node";
+}
+
+/** Returns a clause if the primitive is being stopped on the node. A proxy's stop lasts until its connections have drained. */
+function describePendingStop(id: ResourceId, { index, name }: ObservedNode, view: ClusterView): string | undefined {
+  const activities = (view.observation.instancesOf.get(id) ?? []).flatMap(({ active }) => active);
+  const isStopping = activities.some(({ node, pending }) => node === index && pending === "stop");
+  return isStopping ? `${id} is still stopping on ${name}` : undefined;
 }
 
 function whyCannotStart(id: ResourceId, { index, name }: ObservedNode, view: ClusterView): string | undefined {

@@ -169,8 +169,10 @@ function pendingReports({ view }: StatusModel): Report[] {
   return view.resources.flatMap(instanceViews).flatMap(({ historyId, on }) =>
     on
       .filter(({ pending }) => pending === "Starting" || pending === "Stopping")
-      .map(({ node, pending }) => {
-        const statement = `${historyId} is still ${pending?.toLowerCase()}`;
+      .map(({ node, pending, failed }) => {
+        const isRecovery = failed && pending === "Stopping";
+        const progress = isRecovery ? "being stopped after its failure" : `still ${pending?.toLowerCase()}`;
+        const statement = `${historyId} is ${progress}`;
         return { kind: "pending", resource: primitiveId(historyId), node, statement, reason: "" } as const;
       }),
   );

@@ -12,6 +12,7 @@ import { predictImpact } from "../../../../src/core/change/predict.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
 import { assessmentOf, describeRedundancy } from "../../../../src/status/health/assessment.js";
+import { listFindings } from "../../../../src/status/health/findings.js";
 import { checkHealth } from "../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { failedActions } from "../../../../src/status/resources/history.js";
@@ -119,4 +120,25 @@ test("any resource keeps its failure during a retry, until a cleanup", () => {
   assert.deepEqual(failures(), ["start"]);
   after("100ms", "crm resource cleanup db");
   assert.deepEqual(failures(), []);
+});
+
+test("the stop that follows a hung start is described as a result of the failure", () => {
+  const { after, state, now } = start([...DB, device("bmc")]);
+  after("3s", "op-hang db start", "kill-resource db on b");
+  const findings = () => listFindings(buildStatusModel(state(), now()), ["db"]).map(({ text }) => text);
+  assert.equal(findings().at(-1), "db is still starting on b");
+  after("8s", "op-hang db stop");
+  assert.match(findings().join("\n"), /^db failed to start on b.*db is being stopped after its failure on b$/s);
+});
+
+test("an unfinished stop on the only other node is named as the obstacle to a failover", () => {
+  const service = [
+    "primitive proxy ocf:test:Dummy op stop timeout=60s",
+    "clone proxies proxy",
+    "colocation together inf: db proxies",
+    "order proxy-first Mandatory: proxies db",
+  ];
+  const { after } = start([...DB, device("bmc"), ...service], "a b two_node=1");
+  after("2s", "op-hang proxy stop", "crm node standby a");
+  assert.match(after("2s", "crm node online a"), /losing b: proxy is still stopping on a/);
 });
