@@ -130,7 +130,9 @@ function findEnd(report: Report, later: readonly Report[], absences: readonly Ab
   if (absence.event.left.includes(node)) return lost(isLeased ? absence.time : nextStart);
   if (!absence.event.lost.includes(node))
     return { time: absence.time, cause: { kind: "unwitnessed", after: reportedAt } };
-  const wait = following.find(({ event }) => event.kind === "awaited" && event.peer === node);
+  // A machine that boots again resets its old connections. That looks like an exit of its daemon, but follows the takeover.
+  const takeover = later.find(({ since }) => since > absence.time)?.since ?? Number.POSITIVE_INFINITY;
+  const wait = following.find(({ event, time }) => event.kind === "awaited" && event.peer === node && time <= takeover);
   if (wait?.event.kind !== "awaited") return lost(faultTime(absence.time, absence.event.silentMs));
   // Only the daemon has exited. An address then lasts for its lease, which an announced restart extends.
   return lost(isLeased && !wait.event.announced ? absence.time : Math.min(nextStart, wait.time + wait.event.forMs));

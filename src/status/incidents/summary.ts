@@ -184,10 +184,10 @@ function describeEnd(group: EntryGroup): string[] {
   const checks = kind === "check-failure" ? latestChecks(group) : [];
   if (checks.length > 0 && checks.every(({ isPassing }) => isPassing))
     return [checks.every(({ hasStopped }) => hasStopped) ? "the check no longer runs there" : "the check passes again"];
-  // A node that returns from a partition closes its old connections too, which looks like a late exit.
-  const hasExited = entries.some(
-    ({ event, time }) => event.kind === "awaited" && time - group.first.time <= FOLLOW_UP_MS,
-  );
+  // A node that returns from a partition or a reboot closes its old connections too, which looks like a late exit.
+  const takeover = entries.find(({ event }) => event.kind === "operation" && event.operation === "start");
+  const latestExit = Math.min(group.first.time + FOLLOW_UP_MS, takeover?.time ?? Number.POSITIVE_INFINITY);
+  const hasExited = entries.some(({ event, time }) => event.kind === "awaited" && time <= latestExit);
   return hasExited && kind !== "fault" ? ["daemon exited"] : [];
 }
 

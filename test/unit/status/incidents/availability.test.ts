@@ -158,3 +158,13 @@ test("the loss of a node's servers and the move that follows are one incident", 
     ["vip down on gamma: all servers behind proxy are down; vip started on alpha"],
   );
 });
+
+test("a machine that boots soon after a power cut does not shorten its outage", () => {
+  const { journal } = observe(LOAD_BALANCER, ["vip", "proxy"], ["crash gamma"]);
+  const loss = journal.find(({ event }) => event.kind === "view" && event.lost.includes("gamma"));
+  assert.ok(loss);
+  const event = { kind: "awaited", peer: "gamma", forMs: 3000, announced: false } as const;
+  const withReset = [...journal, { ...loss, time: loss.time + 1600, event }];
+  assert.deepEqual(findOutages(withReset), findOutages(journal));
+  assert.doesNotMatch(JSON.stringify(findIncidents(withReset)), /daemon exited/);
+});
