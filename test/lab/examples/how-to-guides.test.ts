@@ -72,6 +72,7 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "address-probe.md": "address-probe.test.ts",
   "monitoring.md": "systemd-web.test.ts",
   "nodes.md": "the last step of this test",
+  "production.md": "is a tested page",
   "proxy-unit.md": "needs systemd: test/lab/agents/proxy-units",
   "service.md": "systemd-setup.test.ts",
   "two-sites.md": "two-sites.test.ts",

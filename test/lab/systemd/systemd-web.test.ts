@@ -54,7 +54,7 @@ await inSystemdLab(import.meta.url, () => {
       await cluster.configure(CONFIGURATION);
       await expectOutput("curl -s localhost:9665/api/v1/status", /permission denied/);
 
-      await node.sh(documentedCommands("monitoring.md", "Run it with ACLs"));
+      await node.sh(documentedCommands("monitoring.md", "Run quorate-web with ACLs"));
       const certificate = "openssl req -x509 -nodes -subj /CN=lb1 -keyout web.key -out web.crt";
       await node.sh(`cd /root; ${certificate}; ${documentedCommands("monitoring.md", "Allow remote access")}`);
       const curl = "curl -s --cacert /root/web.crt https://lb1:9665";
