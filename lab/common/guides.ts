@@ -4,10 +4,17 @@ import { join } from "node:path";
 import { LabError } from "./command.js";
 import { PROJECT } from "./project.js";
 
-/** Returns the first `sh` block under the heading of a guide in docs/how-to. `crm setup` asks no question. */
+/** The guides use the addresses for documentation of RFC 5737. */
+export const DOCUMENTED_SUBNET = "192.0.2.";
+export const LAB_SUBNET = "198.18.0.";
+
+/**
+ * Returns the first `sh` block under the heading of a guide in docs/how-to, with the lab's addresses. `crm setup` asks
+ * no question.
+ */
 export function documentedCommands(guide: string, heading: string): string {
   const [, section = ""] = readFileSync(join(PROJECT, "docs/how-to", guide), "utf8").split(`# ${heading}\n`);
   const commands = /```sh\b[^\n]*\n(.*?)```/s.exec(section)?.[1];
   if (commands === undefined) throw new LabError(`${guide} has no commands under "${heading}"`);
-  return commands.replaceAll("crm setup ", "crm --yes setup ");
+  return commands.replaceAll("crm setup ", "crm --yes setup ").replaceAll(DOCUMENTED_SUBNET, LAB_SUBNET);
 }

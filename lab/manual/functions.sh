@@ -60,3 +60,20 @@ answer() {
     until grep -q COMMAND_EXIT_CODE "$screen"; do sleep 0.5; done
   } | NO_COLOR=1 TERM=dumb script --quiet --return --flush --command "stty cols 120; $2" "$screen"
 }
+
+# install_web_unit NAME PORT: installs a unit on each node that stands in for a web application. It does not start it.
+install_web_unit() {
+  put "/etc/$1.cfg" <<END
+frontend page
+  mode http
+  timeout client 10s
+  bind :$2
+  http-request return status 200
+END
+  put "/etc/systemd/system/$1.service" <<END
+[Service]
+ExecStart=/usr/sbin/haproxy -f /etc/$1.cfg
+[Install]
+WantedBy=multi-user.target
+END
+}

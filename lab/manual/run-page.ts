@@ -2,14 +2,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isMap, parseDocument } from "yaml";
 import { LabError } from "../common/command.js";
+import { DOCUMENTED_SUBNET, LAB_SUBNET } from "../common/guides.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { LabShell, quote, type ShellResult } from "./lab-shell.js";
 import type { Action, Page, Step } from "./page.js";
 import { findWrongLine } from "./samples.js";
 
-/** The guides use the addresses for documentation of RFC 5737. */
-const DOCUMENTED_SUBNET = "192.0.2.";
-const LAB_SUBNET = "198.18.0.";
 const WAIT_MS = 45_000;
 const POLL_MS = 1000;
 
