@@ -65,7 +65,8 @@ await inSystemdLab(import.meta.url, () => {
     test("a service moves, and stops when it is removed", async () => {
       assert.match(await lb1.sh(SERVICE), /serves 198.18.0.103, and grafana-server runs on/);
       await expectNoWarning();
-      await lb1.sh(documentedCommands("service.md", "Operate it"));
+      await lb1.sh(documentedCommands("service.md", "Move it"));
+      await lb1.sh(documentedCommands("service.md", "Remove it"));
       assert.match(await lb2.journalctl("--unit=grafana-server"), /Stopped/);
       for (const node of [lb1, lb2])
         await node.sh("! { systemctl is-active grafana-server || ip address | grep 198.18.0.103; }");
