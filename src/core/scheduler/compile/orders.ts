@@ -159,8 +159,8 @@ function buildSerializations(
   constraint: OrderConstraint | OrderSetConstraint,
 ): Serialization[] {
   const { id, orderKind } = constraint;
-  const serialize = (selectMembers: readonly (readonly ResourceSettings[])[]): Serialization => ({
-    members: selectMembers.map((resources) => instanceIndexes(instancesOf(context, resources))),
+  const serialize = (members: readonly (readonly ResourceSettings[])[]): Serialization => ({
+    members: members.map((resources) => instanceIndexes(instancesOf(context, resources))),
     source: { kind: "constraint", id },
   });
   if (constraint.kind === "order") {
@@ -170,8 +170,8 @@ function buildSerializations(
   const sets = expandSets(context, constraint.sets);
   const within = sets
     .filter(({ kind, sequential }) => (kind ?? orderKind) === "Serialize" && sequential !== false)
-    .map(({ members: selectMembers }) => serialize(selectMembers.map((member) => [member])));
+    .map(({ members }) => serialize(members.map((member) => [member])));
   return orderKind === "Serialize" && sets.length > 1
-    ? [...within, serialize(sets.map(({ members: selectMembers }) => selectMembers))]
+    ? [...within, serialize(sets.map(({ members }) => members))]
     : within;
 }
