@@ -78,6 +78,15 @@ export class RunningCluster<Node extends ClusterNode> {
     return this.waitFor("all nodes are members and the cluster is idle", isSettled, timeoutMs);
   }
 
+  /**
+   * Returns the node of the primitive, once it is active in a settled cluster. The first leased address of a cluster
+   * may show as stopped after its start, until a heartbeat has acknowledged its lease.
+   */
+  async waitUntilActive(primitive: string): Promise<NodeName> {
+    const isActive = (model: StatusModel) => isSettled(model) && activeNode(model, primitive) !== undefined;
+    return activeNode(await this.waitFor(`${primitive} is active and the cluster is idle`, isActive), primitive) ?? "";
+  }
+
   private async states(): Promise<readonly ClusterState[]> {
     const states = await Promise.all(this.nodes.map((node) => node.state()));
     return states.filter((state) => state !== undefined);

@@ -65,7 +65,7 @@ await inLab(import.meta.url, () => {
   function testMove(name: string, run: (move: Move) => Promise<void>): void {
     test(name, { skip }, async () => {
       await cluster.crm("resource", "cleanup");
-      const source = cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
+      const source = cluster.node(await cluster.waitUntilActive("vip"));
       const target = cluster.nodes.find((node) => node !== source);
       assert.ok(target);
       const held = await HeldConnections.open(client, CONNECTION_COUNT, 80, [SITE_ADDRESS]);

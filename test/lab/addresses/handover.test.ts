@@ -31,7 +31,7 @@ await inLab(import.meta.url, () => {
   let secondConnections: HeldConnections;
 
   const otherNode = (name: string) => cluster.nodes.find((node) => node.name !== name)?.name ?? "";
-  const holder = async () => activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
+  const holder = () => cluster.waitUntilActive("vip");
 
   async function move(): Promise<void> {
     const target = otherNode(await holder());

@@ -65,7 +65,7 @@ await inLab(import.meta.url, () => {
     });
 
     beforeEach(async () => {
-      holder = cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
+      holder = cluster.node(await cluster.waitUntilActive("vip"));
       await eventually("the holder answers", () => assert.equal(wire.history.at(-1)?.machines[0], holder.name));
       await eventually("the holder's gate guards the address", async () => assert.ok(await isGuarded(holder)));
     });

@@ -55,7 +55,7 @@ await inLab(import.meta.url, () => {
       );
     }
     async function currentNode(): Promise<string> {
-      return activeNode(await cluster.waitUntilSettled(), "vm") ?? "";
+      return cluster.waitUntilActive("vm");
     }
     /** Returns the latest operation of each kind for vm on the node, in call order, without monitors. */
     async function listOperations(node: string): Promise<readonly string[]> {

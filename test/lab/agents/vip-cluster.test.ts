@@ -175,7 +175,7 @@ await inLab(import.meta.url, () => {
     await eventually("the old holder is ready", async () =>
       assert.doesNotMatch(await cluster.status(), /cannot take over/),
     );
-    holder = cluster.node(activeNode(await cluster.waitUntilSettled(), "web") ?? "").machine;
+    holder = cluster.node(await cluster.waitUntilActive("web")).machine;
   });
 
   test("no node takes an address that another host uses, and the status and history name that host", async () => {

@@ -57,7 +57,7 @@ else
     });
 
     test("a node whose daemon hangs is fenced by its BMC and rejoins", async () => {
-      const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
+      const victim = await cluster.waitUntilActive("web");
       const before = cluster.node(victim).machine.initPid;
       cluster.node(victim).signalDaemon("SIGSTOP");
       await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === 1);

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import { SITE_ADDRESS } from "../../../lab/services/site.js";
+import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
 const VIP = {
@@ -19,8 +20,13 @@ await inLab(import.meta.url, () => {
     const cluster = await Cluster.start(lab(), { size: 3, tokenMs: 7000 });
     await cluster.waitFor("all are members", (model) => cluster.nodes.every(({ name }) => isMember(model, name)));
     await cluster.load(stringify({ resources: { vip: VIP } }));
-    const before = await cluster.waitUntilSettled();
-    const holder = cluster.node(activeNode(before, "vip") ?? "");
+    const holder = cluster.node(await cluster.waitUntilActive("vip"));
+    const before = await eventually("the first lease has begun", async () => {
+      assert.notEqual(await holder.machine.runOrFail(["ip", "address", "show", "to", SITE_ADDRESS]), "");
+      const model = await cluster.waitUntilSettled();
+      assert.equal(activeNode(model, "vip"), holder.name);
+      return model;
+    });
     const crm = (...args: string[]) => cluster.crm(...args);
 
     assert.match(await crm("cluster", "timing"), /Timing: +7s \(from quorate.yaml\)/);

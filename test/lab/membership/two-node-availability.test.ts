@@ -27,7 +27,7 @@ await inLab(import.meta.url, () => {
     for (const { machine } of cluster.nodes)
       await machine.runOrFail(["ip", "route", "replace", "default", "via", gateway.address]);
     await cluster.load(CONFIGURATION, "cluster.crm");
-    const first = activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
+    const first = await cluster.waitUntilActive("vip");
     const second = first === "lb1" ? "lb2" : "lb1";
     const { stdout } = await cluster.node(first).command("crm_mon", "-1");
     assert.match(stdout, /both nodes may hold an address .* crm cluster init qdevice/);

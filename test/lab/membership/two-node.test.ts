@@ -25,7 +25,7 @@ await inLab(import.meta.url, () => {
     await cluster.load(siteConfiguration(lab(), names));
     await prober.firstSuccess(0, 60_000);
 
-    const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
+    const victim = await cluster.waitUntilActive("web");
     const fromMs = monotonicMs();
     await cluster.node(victim).machine.cutPower();
     await cluster.waitFor(`${victim} fenced and replaced`, (model) => {

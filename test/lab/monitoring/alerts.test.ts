@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
+import { Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
@@ -27,7 +27,7 @@ await inLab(import.meta.url, () => {
     const names = cluster.nodes.map((node) => node.name);
     await cluster.waitFor("both are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(configuration(lab().powerDirectory, names, log));
-    const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
+    const victim = await cluster.waitUntilActive("web");
     const other = names.find((name) => name !== victim) ?? "";
     await waitForAlert(`Resource operation 'start' for 'web' on '${victim}': ok`);
     await cluster.node(victim).machine.cutPower();

@@ -44,7 +44,7 @@ await inLab(import.meta.url, () => {
     const document = resources(conf, lab().fenceDevice(cluster.nodes.map(({ name }) => name)));
     await cluster.load(document);
     await cluster.waitFor("the servers are reported", (model) => backendServers(model).length === 2);
-    const active = cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
+    const active = cluster.node(await cluster.waitUntilActive("vip"));
     const startRequests = () =>
       startLoad({ machine: client, host: SITE_ADDRESS, port: 80, rate: 200, keepAlive: 0, timeoutMs: 30_000 });
     const master = readFileSync(active.machine.pathInside("/run/proxy.pid"), "utf8").trim();

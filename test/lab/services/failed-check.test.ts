@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
+import { Cluster } from "../../../lab/cluster/cluster.js";
 import { HeldConnections } from "../../../lab/measure/held-connections.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { proxiedSite } from "../../../lab/services/proxied-site.js";
@@ -25,7 +25,7 @@ await inLab(import.meta.url, () => {
   const openConnections = () => HeldConnections.open(client, CONNECTION_COUNT, 80, [SITE_ADDRESS]);
   const waitUntilAllClosed = ({ closedConnections }: HeldConnections) =>
     eventually("all connections have ended", () => assert.equal(closedConnections.length, CONNECTION_COUNT));
-  const holder = async () => activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
+  const holder = () => cluster.waitUntilActive("vip");
 
   async function repair(node: string): Promise<void> {
     rmSync(faultFile(node));

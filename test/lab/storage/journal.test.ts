@@ -84,7 +84,7 @@ await inLab(import.meta.url, () => {
   test("every node reports the same cause, actions and outcome of a failover", async () => {
     const names = cluster.nodes.map((node) => node.name);
     await cluster.load(siteConfiguration(lab(), names));
-    const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
+    const victim = await cluster.waitUntilActive("web");
     await cluster.node(victim).machine.cutPower();
     await cluster.waitFor("the node is fenced and web has moved", (model) => {
       return fenceCount(model, victim) === 1 && ![undefined, victim].includes(activeNode(model, "web"));

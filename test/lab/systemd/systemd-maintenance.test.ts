@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { activeNode, isMember } from "../../../lab/cluster/cluster.js";
+import { isMember } from "../../../lab/cluster/cluster.js";
 import { PROJECT } from "../../../lab/common/project.js";
 import { startLoad } from "../../../lab/measure/load.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
@@ -63,7 +63,7 @@ await inSystemdLab(import.meta.url, () => {
   });
 
   async function findActiveNode(): Promise<SystemdNode> {
-    return cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
+    return cluster.node(await cluster.waitUntilActive("vip"));
   }
 
   /** Runs the steps while two clients send requests, with and without keep-alive. */
