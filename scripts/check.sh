@@ -11,8 +11,8 @@ npm run --silent check:imports
 npm run --silent check:unused
 node dist/scripts/reference/main.js --check
 if command -v shellcheck >/dev/null 2>&1; then
-  git ls-files resource-agents alert-agents scripts deploy systemd .ci/run | while read -r file; do
-    case $(head -n 1 "$file") in '#!/bin/sh' | '#!/bin/bash') shellcheck -x "$file" ;; esac
+  git ls-files resource-agents alert-agents scripts deploy systemd lab/manual .ci/run | while read -r file; do
+    case $(head -n 1 "$file") in '#!/bin/sh' | '#!/bin/bash' | '# shellcheck shell='*) shellcheck -x "$file" ;; esac
   done
 fi
 if command -v actionlint >/dev/null 2>&1; then actionlint; fi
