@@ -5,15 +5,20 @@
  * An incident follows its service: a failure continues an incident that is still being handled, or one that had the
  * same symptom, unless the service has been stable or cleaned up in between. So a crash loop, or a check that fails on
  * one node after another, is one incident.
+ *
+ * A transition repeats the changes that the previous one has left unfinished, such as a start that hangs. They stay with
+ * the incident that is waiting for them.
  */
 
 import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
 import { isAttributeUpdate } from "../../core/journal/bookkeeping.js";
 import { entryKey, type JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction, EventOf, JournalEvent } from "../../core/journal/event.js";
-import { append } from "../../core/model/collections.js";
+import { append, groupBy } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
+import type { SummaryLine } from "../../core/scheduler/graph.js";
 import type { EntryGroup, IncidentKind } from "./incident.js";
+import { concludes, isPartOf, repeats } from "./summary-lines.js";
 
 /** A transition without a recorded cause continues the incident that was active at most this long before. */
 export const FOLLOW_UP_MS = 2000;
@@ -39,6 +44,8 @@ class Grouping {
   readonly #symptoms = new Map<string, EntryGroup>();
   /** By `actionTarget`, the incidents that wait for a result. An operation can outlive its transition. */
   readonly #waiting = new Map<string, EntryGroup[]>();
+  /** The changes of the last transition, each with its incident. */
+  #changes: { readonly line: SummaryLine; readonly group: EntryGroup; isConcluded?: true }[] = [];
   #members: readonly string[] = [];
   #viewGroup: EntryGroup | undefined;
   #lastLoss: EntryGroup | undefined;
@@ -54,12 +61,43 @@ class Grouping {
         if (other !== group) other.entries.push(entry);
       this.#waiting.delete(actionTarget(event));
     }
+    for (const change of this.#changes) if (concludes(event, change.line)) change.isConcluded = true;
     if (!group) return;
+    this.#groupOf.set(entryKey(entry.id), group);
+    if (event.kind === "decided") this.#addTransition(group, entry, event);
+    else if (event.kind === "ordered") this.#addActions(group, entry, event);
+    else this.#addTo(group, entry);
+  }
+
+  #addTransition(group: EntryGroup, entry: JournalEntry, event: EventOf<"decided">): void {
+    this.#changes = event.summary.map((line) => ({ line, group: this.#groupOfRepeated(line) ?? group }));
+    const summary = this.#changes.filter((change) => change.group === group).map(({ line }) => line);
+    group.sharesTransition = summary.length < event.summary.length;
+    this.#addTo(group, { ...entry, event: { ...event, summary } });
+  }
+
+  #addActions(group: EntryGroup, entry: JournalEntry, event: EventOf<"ordered">): void {
+    for (const [owner, actions] of groupBy(event.actions, (action) => this.#groupOfAction(action) ?? group))
+      this.#addTo(owner, { ...entry, event: { ...event, actions } });
+  }
+
+  /** Returns the incident that has planned this change already, if it is still waiting for an operation. */
+  #groupOfRepeated(line: SummaryLine): EntryGroup | undefined {
+    const group = this.#changes.find((earlier) => !earlier.isConcluded && repeats(line, earlier.line))?.group;
+    return group && [...this.#waiting.values()].some((groups) => groups.includes(group)) ? group : undefined;
+  }
+
+  #groupOfAction(action: DispatchedAction): EntryGroup | undefined {
+    return this.#changes.find(({ line }) => isPartOf(action, line))?.group;
+  }
+
+  #addTo(group: EntryGroup, entry: JournalEntry): void {
+    const { event } = entry;
     group.entries.push(entry);
     delete group.supersededAt;
-    this.#groupOf.set(entryKey(entry.id), group);
     if (event.kind === "ordered")
-      for (const action of event.actions) append(this.#waiting, actionTarget(action), group);
+      for (const action of event.actions)
+        if (action.operation !== "fence") append(this.#waiting, actionTarget(action), group);
     if (!isFailureGroup(group) || (event.kind === "check" && event.isPassing)) return;
     group.unstableAt = entry.time;
     if (event.kind === "check" || (event.kind === "operation" && isFailedOperation(event)))
@@ -77,6 +115,7 @@ class Grouping {
         }
         this.#members = event.members;
         this.#waiting.clear();
+        this.#changes = [];
         // A DC that already has quorum records no change when a minority joins it.
         if (event.joined.length > 0 && !event.joined.includes(node) && !this.#open.has(`quorum ${node}`))
           this.#regainQuorum(entry);
@@ -86,6 +125,7 @@ class Grouping {
         return this.#forQuorum(entry, event);
       case "decided": {
         const group = this.#forTransition(entry, event);
+        if (!group) this.#changes = [];
         this.#active = group ?? this.#active;
         return group;
       }
@@ -165,7 +205,9 @@ class Grouping {
   }
 
   #forTransition(entry: JournalEntry, event: EventOf<"decided">): EntryGroup | undefined {
-    if (event.summary.length === 0) return undefined;
+    const [firstLine] = event.summary;
+    if (!firstLine) return undefined;
+    if (this.#newChanges(event).length === 0) return this.#groupOfRepeated(firstLine);
     const cause = this.#causeOf(entry);
     const command = cause?.event.kind === "revision" ? (this.#causeOf(cause) ?? cause) : cause;
     const isRequested = command?.event.kind === "command" || command?.event.kind === "revision";
@@ -183,12 +225,16 @@ class Grouping {
     return group;
   }
 
+  #newChanges({ summary }: EventOf<"decided">): SummaryLine[] {
+    return summary.filter((line) => !this.#groupOfRepeated(line));
+  }
+
   /**
    * Returns the incident of the check that a transition recovers from. It stays open while it keeps a resource stopped.
    */
-  #groupOfFault({ time }: JournalEntry, { summary }: EventOf<"decided">): EntryGroup | undefined {
+  #groupOfFault({ time }: JournalEntry, event: EventOf<"decided">): EntryGroup | undefined {
     let found: EntryGroup | undefined;
-    for (const { fault, from, change, subject } of summary) {
+    for (const { fault, from, change, subject } of this.#newChanges(event)) {
       const group = fault?.kind === "check" ? this.#open.get(`check ${fault.id} ${from}`) : undefined;
       if (!group || !isUnstable(group, time)) continue;
       // A recovery ends as a stop if the check fails on the target too.
@@ -227,8 +273,8 @@ class Grouping {
   }
 
   /** Returns the incident that has left one of the transition's nodes or resources in need of recovery. */
-  #waitingIncident({ summary }: EventOf<"decided">): EntryGroup | undefined {
-    for (const { change, subject, from } of summary) {
+  #waitingIncident(event: EventOf<"decided">): EntryGroup | undefined {
+    for (const { change, subject, from } of this.#newChanges(event)) {
       const group =
         this.#open.get(`node ${change === "fence" ? subject : from}`) ??
         this.#open.get(`shutdown ${from}`) ??
@@ -240,7 +286,7 @@ class Grouping {
 
   #forResult(entry: JournalEntry, event: EventOf<"operation">): EntryGroup | undefined {
     const subject = `resource ${primitiveId(event.resource)}`;
-    const group = this.#groupOfCause(entry);
+    const group = entry.cause && (this.#groupOfAction(event) ?? this.#groupOfCause(entry));
     if (!isFailedOperation(event)) {
       if (event.operation === "start") this.#open.delete(subject);
       return group;

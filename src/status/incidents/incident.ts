@@ -89,6 +89,8 @@ export interface EntryGroup {
   readonly entries: JournalEntry[];
   /** The time of the first view after the group's last entry. No result of its actions can follow. */
   supersededAt?: number;
+  /** Its last transition also has changes of another incident, which `entries` leave out. */
+  sharesTransition?: boolean;
   /** The members of the latest view, if it began after the group. */
   members?: readonly string[];
   /** For a failure: when the service last failed, or the cluster last acted on it. */

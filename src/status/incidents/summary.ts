@@ -14,6 +14,7 @@ import { FOLLOW_UP_MS, failuresIn, isFailureGroup, isFencingConfirmation } from 
 import type { EntryGroup, Incident, IncidentOutcome, IncidentPhase } from "./incident.js";
 import { findLaterRecovery } from "./later-recovery.js";
 import { listResources, type TimedAction, timedActions } from "./phases.js";
+import { concludes } from "./summary-lines.js";
 
 export type Summary = Pick<Incident, "title" | "result" | "severity" | "outcome"> & {
   /** Set if the incident was resolved by an entry that is not its own. */
@@ -216,6 +217,7 @@ function findOutcome(
   // A DC that is lost cannot record the end of its transition.
   const isInTransition =
     transition?.event.kind === "decided" &&
+    !(group.sharesTransition && hasAllResults(transition.event, entries.slice(entries.indexOf(transition)))) &&
     supersededAt === undefined &&
     sameViewId(transition.id.view, at(entries, entries.length - 1).id.view);
   if (isInTransition || phases.some(({ state }) => state === "running")) return "ongoing";
@@ -230,6 +232,10 @@ function findOutcome(
   if (kind === "check-failure" && latestChecks(group).every((each) => each.isPassing || each.passesOnOne))
     return "recovered";
   return kind === "node-loss" ? "completed" : "unresolved";
+}
+
+function hasAllResults({ summary }: EventOf<"decided">, later: readonly JournalEntry[]): boolean {
+  return summary.every((line) => later.some(({ event }) => concludes(event, line)));
 }
 
 function faultOutcome({ event }: JournalEntry, entries: readonly JournalEntry[]): IncidentOutcome {

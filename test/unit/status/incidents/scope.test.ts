@@ -41,3 +41,24 @@ test("a shared incident has only the actions and the outage of the service", () 
   assert.match(loss?.summary ?? "", /^gamma lost; (lease expired; )?web started on \w+$/);
   assert.deepEqual(loss?.outage?.services, ["web"]);
 });
+
+for (const [phase, takes, wait] of [
+  ["hangs", "60s", "1s"],
+  ["succeeds late", "18s", "12s"],
+  ["times out", "60s", "12s"],
+])
+  test(`a start that ${phase} stays out of the incident of another service`, () => {
+    const journal = journalAfter(
+      `op-slow server start takes=${takes}`,
+      "kill-resource server on alpha",
+      "run for=5s",
+      "kill-resource web on gamma",
+      `run for=${wait}`,
+    );
+    const web = at(findIncidents(journal, SCOPES.web), 0);
+    assert.equal(web.summary, "web monitor failed on gamma (not running); web started on gamma");
+    assert.equal(web.outcome, "recovered");
+    const db = at(findIncidents(journal, SCOPES.db), 0);
+    assert.match(db.title, /^server /);
+    assert.equal(db.outcome, phase === "hangs" ? "ongoing" : "recovered");
+  });
