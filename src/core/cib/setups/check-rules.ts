@@ -14,7 +14,7 @@ import type {
   Primitive,
 } from "../configuration.js";
 import { primitiveValues } from "../options/attribute-sets.js";
-import { listSetups } from "./setups.js";
+import { listSetups, type StoredSetup } from "./setups.js";
 
 /** Returns the condition under which a node is banned. `ne 1` also holds while the check has no result. */
 export function banCondition(attribute: Name, isStrict: boolean): AttributeCondition {
@@ -47,6 +47,15 @@ export function withUpdatedCheckRules(before: Configuration, after: Configuratio
 
 function storedStrict(configuration: Configuration, check: Primitive | undefined): boolean | undefined {
   return check && parseBoolean(primitiveValues(check, configuration).params.strict ?? "");
+}
+
+/** Returns the rules by which the set-up follows its checks. */
+export function checkRulesOf(configuration: Configuration, { checks, resources }: StoredSetup): Constraint[] {
+  const rules = configuration.constraints.filter((constraint) => constraint.kind === "location-rule");
+  return checks.flatMap((check) => {
+    const attribute = primitiveValues(check, configuration).params.name || check.id;
+    return resources.flatMap(({ id }) => findOwnRule(rules, id, attribute) ?? []);
+  });
 }
 
 /** Returns the id that a set-up gives to the rule. */

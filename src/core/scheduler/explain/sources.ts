@@ -3,6 +3,7 @@
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { isCliConstraint } from "../../cib/constraints/cli-constraints.js";
 import { faultsOfKind } from "../../cib/health/node-faults.js";
+import { setupOfConstraint } from "../../cib/setups/constraint-owner.js";
 import { alternativeToDevice } from "../../cib/validation/fencing.js";
 import { at } from "../../model/collections.js";
 import { formatRoundedDuration } from "../../model/duration.js";
@@ -34,11 +35,19 @@ export function sourceId(source: Source): string | undefined {
   return "id" in source ? source.id : undefined;
 }
 
-/** Returns the command that removes a constraint. Undefined for other sources. */
+/**
+ * Returns the command that removes a constraint. Undefined for other sources, and for a constraint that a set-up needs:
+ * without it, the address could run where the service does not work.
+ */
 export function removalCommand(context: ExplainContext, source: Source): string | undefined {
   const constraint = context.constraint(source);
   if (constraint?.kind === "location" && isCliConstraint(constraint))
     return `crm resource clear ${constraint.resource}`;
+  const setup = constraint && setupOfConstraint(context.model.input.configuration, constraint);
+  if (setup)
+    return constraint.id === setup.preference?.id
+      ? `crm setup ${setup.kind} --name ${setup.name} --unset prefer`
+      : undefined;
   return source.kind === "constraint" ? `crm configure delete ${source.id}` : undefined;
 }
 
