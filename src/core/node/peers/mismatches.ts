@@ -11,7 +11,7 @@
 import { type ClusterKey, knownKeys } from "../../cib/membership/credentials.js";
 import { nodesById } from "../../cib/membership/membership-config.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import { silenceMs } from "../../membership/state.js";
+import { NEVER, silenceMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { formatDuration, type Millis } from "../../model/duration.js";
@@ -48,6 +48,11 @@ export function recordHint(context: StepContext, from: NodeName, hint: Heartbeat
     // Any other explanation rests on a datagram that has arrived.
     const known = getOwn(hints, from);
     if ((known && known.setting !== "firewall") || Object.hasOwn(context.state.peers.rejections, from)) return;
+    // One probe is not enough: a booting machine begins to answer, and opens the port, before its first heartbeat.
+    if (!known && hint.direction === "inbound" && !hasRecentHint(context, from)) {
+      setPeersState(context, { hintedAt: { ...hintedAt, [from]: context.now.mono } });
+      return;
+    }
     if (!known)
       context.trace("warn", "local.heartbeats-blocked", { peer: from }, describeHint(context.state, from, hint));
   }
@@ -57,12 +62,14 @@ export function recordHint(context: StepContext, from: NodeName, hint: Heartbeat
   });
 }
 
+function hasRecentHint({ state, now }: StepContext, node: NodeName): boolean {
+  const ageMs = now.mono - (getOwn(state.peers.hintedAt, node) ?? NEVER);
+  return ageMs < Math.max(HINT_LIFETIME_MS, state.settings.tokenMs);
+}
+
 export function expireHints(context: StepContext): void {
-  const { hints, hintedAt } = context.state.peers;
-  const { settings } = context.state;
-  const oldest = context.now.mono - Math.max(HINT_LIFETIME_MS, settings.tokenMs);
-  const entries = Object.entries(hints);
-  const kept = entries.filter(([node, hint]) => (hintedAt[node] ?? 0) > oldest && !isRefuted(context, node, hint));
+  const entries = Object.entries(context.state.peers.hints);
+  const kept = entries.filter(([node, hint]) => hasRecentHint(context, node) && !isRefuted(context, node, hint));
   if (kept.length < entries.length) setPeersState(context, { hints: Object.fromEntries(kept) });
 }
 

@@ -25,3 +25,9 @@ test("a machine that is off is not blamed on a firewall", () => {
 test("a node that has withdrawn because of its disk suspects no firewall", () => {
   assert.deepEqual(reportsAfter("crash gamma", "disk gamma full", "boot gamma", "run for=12s"), [[], []]);
 });
+
+test("a booting machine that answers one probe before its first heartbeat is not blamed on a firewall", () => {
+  const boot = ["crash gamma", "run for=7s", "loss 100% gamma->alpha only=udp", "boot gamma"];
+  assert.deepEqual(reportsAfter(...boot, "run for=2s")[0], []);
+  assert.deepEqual(reportsAfter(...boot, "run for=5s")[0], ["firewall gamma"]);
+});
