@@ -153,7 +153,10 @@ export type JournalEvent =
       readonly digest: string;
       readonly ports: readonly ProbedPort[];
     }
-  /** The daemon of `peer` exited but its machine is up. It has `forMs` to restart before the node counts as lost. */
+  /**
+   * The daemon of `peer` has `forMs` to restart before the node counts as lost. Unless it has `announced` that, the only
+   * evidence is that its connections were closed. A machine that boots after a power cut resets them too.
+   */
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis; readonly announced?: boolean }
   /** A partial failure that concerns `peer`, which may be the entry's own node (membership/faults.ts). */
   | { readonly kind: "fault"; readonly peer: NodeName; readonly message: string; readonly publicMessage?: PublicText }

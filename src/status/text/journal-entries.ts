@@ -216,7 +216,7 @@ function retryText({ resource, node, attempt, delayMs }: EventOf<"retry">): stri
 function restartGraceText({ peer, forMs: graceMs, announced }: EventOf<"awaited">): string {
   if (announced)
     return `quorated on ${peer} is restarting as announced; waiting up to ${formatElapsed(graceMs)} for it`;
-  return `quorated on ${peer} exited but the machine is up; waiting ${formatElapsed(graceMs)} for it to restart`;
+  return `${peer} closed its connections, as after a daemon crash or a reboot; waiting ${formatElapsed(graceMs)} for it to rejoin`;
 }
 
 function servingText(node: string, { periods }: EventOf<"serving">): string {

@@ -288,12 +288,15 @@ function logGracePeriod(
   if (!alreadyJournaled) appendEntry(context, { kind: "awaited", peer: node, forMs, ...(announced && { announced }) });
   const formatSeconds = (ms: Millis) => `${(ms / 1000).toFixed(1)} s`;
   const fields = { node, downMs: Math.round(mono - since), remainingMs: forMs };
-  const text = `quorated on ${node} exited ${formatSeconds(mono - since)} ago, ${announced ? "as announced" : "but the machine is still up"}`;
+  const elapsed = formatSeconds(mono - since);
+  const text = announced
+    ? `quorated on ${node} exited ${elapsed} ago, as announced`
+    : `${node} closed its connections ${elapsed} ago, as after a daemon crash or a reboot`;
   context.trace(
     announced ? "info" : "warn",
     "dc.awaiting-restart",
     fields,
-    `${text}: waiting ${formatSeconds(until - mono)} for it to restart`,
+    `${text}: waiting ${formatSeconds(until - mono)} for it to ${announced ? "restart" : "rejoin"}`,
   );
 }
 

@@ -166,5 +166,6 @@ test("a machine that boots soon after a power cut does not shorten its outage", 
   const event = { kind: "awaited", peer: "gamma", forMs: 3000, announced: false } as const;
   const withReset = [...journal, { ...loss, time: loss.time + 1600, event }];
   assert.deepEqual(findOutages(withReset), findOutages(journal));
-  assert.doesNotMatch(JSON.stringify(findIncidents(withReset)), /daemon exited/);
+  assert.doesNotMatch(JSON.stringify(findIncidents(withReset)), /exited/);
+  assert.match(JSON.stringify(findIncidents(withReset)), /gamma closed its connections, as after .* a reboot/);
 });
