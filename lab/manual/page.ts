@@ -1,12 +1,16 @@
 /** Reads the examples of a page of the manual. See "Test a page of the manual" in CONTRIBUTING.md. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import MarkdownIt from "markdown-it";
 import { LabError } from "../common/command.js";
+import { PROJECT } from "../common/project.js";
 
 const PAGE_MARKER = /^<!-- tested in the (plain|systemd) lab -->$/m;
 const HIDDEN_STEP = /^\s*<!-- lab:(.*?)-->\s*$/s;
-const ATTRIBUTES = ["on", "file", "keys", "exit", "answer", "wait", "any-node", "untested"];
+const ATTRIBUTES = ["on", "file", "keys", "exit", "terminal", "answer", "wait", "any-node", "untested"];
 
 export type Action =
+  /** Commands with an `answer` run on a terminal. */
   | { readonly kind: "run"; readonly commands: string; readonly answer: string | undefined }
   | { readonly kind: "write"; readonly path: string; readonly text: string }
   | { readonly kind: "replace-keys"; readonly path: string; readonly text: string };
@@ -30,11 +34,19 @@ export interface Step {
 }
 
 export interface Page {
+  readonly file: string;
   readonly lab: "plain" | "systemd";
   readonly steps: readonly Step[];
 }
 
 type Attributes = ReadonlyMap<string, string>;
+
+/** Returns the pages of the manual that are marked as tested, with paths relative to the project. */
+export function readTestedPages(): Page[] {
+  const names = readdirSync(join(PROJECT, "docs"), { recursive: true, encoding: "utf8" });
+  const files = ["README.md", ...names.filter((name) => name.endsWith(".md")).map((name) => join("docs", name))];
+  return files.flatMap((file) => parsePage(file, readFileSync(join(PROJECT, file), "utf8")) ?? []);
+}
 
 /** Returns the steps of a page, or undefined if it is not marked as tested. Throws LabError for a malformed block. */
 export function parsePage(file: string, markdown: string): Page | undefined {
@@ -54,12 +66,13 @@ export function parsePage(file: string, markdown: string): Page | undefined {
     if (language === "sh" || attributes.has("file") || attributes.has("keys")) {
       steps.push(createStep(location, content, attributes, lab === "plain" ? "lab" : "lb1"));
     } else if (language === "text" && previous?.action.kind === "run") {
+      if (content.trim() === "") throw new LabError(`${location}: this sample is empty; paste the real output`);
       previous.samples.push({ text: content, anyNode: attributes.has("any-node") });
     } else {
       throw new LabError(`${location}: this block is no command, output or file; add file=PATH, or untested`);
     }
   }
-  return { lab, steps };
+  return { file, lab, steps };
 }
 
 function parseAttributes(location: string, words: readonly string[]): Attributes {
@@ -90,5 +103,7 @@ function createAction(text: string, attributes: Attributes): Action {
   const path = attributes.get("file");
   if (attributes.has("keys")) return { kind: "replace-keys", path: path ?? "/etc/quorate/quorate.yaml", text };
   if (path !== undefined) return { kind: "write", path, text };
-  return { kind: "run", commands: text, answer: attributes.get("answer") };
+  // An unexpected question is declined, which makes its command fail.
+  const answer = attributes.get("answer") ?? (attributes.has("terminal") ? "n" : undefined);
+  return { kind: "run", commands: text, answer };
 }

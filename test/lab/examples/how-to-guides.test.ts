@@ -1,14 +1,16 @@
 // Tags: nightly, timed
 /**
- * Runs the `sh` code blocks of the how-to guides on the README's cluster: three nodes, `crm setup load-balancer`, and no
+ * Runs the `sh` code blocks of the short guides on the README's cluster: three nodes, `crm setup load-balancer`, and no
  * fence device. After each section the service must answer, and no resource may be stopped or waiting for a device.
+ * The main guides also show output, and test-pages.ts runs them.
  */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { test } from "node:test";
 import { PROJECT } from "../../../lab/common/project.js";
+import { readTestedPages } from "../../../lab/manual/page.js";
 import { whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
 
 const GUIDES = join(PROJECT, "docs/how-to");
@@ -31,29 +33,13 @@ const SECTIONS: readonly Section[] = [
     "Prefer a node",
     "Find out why a resource is where it is",
   ),
-  ...sections("health-checks.md", "Set it up", "Add a check to any resource", "See the results"),
-  ...sections(
-    "change-configuration.md",
-    "Change one object",
-    "Keep the configuration in a file",
-    "Undo a change",
-    "Use the shell",
-    "Work on a copy",
-    "Simulate a failure",
-  ),
-  ...sections("maintenance.md", "Reboot a node"),
+  ...sections("../reference/checks.md", "Add a check to any resource"),
   ...sections("alerts.md", "Send mail"),
   ...sections("backends.md", "Take a server out for maintenance"),
   ...sections("tune-failure-detection.md", "Choose a token timeout"),
-  ...sections(
-    "managed-files.md",
-    "Start managing files",
-    "Give each node its own values",
-    "Many certificates and large maps",
-  ),
   ...sections("secrets.md", "Set a secret"),
   ...sections("access-control.md", "Use ACLs"),
-  ...sections("maintenance.md", "Keep resources on a node that reboots"),
+  ...sections("../reference/maintenance.md", "Keep resources on a node that reboots"),
 ];
 
 /** The guides that need more than this cluster, or that have a test of their own. */
@@ -65,16 +51,12 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "fence-devices.md": "needs a fence device",
   "install.md": "apt-install.test.ts",
   "live-screen.md": "live-screen.test.ts",
-  "load-balancer.md": "creates this cluster",
   "lvs.md": "needs IPVS: test/vm/lvs.test.ts",
   "migrate-from-keepalived.md": "keepalived-takeover.test.ts",
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
   "address-probe.md": "address-probe.test.ts",
-  "monitoring.md": "systemd-web.test.ts",
   "nodes.md": "the last step of this test",
-  "production.md": "is a tested page",
   "proxy-unit.md": "needs systemd: test/lab/agents/proxy-units",
-  "service.md": "systemd-setup.test.ts",
   "two-sites.md": "two-sites.test.ts",
   "watchdog.md": "needs a watchdog",
   "work-offline.md": "needs no cluster",
@@ -94,10 +76,6 @@ is_sound() { is_served && ! on lb1 crm_mon -s | grep -E 'CRIT|fenc'; }
 
 /** The files, the service and the resource that the guides assume. */
 const EXAMPLES = `
-on lb1 sh -ec 'cd /etc/haproxy; mkdir certs; echo "example.com servers" >hosts.map
-  openssl req -x509 -newkey ed25519 -nodes -subj /CN=site -keyout certs/a.pem -out site.pem; cat certs/a.pem >>site.pem
-  cp site.pem certs/a.pem'
-{ cat examples/three-nodes/haproxy.cfg; echo '# {{node}} {{address}}:{{port}}'; } >"$LAB/copy.cfg"
 for node in lb1 lb2 lb3; do on $node setsid -f node dist/lab/programs/web-server.js $node 8080 >/dev/null 2>&1; done
 printf /run/app.state >"$LAB/password.txt"
 on lb1 crm configure primitive app ocf:quorate:Dummy meta requires=quorum
@@ -124,25 +102,24 @@ function commandsOf({ guide, heading }: Section): string {
     .join("\n")
     .replace(/^(INFO:|usermod) .*$/gm, "")
     .replace("fence-lb1 set password", "app set state")
-    .replace("crm setup ", "crm --yes setup ")
     .replace("meta:web:", "meta:lb-vip:")
     .replace(/(?<= )(web|vip)(?=\s|$|\.monitor)/g, "lb-vip")
-    .replaceAll(" app/", " servers/")
-    .replace(/ 7\.[34]\b/g, () => ` "$(crm configure history | grep -Eo '[0-9]+\\.[0-9]+' | head -n 1)"`);
+    .replaceAll(" app/", " servers/");
 }
 
 function stepOf(section: Section): string {
   return [
     `echo "=== ${section.guide}: ${section.heading}"`,
     `cat >"$LAB/section.sh" <<'END_OF_SECTION'\n${commandsOf(section)}\nEND_OF_SECTION`,
-    `on lb1 sh -c 'cd "$LAB" && EDITOR=true CIB_shadow_dir="$LAB" bash -ex section.sh' </dev/null`,
+    `on lb1 sh -c 'cd "$LAB" && bash -ex section.sh' </dev/null`,
     "eventually is_sound",
   ].join("\n");
 }
 
 test("every how-to guide is run here, or has a reason why not", () => {
-  const listed = new Set([...SECTIONS.map(({ guide }) => guide), ...Object.keys(OTHER_GUIDES)]);
-  assert.deepEqual(readdirSync(GUIDES).sort(), [...listed].sort());
+  const tested = readTestedPages().map(({ file }) => relative("docs/how-to", file));
+  const listed = new Set([...tested, ...SECTIONS.map(({ guide }) => guide), ...Object.keys(OTHER_GUIDES)]);
+  assert.deepEqual(readdirSync(GUIDES).sort(), [...listed].filter((guide) => !guide.startsWith("../")).sort());
 });
 
 test("the how-to guides work on the README's cluster", { skip: whyLabUnavailable() }, () => {

@@ -1,0 +1,20 @@
+/** Runs the examples in the manual. See "Test a page of the manual" in CONTRIBUTING.md. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { readTestedPages } from "../../../lab/manual/page.js";
+import { runPage } from "../../../lab/manual/run-page.js";
+import { whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
+import { whySystemdLabUnavailable } from "../../../lab/systemd/host.js";
+
+export function testPages(isSelected: (file: string) => boolean): void {
+  const pages = readTestedPages().filter(({ file }) => isSelected(file));
+  assert.notEqual(pages.length, 0, "no page is selected");
+  for (const page of pages) {
+    const skip = whyLabUnavailable() ?? (page.lab === "systemd" ? whySystemdLabUnavailable() : undefined);
+    test(`the examples in ${page.file} work, and print the documented output`, { skip }, async () => {
+      const transcript: string[] = [];
+      const errors = await runPage(page, (text) => transcript.push(text));
+      assert.equal(errors.length, 0, [...errors, ...transcript].join("\n"));
+    });
+  }
+}
