@@ -183,7 +183,7 @@ export function formatOverview(outcomes: Outcomes): string {
       ["Outage after a power cut", ...outages("power-cut")],
       [
         "The same, tuned",
-        `${tuned(QUORATE_FAST)} (fast profile)`,
+        `${tuned(QUORATE_FAST)} (fast profile: ${holderCpu(QUORATE_FAST)} of CPU, and not always stable on a virtual machine)`,
         "",
         `${tuned(KEEPALIVED_TUNED)} (0.1 s adverts), ${tuned(KEEPALIVED_LIMIT)} (0.01 s)`,
       ],
