@@ -31,13 +31,7 @@ export type ServiceFault = (typeof SERVICE_FAULTS)[number]["scenario"];
 export type CableFault = keyof typeof CABLE_FAULTS;
 export type PairFault = keyof typeof PAIR_FAULTS;
 export type ScenarioName =
-  | PairFault
-  | CableFault
-  | "planned-move"
-  | "crash-between-checks"
-  | "idle"
-  | "soak"
-  | "throughput";
+  PairFault | CableFault | "planned-move" | "crash-between-checks" | "idle" | "soak" | "throughput";
 
 /** Each scenario reports a subset. */
 export interface Metrics {

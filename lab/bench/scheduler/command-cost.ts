@@ -11,9 +11,7 @@ export interface Cost {
 
 /** `failed` means a signal or a non-zero exit code. */
 export type ExitStatus =
-  | { readonly kind: "succeeded" }
-  | { readonly kind: "timed-out" }
-  | { readonly kind: "failed"; reason: string };
+  { readonly kind: "succeeded" } | { readonly kind: "timed-out" } | { readonly kind: "failed"; reason: string };
 
 const SAMPLE_MS = 10;
 

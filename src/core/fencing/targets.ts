@@ -23,9 +23,7 @@ export interface DeviceAnswers {
 }
 
 export type TargetCheck =
-  | { readonly kind: "yes" }
-  | { readonly kind: "no" }
-  | { readonly kind: "ask"; readonly action: "list" | "status" };
+  { readonly kind: "yes" } | { readonly kind: "no" } | { readonly kind: "ask"; readonly action: "list" | "status" };
 
 type HostCheck = "none" | "static-list" | "dynamic-list" | "status";
 

@@ -14,8 +14,7 @@ export interface Machine {
 }
 
 export type LocalNodeResult =
-  | { readonly ok: true; readonly name: NodeName }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly name: NodeName } | { readonly ok: false; readonly reason: string };
 
 export function thisMachine(): Machine {
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? []);

@@ -10,17 +10,12 @@ import type { ImportNote } from "../common/import-notes.js";
 import type { Statement } from "./statements.js";
 
 type KeywordHandling =
-  | { readonly kind: "used" }
-  | { readonly kind: "unsupported" | "unneeded"; readonly message: string };
+  { readonly kind: "used" } | { readonly kind: "unsupported" | "unneeded"; readonly message: string };
 /** `block` names the table for the keyword's own block. It is absent if that block is a list of values. */
 type KeywordSpec = { readonly handling: KeywordHandling; readonly block?: BlockKind };
 type BlockKind = "top" | "global" | "script" | "process" | "instance" | "group" | LvsBlockKind;
 type LvsBlockKind =
-  | "ssl"
-  | "service"
-  | "server"
-  | "url"
-  | `${"http" | "tcp" | "smtp" | "dns" | "udp" | "misc" | "file"}Check`;
+  "ssl" | "service" | "server" | "url" | `${"http" | "tcp" | "smtp" | "dns" | "udp" | "misc" | "file"}Check`;
 type KeywordTable = Readonly<Record<string, KeywordSpec>>;
 
 const IMPORTED: KeywordHandling = { kind: "used" };

@@ -6,8 +6,7 @@ import type { XmlElement } from "./element.js";
 import type { Address } from "./tree.js";
 
 type XPathResult =
-  | { readonly kind: "ok"; readonly matches: readonly Address[] }
-  | { readonly kind: "error"; readonly message: string };
+  { readonly kind: "ok"; readonly matches: readonly Address[] } | { readonly kind: "error"; readonly message: string };
 
 /** Returns the matches in document order. An attribute stands for its element, and the document for the root. */
 export function selectElements(root: XmlElement, expression: string): XPathResult {

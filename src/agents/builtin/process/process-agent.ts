@@ -40,8 +40,7 @@ type Settings = Readonly<
 
 /** In the state `leftover`, the program has exited but its children have not. */
 type State =
-  | { readonly kind: "stopped" }
-  | { readonly kind: "running" | "suspended" | "leftover"; readonly group: ProcessGroup };
+  { readonly kind: "stopped" } | { readonly kind: "running" | "suspended" | "leftover"; readonly group: ProcessGroup };
 
 export const PROCESS_AGENT: BuiltInAgent = {
   async run(call) {

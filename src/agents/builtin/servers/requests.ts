@@ -13,8 +13,7 @@ export const MAX_SOCKET_REPLY_MIB = 8;
 export type NoReply = "refused" | "timeout" | "invalid";
 
 export type SocketReply =
-  | { readonly kind: "answered"; readonly text: string }
-  | { readonly kind: NoReply | "too-large" };
+  { readonly kind: "answered"; readonly text: string } | { readonly kind: NoReply | "too-large" };
 
 let secureContext: SecureContext | undefined;
 

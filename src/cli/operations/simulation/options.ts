@@ -12,9 +12,7 @@ import {
 export type SimulateOptions = Readonly<ReturnType<typeof readSimulateOptions>>;
 
 export type SimulationSource =
-  | { readonly kind: "live" }
-  | { readonly kind: "stdin" }
-  | { readonly kind: "file"; readonly path: string };
+  { readonly kind: "live" } | { readonly kind: "stdin" } | { readonly kind: "file"; readonly path: string };
 
 /**
  * The synthetic events to apply before scheduling. `up`, `down` and `fail` hold node names; `grant`, `revoke`,

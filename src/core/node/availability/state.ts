@@ -24,8 +24,7 @@ export interface AvailabilitySlice {
 }
 
 export type Lifetime =
-  | { readonly kind: "permanent" }
-  | { readonly kind: "limited"; readonly seconds: number; readonly renewedAt: number };
+  { readonly kind: "permanent" } | { readonly kind: "limited"; readonly seconds: number; readonly renewedAt: number };
 
 export const INITIAL_AVAILABILITY_STATE: AvailabilitySlice = { twoNode: undefined, findings: {}, lifetimes: {} };
 
