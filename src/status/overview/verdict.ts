@@ -1,5 +1,6 @@
 /** The verdict of the overview: the assessment of the services in two sentences, and the problems. */
 
+import { isEmptyVersion } from "../../core/cib/revisions/history.js";
 import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { groupBy } from "../../core/model/collections.js";
 import { fullText } from "../../core/scheduler/explain/context.js";
@@ -41,6 +42,8 @@ function serviceVerdict(
   const awaited = awaitedNodes(state);
   if (awaited.length > 0)
     return { state: "none", tone: "quiet", text: `No configuration yet: waiting for ${listNames(awaited)}` };
+  if (isEmptyVersion(state.revision.version) && state.mismatches?.some(({ setting }) => setting === "file"))
+    return { state: "none", tone: "quiet", text: "No configuration yet" };
   if (essential.length === 0) return { state: "none", tone: "quiet", text: "No service is enabled" };
   const impaired = essential.filter(isImpaired);
   const known = impaired.filter((each) => each.state !== "unknown");

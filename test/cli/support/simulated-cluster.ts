@@ -52,6 +52,8 @@ interface ClusterOptions {
   readonly localNode?: string;
   /** Machines that are not members yet, and stay powered off. */
   readonly later?: readonly string[];
+  /** The configuration is in quorate.yaml instead of a revision, and all nodes are off until the test boots them. */
+  readonly isNew?: boolean;
   readonly mapConfiguration?: (initial: Configuration) => Configuration;
   /** Changes what the simulated hosts report to the core. `tested` is the operation of a readiness test that has finished. */
   readonly mapInput?: (input: NodeInput, tested?: OperationSpec) => NodeInput;
@@ -86,11 +88,12 @@ export class SimulatedCluster {
         bootMs: Number.POSITIVE_INFINITY,
         watchdogMs: 5000,
       },
-      options.later ?? [],
+      [...(options.isNew ? NODES : []), ...(options.later ?? [])],
     );
     const nodeIds = Object.fromEntries(NODES.map((name, index) => [name, index + 1]));
     const initial = readConfiguration(configuration.split("\n"), nodeIds);
-    this.scenario.preload(options.mapConfiguration?.(initial) ?? initial);
+    if (options.isNew) runVerb(this.scenario, "quorate.yaml", NODES, configuration.split("\n"), readConfiguration);
+    else this.scenario.preload(options.mapConfiguration?.(initial) ?? initial);
     this.setClocks();
     this.scenario.begin();
     this.settle();

@@ -55,6 +55,7 @@ import { withFeatureLevel } from "../peers/compatibility.js";
 import { hasJustStartedListening } from "../peers/discovery.js";
 import { isOverruled } from "../peers/generations.js";
 import { mismatchReports } from "../peers/mismatches.js";
+import { allNodesAgreeOnFile, awaitsFirstConfiguration } from "../peers/node-file.js";
 import { isRemoved } from "../peers/removal.js";
 import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
@@ -152,13 +153,19 @@ function nextVersion(
   };
 }
 
+/** Returns whether quorate.yaml will become the first revision as soon as the nodes have listened for an existing cluster. */
+export function canLoadNodeFile(context: StepContext): boolean {
+  const { state } = context;
+  return awaitsFirstConfiguration(state) && allNodesAgreeOnFile(state) && !findWriteObstacle(context);
+}
+
 /**
  * Returns whether the DC is busy with something that will end without an administrator, so that requests can wait for
  * it.
  */
 export function isWriting(context: StepContext): boolean {
   const { config, replication } = context.dc;
-  if (hasJustStartedListening(context.state)) return true;
+  if (hasJustStartedListening(context.state) || canLoadNodeFile(context)) return true;
   return config.writing || (replication.revision.pending !== undefined && !findCompletionObstacle(context));
 }
 

@@ -8,7 +8,7 @@ import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import type { Mismatch } from "../../protocol/client-api.js";
-import { hasConfiguration } from "../context/queries.js";
+import { hasConfiguration, isQuorate } from "../context/queries.js";
 import { foundCluster, isOutsideCluster } from "./discovery.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
@@ -66,9 +66,12 @@ function findOwnProblem(state: NodeState): PublicText | undefined {
   if (foundCluster(state))
     return publicText`is not used, because ${state.settings.cluster} exists already; if this node does not join it, check that the firewalls allow UDP and TCP between all nodes`;
   const isAbsent = (node: NodeName) => node !== state.settings.self && !isMember(state, node);
-  const absent: NodeName | undefined = sortedKeys(state.membershipConfig.nodes).find(isAbsent);
-  if (problem || absent === undefined || !awaitsFirstConfiguration(state)) return problem;
-  return publicText`is loaded when all nodes have joined; start ${absent} with the same file and key, or, if it is off, go ahead with \`crm configure apply /etc/quorate/quorate.yaml\``;
+  const absent: readonly NodeName[] = sortedKeys(state.membershipConfig.nodes).filter(isAbsent);
+  if (problem || !awaitsFirstConfiguration(state)) return problem;
+  if (absent.length === 0) return allNodesAgreeOnFile(state) ? publicText`is about to be loaded` : undefined;
+  const wait = publicText`is loaded when all nodes have joined; start ${joinPublic(absent, ", ")} with the same file and key`;
+  if (!isQuorate(state)) return wait;
+  return publicText`${wait}, or, if ${absent.length > 1 ? "they are" : "it is"} off, go ahead with \`crm configure apply /etc/quorate/quorate.yaml\``;
 }
 
 function findPeerProblem(state: NodeState, node: NodeName): PublicText | undefined {

@@ -23,6 +23,7 @@ import { panicConfigError } from "../fencer/fence-reaction.js";
 import { watchdogConfigError } from "../fencer/watchdog.js";
 import { newLeaseError } from "../leases/new-leases.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
+import { awaitsFirstConfiguration } from "../peers/node-file.js";
 import { prepareTicketsFor } from "../tickets/requests.js";
 import { requestClient } from "./common.js";
 import type { StepContext } from "./state.js";
@@ -96,6 +97,11 @@ function writeConfiguration(
   const files = content.files ?? filesAfterChange(current, configuration);
   const obstacle = findChangeObstacle(context, configuration);
   if (obstacle) return { code: "no-quorum", message: `cannot change the configuration: ${obstacle}` };
+  // Any first revision takes the place of quorate.yaml, so it must come from a file or a backup.
+  if (awaitsFirstConfiguration(context.state) && !applied && queued.request.kind !== "restore-backup") {
+    const message = "cannot change the configuration before quorate.yaml is loaded; for the reason, run: crm status";
+    return { code: "failed", message };
+  }
   const refusal = checkConfiguration(context, configuration, secrets);
   if (refusal) return refusal;
   const { membership, previousMembership } = current;

@@ -15,9 +15,9 @@ import type { Millis } from "../../model/duration.js";
 import { publicText } from "../../model/public-text.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { LISTEN_MS } from "../../protocol/announcement.js";
-import { findWriteObstacle, proposeRevision } from "../config/commit.js";
+import { canLoadNodeFile, proposeRevision } from "../config/commit.js";
 import { isListening } from "../peers/discovery.js";
-import { allNodesAgreeOnFile, awaitsFirstConfiguration, refuseFile } from "../peers/node-file.js";
+import { awaitsFirstConfiguration, refuseFile } from "../peers/node-file.js";
 import { checkConfiguration } from "./configuration.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setRequestsDcState } from "./writer.js";
@@ -32,7 +32,7 @@ export function loadFirstConfiguration(context: StepContext): void {
   setRequestsDcState(context, { nextLoadAt: now.mono + RETRY_MS });
   // A member that hears an existing cluster leaves the view.
   if (isListening(state) || now.mono < context.dc.installedAt + LISTEN_MS) return;
-  if (!allNodesAgreeOnFile(state) || findWriteObstacle(context)) return;
+  if (!canLoadNodeFile(context)) return;
   const refusal = checkConfiguration(context, content.configuration, undefined);
   if (refusal) {
     context.trace("error", "config.file-refused", {}, `cannot load quorate.yaml: ${refusal.message}`);

@@ -34,9 +34,9 @@ export const REQUESTS = {
   },
   reconcile(context) {
     if (context.state.dc?.phase !== "ready" || hasConfiguration(context.state)) return;
+    loadFirstConfiguration(context);
     // Writes were queued while the node listened for an existing cluster.
     if (context.dc.requests.queue.length > 0 && !isWriting(context)) handleQueuedRequests(context);
-    loadFirstConfiguration(context);
   },
   deadline: firstConfigurationDeadline,
 } as const satisfies Subsystem<NodeState>;
