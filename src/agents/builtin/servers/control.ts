@@ -4,8 +4,9 @@
  *   running    the process in the pid file has the server's name and is root's, or the last one that did is still alive
  *   orphaned   the main process was killed, but its workers still hold the sockets
  */
-import { closeSync, rmSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+
+import { closeSync, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../../core/model/invariant.js";
@@ -14,7 +15,7 @@ import { createMemoryFile, forbidGrowth } from "../../../linux/memory-file.js";
 import { listTcpSockets, type TcpState } from "../../../linux/netlink/tcp-sockets.js";
 import { isOnHost, isSystemUser, listPids, socketsOf, userOf } from "../../../linux/programs.js";
 import { findUntrustedComponent } from "../../trusted-path.js";
-import { type AgentCall, failure, isShortage, readFileStart, waitUntil } from "../agent.js";
+import { type AgentCall, failure, isShortage, readFileStart, readIfPresent, waitUntil } from "../agent.js";
 import { ProcessGroup } from "../process-group.js";
 import {
   handlesSignal,
@@ -146,6 +147,17 @@ export function saveMain({ call }: Server, { pid, group, startTicks }: ServerPro
 function loadMain({ call }: Server): SavedProcess | undefined {
   const [pid, startTicks, serial] = call.loadState("process")?.split(" ") ?? [];
   return pid ? { pid: Number(pid), startTicks: Number(startTicks), serial } : undefined;
+}
+
+/** Returns the id of another resource on this node, of any agent, whose server has this main process. */
+export function findOtherResource({ call }: Server, { pid, startTicks }: ServerProcess): string | undefined {
+  for (const name of existsSync(call.stateDirectory) ? readdirSync(call.stateDirectory) : []) {
+    const [, resource] = /^[^-]+-(.+)\.process$/.exec(name) ?? [];
+    if (resource === undefined || resource === call.instance) continue;
+    const [savedPid, savedTicks] = readIfPresent(join(call.stateDirectory, name)).split(" ").map(Number);
+    if (savedPid === pid && savedTicks === startTicks) return resource;
+  }
+  return undefined;
 }
 
 /**

@@ -10,7 +10,7 @@ import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { listTcpSockets, type TcpSocket } from "../../../linux/netlink/tcp-sockets.js";
 import { executableOf, findSocketOwner, isRoot, socketsOf, unitOf } from "../../../linux/programs.js";
 import { readProcess, type ServerProcess } from "../processes.js";
-import { listWorkers } from "./control.js";
+import { findOtherResource, listWorkers } from "./control.js";
 import { advisory } from "./files.js";
 import type { Inspection, Listener, Server } from "./server.js";
 
@@ -20,6 +20,9 @@ const MAX_SOCKETS_PER_USER = 64;
 const MAX_OWN_LISTENERS = 4000;
 /** Processes in these units were started by hand or by the cluster, so disabling the unit would be wrong. */
 const PARENT_UNITS = ["quorated.service", "ssh.service", "cron.service"];
+
+export const SHARED_SERVER_ADVICE =
+  "add the address to that service, use a configuration file with other ports, or see docs/how-to/two-active-nodes.md";
 
 /** Parses `[ADDRESS:]PORT[-PORT]`. The result is empty if the endpoint has a host name or a variable. */
 export function parseListener(endpoint: string, isTransparent = false): Listener[] {
@@ -46,7 +49,7 @@ async function describeConflict(server: Server, text: string, main?: ServerProce
   // The server that a proposed one replaces is stopped first. Other users can make the search for the owner give up.
   const program = owner ? basename(executableOf(owner.pid) ?? "").replace("apache2", "httpd") : replaced;
   if (replaced && program === replaced && isRoot(socket.uid)) return undefined;
-  return `${formatSocket(socket)} is already in use by ${describeOwner(owner)}`;
+  return `${formatSocket(socket)} is already in use by ${describeOwner(server, owner)}`;
 }
 
 /** The port check of one resource's monitors. */
@@ -56,7 +59,8 @@ export class PortWatch {
   private harmless = "";
 
   /** Returns a warning if another process gets some of the server's connections. */
-  check({ kind, name, configuration, main }: Inspection): string | undefined {
+  check(server: Inspection): string | undefined {
+    const { kind, name, configuration, main } = server;
     if (configuration !== this.configured.configuration)
       this.configured = { configuration, listeners: kind.listeners(configuration) };
     const list = () => onSharedPorts(listOverlapping(this.configured.listeners));
@@ -69,7 +73,7 @@ export class PortWatch {
     const rival = foreign.find(({ local }) =>
       own.some((each) => each.local.port === local.port && covers(each.local.address, local.address, each.isIpv6Only)),
     );
-    if (rival) return `${name} shares ${formatSocket(rival)} with ${describeOwner(findOwner(rival))}`;
+    if (rival) return `${name} shares ${formatSocket(rival)} with ${describeOwner(server, findOwner(rival))}`;
     this.harmless = inodes;
     return undefined;
   }
@@ -135,12 +139,16 @@ function findOwner(socket: TcpSocket): ServerProcess | undefined {
 }
 
 /**
- * Describes the process, and the command that stops it. Its owner chooses the name, which therefore must not look like
- * advice.
+ * Describes the process, and the command that stops it unless the cluster runs it. Its owner chooses the name, which
+ * therefore must not look like advice.
  */
-function describeOwner(owner: ServerProcess | undefined): string {
+function describeOwner(server: Server, owner: ServerProcess | undefined): string {
   if (!owner) return "another process: find it with 'ss -ltnp'";
   if (owner.pid === 1) return "a socket unit: find it with 'systemctl list-sockets', and disable it";
+  // `findOwner` returns a worker if that has its own process group.
+  const parent = readProcess(owner.parent);
+  const resource = findOtherResource(server, owner) ?? (parent && findOtherResource(server, parent));
+  if (resource) return `the cluster's resource ${resource}: ${SHARED_SERVER_ADVICE}`;
   const unit = unitOf(owner.pid);
   const remedy =
     unit && !PARENT_UNITS.includes(unit) ? `run 'systemctl disable --now ${unit}'` : `stop it with 'kill ${owner.pid}'`;

@@ -36,7 +36,7 @@ import {
 } from "./control.js";
 import { statFile } from "./files.js";
 import { isPackageRemoval, rememberUnit } from "./found-units.js";
-import { findPortConflict } from "./ports.js";
+import { findPortConflict, SHARED_SERVER_ADVICE } from "./ports.js";
 import { isClone, isRecurring, type Server, type ServerRunner, type ServerUnit } from "./server.js";
 import { askSystemd, findOtherOwner, readUnit, saveUnit } from "./unit-lookup.js";
 
@@ -314,8 +314,7 @@ export class UnitRunner implements ServerRunner {
 /** Throws an AgentFailure if another resource runs in the unit. A stop of either would end both. */
 export function refuseSharedUnit(call: AgentCall, unit: string): void {
   const owner = findOtherOwner(call, unit);
-  if (owner)
-    throw failure(`${owner} already runs ${unit}: add the address to that service, or use another configuration file`);
+  if (owner) throw failure(`${owner} already runs ${unit}: ${SHARED_SERVER_ADVICE}`);
 }
 
 /** Returns whether systemd has confirmed that the server has exited, and will not start it again. */
