@@ -7,6 +7,7 @@ import {
   exclusiveKeys,
   type FileAge,
   identifyFile,
+  isRecorded,
   listRecords,
   NODE_FILE,
 } from "../cib/applied-file/record.js";
@@ -74,7 +75,9 @@ export function describeFileDrift(
     lastMatches.set(file.content, compared);
     return undefined;
   }
-  const advice = adviceFor(ageOfFile(identity.own, file.content, file.modifiedAt), file.path);
+  const age = ageOfFile(identity.own, file.content, file.modifiedAt);
+  const isUndone = (age === "newer" || age === "unknown") && wasUndone(file.content, revisions);
+  const advice = adviceFor(isUndone ? "undone" : age, file.path);
   return publicText`differs from the cluster in ${nameDifferences(current, wanted)}, ${advice}`;
 }
 
@@ -95,8 +98,19 @@ function comparedParts(file: DeclaredFile, { configuration, applied }: Revision)
   return { configuration: { ...configuration, nodes: configuredNodes, constraints }, applied };
 }
 
-function adviceFor(age: FileAge, path: Name): PublicText {
+/** Returns whether a rollback has followed a revision in which this version of the file was the applied one. */
+function wasUndone(file: DeclaredFile, revisions: readonly Revision[]): boolean {
+  const undone = revisions.filter((_, index) => revisions[index + 1]?.restores);
+  return isRecorded(
+    file,
+    undone.flatMap(({ applied }) => listRecords(applied)),
+  );
+}
+
+function adviceFor(age: FileAge | "undone", path: Name): PublicText {
   switch (age) {
+    case "undone":
+      return publicText`because its change was undone; correct the file, or what made it fail, before you apply it again`;
     case "newer":
       return publicText`and is newer than the applied file; run \`crm configure apply ${path}\` there`;
     case "older":

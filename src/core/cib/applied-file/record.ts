@@ -134,6 +134,12 @@ export function ageOfFile(applied: FileRecord | undefined, file: DeclaredFile, m
   return applied.digests.includes(digest) || modifiedAt < applied.time ? "older" : "newer";
 }
 
+/** Returns whether the file is the latest version in any of the records. */
+export function isRecorded(file: DeclaredFile, records: readonly FileRecord[]): boolean {
+  const digest = digestOf(file);
+  return records.some(({ digests }) => digests[0] === digest);
+}
+
 /** Returns a digest of the file's declarations. It does not depend on comments, layout or the order of options. */
 function digestOf({ configuration, defaults = [] }: DeclaredFile): string {
   const sortKeys = (_key: string, value: unknown) =>

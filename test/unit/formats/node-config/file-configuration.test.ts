@@ -132,3 +132,20 @@ test("the end of a standby that the file declares is a difference", () => {
   assert.equal(driftWithAttributes(file, applied, { standby: "on" }), undefined);
   assert.match(driftWithAttributes(file, applied, { standby: "off" }) ?? "", /differs from the cluster in ns1/);
 });
+
+test("a file whose change was undone is to be corrected, not applied again", () => {
+  const withAddress = (last: string) => read(PAIR + SETUP.replace("0.2.53", `0.2.${last}`));
+  const revisionOf = ({ configuration, content }: ReturnType<typeof read>, number: number) => ({
+    ...NO_REVISION,
+    version: { epoch: 1, number },
+    configuration,
+    applied: updateRecord(NODE_FILE, undefined, content, 0),
+  });
+  const good = withAddress("53");
+  const bad = withAddress("54");
+  const first = revisionOf(good, 1);
+  const revisions = [first, revisionOf(bad, 2), { ...revisionOf(good, 3), restores: first.version }];
+  const cluster = { name: "dns", membership: good.membership, revisions };
+  assert.match(describeFileDrift(bad, cluster) ?? "", /its change was undone; correct the file/);
+  assert.match(describeFileDrift(withAddress("55"), cluster) ?? "", /is newer.*crm configure apply/);
+});
