@@ -83,7 +83,7 @@ async function runPhase(
   const stopped = services.filter((id) => !running.includes(id));
   const down = new Set([...stopped, ...outages.flatMap(({ service, end }) => (end === undefined ? service : []))]);
   for (const id of down) session.warn(`${id} is down; for the reason, run: crm why ${id}`);
-  if (outages.length === 0 && down.size === 0) session.print(["No service was interrupted."]);
+  if (outages.length === 0 && down.size === 0) session.print([`No service was interrupted by ${description}.`]);
   return down.size === 0;
 }
 
