@@ -115,3 +115,13 @@ test("the preview of a removal says that the service stops", async (context) => 
   assert.match(output, /will stop/);
   assert.doesNotMatch(output, /no service/);
 });
+
+test("the preview of a removal does not say that an adopted proxy stops", async (context) => {
+  const cluster = new IdealCluster(context);
+  await cluster.crm("setup load-balancer --vip 198.18.0.81 --proxy haproxy");
+  const output = await cluster.crm("setup remove lb --dry-run");
+  assert.match(output, /lb-proxy will be deleted: it keeps running where/);
+  assert.match(output, /lb-vip will stop/);
+  assert.doesNotMatch(output, /lb-proxy.* will stop/);
+  assert.match(await cluster.crm("setup remove lb --yes"), /lb-proxy will be deleted: it keeps running/);
+});

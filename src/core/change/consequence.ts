@@ -27,6 +27,8 @@ export type Consequence =
       readonly endsLease?: boolean;
       /** The resource stops because the change deletes it, and it is not a helper such as a check. */
       readonly deletesService?: boolean;
+      /** The resource is a deleted proxy, whose systemd unit outlasts it on the nodes where the cluster adopted it. */
+      readonly releasesUnit?: boolean;
     }
   | {
       readonly kind: "move";
@@ -134,6 +136,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `${subject} will restart on ${nodes}; sessions will end`;
     case "stop":
     case "demote": {
+      if (consequence.releasesUnit)
+        return `${subject} will be deleted: it keeps running where the cluster found its systemd unit running, and stops elsewhere`;
       if (consequence.successor)
         return `${subject} will stop on ${nodes}, and the set-up ${consequence.successor} will take over; sessions will end`;
       const outcome = consequence.kind === "stop" ? "stop" : "be demoted";

@@ -1,6 +1,6 @@
 /** Reads from a forecast which services start, stop, restart or move. */
 
-import { isAddressAgent, isHelperAgent, isRoutedAddress, waitsForDrain } from "../cib/agent-traits.js";
+import { isAddressAgent, isHelperAgent, isRoutedAddress, traitsOf, waitsForDrain } from "../cib/agent-traits.js";
 import { at, groupBy } from "../model/collections.js";
 import { parseDuration } from "../model/duration.js";
 import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../model/names.js";
@@ -155,7 +155,16 @@ export function withReasons(
           reason: each.reason ?? reasonFor(each.kind, each.resource),
           ...(isDeleted(each.resource) &&
             current.settings.resourcesById.has(each.resource) && { deletesService: true }),
+          ...(isDeleted(each.resource) && releasesUnit(each.resource, current, view) && { releasesUnit: true }),
         }
       : each,
   );
+}
+
+/** Returns whether a deleted resource leaves an adopted unit running. A new proxy ends that (executor/deleted-proxies.ts). */
+function releasesUnit(id: ResourceId, { settings: before }: ClusterView, { settings: after }: ClusterView): boolean {
+  const deleted = before.resourcesById.get(id);
+  if (deleted?.kind !== "primitive" || !traitsOf(deleted.agent).adoptsUnit) return false;
+  const added = [...after.resourcesById.values()].filter((each) => !before.resourcesById.has(each.id));
+  return !added.some((each) => each.kind === "primitive" && traitsOf(each.agent).role === "proxy");
 }

@@ -46,6 +46,8 @@ interface AgentTraits {
   readonly detectsConflicts?: true;
   /** The agent watches one process that lives exactly as long as the resource, so its exit needs no monitor to confirm it. */
   readonly watchesMainProcess?: true;
+  /** The agent adopts a running systemd unit, and leaves it running when the resource is deleted. */
+  readonly adoptsUnit?: true;
   /** The `ready` action warns about certificates. They also expire while the resource runs. */
   readonly checksCertificates?: true;
   /** The agent reports each backend server. `controlled`: `crm backend` can change them too. */
@@ -59,7 +61,13 @@ const OBSERVER: AgentTraits = { role: "observer" };
 const PROXY: AgentTraits = { role: "proxy" };
 const ADDRESS: AgentTraits = { role: "address", addressParameter: "ip" };
 const OWN_PROXY: AgentTraits = { ...PROXY, requires: "quorum", hasDefaultMonitor: true };
-const OWN_HTTP_PROXY: AgentTraits = { ...OWN_PROXY, checksCertificates: true, supportsHandover: true, drain: "waits" };
+const OWN_HTTP_PROXY: AgentTraits = {
+  ...OWN_PROXY,
+  adoptsUnit: true,
+  checksCertificates: true,
+  supportsHandover: true,
+  drain: "waits",
+};
 const OWN_ADDRESS: AgentTraits = { ...ADDRESS, requires: "lease", hasDefaultMonitor: true, supportsHandover: true };
 
 /**

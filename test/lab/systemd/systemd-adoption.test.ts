@@ -58,7 +58,7 @@ function defineTests(): void {
     await crm("backend disable app/one --force");
     const servers = () => onFirst("echo 'show stat' | socat - /run/haproxy.sock");
     assert.match(await servers(), /MAINT/);
-    assert.match(await crm("setup remove lb"), /haproxy keeps running/);
+    assert.match(await crm("setup remove lb"), /lb-proxy will be deleted: it keeps running/);
     await expectAsFound();
     assert.equal(await mainPid(), pid);
     assert.doesNotMatch(await servers(), /MAINT/);

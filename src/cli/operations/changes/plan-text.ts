@@ -102,7 +102,6 @@ function describeSetupChange(name: string, before: Configuration, after: Configu
     ...earlier.filter((phrase) => !later.includes(phrase)).map((phrase) => `- ${phrase}`),
     ...later.filter((phrase) => !earlier.includes(phrase)).map((phrase) => `+ ${phrase}`),
     ...releasedResources(name, before, after).map((id) => `- tie ${id} to ${name}`),
-    ...describeReleasedProxy(name, before, after),
   ];
   const verb = findSetup(before, name) ? "change" : "create";
   return optionalSection(
@@ -118,12 +117,6 @@ function describeSetup(name: string, configuration: Configuration): string[] {
   return Object.entries(options).flatMap(([option, values]) =>
     values.map((value) => PHRASES[option as SetupOption]?.(value) ?? `--${option} ${value}`),
   );
-}
-
-function describeReleasedProxy(name: string, before: Configuration, after: Configuration): string[] {
-  const agent = findSetup(before, name)?.server?.agent;
-  if (findSetup(after, name) || agent?.class !== "ocf" || agent.type === "lvs") return [];
-  return [`${agent.type} keeps running where the cluster found its systemd unit running, and stops elsewhere`];
 }
 
 /** Returns the resources outside the set-up that lose a constraint along with one of its parts. */
