@@ -59,7 +59,7 @@ export function applySetup(current: Configuration, setup: Setup): SetupPlan {
   const configuration = {
     ...base,
     properties: changeOptions(base.properties, { set: hasMode ? {} : { "two-node-mode": "auto" }, remove: [] }),
-    resources: replaceById(base.resources, resources),
+    resources: placeResources(base.resources, resources),
     constraints: replaceById(base.constraints, constraints.filter((each) => !isReplaced(each, base)).map(keepChanges)),
   };
   const [missing] = parts.checks.flatMap((check) => describeMissingStrict(configuration, check) ?? []);
@@ -217,6 +217,21 @@ function refuseForeignConstraints(current: Configuration, wanted: readonly Const
   const foreign = current.constraints.find((each) => wanted.some(({ id }) => id === each.id) && !isOwn(each));
   if (foreign)
     throw new SetupConflict(`the constraint ${foreign.id} was not created by crm setup: choose another name`);
+}
+
+/**
+ * Returns `current` with the top-level resources of a set-up. A new part goes beside the existing ones, where a file with
+ * the same options has it. A new set-up goes last.
+ */
+function placeResources(current: readonly Resource[], parts: readonly Resource[]): Resource[] {
+  const placed = current.map((resource) => parts.find(({ id }) => id === resource.id) ?? resource);
+  const first = placed.findIndex((resource) => parts.includes(resource));
+  let position = first < 0 ? placed.length : first;
+  for (const part of parts) {
+    if (!placed.includes(part)) placed.splice(position, 0, part);
+    position = placed.indexOf(part) + 1;
+  }
+  return placed;
 }
 
 /** Replaces the items that have the same ids, in their positions, and appends the others. */

@@ -85,8 +85,8 @@ test("a service keeps a member that an administrator has added", () => {
     `group web web-vip data web-unit ${mark}`,
   );
   const changed = apply(current, "service", { unit: ["web"], vip: ["2001:2::1"], check: ["interface:eth1"] });
-  assert.deepEqual(idsOf(changed), ["web", "web-vip6", "data", "web-unit", "web-check-clone", "web-check"]);
-  assert.deepEqual(effectiveValues(allResources(changed)[3]?.meta ?? []), { "crm-setup": "service:web" });
+  assert.deepEqual(idsOf(changed), ["web-check-clone", "web-check", "web", "web-vip6", "data", "web-unit"]);
+  assert.deepEqual(effectiveValues(allResources(changed)[5]?.meta ?? []), { "crm-setup": "service:web" });
   const removed = removeSetup(changed, "web");
   assert.deepEqual([idsOf(removed), removed.constraints], [["data"], []]);
 });
@@ -128,4 +128,16 @@ test("may-run-twice: false leaves a unit in need of fencing", () => {
     apply(EMPTY_CONFIGURATION, "service", { unit: ["web"], "may-run-twice": ["false"] }),
     apply(EMPTY_CONFIGURATION, "service", { unit: ["web"] }),
   );
+});
+
+test("parts that are added later have the order that a file gives them", () => {
+  const proxy = ["haproxy"];
+  const check = ["tcp://127.0.0.1:80", "tcp://127.0.0.1:81"];
+  const full = { proxy, check, vip: [...vip, "2001:2::1"] };
+  const betweenOthers = (values: SetupValues) => {
+    const first = apply(EMPTY_CONFIGURATION, "address", { name: ["first"], vip: ["198.18.0.1"] });
+    return apply(apply(first, "load-balancer", values), "address", { name: ["last"], vip: ["198.18.0.2"] });
+  };
+  for (const initial of [{ proxy }, { proxy, check: check.slice(0, 1) }, { proxy, vip: ["2001:2::1"] }])
+    assert.deepEqual(idsOf(apply(betweenOthers(initial), "load-balancer", full)), idsOf(betweenOthers(full)));
 });
