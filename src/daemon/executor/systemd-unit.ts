@@ -232,7 +232,7 @@ export class SystemdExecutor {
   private async reload(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
     const { state: before } = await this.units.settle(unit, limit);
     if (!RUNNING.includes(before.active)) return exited(OcfRc.notRunning, `${unit} is ${before.active}`);
-    const outcome = await this.units.reload(unit, limit);
+    const outcome = await this.units.reload(unit, limit).catch(explainRefusedReload);
     if (!outcome.finished) return stillPending(unit, outcome.state);
     if (!RUNNING.includes(outcome.state.active))
       return exited(OcfRc.error, `${await this.describe(unit, outcome.state, limit.deadline)} after reload`);
@@ -342,6 +342,15 @@ async function describeService(graph: UnitGraph, service: UnitParts, params: Val
   if (left.length > 0) clauses.push(`its stop leaves ${listUnits(left)} running`);
   if (sparing.length > 0) clauses.push(`the KillMode of ${listUnits(sparing)} lets child processes outlast a stop`);
   return clauses.join("; ");
+}
+
+/** Throws the error, or advice in its place if the unit does not support a reload. */
+function explainRefusedReload(error: unknown): never {
+  if (!(error instanceof BusFailure) || error.errorName !== "org.freedesktop.systemd1.JobTypeNotApplicable")
+    throw error;
+  throw new Error(
+    "the unit has no ExecReload=; add one, or use 'crm resource restart' and add its files without --resource",
+  );
 }
 
 function formatJobResult({ result }: JobOutcome): string {

@@ -1,8 +1,10 @@
 /** The results of operations on a unit, by what systemd reports. The integration test of this name uses a real bus. */
+
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { BusFailure } from "../../../../src/agents/systemd/systemd-bus.js";
 import { parseRelations } from "../../../../src/agents/systemd/unit-relations.js";
 import { SystemdUnits, type UnitState } from "../../../../src/agents/systemd/units.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
@@ -16,6 +18,7 @@ interface Situation {
   /** The ActiveState after a job, if it is not the intended one. */
   readonly afterJob?: string;
   readonly jobResult?: string;
+  readonly reloadError?: Error;
   readonly isUnfinished?: boolean;
   readonly survivors?: readonly number[];
   readonly params?: Values;
@@ -43,7 +46,7 @@ function unitIn(context: TestContext, situation: Situation) {
   mock.method(units, "state", async () => state);
   mock.method(units, "settle", outcome);
   mock.method(units, "start", job("active"));
-  mock.method(units, "reload", job("active"));
+  mock.method(units, "reload", situation.reloadError ? () => Promise.reject(situation.reloadError) : job("active"));
   mock.method(units, "stop", job("inactive"));
   mock.method(units, "service", async () => ({ mainPid: process.pid, result: "success", leavesProcesses: false }));
   mock.method(units, "processes", async () => survivors);
@@ -103,4 +106,10 @@ test("from the start to the stop, the cluster watches the unit and systemd does 
   await run("stop");
   assert.deepEqual(readdirSync(directory), []);
   assert.equal(reloads.callCount(), 2);
+});
+
+test("a unit that does not support a reload gets advice", async (context) => {
+  const reloadError = new BusFailure("refused", "not applicable", "org.freedesktop.systemd1.JobTypeNotApplicable");
+  const { result } = await unitIn(context, { state: ACTIVE, reloadError }).run("reload");
+  assert.match(JSON.stringify(result), /web.service: the unit has no ExecReload=; add one.*without --resource/);
 });
