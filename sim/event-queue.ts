@@ -29,7 +29,7 @@ export class EventQueue {
     return this.#now;
   }
 
-  /** The time of the next event; Infinity if there is none. */
+  /** Returns the time of the next event; Infinity if there is none. */
   get next(): Millis {
     return this.#heap[0]?.at ?? Number.POSITIVE_INFINITY;
   }

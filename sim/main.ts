@@ -111,7 +111,7 @@ function scenarioFiles(path: string): readonly string[] {
   return names.sort().map((name) => join(path, name));
 }
 
-/** The first seed is random by default, so that repeated runs cover new cases. */
+/** Returns the seeds to run. The first seed is random by default, so that repeated runs cover new cases. */
 function seedRange(first: number | undefined, count: number): SeedRange {
   if (first !== undefined) return { from: first, count };
   const from = randomInt(1, 2 ** 30);
@@ -139,7 +139,7 @@ function parsePattern(text: string): RegExp {
   }
 }
 
-/** An error of the operating system, such as a missing file. */
+/** Returns whether the error comes from the operating system, as for a missing file. */
 function isSystemError(error: unknown): error is Error {
   return error instanceof Error && "syscall" in error;
 }

@@ -17,7 +17,7 @@ export interface NodeCore<State> {
   readonly batchMs?: Millis;
   /** The token in force, if the core can change the one that it started with. */
   tokenMs?(state: State): Millis;
-  /** The state with the replicated status, which the scheduler uses. */
+  /** Returns the state with the replicated status, which the scheduler uses. */
   clusterState(state: State): ClusterState;
   /** The state as reported to clients, if it differs. */
   report?(state: State): ClusterState;

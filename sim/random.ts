@@ -22,7 +22,7 @@ export class Random {
     for (let round = 0; round < 15; round++) this.next();
   }
 
-  /** In [0, 1), in steps of 2^-32. */
+  /** Returns a number in [0, 1), in steps of 2^-32. */
   next(): number {
     const sum = (this.#a + this.#b + this.#counter) | 0;
     this.#counter = (this.#counter + 1) | 0;
@@ -32,12 +32,12 @@ export class Random {
     return (sum >>> 0) / 2 ** 32;
   }
 
-  /** A number from `low` to `high`, rounded to the clock's resolution. */
+  /** Returns a number from `low` to `high`, rounded to the clock's resolution. */
   between(low: number, high: number): number {
     return roundToTick(low + this.next() * (high - low));
   }
 
-  /** 0 to `below` - 1. */
+  /** Returns an integer from 0 to `below` - 1. */
   integer(below: number): number {
     return Math.floor(this.next() * below);
   }
@@ -52,7 +52,7 @@ export class Random {
     return choice;
   }
 
-  /** The weights are integers. */
+  /** Returns one of the choices, with a probability proportional to its weight. The weights are integers. */
   pickWeighted<T>(choices: readonly Weighted<T>[]): T {
     let remaining = this.integer(choices.reduce((sum, [weight]) => sum + weight, 0));
     for (const [weight, choice] of choices) {
@@ -63,7 +63,7 @@ export class Random {
   }
 }
 
-/** FNV-1a over the code units. */
+/** Returns the FNV-1a hash of the text's code units. */
 function hashText(text: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) {

@@ -22,7 +22,10 @@ const FOLD_WINDOW_MS = 500;
 export class TraceFormatter {
   readonly #codes = new Map([[VIEW_CHANGED.text, VIEW_CHANGED.code]]);
 
-  /** Must be called for every line of the trace in order, including the lines that are not printed. */
+  /**
+   * Records the code of each coded text in the line. Must be called for every line of the trace in order, including the
+   * lines that are not printed.
+   */
   learn({ fields }: TraceLine): void {
     for (const value of Object.values(fields).flat()) {
       if (typeof value === "object" && "code" in value) this.#codes.set(value.text, value.code);
@@ -100,7 +103,7 @@ export function formatLine({ at, node, event }: FormattedLine, since: Millis, no
   return `${time} ${node.padEnd(nodeWidth)} ${event}`;
 }
 
-/** The event name and the log message, for debugging. Scenarios do not compare this form. */
+/** Returns the event name and the log message, for debugging. Scenarios do not compare this form. */
 export function formatLogLine({ at, node, name, text }: TraceLine, since: Millis, nodeWidth: number): string {
   return formatLine({ at, node, event: `${name}: ${text}` }, since, nodeWidth);
 }

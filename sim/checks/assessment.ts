@@ -27,7 +27,7 @@ function assess<State>(world: World<State>, state: ClusterState): ServiceAssessm
   return assessServices(state, currentView(inputWithoutSecrets(state, world.machine(state.self).wall)));
 }
 
-/** How the assessment of each DC differs from the truth. Call this when the cluster is idle. */
+/** Returns how the assessment of each DC differs from the truth. Call this when the cluster is idle. */
 export function assessmentProblems<State>(world: World<State>): string[] {
   return dcStates(world).flatMap((state) =>
     assess(world, state).flatMap((service) => {
@@ -83,7 +83,10 @@ function settle<State>(world: World<State>): void {
   world.runUntilIdle(IDLE_MS);
 }
 
-/** The status makes no claim about a node that waits to be fenced. */
+/**
+ * Returns whether the status shows the node as online and not unclean. The status makes no claim about a node that
+ * waits to be fenced.
+ */
 function isClean<State>(world: World<State>, state: ClusterState, node: NodeName): boolean {
   const { nodes } = currentView(inputWithoutSecrets(state, world.machine(state.self).wall));
   return nodes.some(({ name, online, unclean }) => name === node && online && unclean === undefined);

@@ -24,7 +24,10 @@ const DURATION_MS: Millis = 90_000;
 const WRITE_MS: Millis = 500;
 const SAMPLE_MS: Millis = 10;
 
-/** The cluster must have the address `vip` and a clone of `proxy`. Throws a Violation. */
+/**
+ * Checks A1 to A6 under random faults. The cluster must have the address `vip` and a clone of `proxy`. Throws a
+ * Violation.
+ */
 export function checkAvailability<State>(world: World<State>): void {
   const random = new Random(world.options.seed, "availability");
   const { nodes } = world.options;
@@ -69,7 +72,7 @@ function checkChanges<State>(world: World<State>, random: Random, isCut: boolean
   }
 }
 
-/** The standby accepts changes that would stop the holder, and then the link heals. */
+/** Checks A6: the standby accepts changes that would stop the holder, and then the link heals. */
 function checkHarmfulMerge<State>(world: World<State>, random: Random, heal: () => void): void {
   const [holder] = world.holders("vip");
   const standby = world.options.nodes.find((node) => node !== holder);
@@ -112,7 +115,7 @@ function toggle(set: Set<NodeName>, node: NodeName): void {
   if (!set.delete(node)) set.add(node);
 }
 
-/** A machine that already has a fault recovers from it. */
+/** Applies a power, daemon or freeze fault to the machine. A machine that already has a fault recovers from it. */
 function toggleMachine<State>(world: World<State>, node: NodeName, fault: string): void {
   if (!["power", "daemon", "freeze"].includes(fault)) return;
   const { powered, daemon } = world.machine(node);

@@ -22,7 +22,10 @@ const SAMPLE_MS: Millis = 50;
 /** The total time for which an address may be absent after a failure that no node is spared. */
 const MAX_ABSENCE_MS: Millis = 8000;
 
-/** The configuration must consist of set-ups whose checks fail open. Throws a `Violation`. */
+/**
+ * Checks S12 while cables are pulled. The configuration must consist of set-ups whose checks fail open. Throws a
+ * `Violation`.
+ */
 export function checkCables<State>(world: World<State>): undefined {
   world.runFor(STARTUP_MS);
   const [state] = dcStates(world);
@@ -113,7 +116,10 @@ class Trial<State> {
     for (const each of this.clients) each.requireServed({ situation, withinMs: 0, steadyMs: STEADY_MS });
   }
 
-  /** The checks may be wrong, so every address must soon be on a node, and stay there. */
+  /**
+   * Throws a `Violation` unless every address is soon on a node and stays there. This is required because the checks
+   * may be wrong.
+   */
   private requireFailOpen(): void {
     const absentMs = SAMPLE_MS * this.watch(REACTION_MS).filter((nodes) => nodes.includes(undefined)).length;
     if (absentMs > MAX_ABSENCE_MS) throw new Violation("S12: a shared failure has stopped the address", { absentMs });

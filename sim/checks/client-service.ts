@@ -78,8 +78,9 @@ export function servingNodes<State>(
 }
 
 /**
- * The primitives of a service and those that they are colocated with, so that the truth does not rest on the product's
- * list alone. Omits those that the administrator has stopped or called dispensable, and whatever depends on them.
+ * Returns the primitives of a service and those that they are colocated with, so that the truth does not rest on the
+ * product's list alone. Omits those that the administrator has stopped or called dispensable, and whatever depends on
+ * them.
  */
 function neededBy(configuration: Configuration, service: string): string[] {
   const colocations = dependenciesOf(configuration).filter(({ kind }) => kind === "with");
@@ -97,7 +98,10 @@ function neededBy(configuration: Configuration, service: string): string[] {
   ];
 }
 
-/** Supports rules on top-level resources, and checks whose attribute is their id. */
+/**
+ * Returns the checks that the location rules of these primitives read. Supports rules on top-level resources, and
+ * checks whose attribute is their id.
+ */
 function checksReadBy({ resources, constraints }: Configuration, primitives: readonly string[]): string[] {
   const owners = resources.filter((each) => primitivesOf(each).some(({ id }) => primitives.includes(id)));
   return constraints.flatMap((constraint) => {

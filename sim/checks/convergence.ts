@@ -36,7 +36,7 @@ export function convergenceProblems<State>(world: World<State>): readonly string
     .flatMap((state) => partitionProblems(world, state));
 }
 
-/** The state of each running DC: one in a healthy cluster, otherwise none or several. */
+/** Returns the state of each running DC: one in a healthy cluster, otherwise none or several. */
 export function dcStates<State>(world: World<State>): readonly ClusterState[] {
   return world.machines.flatMap(({ name, daemon }) => {
     const state = daemon?.frozen ? undefined : world.stateOf(name);
@@ -44,7 +44,7 @@ export function dcStates<State>(world: World<State>): readonly ClusterState[] {
   });
 }
 
-/** Empty if all nodes are in one quorate view. */
+/** Returns the reason why the nodes are not all in one quorate view, or an empty list if they are. */
 export function membershipProblems<State>(world: World<State>): readonly string[] {
   const dcs = dcStates(world);
   if (dcs.length !== 1) return [`there are ${dcs.length} DCs: ${dcs.map((state) => state.self).join(" ")}`];
@@ -55,7 +55,7 @@ export function membershipProblems<State>(world: World<State>): readonly string[
   return state?.quorate ? [] : ["the view of all nodes is not quorate"];
 }
 
-/** Empty if all running nodes have the same revision history on disk. */
+/** Returns one problem for each running node whose revision history on disk differs from that of the first. */
 export function differingHistories<State>(world: World<State>): readonly string[] {
   const histories = world.machines
     .filter(({ daemon }) => daemon)
@@ -123,7 +123,7 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
   ];
 }
 
-/** Whether another node has a device for the node, or may rely on its watchdog. SBD needs sbd on the node. */
+/** Returns whether another node has a device for the node, or may rely on its watchdog. SBD needs sbd on the node. */
 function canBeFenced<State>(world: World<State>, { revision, membership }: ClusterState, node: NodeName): boolean {
   const { watchdog, facts } = world.machine(node);
   const watchedDisks = facts?.sbd?.hasWatchdog ? facts.sbd.disks.flatMap(({ paths }) => paths) : [];
@@ -135,7 +135,7 @@ function canBeFenced<State>(world: World<State>, { revision, membership }: Clust
   return Object.keys(membership.nodes).length > 1 && (hasDevice || hasWatchdog);
 }
 
-/** The primitives that the configuration tells the cluster to leave alone, and those that they hold up. */
+/** Returns the primitives that the configuration tells the cluster to leave alone, and those that they hold up. */
 function heldUpResources(
   configuration: Configuration,
   { membership }: ClusterState,
@@ -149,7 +149,10 @@ function heldUpResources(
   return heldUpBy(configuration, stuck, (id) => active.includes(id));
 }
 
-/** A resource that counts as stopped on a node is really stopped there, and one that counts as healthy is running. */
+/**
+ * Returns one problem for each resource that counts as stopped on the node but is running, or counts as healthy but is
+ * not running.
+ */
 function statusMismatches<State>(
   world: World<State>,
   instances: readonly InstanceView[],
@@ -227,7 +230,7 @@ function formatAction(action: Action): string {
   }
 }
 
-/** Empty if every member has the same journal entries as its DC, in the same order. */
+/** Returns one problem for each member that does not have the same journal entries as its DC, in the same order. */
 export function differingJournals<State>(world: World<State>): readonly string[] {
   return dcStates(world).flatMap(({ self, view }) => {
     const dcJournal = world.journalOf(self);

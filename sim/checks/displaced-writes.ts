@@ -6,7 +6,7 @@ import { dcStates } from "./convergence.js";
 import { valuesOf } from "./documented-rules.js";
 import { marksIn } from "./invariants.js";
 
-/** One problem for each discarded write that no revision in the property `unmerged-revisions` has. */
+/** Returns one problem for each discarded write that no revision in the property `unmerged-revisions` has. */
 export function unreportedLosses<State>(world: World<State>): readonly string[] {
   const { invariants } = world;
   return dcStates(world).flatMap(({ self, revision }) => {

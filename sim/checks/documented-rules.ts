@@ -49,7 +49,10 @@ export function isTrue(value: string | undefined, byDefault = false): boolean {
   return value === undefined ? byDefault : /^(true|yes|on|y|1)$/i.test(value);
 }
 
-/** In configuration order. A value comes from the primitive, its template, its group, its clone or `rsc_defaults`. */
+/**
+ * Returns all primitives, in configuration order. A value comes from the primitive, its template, its group, its clone
+ * or `rsc_defaults`.
+ */
 export function writtenPrimitives(configuration: Configuration): readonly WrittenPrimitive[] {
   const visit = (resource: Resource, parents: readonly Resource[]): readonly WrittenPrimitive[] => {
     if (resource.kind === "primitive") return [readPrimitive(configuration, resource, parents)];
@@ -85,7 +88,7 @@ function readPrimitive(configuration: Configuration, own: Primitive, parents: re
   };
 }
 
-/** The primitives at or below the resource with this id. */
+/** Returns the primitives at or below the resource with this id. */
 export function primitivesBelow(configuration: Configuration, id: ResourceId): readonly WrittenPrimitive[] {
   return writtenPrimitives(configuration).filter(({ path }) => path.includes(id));
 }
@@ -99,7 +102,7 @@ export function reliesOnWatchdogs({ properties }: Configuration): boolean {
   return Number.parseFloat(valuesOf(properties)["stonith-watchdog-timeout"] ?? "0") !== 0;
 }
 
-/** The enabled fence devices that may list the node as a target. */
+/** Returns the enabled fence devices that may list the node as a target. */
 export function fenceDevicesOf(configuration: Configuration, node: NodeName): readonly WrittenPrimitive[] {
   return writtenPrimitives(configuration).filter(({ isFenceDevice, params, meta }) => {
     const { pcmk_host_list: list = "", pcmk_host_map: map = "", pcmk_host_check: method = "static-list" } = params;
@@ -119,7 +122,10 @@ export interface WrittenCluster {
   readonly membership: MembershipConfig;
 }
 
-/** See docs/concepts/two-node-availability.md, and `two-node-mode` in docs/reference/options.md. */
+/**
+ * Returns whether the cluster is a pair in availability mode. See docs/concepts/two-node-availability.md, and
+ * `two-node-mode` in docs/reference/options.md.
+ */
 export function isAvailabilityMode({ configuration, membership }: WrittenCluster): boolean {
   const mode = valuesOf(configuration.properties)["two-node-mode"];
   const canFenceBoth =
@@ -129,8 +135,8 @@ export function isAvailabilityMode({ configuration, membership }: WrittenCluster
 }
 
 /**
- * The proof that the primitive has stopped on a lost node: the table of docs/internals/safety.md. With `none`, it may
- * run twice. With `fencing`, it waits for the administrator if the node cannot be fenced.
+ * Returns the proof that the primitive has stopped on a lost node: the table of docs/internals/safety.md. With `none`,
+ * it may run twice. With `fencing`, it waits for the administrator if the node cannot be fenced.
  */
 export function proofOfStop(cluster: WrittenCluster, primitive: WrittenPrimitive): "lease" | "fencing" | "none" {
   const { requires, agent, isFenceDevice } = primitive;
@@ -141,8 +147,8 @@ export function proofOfStop(cluster: WrittenCluster, primitive: WrittenPrimitive
 }
 
 /**
- * The primitives that are "not started, stopped or moved" because nothing can fence (docs/concepts/leases.md). On two
- * nodes without availability mode, that is all of them.
+ * Returns the primitives that are "not started, stopped or moved" because nothing can fence (docs/concepts/leases.md).
+ * On two nodes without availability mode, that is all of them.
  */
 export function waitingForDevice(cluster: WrittenCluster): readonly ResourceId[] {
   const { configuration, membership } = cluster;
@@ -153,13 +159,13 @@ export function waitingForDevice(cluster: WrittenCluster): readonly ResourceId[]
   );
 }
 
-/** Whether the nodes must be unfenced, which only a fence device can do, and there is none. */
+/** Returns whether the nodes must be unfenced, which only a fence device can do, and there is none. */
 export function waitsForUnfencing(configuration: Configuration): boolean {
   const isRequired = writtenPrimitives(configuration).some(({ requires }) => requires === "unfencing");
   return isRequired && isFencingEnabled(configuration) && !hasFenceDevice(configuration);
 }
 
-/** Whether the cluster, a node or a resource is in maintenance or unmanaged. */
+/** Returns whether the cluster, a node or a resource is in maintenance or unmanaged. */
 export function hasUnmanagedResource(configuration: Configuration): boolean {
   return (
     [undefined, ...Object.keys(configuration.nodes)].some((node) => isInMaintenance(configuration, node)) ||
@@ -167,7 +173,7 @@ export function hasUnmanagedResource(configuration: Configuration): boolean {
   );
 }
 
-/** Whether the whole cluster is in maintenance, or else this node. */
+/** Returns whether the whole cluster is in maintenance, or else this node. */
 export function isInMaintenance({ properties, nodes }: Configuration, node?: NodeName): boolean {
   return (
     isTrue(valuesOf(properties)["maintenance-mode"]) || isTrue(valuesOf(nodes[node ?? ""]?.attributes).maintenance)
@@ -181,7 +187,10 @@ interface Dependency {
   readonly primary: ResourceId;
 }
 
-/** From groups, and from the mandatory orders and colocations of two resources. */
+/**
+ * Returns the dependencies between primitives that follow from groups, and from the mandatory orders and colocations of
+ * two resources.
+ */
 export function dependenciesOf(configuration: Configuration): readonly Dependency[] {
   const between = (kind: Dependency["kind"], dependent: ResourceId, primary: ResourceId) =>
     primitivesBelow(configuration, dependent).flatMap(({ id }) =>
@@ -200,7 +209,7 @@ export function dependenciesOf(configuration: Configuration): readonly Dependenc
   return [...inGroups, ...inConstraints];
 }
 
-/** These primitives, and all that they reach by following the dependencies towards one end. */
+/** Returns these primitives, and all that they reach by following the dependencies towards one end. */
 export function follow(
   dependencies: readonly Dependency[],
   towards: "dependent" | "primary",
@@ -213,8 +222,8 @@ export function follow(
 }
 
 /**
- * The primitives that the cluster may fail to place while it leaves those in `stuck` alone: these, their dependents,
- * and whatever may stop only after one that `isActive`.
+ * Returns the primitives that the cluster may fail to place while it leaves those in `stuck` alone: these, their
+ * dependents, and whatever may stop only after one that `isActive`.
  */
 export function heldUpBy(
   configuration: Configuration,
@@ -226,7 +235,7 @@ export function heldUpBy(
   return follow(dependencies, "dependent", [...stuck, ...follow(orders, "primary", stuck.filter(isActive))]);
 }
 
-/** The primitives that a rule bans from every node without a result of one of these checks. */
+/** Returns the primitives that a rule bans from every node without a result of one of these checks. */
 export function needingResultOf(configuration: Configuration, checks: readonly ResourceId[]): readonly ResourceId[] {
   const isMissingResult = (each: Condition) =>
     each.kind === "attribute" && each.operation === "not_defined" && checks.includes(each.attribute);
@@ -240,7 +249,7 @@ export function needingResultOf(configuration: Configuration, checks: readonly R
 }
 
 /**
- * The longest time, in milliseconds, for which a holder may answer without a renewal: the claims in
+ * Returns the longest time, in milliseconds, for which a holder may answer without a renewal: the claims in
  * docs/internals/safety.md. An address whose gate has been removed lives up to three seconds longer than the gate.
  */
 export function longestLeaseMs(tokenMs: number, isGated: boolean, isRestartAnnounced: boolean): number {

@@ -25,7 +25,7 @@ export class Exemptions {
     private readonly written: () => readonly Configuration[],
   ) {}
 
-  /** All nodes start with this configuration. */
+  /** Records that all nodes start with this configuration. */
   preloaded(configuration: Configuration, membership: MembershipConfig = { nodes: {}, quorum: DEFAULT_QUORUM }): void {
     this.committed(this.nodes, [{ configuration, membership }]);
   }
@@ -43,7 +43,7 @@ export class Exemptions {
     this.#seen.delete(node);
   }
 
-  /** Whether `node` may start or promote the resource although it may be active or promoted on `holder`. */
+  /** Returns whether `node` may start or promote the resource although it may be active or promoted on `holder`. */
   allowsSecondInstance(resource: ResourceId, node: NodeName, holder: NodeName): boolean {
     const commits = [...(this.#commits.get(node)?.slice(0, 1) ?? []), ...(this.#commits.get(holder) ?? [])];
     const judge = (cluster: WrittenCluster) => {

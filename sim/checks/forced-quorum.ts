@@ -12,7 +12,7 @@ import {
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 
-/** How long an existing view may take to react: the news must reach its DC, and operations may be under way. */
+/** How long an existing view may take to react: the news must reach its DC, and operations may be in progress. */
 const REACTION_TOKENS = 1;
 
 interface Truth {
@@ -38,13 +38,13 @@ export class ForcedQuorum {
 
   constructor(private readonly truth: Truth) {}
 
-  /** Call it before the revision that begins a generation is written. */
+  /** Records that quorum is being forced. Call it before the revision that begins a generation is written. */
   begins(): void {
     this.#hasBegun = true;
     this.#heard.clear();
   }
 
-  /** The newest generation on any disk. A command that was interrupted before its write has forced nothing. */
+  /** Returns the newest generation on any disk. A command that was interrupted before its write has forced nothing. */
   get #generation(): number {
     if (!this.#hasBegun) return 0;
     return Math.max(...this.truth.nodes.map((node) => this.#generationOn(node)));
@@ -54,7 +54,10 @@ export class ForcedQuorum {
     return Math.max(0, ...this.truth.revisionsOnDisk(node).map(({ version }) => generationOf(version)));
   }
 
-  /** What the node has heard, unless the newest revision of `members` has removed the sender. */
+  /**
+   * Returns when and from whom the node first heard of the newest generation. Returns undefined if it has not, or if it
+   * lacks that generation and the newest revision of `members` has removed the sender.
+   */
   #heardBy(node: NodeName, members: readonly NodeName[] = [node]): Heard | undefined {
     const heard = this.#heard.get(node);
     if (!heard || this.#generationOn(node) === this.#generation) return heard;
@@ -78,7 +81,7 @@ export class ForcedQuorum {
     this.#heard.delete(node);
   }
 
-  /** Whether quorum was forced, and the node's view cannot know that yet. */
+  /** Returns whether quorum was forced, and the node's view cannot know that yet. */
   isUnaware(node: NodeName): boolean {
     const view = this.#views.get(node);
     if (this.#generation === 0 || !view) return false;
@@ -94,12 +97,18 @@ export class ForcedQuorum {
     else this.#strays.delete(`${node} ${instance}`);
   }
 
-  /** The node was removed and can hear a member, so it may start no second instance, whatever its generation. */
+  /**
+   * Records that the node was removed and can hear a member, so it may start no second instance, whatever its
+   * generation.
+   */
   revokeExemption(node: NodeName): void {
     this.#withoutExemption.add(node);
   }
 
-  /** S1 still holds among the unaware nodes, and among the others. */
+  /**
+   * Returns whether forced quorum excuses a second instance, because exactly one of the two was activated by an unaware
+   * node. S1 still holds among the unaware nodes, and among the others.
+   */
   allowsSecondInstance(instance: string, node: NodeName, holder: NodeName): boolean {
     if (this.#withoutExemption.has(node)) return false;
     return this.#strays.has(`${node} ${instance}`) !== this.#strays.has(`${holder} ${instance}`);

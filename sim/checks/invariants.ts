@@ -73,13 +73,13 @@ export interface GroundTruth {
   now(): Millis;
   readonly nodes: readonly NodeName[];
   active(node: NodeName): Iterable<ResourceId>;
-  /** The resource is active, and not silenced by the lease gate. */
+  /** Returns whether the resource is active, and not silenced by the lease gate. */
   answers(node: NodeName, resource: ResourceId): boolean;
-  /** The node to which a routed address is migrating from this one. */
+  /** Returns the node to which a routed address is migrating from this one. */
   migrationTarget(node: NodeName, resource: ResourceId): NodeName | undefined;
-  /** A subset of the active resources. */
+  /** Returns the node's promoted resources, a subset of its active ones. */
   promoted(node: NodeName): ReadonlySet<ResourceId>;
-  /** Whether the daemon is paused and processes no input. */
+  /** Returns whether the daemon is paused and processes no input. */
   isFrozen(node: NodeName): boolean;
   revisionsOnDisk(node: NodeName): readonly Revision[];
   /** Whether a scenario has given the two nodes files with different node lists. */
@@ -161,12 +161,12 @@ export class Invariants {
     );
   }
 
-  /** The addresses with `requires=lease`. */
+  /** Returns the addresses with `requires=lease`. */
   get leased(): ReadonlySet<ResourceId> {
     return this.#leased;
   }
 
-  /** The longest token timeout that a revision has set, or 0. */
+  /** Returns the longest token timeout that a revision has set, or 0. */
   get longestTokenMs(): number {
     const timings = [...this.#revisions.values()].map((each) => effectiveValues(each.configuration.properties).timing);
     return Math.max(0, ...timings.map((timing) => parseTiming(timing ?? "") ?? 0));
@@ -176,7 +176,10 @@ export class Invariants {
     return sortedNames(this.#acknowledged);
   }
 
-  /** A start may begin after its clone has been deleted (resources/clone-deleted-before-start.scn). */
+  /**
+   * Records whether a requested start is that of a clone instance. A start may begin after its clone has been deleted
+   * (resources/clone-deleted-before-start.scn).
+   */
   requestsStart(node: NodeName, { resource, params }: OperationSpec): void {
     const isClone = this.#everMultiInstance.has(resource) && params.CRM_meta_clone_max !== undefined;
     if (isClone) this.#cloneStarts.add(`${node} ${resource}`);
@@ -187,7 +190,10 @@ export class Invariants {
     this.#cloneStarts.delete(`${node} ${resource}`);
   }
 
-  /** An instance has been started, or has resumed answering after its gate was closed or its machine was paused. */
+  /**
+   * Checks S1 for an instance that has been started, or has resumed answering after its gate was closed or its machine
+   * was paused.
+   */
   becameActive(node: NodeName, resource: ResourceId, how: "started" | "resumed" = "started"): void {
     const isCloneStart = this.#cloneStarts.has(`${node} ${resource}`);
     if (isCloneStart || this.#multiInstance.has(resource)) return;
@@ -234,7 +240,10 @@ export class Invariants {
       throw new Violation("S1: promoted before fencing", { resource, node, lastSeenOn: unfenced });
   }
 
-  /** Must be called before the machine loses power, while its resources are still active. */
+  /**
+   * Records the node's resources as unfenced. Must be called before the machine loses power, while its resources are
+   * still active.
+   */
   losesPower(node: NodeName): void {
     this.#beliefs.delete(node);
     const wasPaused = this.#recentPauses.delete(node);
@@ -246,13 +255,19 @@ export class Invariants {
     markUnfenced(this.#unfencedPromoted, node, this.truth.promoted(node));
   }
 
-  /** The machine's clocks have stopped. It cannot notice that, so its leases and its quorum outlast the others' wait. */
+  /**
+   * Records that the machine's clocks have stopped. It cannot notice that, so its leases and its quorum outlast the
+   * others' wait.
+   */
   paused(node: NodeName): void {
     this.#pausedIn.set(node, this.#beliefs.get(node)?.view);
     this.#recentPauses.set(node, (this.#recentPauses.get(node) ?? 0) + 1);
   }
 
-  /** The resumed machine has run for the length of a lease, so every lease from before its pause has ended. */
+  /**
+   * Checks S1 once a resumed machine has run for the length of a lease. Every lease from before its pause has ended by
+   * then.
+   */
   outlivedPause(node: NodeName): void {
     const pauses = (this.#recentPauses.get(node) ?? 0) - 1;
     if (pauses > 0) {
@@ -267,19 +282,22 @@ export class Invariants {
     if (violation) throw new Violation("S1: a resumed node kept its lease", violation.details);
   }
 
-  /** A device falsely reported the node as off. No cluster can detect that, so its resources are exempt from S1. */
+  /**
+   * Records that a device falsely reported the node as off. No cluster can detect that, so its resources are exempt
+   * from S1.
+   */
   falselyFenced(node: NodeName): void {
     this.knownEmpty(node);
     this.#falselyFenced.add(node);
   }
 
-  /** The node was fenced or has booted, so none of its earlier resources can be active. */
+  /** Records that the node was fenced or has booted, so none of its earlier resources can be active. */
   knownEmpty(node: NodeName): void {
     this.#falselyFenced.delete(node);
     for (const unfenced of [...this.#unfenced.values(), ...this.#unfencedPromoted.values()]) unfenced.delete(node);
   }
 
-  /** The resource's lease on that node has expired, possibly after the node lost power. */
+  /** Records that the resource's lease on the node has expired, possibly after the node lost power. */
   leaseExpired(node: NodeName, resource: ResourceId): void {
     this.#unfenced.get(resource)?.delete(node);
   }
@@ -329,13 +347,16 @@ export class Invariants {
     );
   }
 
-  /** The node has stalled for longer than the token timeout, whether or not it noticed. */
+  /** Records that the node has stalled for longer than the token timeout, whether or not it noticed. */
   stalled(node: NodeName): void {
     const belief = this.#beliefs.get(node);
     if (belief) this.#stalledIn.set(node, belief.view.id);
   }
 
-  /** The node starts a non-recurring operation. A check changes nothing, and an administrator may run one at any time. */
+  /**
+   * Checks S4 when the node starts a non-recurring operation. A monitor is exempt: it changes nothing, and an
+   * administrator may run one at any time.
+   */
   startsOperation(node: NodeName, operation: string): void {
     const view = this.#stalledIn.get(node);
     // A node that learns that it was reported as fenced stops all its resources at once.
@@ -343,7 +364,10 @@ export class Invariants {
     throw new Violation("S4: acted after a stall", { node, view: formatViewId(view), operation });
   }
 
-  /** `isRestarting`: the DC has recorded the node's announced restart, so it may leave with resources running. */
+  /**
+   * Checks S3 and S4 for a message that the node sends, and that the node does not leave with resources running. It may
+   * do so if `isRestarting`, which means that the DC has recorded its announced restart.
+   */
   sends(node: NodeName, message: PeerMessage, isRestarting = false): void {
     const stalledIn = this.#stalledIn.get(node);
     if (stalledIn && "view" in message && sameViewId(message.view, stalledIn)) {
@@ -420,8 +444,8 @@ export class Invariants {
   }
 
   /**
-   * The cluster has acknowledged the write with this mark. A retry may be acknowledged by a later view than the one
-   * that wrote it.
+   * Checks S2 when the cluster acknowledges the write with this mark. A retry may be acknowledged by a later view than
+   * the one that wrote it.
    */
   acknowledges(node: NodeName, mark: string, isRetry = false): void {
     if (isRetry && this.#writtenIn.has(mark)) {
@@ -436,12 +460,14 @@ export class Invariants {
     if (members.some((member) => this.#isOnDisk(member, mark))) this.#acknowledged.add(mark);
   }
 
-  /** A client was told that the write with this mark is not applied. */
+  /** Records that a client was told that the write with this mark is not applied. */
   refuses(mark: string): void {
     this.#refused.add(mark);
   }
 
-  /** The node's disk was wiped, rolled back or damaged. `before` holds its previous revisions. */
+  /**
+   * Records that the node's disk was wiped, rolled back or damaged. `previous` holds the revisions that it had before.
+   */
   diskLostData(node: NodeName, previous: readonly Revision[]): void {
     this.#lastView.delete(node);
     this.#promisedEpochs.delete(node);
@@ -467,7 +493,7 @@ export class Invariants {
     return this.truth.revisionsOnDisk(node).some(({ configuration }) => marksIn(configuration).has(mark));
   }
 
-  /** The configurations of the revisions that deleted the primitive. */
+  /** Returns the configurations of the revisions that deleted the primitive. */
   deletionsOf(resource: ResourceId): Configuration[] {
     const has = (revision: Revision | undefined) =>
       revision && writtenPrimitives(revision.configuration).some(({ id }) => id === resource);
@@ -563,7 +589,7 @@ export class Invariants {
     this.forcedQuorum.begins();
   }
 
-  /** Whether forced quorum allows this version to lack the write. */
+  /** Returns whether forced quorum allows this version to lack the write. */
   isDiscarded(mark: string, version: RevisionVersion): boolean {
     const generation = generationOf(version);
     return (this.#markGenerations.get(mark) ?? 0) < generation && !this.#inheritedMarks.get(generation)?.has(mark);
@@ -604,7 +630,7 @@ export class Invariants {
   }
 }
 
-/** Each mark, with the path of the node or top-level resource that has it. */
+/** Returns each mark, with the path of the node or top-level resource that has it. */
 export function marksIn({ nodes, resources }: Configuration): ReadonlyMap<string, string> {
   const marks = (options: Options | undefined, place: string) =>
     Object.keys(effectiveValues(options)).flatMap((name) =>
@@ -626,7 +652,7 @@ function leasedResources(configuration: Configuration): ReadonlySet<ResourceId> 
   return new Set(writtenPrimitives(configuration).flatMap(({ id, requires }) => (requires === "lease" ? id : [])));
 }
 
-/** The primitives of clones with promoted-max=1, the default. */
+/** Returns the primitives of clones with promoted-max=1, the default. */
 function singlyPromotedResources(configuration: Configuration): ReadonlySet<ResourceId> {
   return new Set(
     configuration.resources.flatMap((resource) => {
@@ -638,7 +664,8 @@ function singlyPromotedResources(configuration: Configuration): ReadonlySet<Reso
 }
 
 /**
- * The resources that may be active on several nodes: clones, and fence devices, whose start only enables monitoring.
+ * Returns the resources that may be active on several nodes: clones, and fence devices, whose start only enables
+ * monitoring.
  */
 function multiInstanceResources(configuration: Configuration): ReadonlySet<ResourceId> {
   return new Set(
@@ -650,7 +677,7 @@ function multiInstanceResources(configuration: Configuration): ReadonlySet<Resou
   );
 }
 
-/** Whether the resource was started or found active on the node, with no stop recorded since. */
+/** Returns whether the resource was started or found active on the node, with no stop recorded since. */
 function isActiveOnNode(nodeStatus: NodeStatus | undefined, resource: ResourceId): boolean {
   const records = Object.values(nodeStatus?.operations ?? {}).filter((record) => record.resource === resource);
   const lastCallId = (matches: (record: OperationRecord) => boolean) =>

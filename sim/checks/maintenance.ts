@@ -116,7 +116,10 @@ class MaintenanceCheck<State> {
       throw new Violation("an address stays on two nodes during maintenance", facts);
   }
 
-  /** Whether the state of the address outlasts the blip, in some daemon or run directory (docs/internals/maintenance.md). */
+  /**
+   * Returns whether the state of the address outlasts the blip, in some daemon or run directory
+   * (docs/internals/maintenance.md).
+   */
   #isRemembered(blip: Blip, isTakenDown: boolean): boolean {
     const isAlone = this.world.machines.length === 1;
     if (blip === "replaced container") return !isAlone;

@@ -9,7 +9,7 @@ import { fileData } from "../world/files.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
 
-/** A request that registers the paths, which are the keys of `texts`, for the resources. */
+/** Returns a request that registers the paths, which are the keys of `texts`, for the resources. */
 export function rolloutRequest(
   id: string,
   resources: readonly ResourceId[],
@@ -21,8 +21,8 @@ export function rolloutRequest(
 }
 
 /**
- * Empty if no rollout is in progress, the journal has the last outcome, and every member uses the current files and has
- * erased the replaced ones.
+ * Returns the problems with managed files. There are none if no rollout is in progress, the journal has the last
+ * outcome, and every member uses the current files and has erased the replaced ones.
  */
 export function fileProblems<State>(world: World<State>): readonly string[] {
   return dcStates(world).flatMap(({ self, view, revision: { files = NO_FILES } }) => {

@@ -21,7 +21,10 @@ interface Instance {
 export class OperationChecks {
   readonly #instances = new Map<string, Instance>();
 
-  /** Call it when a daemon requests an operation. Throws a `Violation`. */
+  /**
+   * Records that a daemon requests an operation. Throws a `Violation` if it is a duplicate, or a stop without the
+   * parameters of its start.
+   */
   requested(node: NodeName, spec: OperationSpec): void {
     const { resource, operation } = spec;
     if (!isStrict(spec.agent) || !CHANGES.includes(operation)) return;
@@ -43,7 +46,7 @@ export class OperationChecks {
       throw new Violation("a stop lacks the parameters of its start", { node, resource, definition, expected });
   }
 
-  /** Call it when the agent has exited. */
+  /** Records the result of an operation whose agent has exited. */
   finished(node: NodeName, spec: OperationSpec, { rc }: OperationResult): void {
     if (!isStrict(spec.agent)) return;
     const instance = this.#instance(node, spec.resource);
@@ -54,7 +57,7 @@ export class OperationChecks {
       instance.definitions = [];
   }
 
-  /** Call it when a machine loses power. */
+  /** Forgets the instances on a machine that loses power. */
   powerCut(node: NodeName): void {
     for (const key of this.#instances.keys()) if (key.startsWith(`${node} `)) this.#instances.delete(key);
   }

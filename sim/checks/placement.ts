@@ -29,7 +29,10 @@ interface Dependency {
   readonly kind: "check" | "strict-check" | "servers" | "unit";
 }
 
-/** The configuration must be one set-up. Throws a `Violation`. */
+/**
+ * Checks S12 while a random dependency of the address fails. The configuration must be one set-up. Throws a
+ * `Violation`.
+ */
 export function checkPlacement<State>(world: World<State>): undefined {
   world.runFor(REACTION_MS);
   const [state] = dcStates(world);
@@ -75,7 +78,10 @@ class Trial<State> {
     if (this.nodes.length > 2) this.loseHolder();
   }
 
-  /** The cluster restarts the unit again and again, and each restart begins without a result. */
+  /**
+   * Fails the unit's check on all nodes, and verifies the status. The cluster restarts the unit again and again, and
+   * each restart begins without a result.
+   */
   private failUnit(): void {
     for (let round = 0; round < ROUNDS; round++) {
       this.failOnly(this.nodes);

@@ -46,7 +46,7 @@ export interface Service {
   readonly isPromotable: boolean;
 }
 
-/** Throws a Violation. */
+/** Ends all faults, and throws a `Violation` unless the cluster recovers. */
 export function checkRecovery<State>(world: World<State>, faults: FaultInjector<State>): void {
   faults.healEverything();
   converge(world, faults, "S5: the healed cluster did not converge", () => {
@@ -71,8 +71,9 @@ export function checkRecovery<State>(world: World<State>, faults: FaultInjector<
 }
 
 /**
- * The cluster may be idle before it has converged, for example between two fencing attempts, so the check is repeated.
- * `repair` may send requests, and returns further problems.
+ * Runs the cluster until it has converged, or throws a `Violation` of `rule`. The cluster may be idle before it has
+ * converged, for example between two fencing attempts, so the check is repeated. `repair` may send requests, and
+ * returns further problems.
  */
 function converge<State>(
   world: World<State>,
@@ -156,7 +157,7 @@ function without(configuration: Configuration, remove: readonly string[]): Confi
   };
 }
 
-/** The services that an unrestricted cluster must run: all that do not wait for a fence device. */
+/** Returns the services that an unrestricted cluster must run: all that do not wait for a fence device. */
 export function expectedServices<State>(world: World<State>): readonly Service[] {
   return dcStates(world).flatMap(({ revision: { configuration }, membership }) => {
     const all = writtenPrimitives(configuration).filter(({ isFenceDevice }) => !isFenceDevice);

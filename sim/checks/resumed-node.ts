@@ -60,7 +60,9 @@ export function checkResumedNode<State>(world: World<State>): undefined {
   world.runFor(Math.max(0, end - world.now));
 }
 
-/** Whether the others keep quorum, and neither a ban nor a resource that needs fencing can hold up the address. */
+/**
+ * Returns whether the others keep quorum, and neither a ban nor a resource that needs fencing can hold up the address.
+ */
 function isTakeoverDue<State>(world: World<State>, resource: ResourceId, lost: NodeName): boolean {
   const { membership, invariants, options } = world;
   const { configuration } = invariants;

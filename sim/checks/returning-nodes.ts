@@ -79,7 +79,10 @@ export class Administrator<State> {
     this.settle(`the join of ${node}`, this.listedNodes());
   }
 
-  /** The machine may then boot with its old disk, and both sides must say why it stays out. */
+  /**
+   * Stops the node and removes it from the cluster. The machine may then boot with its old disk, and both sides must
+   * say why it stays out.
+   */
   remove(node: NodeName): void {
     const { world } = this;
     this.#stop(node);
@@ -132,7 +135,10 @@ export class Administrator<State> {
     this.settle(`the reinstallation of ${node}`, this.listedNodes());
   }
 
-  /** A node whose file lists only former peers cannot tell the members from removed nodes. It must wait, and say so. */
+  /**
+   * Waits until the node asks for a current file, and then reboots it with one. A node whose file lists only former
+   * peers cannot tell the members from removed nodes. It must wait, and say so.
+   */
   #replaceFile(node: NodeName): void {
     const { world } = this;
     this.#waitFor(`${node} does not ask for a current file`, () =>
@@ -171,7 +177,10 @@ export class Administrator<State> {
     return dc;
   }
 
-  /** The daemon never starts, or only its datagrams get through. */
+  /**
+   * Checks that a failed join changes neither the nodes nor the quorum. The new daemon never starts, or only its
+   * datagrams get through.
+   */
   #failToJoin(node: NodeName): void {
     const { world, faults, random } = this;
     const before = this.#dc().membership;

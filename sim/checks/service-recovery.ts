@@ -67,7 +67,10 @@ export function checkServiceRecovery<State>(world: World<State>): undefined {
   }
 }
 
-/** Failures never expire in this configuration, so only a retry can bring a resource back. */
+/**
+ * Returns the configuration with the default properties of a new cluster and a migration threshold of 2. Failures never
+ * expire in it, so only a retry can bring a resource back.
+ */
 function withRetries(configuration: Configuration): Configuration {
   const properties = optionsOf({ ...NEW_CLUSTER_PROPERTIES, ...effectiveValues(configuration.properties) });
   return { ...configuration, properties, rscDefaults: optionsOf({ "migration-threshold": "2" }) };
@@ -87,8 +90,9 @@ function allowPromotions<State>(world: World<State>): void {
 }
 
 /**
- * Whether the node has an instance of each running clone that a service needs promoted, and that does not run on every
- * node. An agent sets promotion scores only where it runs, so the scheduler cannot know that another node would do.
+ * Returns whether the node has an instance of each running clone that a service needs promoted, and that does not run
+ * on every node. An agent sets promotion scores only where it runs, so the scheduler cannot know that another node
+ * would do.
  */
 function hasConfinedInstances<State>(world: World<State>, node: NodeName): boolean {
   const { configuration } = world.invariants;

@@ -13,7 +13,7 @@ import { Violation } from "./violation.js";
 
 export interface SiteTruth extends Pick<GroundTruth, "nodes" | "answers" | "promoted"> {
   readonly name: string;
-  /** The newest configuration of the site. */
+  /** Returns the newest configuration of the site. */
   configuration(): Configuration;
 }
 
@@ -31,14 +31,17 @@ export class SiteInvariant {
     this.#sites.push(site);
   }
 
-  /** The instances that use the ticket, as `RESOURCE on NODE`, for each site that has any. */
+  /** Returns the instances that use the ticket, as `RESOURCE on NODE`, for each site that has any. */
   activeSites(ticket: string): readonly { readonly site: string; readonly instances: readonly string[] }[] {
     return this.#sites
       .map((site) => ({ site: site.name, instances: activeInstances(site, ticket) }))
       .filter(({ instances }) => instances.length > 0);
   }
 
-  /** Must be called when the resource has become active or promoted on the node. */
+  /**
+   * Checks S10 for the tickets that the resource depends on. Must be called when the resource has become active or
+   * promoted on the node.
+   */
   check(node: NodeName, resource: ResourceId): void {
     if (this.#sites.length < 2) return;
     const site = this.#sites.find(({ nodes }) => nodes.includes(node));
@@ -62,8 +65,9 @@ function activeInstances(site: SiteTruth, ticket: string): readonly string[] {
 }
 
 /**
- * The primitives that `rsc_ticket` constraints name, and those that start after them: later members of their groups,
- * and the targets of mandatory, symmetrical orders. Under `loss-policy=demote`, only the promoted role needs the ticket.
+ * Returns the primitives that `rsc_ticket` constraints name, and those that start after them: later members of their
+ * groups, and the targets of mandatory, symmetrical orders. Under `loss-policy=demote`, only the promoted role needs
+ * the ticket.
  */
 function dependentsOf(configuration: Configuration): readonly Dependent[] {
   const dependents: Dependent[] = [];
@@ -97,7 +101,7 @@ function dependentsOf(configuration: Configuration): readonly Dependent[] {
   return dependents;
 }
 
-/** All primitives of a group or clone, or a primitive with the group members that follow it. */
+/** Returns all primitives of a group or clone, or a primitive with the group members that follow it. */
 function primitivesFrom({ resources }: Configuration, id: ResourceId): readonly ResourceId[] {
   return resources.flatMap((resource) => {
     const ids = primitivesOf(resource).map((primitive) => primitive.id);

@@ -11,7 +11,7 @@ const CHECKED_SEED_INTERVAL = 4;
 const BATCHING_SEED_INTERVAL = 3;
 const BATCH_MS = 5;
 
-/** The production core, as the fuzzer runs it for this seed. */
+/** Returns the production core, as the fuzzer runs it for this seed. */
 export function productionCoreFor(seed: number): NodeCore<NodeState> {
   const core = seed % BATCHING_SEED_INTERVAL === 0 ? { ...productionCore, batchMs: BATCH_MS } : productionCore;
   return seed % CHECKED_SEED_INTERVAL === 0 ? checkingSkippedHooks(core) : core;

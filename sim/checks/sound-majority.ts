@@ -45,7 +45,10 @@ export function checkSoundMajority<State>(world: World<State>): undefined {
   observe(RECOVERY_TOKENS * tokenMs);
 }
 
-/** `seen` is the number of trace lines that have been examined before. */
+/**
+ * Returns a message if the node was fenced, or lost quorum or a lease, and otherwise undefined. `seen` is the number of
+ * trace lines that have been examined before.
+ */
 function findProblem<State>(world: World<State>, node: NodeName, seen: number): string | undefined {
   const { powered, resources } = world.machine(node);
   if (!powered) return `${node} was fenced`;

@@ -5,7 +5,10 @@ import { writtenPrimitives } from "../checks/documented-rules.js";
 import { type Health, serversOf } from "../world/health-checks.js";
 import type { World } from "../world/world.js";
 
-/** `lagMs` is the time until the machine begins to notice. */
+/**
+ * Sets the health of everything that the node's checks and proxies test. `lagMs` is the time until the machine begins
+ * to notice.
+ */
 export function setDependencyHealth<State>(world: World<State>, node: NodeName, health: Health, lagMs?: Millis): void {
   const { disk, resources } = world.machine(node);
   const configuration = disk.revisions.at(-1)?.configuration;

@@ -5,7 +5,10 @@
 import { formatDuration, type Millis, parseDuration } from "../../src/core/model/duration.js";
 import type { Fault } from "./fault.js";
 
-/** With a duration of 0, the fault is never ended. Numbers are rounded to four decimals. */
+/**
+ * Returns the scenario step that injects the fault. With a duration of 0, the fault is never ended. Numbers are rounded
+ * to four decimals.
+ */
 export function faultStep({ kind, ...fields }: Fault, durationMs: Millis): string {
   const round = (_key: string, value: unknown) => (typeof value === "number" ? Number(value.toFixed(4)) : value);
   const words = Object.entries(fields).map(

@@ -313,7 +313,10 @@ export class FaultInjector<State> {
     if (responds && !daemon && !this.#isRemoved(node)) this.world.startDaemon(node);
   }
 
-  /** An administrator does not start a removed node with its old state, which would form a cluster of its own. */
+  /**
+   * Returns whether the newest revision on any disk omits the node from the membership. An administrator does not start
+   * a removed node with its old state, which would form a cluster of its own.
+   */
   #isRemoved(node: NodeName): boolean {
     const known = this.world.machines.flatMap(({ disk }) => disk.revisions);
     const newest = known.sort((a, b) => compareVersions(a.version, b.version)).at(-1);

@@ -205,7 +205,10 @@ function withRandomDuration(random: Random, maxMs: Millis, fault: Fault): TimedF
   return { durationMs: random.between(500, maxMs), fault };
 }
 
-/** Usually one machine with its disk intact; sometimes all machines, a reset clock or a corrupted disk. */
+/**
+ * Draws a power cut. It usually hits one machine and leaves its disk intact, but sometimes hits all machines, resets
+ * the clock or corrupts the disk.
+ */
 function powerCut({ random, node, diskLoss }: DrawContext): TimedFault {
   const durationMs = random.between(100, 30_000);
   if (random.chance(0.08)) return { durationMs, fault: { kind: "blackout" } };
@@ -222,7 +225,7 @@ function randomDiskDamage(random: Random): DiskDamage {
   ] as const);
 }
 
-/** Ranges from a slight lag to an event loop that cannot keep up with the heartbeats. */
+/** Draws a slow event loop, from a slight lag to one that cannot keep up with the heartbeats. */
 function slowLoop({ random, node, tokenMs }: DrawContext): TimedFault {
   const lagMs = random.pick([0.005, 0.02, 0.05, 0.15]) * tokenMs;
   return { durationMs: random.between(1000, 20_000), fault: { kind: "slow-loop", node, lagMs } };
@@ -236,7 +239,7 @@ export function splitAtRandom(nodes: readonly NodeName[], random: Random): reado
   return groups.filter((group) => group.length > 0);
 }
 
-/** A random subset of all directed pairs. */
+/** Returns a random subset of all directed pairs. */
 function randomCutPairs(nodes: readonly NodeName[], random: Random): readonly (readonly [NodeName, NodeName])[] {
   const cutProbability = random.between(0.05, 0.6);
   return directedPairs(nodes).filter(() => random.chance(cutProbability));
@@ -248,7 +251,7 @@ function badLink({ nodes, tokenMs, links }: Omit<DrawContext, "random">, random:
   return { kind: "bad-link", from, to, ...randomLink(links, random), link };
 }
 
-/** A fault that leaves the heartbeats of `node` intact. */
+/** Returns a fault that leaves the heartbeats of `node` intact. */
 export function partialFailure(
   node: NodeName,
   nodes: readonly NodeName[],
@@ -280,7 +283,10 @@ function interfaceDown({ random, node, links }: DrawContext): TimedFault {
   return withRandomDuration(random, 30_000, { kind: "interface-down", node, linkNumber: random.integer(links) });
 }
 
-/** The link is down and up for half a token timeout each: noticeable, but too short to expire the token. */
+/**
+ * Draws a fault in which a link is down and up for half a token timeout each: noticeable, but too short to expire the
+ * token.
+ */
 function flappingLink({ random, nodes, tokenMs }: DrawContext): TimedFault {
   return withRandomDuration(random, MAX_FLAPPING_MS, {
     kind: "flapping-link",
@@ -316,7 +322,7 @@ function clockDrift({ random, node }: DrawContext): TimedFault {
   return withRandomDuration(random, 60_000, { kind: "clock-drift", node, rate: slewedRate(random) });
 }
 
-/** Usually at the limit, where chrony corrects a large offset. */
+/** Returns the speed of a slewed clock. It is usually at the limit, as when chrony corrects a large offset. */
 function slewedRate(random: Random): number {
   return 1 + random.pick([-1, 1]) * MAX_SLEW * (random.chance(0.8) ? 1 : random.next());
 }

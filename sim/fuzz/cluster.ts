@@ -12,7 +12,7 @@ export type Fencing = "one" | "fallback" | "both" | "watchdog" | "none" | "disab
 
 export interface DrawnCluster {
   readonly nodes: readonly NodeName[];
-  /** Those of `nodes` that are not in the cluster at first. */
+  /** The subset of `nodes` that is not in the cluster at first. */
   readonly later?: readonly NodeName[];
   readonly tokenMs: Millis;
   readonly links: number;
@@ -61,7 +61,7 @@ export function drawNodeCount(random: Random): number {
   return random.pick(NODE_COUNTS);
 }
 
-/** `fencing` is drawn unless it is given. */
+/** Returns the settings of a random cluster. `fencing` is drawn unless it is given. */
 export function drawCluster(random: Random, nodeCount: number, fencing?: Fencing): DrawnCluster {
   const tokenMs = random.pick(TOKENS_MS);
   const quorum = drawQuorum(random, nodeCount);
@@ -85,7 +85,7 @@ function drawQuorum(random: Random, nodeCount: number): string {
   return nodeCount > 2 && random.chance(0.4) ? random.pick(QUORUMS) : "";
 }
 
-/** The `cluster` step of a scenario. */
+/** Returns the `cluster` step of a scenario. */
 export function clusterStep(cluster: DrawnCluster, seed: number): string {
   const { nodes, later = [], tokenMs, links, quorum, watchdogMs, schedulerMs, bootMs } = cluster;
   return [

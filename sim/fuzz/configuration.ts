@@ -83,7 +83,10 @@ export function fencingLines(cluster: DrawnCluster, properties: readonly string[
   ];
 }
 
-/** The ids of the service and its members end with `suffix`. */
+/**
+ * Returns a random primitive, group or clone with its configuration lines. The ids of the service and its members end
+ * with `suffix`.
+ */
 function drawService(
   random: Random,
   cluster: DrawnCluster,
@@ -159,7 +162,7 @@ function drawAgent(random: Random, kind: DrawnPrimitive["kind"], isCloned: boole
   return `ocf:quorate:${isCloned || random.chance(0.2) ? "routed-vip" : "vip"} params ip=${ip}`;
 }
 
-/** A service depends only on earlier ones, so constraints form no cycle. */
+/** Returns a random constraint in crm syntax. A service depends only on earlier ones, so constraints form no cycle. */
 export function drawConstraint(
   random: Random,
   { nodes }: DrawnCluster,

@@ -33,7 +33,10 @@ class Story {
   }
 }
 
-/** The cluster needs at least two nodes. The result is sorted by time. */
+/**
+ * Returns random steps in which some nodes force quorum and the others return, sorted by time. The cluster needs at
+ * least two nodes.
+ */
 export function drawForcedQuorum(random: Random, cluster: DrawnCluster): readonly TimedStep[] {
   const story = new Story(random, cluster);
   const nodes = inRandomOrder(random, cluster.nodes);
@@ -62,7 +65,7 @@ export function drawForcedQuorum(random: Random, cluster: DrawnCluster): readonl
   return story.steps;
 }
 
-/** The other nodes get a newer epoch and a newer configuration than the survivors. */
+/** Adds steps that give the other nodes a newer epoch and a newer configuration than the survivors. */
 function leaveBehind(story: Story, survivors: readonly NodeName[], others: readonly NodeName[]): void {
   const { random } = story;
   const cutPairs = survivors.flatMap((from) => others.map((to) => [from, to] as const));
@@ -100,7 +103,10 @@ function restart(story: Story, nodes: readonly NodeName[]): void {
   story.add(faultStep({ kind, node: random.pick(nodes) }, random.between(100, 2000)), 6000);
 }
 
-/** Mostly, the returning nodes hear a survivor but cannot join it. */
+/**
+ * Returns a network fault between the survivors and the others. Mostly, the returning nodes hear a survivor but cannot
+ * join it.
+ */
 function drawNetworkFault(random: Random, survivors: readonly NodeName[], others: readonly NodeName[]): Fault {
   const inbound = others.flatMap((from) => survivors.map((to) => [from, to] as const));
   const both = [...inbound, ...inbound.map(([from, to]) => [to, from] as const)];

@@ -36,7 +36,7 @@ export function runTestCase<State>(testCase: TestCase, core: NodeCore<State>): F
   return buildResult(scenario.world.environment, violation);
 }
 
-/** `plan` may be a subset of the seed's plan. */
+/** Runs the sites with a plan of faults, and returns the result. `plan` may be a subset of the seed's plan. */
 export function fuzzSitePlan<State>(
   options: FuzzOptions,
   core: NodeCore<State>,

@@ -4,7 +4,7 @@ import type { DrawnCluster } from "./cluster.js";
 import type { DrawnService } from "./configuration.js";
 import type { TimedStep } from "./timeline.js";
 
-/** The configuration lines of a check, with a rule for one or two services. */
+/** Returns the configuration lines of a check, with a rule for one or two services. */
 export function drawCheck(random: Random, id: string, services: readonly DrawnService[]): readonly string[] {
   const params = `target=tcp://127.0.0.1:80 interval=${random.pick([500, 2000])}ms fall=${random.pick([1, 3])}`;
   const rules = [`-inf: not_defined ${id} or ${id} eq 0`, `200: ${id} eq 1`, `-50: ${id} eq 0`];
@@ -16,7 +16,7 @@ export function drawCheck(random: Random, id: string, services: readonly DrawnSe
   ];
 }
 
-/** The services behind the checks fail and recover shortly before other steps. */
+/** Returns steps in which the services behind the checks fail or recover, shortly before some of `steps`. */
 export function drawHealthChanges(
   random: Random,
   { nodes }: DrawnCluster,
@@ -29,7 +29,7 @@ export function drawHealthChanges(
   });
 }
 
-/** A step whose effect lasts, and shows in the status. */
+/** Returns a step whose effect lasts, and shows in the status. */
 export function drawLastingFault(
   random: Random,
   { nodes }: DrawnCluster,

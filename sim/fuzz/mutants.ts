@@ -211,7 +211,10 @@ export const MUTANTS: readonly Mutant[] = [
   }),
 ];
 
-/** `name` is `production` or the name of a mutant. */
+/**
+ * Returns the core called `name`, which is `production` or the name of a mutant. Throws a RangeError for any other
+ * name.
+ */
 export function findCore(name: string, seed?: number): NodeCore<NodeState> {
   const production = seed === undefined ? productionCore : productionCoreFor(seed);
   const core = name === "production" ? production : MUTANTS.find((mutant) => mutant.name === name)?.core;
@@ -424,7 +427,10 @@ function withoutRequestId(input: NodeInput): NodeInput {
 
 // --- S3
 
-/** Sending has its own check of the promised epoch, which would hide the effect of `keepsActing`. */
+/**
+ * Returns the state with the promised epoch reset to that of the acting view. Sending has its own check of the promised
+ * epoch, which would hide the effect of `keepsActing`.
+ */
 function overlooksPromise(state: NodeState): NodeState {
   const view = actingView(state.membership);
   return view ? { ...state, membership: { ...state.membership, promised: view.id.epoch } } : state;

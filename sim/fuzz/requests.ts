@@ -103,7 +103,7 @@ function addPrimitive({ random, cluster, number }: RequestContext): readonly [st
   return [`configure ${line}`, `configure delete ${primitive.id}`];
 }
 
-/** Two files change together. world/files.ts gives the meaning of the words in their text. */
+/** Returns a command that changes two files together. world/files.ts gives the meaning of the words in their text. */
 function pushFiles({ random, primitive: { id }, number }: RequestContext): readonly [string] {
   const quality = random.pick(["invalid", "unloadable-once", "deaf", "good"]);
   return [`file push r${number} ${id} /${id}.crt=r${number}-${quality} /${id}.key=r${number}`];

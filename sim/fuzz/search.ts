@@ -105,7 +105,10 @@ function shrinkFailure<State>(testCase: TestCase, rule: string, core: NodeCore<S
   return shrinkTestCase(testCase, fails, SHRINK_RUNS);
 }
 
-/** The faults of sites follow the ticket's holder, which a scenario cannot express. Only their list is shrunk. */
+/**
+ * Returns the description and result of a reduced run of sites. The faults of sites follow the ticket's holder, which a
+ * scenario cannot express. Only their list is shrunk.
+ */
 function reduceSites(options: FuzzOptions, { violation }: FuzzResult): Reduced {
   const core = productionCoreFor(options.seed);
   const drawn = planSiteFaults(siteOptions(options));

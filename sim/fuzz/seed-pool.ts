@@ -50,7 +50,9 @@ export async function runSeeds(
   return queue.outcomes();
 }
 
-/** Throws a RangeError if `select` rejects very many seeds in a row. */
+/**
+ * Yields the seeds whose test cases `select` accepts. Throws a RangeError if `select` rejects very many seeds in a row.
+ */
 function* matchingSeeds({ from, count, select }: SeedRange, cluster: ClusterOptions): Generator<number, undefined> {
   for (let seed = from, found = 0, lastFound = from; found < count; seed++) {
     if (seed - lastFound > MAX_SKIPPED_SEEDS) throw new RangeError("no seed draws a matching scenario");

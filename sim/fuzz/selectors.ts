@@ -19,14 +19,14 @@ export function anyOf(...selectors: readonly Selector[]): Selector {
   return (testCase) => selectors.some((select) => select(testCase));
 }
 
-/** For searches from the command line. */
+/** Returns a selector for the test cases whose scenario text matches. Searches from the command line use it. */
 export function textMatches(pattern: RegExp): Selector {
   return (testCase) => pattern.test(formatTestCase(testCase));
 }
 
 // --- The cluster and its configuration
 
-/** The others keep quorum when one node is lost. */
+/** Returns whether the others keep quorum when one node is lost. */
 export const hasMajority: Selector = ({ machines }) => machines.nodes.length >= 3;
 
 export const hasDevice: Selector = ({ machines }) => machines.devices.length > 0;
@@ -57,7 +57,10 @@ function configurationOf({ configuration, machines }: DrawnTestCase): Configurat
 
 // --- Steps
 
-/** `start` is the verb of a step, and optionally its first arguments. */
+/**
+ * Returns a selector for the test cases that have a certain step. `start` is the verb of a step, and optionally its
+ * first arguments.
+ */
 export function hasStep(start: string): Selector {
   return ({ steps }) => steps.some(({ text }) => text.startsWith(start));
 }
@@ -69,14 +72,17 @@ export function hasFault(...kinds: readonly Fault["kind"][]): Selector {
 export const killsResourceSilently: Selector = (testCase) =>
   faultsOf(testCase).some(({ fault }) => fault.kind === "resource-dies" && fault.detection === "silent");
 
-/** The node that runs the resources loses power while its lease gate is broken. */
+/** Returns whether the node that runs the resources loses power while its lease gate is broken. */
 export const losesHomeWithBrokenGate: Selector = (testCase) => {
   const faults = faultsOf(testCase).filter(({ fault }) => "node" in fault && fault.node === testCase.home);
   const cut = faults.find(({ fault }) => fault.kind === "power-cut");
   return faults.some((each) => each.fault.kind === "bad-gate" && each.fault.broken && isDuring(each, cut?.at));
 };
 
-/** One of the first faults cuts off the node that runs the resources, for longer than the others wait for its watchdog. */
+/**
+ * Returns whether one of the first faults cuts off the node that runs the resources, for longer than the others wait
+ * for its watchdog.
+ */
 export const isolatesHomeBeyondWatchdog: Selector = (testCase) => {
   const { machines, home, steps } = testCase;
   // The last step ends all faults.
@@ -85,7 +91,7 @@ export const isolatesHomeBeyondWatchdog: Selector = (testCase) => {
   return machines.fencing === "watchdog" && faultsOf(testCase).slice(0, 2).some(isLong);
 };
 
-/** The daemon of the node that runs the resources stops just after maintenance has begun. */
+/** Returns whether the daemon of the node that runs the resources stops just after maintenance has begun. */
 export const stopsHomeInMaintenance: Selector = (testCase) =>
   faultsOf(testCase).some(
     ({ fault, index }) =>
@@ -94,14 +100,16 @@ export const stopsHomeInMaintenance: Selector = (testCase) =>
       testCase.steps[index - 1]?.text.startsWith("crm configure property maintenance-mode=true"),
   );
 
-/** The node that runs the resources is put in standby just after a refresh. */
+/** Returns whether the node that runs the resources is put in standby just after a refresh. */
 export const drainsHomeAfterRefresh: Selector = ({ steps, home }) =>
   steps.some(
     ({ text }, index) =>
       text.startsWith(`crm node standby ${home}`) && steps[index - 1]?.text.startsWith("crm resource refresh"),
   );
 
-/** The first node, which usually is the DC, is cut off and then asked to end the lease of an address. */
+/**
+ * Returns whether the first node, which usually is the DC, is cut off and then asked to end the lease of an address.
+ */
 export const endsLeaseOnIsolatedDc: Selector = (testCase) =>
   faultsOf(testCase).some(({ fault, index }) => {
     const [, , command, resource = "", , name, value, via] = testCase.steps[index + 1]?.text.split(" ") ?? [];

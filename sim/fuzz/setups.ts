@@ -12,7 +12,10 @@ import { type DrawnConfiguration, type DrawnService, drawProperties, fencingLine
 
 const KINDS: readonly SetupKind[] = ["load-balancer", "load-balancer", "address", "address", "service", "service"];
 
-/** One set-up, or sometimes two. The simulated agents of proxies and units behave like `Dummy`. */
+/**
+ * Returns a random configuration with one set-up, or sometimes two. The simulated agents of proxies and units behave
+ * like `Dummy`.
+ */
 export function drawSetups(random: Random, cluster: DrawnCluster): DrawnConfiguration {
   const configuration = ["web", "api"].slice(0, random.pick([1, 1, 1, 2])).reduce((current, name, index) => {
     const kind = random.pick(KINDS);
@@ -30,7 +33,7 @@ export function drawSetups(random: Random, cluster: DrawnCluster): DrawnConfigur
   };
 }
 
-/** The configuration lines of one set-up that has a check or a backend, and needs no fencing. */
+/** Returns the configuration lines of one set-up that has a check or a backend, and needs no fencing. */
 export function drawCheckedSetup(random: Random, cluster: DrawnCluster): string[] {
   const target = "tcp://127.0.0.1:80";
   const [kind, options] = random.pick<[SetupKind, SetupValues]>([
@@ -46,7 +49,7 @@ export function drawCheckedSetup(random: Random, cluster: DrawnCluster): string[
   return crmStatements(configuration, {}).map(({ lines }) => lines.join(" "));
 }
 
-/** The configuration lines of one or two set-ups whose addresses stay up if their checks fail on all nodes. */
+/** Returns the configuration lines of one or two set-ups whose addresses stay up if their checks fail on all nodes. */
 export function drawFailOpenSetups(random: Random, cluster: DrawnCluster): string[] {
   const configuration = ["web", "api"].slice(0, random.pick([1, 1, 2])).reduce((current, name, index) => {
     const [kind, options] = random.pick<[SetupKind, SetupValues]>([

@@ -27,7 +27,7 @@ export interface FuzzSites {
   readonly preferredSite?: string;
   /** Whether the sites fence with watchdogs instead of a device. */
   readonly watchdog: boolean;
-  /** The configuration in which every operation has this timeout. */
+  /** Returns the configuration in which every operation has this timeout. */
   configuration(timeoutMs?: Millis): Configuration;
   readonly description: string;
 }

@@ -41,14 +41,14 @@ const NODE_FAULTS: readonly Fault["kind"][] = [
 ];
 const EXCLUDED_FAULTS: readonly Fault["kind"][] = ["bad-device", "replaced-node"];
 
-/** Long enough for a takeover. */
+/** Returns the length of an episode, which is long enough for a takeover. */
 export function episodeMs({ tokenMs, leaseMs }: FuzzSites): Millis {
   return 35_000 + 2 * leaseMs + 15 * tokenMs;
 }
 
 /**
- * The plan for the case that the site with the index `holder` has the ticket at the start of each episode. The plans for
- * different holders differ only in the sites and nodes that they name.
+ * Returns the plan for the case that the site with the index `holder` has the ticket at the start of each episode. The
+ * plans for different holders differ only in the sites and nodes that they name.
  */
 export function planSiteFaults(options: SiteFuzzOptions, holder = 0): readonly PlannedFault[] {
   const setup = fuzzSites(options);
@@ -61,7 +61,7 @@ export function planSiteFaults(options: SiteFuzzOptions, holder = 0): readonly P
   return plan.sort((a, b) => a.at - b.at).map((planned, number) => ({ ...planned, number }));
 }
 
-/** Times are relative to the main fault. */
+/** Returns the faults of one episode. Times are relative to the main fault. */
 function planEpisode(setup: FuzzSites, holder: number, random: Random): readonly SiteFault[] {
   const { sites, leaseMs } = setup;
   const other = (holder + 1 + random.integer(sites.length - 1)) % sites.length;
@@ -101,7 +101,7 @@ function drawMainFault({ nodes }: SiteOptions, other: SiteOptions, random: Rando
   ]);
 }
 
-/** A change of the time that the site needs to stop. */
+/** Draws a command that changes the time that the site needs to stop. */
 function drawCommand(setup: FuzzSites, random: Random): TimedFault {
   const timeoutMs = random.pick([1000, 2000, 6000]);
   const configuration = setup.configuration(timeoutMs);
@@ -127,7 +127,7 @@ function drawEtcdFault({ nodes }: SiteOptions, leaseMs: Millis, random: Random):
   return { fault, durationMs: random.between(100, 3 * leaseMs) };
 }
 
-/** Up to `count` faults and commands that a single cluster can have too. */
+/** Returns up to `count` faults and commands that a single cluster can have too. */
 function drawOrdinaryFaults(setup: FuzzSites, site: number, count: number, random: Random): readonly TimedFault[] {
   const { nodes, tokenMs } = siteAt(setup, site);
   const cluster = { nodes, tokenMs, links: 1, devices: ["power"], etcd: true, witness: false, leased: false };

@@ -85,7 +85,9 @@ function checkPlan<State>(sites: Sites<State>, options: SiteFuzzOptions, plan: r
   });
 }
 
-/** S11: the steady state writes nothing, small faults interrupt nothing, and a takeover ends within the bound. */
+/**
+ * Checks S11: the steady state writes nothing, small faults interrupt nothing, and a takeover ends within the bound.
+ */
 function checkRecovery<State>(sites: Sites<State>, random: Random): void {
   const { etcd } = sites.environment;
   const { leaseMs } = sites.setup;
@@ -172,7 +174,7 @@ class Sites<State> {
     return true;
   }
 
-  /** The site that has the ticket and really runs all its dependents. */
+  /** Returns the site that has the ticket and really runs all its dependents. */
   holder(): World<State> | undefined {
     return this.worlds.find(
       (world) =>
@@ -182,7 +184,7 @@ class Sites<State> {
     );
   }
 
-  /** The longest waiting time that a site reports. */
+  /** Returns the longest waiting time that a site reports. */
   waitMs(): Millis {
     const states = this.worlds.flatMap((world) => dcStates(world));
     return Math.max(...states.map(({ status }) => status.tickets?.[TICKET]?.arbitration?.waitMs ?? 0));

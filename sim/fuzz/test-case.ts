@@ -134,7 +134,10 @@ function withHealthCheck(random: Random, drawn: ReturnType<Draw>): ReturnType<Dr
   return { ...drawn, configuration: { services, checks: [...checks, "alive"], lines: [...lines, ...added] } };
 }
 
-/** The lost node stays off, or it could serve again and hide a wrong prediction. */
+/**
+ * Draws a test case for `check assessment`. The lost node stays off, or it could serve again and hide a wrong
+ * prediction.
+ */
 function assessmentCheck(random: Random, nodeCount: number): ReturnType<Draw> {
   const { cluster, configuration } = drawSetup(random, nodeCount);
   const { services } = configuration;
@@ -180,12 +183,15 @@ function editsDuringOperations(random: Random, nodeCount: number, seed: number):
   return { cluster: clusterStep(machines, seed), ...drawEdits(random, machines.nodes), machines };
 }
 
-/** These checks draw their own faults. */
+/** Returns a generator of test cases whose only step is the named check, which draws its own faults. */
 function checkOnly(name: string): Draw {
   return (random, nodeCount) => ({ ...drawSetup(random, nodeCount), steps: [{ at: 0, text: `check ${name}` }] });
 }
 
-/** The cluster begins with some of its nodes, so its configuration names none. */
+/**
+ * Draws a test case for `check returning-nodes`. The cluster begins with some of its nodes, so its configuration names
+ * none.
+ */
 function returningNodesCheck(random: Random, nodeCount: number, seed: number): DrawnTestCase {
   const drawn = drawCluster(random, Math.min(nodeCount, 5), random.pick(["one", "none"]));
   const founders = random.pick([1, 1, 2, drawn.nodes.length]);
@@ -221,7 +227,7 @@ function removedNodesCheck(random: Random, nodeCount: number, seed: number): Dra
   };
 }
 
-/** `db` needs fencing, so S1 applies to it. */
+/** Draws a test case for `check availability`. `db` needs fencing, so S1 applies to it. */
 function availabilityCheck(random: Random): ReturnType<Draw> {
   const cluster = { ...drawCluster(random, 2, "none"), quorum: ["two_node"], watchdogMs: undefined };
   const lines = [
@@ -238,7 +244,7 @@ function availabilityCheck(random: Random): ReturnType<Draw> {
   };
 }
 
-/** The text of a scenario file, without expected output. */
+/** Returns the text of a scenario file, without expected output. */
 export function formatTestCase({ cluster, configuration, isInNodeFiles, steps }: TestCase): string {
   const timeline = steps.flatMap(({ at, text }, index) => {
     const waitMs = at - (steps[index - 1]?.at ?? 0);

@@ -53,7 +53,7 @@ function subjectsOf(services: readonly DrawnService[]): readonly Omit<Focus, "no
   return services.flatMap((service) => service.primitives.map((primitive) => ({ service, primitive })));
 }
 
-/** Events begin within `durationMs`. The result is sorted by time. */
+/** Returns the steps of random events that begin within `durationMs`, sorted by time. */
 export function drawTimeline(
   random: Random,
   cluster: DrawnCluster,
@@ -114,14 +114,19 @@ function pickGenerators(
   ];
 }
 
-/** A fault and a request on the same subjects. One begins before the cluster has finished reacting to the other. */
+/**
+ * Returns the steps of a fault and a request on the same subjects. One begins before the cluster has finished reacting
+ * to the other.
+ */
 function overlap(context: RequestContext, fault: EventGenerator, request: EventGenerator): readonly TimedStep[] {
   const { random, cluster } = context;
   const offsetMs = random.pick([-1, 1]) * random.between(0, random.pick([10, cluster.tokenMs, cluster.tokenMs]));
   return [...fault(context), ...request(context).map((step) => ({ ...step, at: step.at + offsetMs }))];
 }
 
-/** A node is asked to weaken protection after it has been cut off, and before it notices that. */
+/**
+ * Returns steps in which a node is asked to weaken protection after it has been cut off, and before it notices that.
+ */
 function uncommittedChange(context: RequestContext): readonly TimedStep[] {
   const { random, cluster, node } = context;
   const [command] = random.pickWeighted(PROTECTION_CHANGES)(context);
@@ -131,14 +136,14 @@ function uncommittedChange(context: RequestContext): readonly TimedStep[] {
   ];
 }
 
-/** A node is cut off for longer than the others wait for its watchdog. */
+/** Returns a step that cuts a node off for longer than the others wait for its watchdog. */
 function longIsolation({ random, cluster, node }: RequestContext): readonly TimedStep[] {
   return [
     { at: 0, text: faultStep({ kind: "partition", groups: [[node]] }, random.between(18, 24) * cluster.tokenMs) },
   ];
 }
 
-/** A node loses power while only the lifetimes of its addresses enforce their leases. */
+/** Returns steps in which a node loses power while only the lifetimes of its addresses enforce their leases. */
 function lossWithoutGate({ random, cluster: { tokenMs }, node }: RequestContext): readonly TimedStep[] {
   return [
     { at: 0, text: faultStep({ kind: "bad-gate", node, broken: true, delayMs: 0 }, 10 * tokenMs) },
@@ -149,7 +154,10 @@ function lossWithoutGate({ random, cluster: { tokenMs }, node }: RequestContext)
   ];
 }
 
-/** The daemon of a node stops, or the node must give up resources that only probes have found. */
+/**
+ * Returns steps in which, during maintenance, a node's daemon stops or the node must give up resources that only probes
+ * have found.
+ */
 function leaveInMaintenance(context: RequestContext): readonly TimedStep[] {
   const { random, node } = context;
   const stop = faultStep({ kind: "clean-stop", node }, random.between(1000, 12_000));
@@ -157,7 +165,10 @@ function leaveInMaintenance(context: RequestContext): readonly TimedStep[] {
   return inMaintenance(context, random.chance(0.5) ? [stop] : drain);
 }
 
-/** Something that may make the cluster forget the deleted resource comes before its stop. */
+/**
+ * Returns steps that delete a resource during maintenance. Before it is stopped, another step may make the cluster
+ * forget it.
+ */
 function deletionInMaintenance(context: RequestContext): readonly TimedStep[] {
   const { random, cluster, services, node } = context;
   const via = `via=${random.pick(cluster.nodes)}`;

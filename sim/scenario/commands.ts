@@ -23,12 +23,17 @@ export function commandRequest(words: readonly string[]): Request {
   return request;
 }
 
-/** Whether the command is `configure delete ID`, or `configure` with a primitive or a constraint in crm syntax. */
+/**
+ * Returns whether the command is `configure delete ID`, or `configure` with a primitive or a constraint in crm syntax.
+ */
 export function isConfigurationChange([level, command = ""]: readonly string[]): boolean {
   return level === "configure" && ["delete", "primitive", "location", "colocation", "order"].includes(command);
 }
 
-/** Like the real tool, changes the configuration that the node has. Undefined if that fails or no daemon runs. */
+/**
+ * Returns the request for a `configure` command, or undefined if the command is invalid or no daemon runs. Like the
+ * real tool, it starts from the configuration that the node has.
+ */
 export function configurationRequest([, ...words]: readonly string[], state?: ClusterState): Request | undefined {
   if (!state) return undefined;
   const { configuration: base, version } = state.revision;
@@ -138,7 +143,10 @@ function edit(change: Edit, comment: string): Request {
   return { kind: "edit", edit: change, comment };
 }
 
-/** The words are `RSC set NAME VALUE` or `RSC delete NAME`. */
+/**
+ * Returns the request that changes a meta attribute or a parameter. The words are `RSC set NAME VALUE` or `RSC delete
+ * NAME`.
+ */
 function changeValue(kind: "resource-meta" | "resource-params", resource: string, words: readonly string[]): Request {
   const [, verb, name = "", value = ""] = words;
   if (verb !== "set" && verb !== "delete") throw new RangeError("expected RSC set NAME VALUE, or RSC delete NAME");
@@ -164,7 +172,7 @@ function changeTicket(action: string, ticket = ""): Request {
   return { kind: "change-ticket", ticket, set: {}, remove: [], ...change };
 }
 
-/** The options are `lease=10s` and `preferred=SITE`. */
+/** Returns the request that adds or removes a ticket. The options are `lease=10s` and `preferred=SITE`. */
 function configureTicket(action: "add" | "remove", ticket: string, words: readonly string[]): Request {
   const { lease, preferred } = Object.fromEntries(words.map(parseAssignment));
   const leaseMs = lease === undefined ? DEFAULT_TICKET_LEASE_MS : requireDuration(lease);

@@ -4,7 +4,7 @@ import type { NodeName } from "../../src/core/model/names.js";
 import { formatProblem } from "../../src/formats/common/problem.js";
 import { parseCrmText } from "../../src/formats/crm/parser.js";
 
-/** Throws a RangeError that lists the syntax errors. */
+/** Returns the parsed configuration. Throws a RangeError that lists the syntax errors. */
 export function readConfiguration(
   lines: readonly string[],
   nodeIds: Readonly<Record<NodeName, number>>,

@@ -70,7 +70,10 @@ function scheduleFaults<State>(world: World<State>, planned: readonly PlannedFau
   return faults;
 }
 
-/** With extra faults, a step may be impossible, or the cluster may not become idle in time. Neither is a bug. */
+/**
+ * Runs a step, and ignores the error if the step is impossible or the cluster does not become idle in time. With extra
+ * faults, neither is a bug.
+ */
 function runIgnoringImpossible(step: () => void): void {
   try {
     step();
@@ -92,7 +95,10 @@ function drawFaults<State>({ trace, options }: World<State>, random: Random): re
   }));
 }
 
-/** Mostly partitions, which interrupt the scenario's operation and leave the two sides with different knowledge. */
+/**
+ * Returns a random fault. Most are partitions, which interrupt the scenario's operation and leave the two sides with
+ * different knowledge.
+ */
 function drawFault(nodes: readonly NodeName[], random: Random): Fault {
   const node = random.pick(nodes);
   const others: readonly Fault[] = [

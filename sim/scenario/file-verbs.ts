@@ -14,7 +14,10 @@ export function changeFile<State>({ world }: Scenario<State>, [node = "", change
   else throw new RangeError("usage: file NODE PATH TEXT | file NODE read-only|writable|store-full|store-free");
 }
 
-/** The last rollout's outcome, each machine's files with the state that the DC shows, and what has not converged. */
+/**
+ * Returns the last rollout's outcome, each machine's files with the state that the DC shows, and what has not
+ * converged.
+ */
 export function formatFiles<State>({ world, formatter }: Scenario<State>): readonly string[] {
   const [dc] = dcStates(world);
   if (!dc) return ["no DC"];

@@ -15,8 +15,9 @@ export interface ScenarioResult {
 }
 
 /**
- * With `debug`, the output is the log text of all events, so it never matches the expected output. Throws a
- * ScenarioError for an invalid step or a violated invariant.
+ * Runs a scenario, and returns its text with the actual output, and the steps whose output was not as expected. With
+ * `debug`, the output is the log text of all events, so it never matches the expected output. Throws a ScenarioError
+ * for an invalid step or a violated invariant.
  */
 export function runScenario<State>(
   text: string,

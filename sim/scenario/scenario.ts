@@ -31,20 +31,20 @@ export class Scenario<State> {
     private readonly output: "events" | "log" | "none",
   ) {}
 
-  /** The cluster that the steps apply to. */
+  /** Returns the cluster that the steps apply to. */
   get world(): World<State> {
     if (!this.#world) throw new RangeError("there is no cluster yet: begin with `cluster NODE... [token=1s]`");
     return this.#world;
   }
 
-  /** The injector of the `fault` steps of the current cluster. */
+  /** Returns the injector of the `fault` steps of the current cluster. */
   get faults(): FaultInjector<State> {
     const faults = this.#injectors.get(this.world) ?? new FaultInjector(this.world);
     this.#injectors.set(this.world, faults);
     return faults;
   }
 
-  /** Whether the nodes have started. From then on, `config` steps go through a request. */
+  /** Returns whether the nodes have started. From then on, `config` steps go through a request. */
   get begun(): boolean {
     return this.#begun;
   }

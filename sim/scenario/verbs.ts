@@ -561,7 +561,7 @@ function join<State>(scenario: Scenario<State>, node: NodeName, address: string)
   return [];
 }
 
-/** The node that receives a command: `via`, or else the first one with a responsive daemon. */
+/** Returns the node that receives a command: `via`, or else the first one with a responsive daemon. */
 function commandNode<State>(scenario: Scenario<State>, via?: NodeName): NodeName {
   if (via !== undefined) return via;
   const machine = scenario.world.machines.find(({ daemon }) => daemon && !daemon.frozen);
@@ -581,7 +581,10 @@ function partition<State>(scenario: Scenario<State>, words: readonly string[]): 
   return [];
 }
 
-/** `path` is `a->b` for one direction, `a<->b` for both, a node for all its links, or undefined for all links. */
+/**
+ * Applies a change to links, and returns no output. `path` is `a->b` for one direction, `a<->b` for both, a node for
+ * all its links, or undefined for all links.
+ */
 function setLinks<State>(
   scenario: Scenario<State>,
   { named }: Arguments,
@@ -704,7 +707,7 @@ function controlWitness<State>(scenario: Scenario<State>, { positional, named }:
   }
 }
 
-/** Each DC's view of its nodes, with the resources that really run there. */
+/** Returns each DC's view of its nodes, with the resources that really run there. */
 function formatStatus<State>(scenario: Scenario<State>): readonly string[] {
   const dcs = dcStates(scenario.world);
   if (dcs.length === 0) return ["no DC"];
@@ -725,7 +728,7 @@ function formatStatus<State>(scenario: Scenario<State>): readonly string[] {
   ]);
 }
 
-/** Newest first, as `crm configure history` shows it. */
+/** Returns one line for each revision on the node's disk, newest first as in `crm configure history`. */
 function formatHistory<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
   const revisions = buildHistory(scenario.world.machine(node).disk.state.revisions);
   const orphans = findOrphans(revisions).map(({ revision }) => revision);
@@ -756,7 +759,7 @@ function formatJournal<State>(scenario: Scenario<State>, node: NodeName): readon
   ];
 }
 
-/** The node's fencing history, newest first. */
+/** Returns the node's fencing history, newest first. */
 function formatFencingHistory<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
   const records = (scenario.world.stateOf(node)?.status.fencing ?? []).map(
     ({ action, target, delegate, device, state, reason }) =>

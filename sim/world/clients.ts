@@ -90,7 +90,10 @@ export class Clients<State> {
     this.loop.deliverAfter(0, daemon, { kind: "request", id, author: "root", request });
   }
 
-  /** A refresh in maintenance releases the resources that were deleted in maintenance (docs/concepts/resources.md). */
+  /**
+   * Records the resources that the request releases from the cluster. A refresh in maintenance releases the resources
+   * that were deleted in maintenance (docs/concepts/resources.md).
+   */
   #noteReleased(request: Request): void {
     if (request.kind !== "refresh") return;
     const { configuration } = this.world.invariants;
@@ -141,7 +144,7 @@ function formatResponse(response: Response): string {
   }
 }
 
-/** The nodes that the administrator declares to be off, rightly or not. */
+/** Returns the nodes that the administrator declares to be off, rightly or not. */
 function nodesConfirmedOff(request: Request): readonly NodeName[] {
   if (request.kind === "confirm-fenced") return [request.node];
   if (request.kind === "force-quorum") return request.nodes;

@@ -38,12 +38,14 @@ export class Clock {
     this.#changeSpeed(this.#rate, isPaused);
   }
 
-  /** The speed from now on; 1 is exact. */
+  /** Sets the clock's speed from now on; 1 is exact. */
   set rate(rate: number) {
     this.#changeSpeed(rate, this.#isPaused);
   }
 
-  /** The world time at which the clock will show `time`, at its current speed. Infinity while it is paused. */
+  /**
+   * Returns the world time at which the clock will show `time` at its current speed, or Infinity while it is paused.
+   */
   worldTime(time: Millis): Millis {
     if (this.#isPaused) return Number.POSITIVE_INFINITY;
     return Math.max(this.queue.now, roundToTick(this.#since + (roundToTick(time) - this.#base) / this.#rate));

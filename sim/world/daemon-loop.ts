@@ -71,7 +71,10 @@ export class DaemonLoop<State> {
     this.world.queue.at(at, () => this.#fireTimer(machine, daemon, at));
   }
 
-  /** A timer that fires before the deadline is re-armed. That is cheaper than rescheduling it at every step. */
+  /**
+   * Wakes the daemon if its deadline has come. A timer that fires before the deadline is re-armed. That is cheaper than
+   * rescheduling it at every step.
+   */
   #fireTimer(machine: Machine<State>, daemon: Daemon<State>, at: Millis): void {
     if (daemon.lifecycle !== "running" || daemon.timerAt !== at) return;
     daemon.timerAt = Number.POSITIVE_INFINITY;
@@ -125,7 +128,10 @@ export class DaemonLoop<State> {
     }
   }
 
-  /** The effects belong to the new state, so the invariants see that state first. */
+  /**
+   * Executes the effects in order while the daemon runs. They belong to the new state, so the invariants see that state
+   * first.
+   */
   #executeAll(machine: Machine<State>, daemon: Daemon<State>, effects: readonly NodeEffect[]): void {
     if (effects.some(({ kind }) => kind === "changed")) {
       const state = this.world.core.clusterState(daemon.state);

@@ -57,7 +57,7 @@ export class Disk {
     private readonly random: Random,
   ) {}
 
-  /** The state that a daemon reads at startup. */
+  /** Returns the state that a daemon reads at startup. */
   get state(): DiskState {
     const written = this.#journal.flatMap(({ entries }) => entries);
     const journal = mergeEntries([], selectNewEntries([], written));
@@ -83,7 +83,10 @@ export class Disk {
     this.#setState(state);
   }
 
-  /** The incarnation of a daemon that starts now: above every earlier one on this disk, and at least the wall time. */
+  /**
+   * Returns the incarnation of a daemon that starts now: above every earlier one on this disk, and at least the wall
+   * time.
+   */
   nextIncarnation(wallMs: Millis): number {
     this.#incarnation = Math.max(this.#incarnation + 1, wallMs);
     return this.#incarnation;
@@ -98,7 +101,7 @@ export class Disk {
     if (this.#writes.length === 1) this.#sync();
   }
 
-  /** The writer has died. A random prefix of its pending writes becomes durable, and no callback runs. */
+  /** Simulates the death of the writer. A random prefix of its pending writes becomes durable, and no callback runs. */
   crash(): void {
     const survivingCount = this.full ? 0 : this.random.integer(this.#writes.length + 1);
     for (const write of this.#writes.slice(0, survivingCount)) this.#apply(write.record);
@@ -123,7 +126,10 @@ export class Disk {
     this.#setState((this.#snapshots.findLast(({ at }) => at <= backupTime) ?? this.#snapshots[0])?.state ?? EMPTY);
   }
 
-  /** A damaged epoch falls back to the newest epoch in the history. Revisions after a damaged one are lost. */
+  /**
+   * Corrupts a file. A damaged epoch falls back to the newest epoch in the history. Revisions after a damaged one are
+   * lost.
+   */
   damage(file: DamagedFile): void {
     const { epoch, revisions } = this.#state;
     const health = this.#state.storageHealth === "empty" ? ("empty" as const) : ("damaged" as const);

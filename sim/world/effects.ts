@@ -271,7 +271,7 @@ export class Effects<State> {
     }
   }
 
-  /** A daemon that is not reading its socket loses the announcement. */
+  /** Sends an announcement as a datagram. A daemon that is not reading its socket loses it. */
   #announce(daemon: Daemon<State>, { node, link }: Endpoint, sent: Announcement): void {
     const peer = this.world.machine(node).daemon;
     if (!peer || link >= this.world.network.linkCount) return;
@@ -288,7 +288,10 @@ export class Effects<State> {
     return (this.world.core.clusterState(state).status.nodes[node]?.restartTimeoutMs ?? 0) > 0;
   }
 
-  /** The model of a firewall is a first link that loses all datagrams, but carries TCP. */
+  /**
+   * Gives the daemon a hint if a firewall blocks the peer's heartbeats. The model of a firewall is a first link that
+   * loses all datagrams, but carries TCP.
+   */
   #probeFirewall(daemon: Daemon<State>, peer: NodeName): void {
     const { network, queue, machines } = this.world;
     if (!machines.some((machine) => machine.name === peer && machine.responds && machine.daemon)) return;
@@ -360,7 +363,7 @@ export class Effects<State> {
     });
   }
 
-  /** No resource starts with a file that is older than the cluster's version. */
+  /** Throws a `Violation` if the resource would start with a file that is older than the cluster's version. */
   #checkFiles({ name: node, resources }: Machine<State>, daemon: Daemon<State>, resource: string): void {
     for (const file of this.world.core.clusterState(daemon.state).revision.files?.current ?? []) {
       const version = resources.files.onDisk.get(file.path)?.version ?? 0;
@@ -369,7 +372,7 @@ export class Effects<State> {
     }
   }
 
-  /** The states of the members of the daemon's view that are still in that view. */
+  /** Returns the states of the members of the daemon's view that are still in that view. */
   #memberStates(daemon: Daemon<State>): readonly ClusterState[] {
     const view = this.world.core.clusterState(daemon.state).view;
     const states = memberNames(view).flatMap((node) => this.world.stateOf(node) ?? []);

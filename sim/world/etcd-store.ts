@@ -53,7 +53,10 @@ export class EtcdStore {
     return this.#revision;
   }
 
-  /** `prefix` is added to the keys of the request, and removed from those of the result. */
+  /**
+   * Executes a request and returns its result. `prefix` is added to the keys of the request, and removed from those of
+   * the result.
+   */
   execute(prefix: string, request: EtcdRequest): EtcdResult {
     switch (request.kind) {
       case "txn":
@@ -73,23 +76,23 @@ export class EtcdStore {
     }
   }
 
-  /** The entries whose keys start with `prefix`, sorted by key. */
+  /** Returns the entries whose keys start with `prefix`, sorted by key. */
   range(prefix: string): readonly EtcdEntry[] {
     const entries = [...this.#entries.values()].filter(({ key }) => key.startsWith(prefix));
     return entries.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
-  /** As with `etcdctl del --prefix`. */
+  /** Deletes the keys that start with `prefix`, like `etcdctl del --prefix`. */
   deletePrefix(prefix: string): void {
     this.#delete(this.range(prefix), this.#revision + 1);
   }
 
-  /** No lease expires until the next election. */
+  /** Leaves etcd without a leader. No lease expires until the next election. */
   loseLeader(): void {
     this.#hasLeader = false;
   }
 
-  /** A new leader gives every lease its full TTL. */
+  /** Elects a new leader, which gives every lease its full TTL. */
   electLeader(): void {
     this.#hasLeader = true;
     this.#raftTerm++;
@@ -104,7 +107,7 @@ export class EtcdStore {
     return { revision: this.#revision, entries: new Map(this.#entries), leases: new Map(this.#leases) };
   }
 
-  /** A restored etcd keeps its cluster id if its members and its cluster token are the same. */
+  /** Restores a snapshot. A restored etcd keeps its cluster id if its members and its cluster token are the same. */
   restore({ revision, entries, leases }: EtcdSnapshot, keepsClusterId: boolean): void {
     if (!keepsClusterId) this.#clusterId++;
     this.#revision = revision;
@@ -130,7 +133,10 @@ export class EtcdStore {
     return { ...this.#success(), succeeded, entries };
   }
 
-  /** All writes of a transaction have the same `revision`. Returns the entries that a `get` finds. */
+  /**
+   * Applies an operation, and returns the entries that a `get` finds. All writes of a transaction have the same
+   * `revision`.
+   */
   #apply(operation: EtcdOperation, revision: number): readonly EtcdEntry[] {
     const { key } = operation;
     const existing = this.#entries.get(key);
@@ -173,7 +179,7 @@ export class EtcdStore {
   }
 }
 
-/** etcd refuses a branch that puts a key twice, or both puts and deletes it. */
+/** Returns whether a transaction's branch puts a key twice, or both puts and deletes it. etcd refuses such a branch. */
 function writesKeyTwice(operations: readonly EtcdOperation[]): boolean {
   const overwrites = (other: EtcdOperation, key: string) =>
     other.kind !== "get" && (other.kind === "delete" && other.prefix ? key.startsWith(other.key) : other.key === key);

@@ -28,7 +28,7 @@ export interface PowerControl {
   readonly nodes: readonly NodeName[];
   powered(node: NodeName): boolean;
   cutPower(node: NodeName, action: "reboot" | "off", device: string): void;
-  /** The device reported success, but the node is still running. */
+  /** Records that the device reported success although the node is still running. */
   reportFalsely(node: NodeName, device: string): void;
   switchOn(node: NodeName): void;
 }
@@ -48,7 +48,7 @@ export class FenceDevices {
     private readonly power: PowerControl,
   ) {}
 
-  /** Whether a late fencing action is still pending. */
+  /** Returns whether a late fencing action is still pending. */
   get busy(): boolean {
     return this.#pendingLate > 0;
   }
@@ -115,7 +115,7 @@ export class FenceDevices {
   }
 }
 
-/** Fence agents receive their target as `plug`, or as `port` in older agents. */
+/** Returns the node to fence, if any. Fence agents receive it as `plug`, or as `port` in older agents. */
 export function fenceTarget({ params }: FenceAgentSpec): NodeName | undefined {
   return params.plug ?? params.port;
 }

@@ -28,12 +28,15 @@ export interface StoredFile {
   readonly version?: number;
 }
 
-/** `text` is for the simulated client, which sends it ahead of the request. The core ignores it. */
+/**
+ * Returns the hash and size of a file's content. `text` is for the simulated client, which sends it ahead of the
+ * request. The core ignores it.
+ */
 export function fileData(text: string): FileData & { readonly text: string } {
   return { hash: contentHash(Buffer.from(text)), size: Buffer.byteLength(text), text };
 }
 
-/** The requests that send the contents of `request`, as far as they are from `fileData`. */
+/** Returns the requests that send the contents of `request`, as far as they are from `fileData`. */
 export function contentRequests(request: Request): Request[] {
   const updates = request.kind === "roll-out-files" ? request.files : [];
   const chunks = updates.flatMap(({ data }) =>
@@ -59,7 +62,10 @@ export class Files {
 
   constructor(private readonly clock: Clock) {}
 
-  /** The task takes several steps, and ends after any of them once `isAlive` is false. */
+  /**
+   * Runs a file task, and passes its result to `done`. The task takes several steps, and is abandoned after any of them
+   * once `isAlive` is false.
+   */
   run(task: FileTask, isAlive: () => boolean, done: (result: FileTaskResult) => void): void {
     const error = task.kind === "write" || task.kind === "validate" ? this.#findUnusable(task.files) : undefined;
     const steps = error ? [() => error] : task.kind === "write" ? this.#writeSteps(task) : [];
@@ -164,12 +170,12 @@ export class Files {
     return { stored: task.chunks.map(({ hash }) => hash).filter((hash) => contents.has(hash)) };
   }
 
-  /** Whether `text` is what this machine installs for `file`, which has only this machine's values. */
+  /** Returns whether `text` is what this machine installs for `file`, which has only this machine's values. */
   isResultOf(file: ManagedFile, text: string | undefined): boolean {
     return text !== undefined && (file.template ? text === this.#textOf(file) : fileData(text).hash === file.hash);
   }
 
-  /** Undefined if the content or a value is missing. */
+  /** Returns the file's text with any template values filled in, or undefined if the content or a value is missing. */
   #textOf({ path, hash, template }: ManagedFile): string | undefined {
     const content = this.contents.get(hash);
     if (!content || !template) return content?.toString();
@@ -186,7 +192,7 @@ export class Files {
     return files.some((file) => this.#textOf(file)?.includes(word));
   }
 
-  /** Each step returns an error, or nothing. */
+  /** Returns the steps of a write task. Each step returns an error, or nothing. */
   #writeSteps({
     preserve,
     record,

@@ -14,7 +14,7 @@ export type Health = (typeof HEALTH_STATES)[number];
 
 const ATTEMPT_MS = 5;
 
-/** The name under which the health of a proxy's only backend is set. */
+/** Returns the name under which the health of a proxy's only backend is set. */
 export function serversOf(proxy: ResourceId): string {
   return `${proxy}.app`;
 }
@@ -39,23 +39,26 @@ export class HealthChecks {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Whether the service that the check tests works, whatever the check has found. */
+  /** Returns whether the service that the check tests works, whatever the check has found. */
   isSound(check: ResourceId): boolean {
     return (this.#health.get(check) ?? "passes") === "passes";
   }
 
-  /** Whether a result is about to change. */
+  /** Returns whether a result is about to change. */
   get busy(): boolean {
     return [...this.#loops.values()].some(({ isScheduled }) => isScheduled);
   }
 
-  /** The number of servers that the proxy believes to be up. Undefined until their health has been set. */
+  /** Returns the number of servers that the proxy believes to be up, or undefined until their health has been set. */
   serversUp(proxy: ResourceId): number | undefined {
     const health = this.#noticed.get(serversOf(proxy));
     return health && Number(health === "passes");
   }
 
-  /** `lagMs` is the time until the next attempt. By default a check takes a whole interval, and a proxy no time. */
+  /**
+   * Sets the health of the service that the check tests. `lagMs` is the time until the next attempt. By default a check
+   * takes a whole interval, and a proxy no time.
+   */
   setHealth(check: ResourceId, health: Health, lagMs?: number): void {
     this.#health.set(check, health);
     if (lagMs === undefined) this.#noticed.set(check, health);
@@ -99,7 +102,10 @@ export class HealthChecks {
     if (progress && !loop.run.isPaused && needsConfirmation(progress, loop.run.peers)) this.#schedule(loop, ATTEMPT_MS);
   }
 
-  /** Attempts that would change nothing are left out, so that a cluster can become idle. */
+  /**
+   * Schedules the check's next attempt. Attempts that would change nothing are left out, so that a cluster can become
+   * idle.
+   */
   #schedule(loop: Loop, delayMs: number): void {
     const { resource, settings, isPaused } = loop.run;
     loop.isScheduled = true;

@@ -31,7 +31,7 @@ export class LeaseGate {
     private readonly onClosed: (resource: ResourceId) => void,
   ) {}
 
-  /** The gate status that the host reports to the core. */
+  /** Returns the problem that the host reports to the core, or undefined if the gate works. */
   get problem(): string | undefined {
     return this.#condition === "works" ? undefined : `simulated: ${this.#condition}`;
   }
@@ -40,12 +40,12 @@ export class LeaseGate {
     return this.closesAt(resource) > this.clock.now;
   }
 
-  /** On the machine's clock; Infinity if the address is not gated. */
+  /** Returns the time on the machine's clock at which the gate closes, or Infinity if the address is not gated. */
   closesAt(resource: ResourceId): Millis {
     return this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Whether the address has a deadline from a working gate. A lease from before a repair keeps its length. */
+  /** Returns whether the address has a deadline from a working gate. A lease from before a repair keeps its length. */
   limits(resource: ResourceId): boolean {
     return this.#closesAt.has(resource) && !this.#ungated.has(resource);
   }
@@ -56,7 +56,10 @@ export class LeaseGate {
     if (condition === "works") for (const [resource, until] of this.#requested) this.#apply(resource, until);
   }
 
-  /** Without `until`, the address is no longer gated. Only an extension is delayed: a start waits for its gate. */
+  /**
+   * Sets the time at which the address's gate closes. Without `until`, the address is no longer gated. Only an
+   * extension is delayed: a start waits for its gate.
+   */
   set(resource: ResourceId, until: Millis | undefined): void {
     const isExtension = until !== undefined && until > (this.#requested.get(resource) ?? Number.POSITIVE_INFINITY);
     this.#inherited.delete(resource);
@@ -72,7 +75,7 @@ export class LeaseGate {
   }
 
   /**
-   * Like `set`, for an address that is on its interface. If it has had no lease, its first one is as long as a lease
+   * Calls `set` for an address that is on its interface. If it has had no lease, its first one is as long as a lease
    * without a gate, and the other nodes assume that (docs/internals/safety.md).
    */
   setForActive(resource: ResourceId, until: Millis | undefined): void {
@@ -81,12 +84,15 @@ export class LeaseGate {
     if (isFirstLease) this.#ungated.add(resource);
   }
 
-  /** A new daemon does not know the gates of its predecessor. */
+  /** Marks all gates as inherited. A new daemon does not know the gates of its predecessor. */
   forgetRequests(): void {
     this.#inherited = new Set(this.#requested.keys());
   }
 
-  /** The kernel releases an address soon after its lifetime has ended, unless a running daemon guards it. */
+  /**
+   * Removes the address's gate if an earlier daemon set it. The kernel releases an address soon after its lifetime has
+   * ended, unless a running daemon guards it.
+   */
   releaseInherited(resource: ResourceId): void {
     if (this.#inherited.has(resource)) this.set(resource, undefined);
   }

@@ -99,7 +99,7 @@ export class Lifecycle<State> {
     this.loop.deliverAfter(0, daemon, { kind: "carrier", linksWithoutCarrier: noCarrier });
   }
 
-  /** The daemon exits by itself. It is restarted unless it was shut down or the exit is final. */
+  /** Handles a daemon that exits by itself. It is restarted unless it was shut down or the exit is final. */
   exit(
     machine: Machine<State>,
     daemon: Daemon<State>,
@@ -114,7 +114,7 @@ export class Lifecycle<State> {
     });
   }
 
-  /** `by` is a fence device, `watchdog` or `self`. */
+  /** Cuts the machine's power, and schedules its boot for a reboot. `by` is a fence device, `watchdog` or `self`. */
   fence(machine: Machine<State>, action: "reboot" | "off", by: string): void {
     const { bootMs } = this.world.options;
     this.world.recordInfo(machine.name, "world.power-cut", { by, action }, `power cut by ${by} (${action})`);
@@ -123,13 +123,16 @@ export class Lifecycle<State> {
     if (action === "reboot" && bootMs !== Number.POSITIVE_INFINITY) this.powerOnAfter(machine, bootMs);
   }
 
-  /** The cluster believes that the node was fenced, but it keeps running. */
+  /** Records that the cluster believes the node to be fenced, although it keeps running. */
   fenceFalsely(node: NodeName, by: string): void {
     this.world.recordInfo(node, "world.fencing-ineffective", { by }, `${by} has no effect`);
     this.world.invariants.falselyFenced(node);
   }
 
-  /** If the machine is already off, survivors may from now on assume that its resources have stopped. */
+  /**
+   * Resets the machine, unless its watchdog is broken or delayed. If the machine is already off, survivors may from now
+   * on assume that its resources have stopped.
+   */
   watchdogExpired(machine: Machine<State>, isDelayed: boolean): void {
     if (!machine.powered) this.world.invariants.knownEmpty(machine.name);
     else if (machine.watchdog?.broken || isDelayed) this.fenceFalsely(machine.name, "watchdog");

@@ -69,7 +69,7 @@ export class Daemon<State> implements Endpoint {
     this.#everyLink = Array.from({ length: linkCount }, (_, number) => number);
   }
 
-  /** Whether the daemon processes no input, because it is stopped or its machine is paused. */
+  /** Returns whether the daemon processes no input, because it is stopped or its machine is paused. */
   get frozen(): boolean {
     return this.isStopped || this.clock.isPaused;
   }
@@ -95,7 +95,7 @@ export class Daemon<State> implements Endpoint {
     return this.timerDue || this.#waiting.length > 0;
   }
 
-  /** A due timer comes before other inputs. */
+  /** Removes and returns the next input, if there is one. A due timer comes before other inputs. */
   takeNext(formsBatches: boolean): NodeInput | undefined {
     if (this.timerDue) {
       this.timerDue = false;
@@ -164,7 +164,7 @@ export class Machine<State> {
     this.disk.crash();
   }
 
-  /** Whether the kernel answers on the network. */
+  /** Returns whether the kernel answers on the network. */
   get responds(): boolean {
     return this.powered && !this.clock.isPaused;
   }
@@ -174,7 +174,7 @@ export class Machine<State> {
     this.#pausedAt = this.queue.now;
   }
 
-  /** The wall clock stays behind by the length of the pause. */
+  /** Resumes a paused machine. The wall clock stays behind by the length of the pause. */
   resume(): void {
     this.clock.isPaused = false;
     this.wallOffsetMs -= this.queue.now - this.#pausedAt;

@@ -42,7 +42,7 @@ export interface Link {
 export interface Endpoint {
   readonly node: NodeName;
   readonly lifecycle: "running" | "exited" | "killed";
-  /** The links that the session with a peer may use, best first. */
+  /** Returns the links that the session with a peer may use, best first. */
   route(peer: NodeName): readonly number[];
 }
 
@@ -117,7 +117,7 @@ export class Network {
     this.#links = new Map(nodes.map((from) => [from, new Map(others(from).map((to) => [to, links()]))]));
   }
 
-  /** All links in one direction between two nodes. */
+  /** Returns all links in one direction between two nodes. */
   links(from: NodeName, to: NodeName): readonly Link[] {
     const links = this.#links.get(from)?.get(to);
     if (!links) throw new RangeError(`no link from ${from} to ${to}`);
@@ -130,7 +130,7 @@ export class Network {
     return link;
   }
 
-  /** Both directions of one link between the node and every peer. */
+  /** Returns both directions of one link between the node and every peer. */
   interfaceLinks(node: NodeName, number: number): readonly Link[] {
     const others = [...(this.#links.get(node)?.keys() ?? [])];
     return others.flatMap((other) => [this.link(node, other, number), this.link(other, node, number)]);
@@ -153,7 +153,10 @@ export class Network {
     this.resume();
   }
 
-  /** Like `heal`, but leaves the sessions waiting. The caller applies new faults and then calls `resume`. */
+  /**
+   * Repairs all links like `heal`, but leaves the sessions waiting. The caller applies new faults and then calls
+   * `resume`.
+   */
   reset(): void {
     for (const peers of this.#links.values()) {
       for (const links of peers.values()) for (const link of links) Object.assign(link, HEALTHY);
@@ -174,7 +177,9 @@ export class Network {
     if (random.chance(link.duplication)) this.queue.after(this.#transitTime(link, random), deliver);
   }
 
-  /** The number of keepalives received: one per token timeout while the connection works. Computed on demand. */
+  /**
+   * Returns the number of keepalives received: one per token timeout while the connection works. Computed on demand.
+   */
   keepalives(from: Endpoint, to: Endpoint): number {
     const stream = this.#stream(from, to);
     const isDue = this.queue.now >= stream.keepaliveAt + this.#keepaliveInterval(from);
@@ -185,7 +190,7 @@ export class Network {
     return stream.isStalled ? stream.keepalives : ++stream.keepalives;
   }
 
-  /** The number of the oldest message that is in flight, if there is one. */
+  /** Returns the number of the oldest message that is in flight, if there is one. */
   undelivered(from: Endpoint, to: Endpoint): number | undefined {
     const session = this.#sessions.get(from)?.get(to);
     return session?.inFlight.length ? session.delivered + 1 : undefined;
@@ -200,7 +205,10 @@ export class Network {
     this.#retransmit(from, to, RETRANSMISSION_MS, this.queue.now + RECONNECT_TOKENS * this.#keepaliveInterval(to));
   }
 
-  /** From `reconnectAt` on, the daemons open a new connection, which needs a packet in each direction. */
+  /**
+   * Retransmits a lost segment with exponential backoff, until the stream can resume. From `reconnectAt` on, the
+   * daemons open a new connection, which needs a packet in each direction.
+   */
   #retransmit(from: Endpoint, to: Endpoint, timeoutMs: Millis, reconnectAt: Millis): void {
     const untilReconnectMs = reconnectAt - this.queue.now;
     this.queue.after(untilReconnectMs > 0 ? Math.min(timeoutMs, untilReconnectMs) : HANDSHAKE_RETRANSMISSION_MS, () => {
@@ -231,7 +239,9 @@ export class Network {
     return stream;
   }
 
-  /** Ordered and at most once; `deliver` is called only while the receiver still runs. */
+  /**
+   * Sends a message, which arrives in order and at most once. `deliver` is called only while the receiver still runs.
+   */
   message(from: Endpoint, to: Endpoint, deliver: () => void, content?: unknown): void {
     if (to.lifecycle !== "running") return;
     const isLarge = this.link(from.node, to.node).dropsLargeMessages && JSON.stringify(content).length > LARGE_MESSAGE;
@@ -239,8 +249,8 @@ export class Network {
   }
 
   /**
-   * The kernel closes the connections of a killed daemon. Each reachable peer is notified after the messages already in
-   * flight. Must be called before `end`.
+   * Closes the connections of a killed daemon, as the kernel does. Each reachable peer is notified after the messages
+   * already in flight. Must be called before `end`.
    */
   hangUp<Peer extends Endpoint>(endpoint: Endpoint, peers: readonly Peer[], notify: (peer: Peer) => void): void {
     for (const peer of peers) this.#session(endpoint, peer).hangUp = () => notify(peer);
@@ -310,7 +320,7 @@ export class Network {
     );
   }
 
-  /** Whether one of the first `count` messages in flight cannot pass. */
+  /** Returns whether one of the first `count` messages in flight cannot pass. */
   #isInBlackHole(from: Endpoint, to: Endpoint, count: number): boolean {
     if (!this.link(from.node, to.node).dropsLargeMessages) return false;
     return this.#session(from, to)
@@ -319,8 +329,8 @@ export class Network {
   }
 
   /**
-   * The link that a session uses: the preferred link of the dialer (the node whose name sorts first), or none while
-   * that link is cut. If only TCP fails on it, the dialer tries the other links.
+   * Returns the link that a session uses: the preferred link of the dialer (the node whose name sorts first), or none
+   * while that link is cut. If only TCP fails on it, the dialer tries the other links.
    */
   #sessionLink(from: Endpoint, to: Endpoint): number | undefined {
     const route = compareNames(from.node, to.node) < 0 ? from.route(to.node) : to.route(from.node);

@@ -37,7 +37,7 @@ export interface WorldOptions {
   readonly schedulerMs?: Millis;
 }
 
-/** The membership configuration that lists `members`. Ids and addresses follow the order of `options.nodes`. */
+/** Returns the membership configuration that lists `members`. Ids and addresses follow the order of `options.nodes`. */
 export function membershipConfig(options: WorldOptions, members: readonly NodeName[]): MembershipConfig {
   const { nodes, links = 1, quorum, votes = {} } = options;
   const entries = nodes.map((name, index) => {

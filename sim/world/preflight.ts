@@ -25,7 +25,7 @@ export function simulatePreflight<State>(
   return {};
 }
 
-/** One request stands for those to all endpoints. */
+/** Tests the node's access to etcd, and passes any problem to `done`. One request stands for those to all endpoints. */
 export function testEtcd<State>(
   world: WorldState<State>,
   node: NodeName,

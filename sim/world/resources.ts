@@ -136,17 +136,17 @@ export class Resources {
     this.checks = new HealthChecks(clock);
   }
 
-  /** Whether a client can count on an answer: the instance has finished starting, and the gate is open. */
+  /** Returns whether a client can count on an answer: the instance has finished starting, and the gate is open. */
   serves(resource: ResourceId): boolean {
     return this.answers(resource) && this.#active.get(resource) !== "starting";
   }
 
-  /** Whether the instance is exposed, and its machine is not paused. */
+  /** Returns whether the instance is exposed, and its machine is not paused. */
   answers(resource: ResourceId): boolean {
     return !this.clock.isPaused && this.isExposed(resource);
   }
 
-  /** Whether the instance is active and not silenced by the lease gate. */
+  /** Returns whether the instance is active and not silenced by the lease gate. */
   isExposed(resource: ResourceId): boolean {
     return this.#active.has(resource) && this.gate.passes(resource);
   }
@@ -168,7 +168,7 @@ export class Resources {
     return this.#promoted;
   }
 
-  /** Whether a non-recurring operation is running or queued. */
+  /** Returns whether a non-recurring operation is running or queued. */
   get busy(): boolean {
     for (const jobs of this.#jobs.values()) if (jobs.some((job) => job.spec.interval === 0)) return true;
     return this.checks.busy;
@@ -181,7 +181,7 @@ export class Resources {
     if (jobs.length === 1) this.#begin(jobs);
   }
 
-  /** The longest timeout of the operations that are running or queued; 0 without any. */
+  /** Returns the longest timeout of the operations that are running or queued; 0 without any. */
   get longestTimeoutMs(): Millis {
     return Math.max(0, ...[...this.#jobs.values()].flat().map(({ spec }) => spec.timeoutMs));
   }
@@ -194,7 +194,7 @@ export class Resources {
     this.#preconditions.set(resource, precondition);
   }
 
-  /** Like a real check, reports what it saw when it began. */
+  /** Runs a readiness test, and passes the result to `done`. Like a real test, it reports what it saw when it began. */
   checkReadiness(spec: OperationSpec | undefined, done: (result: ReadinessResult) => void): void {
     const method = !spec || HAS_READY_ACTION.includes(spec.agent.type) ? "ready" : "validate-all";
     const isMet = (this.#preconditions.get(spec?.resource ?? "") ?? "met") === "met";
@@ -215,7 +215,7 @@ export class Resources {
     else this.gate.set(resource, until);
   }
 
-  /** Per leased address, the time until the kernel has silenced it if nothing renews it. */
+  /** Returns, for each leased address, the time until the kernel has silenced it if nothing renews it. */
   get remainingLeases(): readonly { readonly resource: ResourceId; readonly ms: Millis; readonly isGated: boolean }[] {
     return [...this.#leases].flatMap(([resource, expiresAt]) => {
       const closesAt = this.gate.closesAt(resource);
@@ -235,7 +235,10 @@ export class Resources {
     return this.clock.now < (this.#addDeadlines.get(resource) ?? Number.POSITIVE_INFINITY);
   }
 
-  /** A slow agent may add the address at the last moment. */
+  /**
+   * Sets the latest possible expiry for an address that is still starting. A slow agent may add the address at the last
+   * moment.
+   */
   #limitStartingAddress(resource: ResourceId): void {
     const until = this.#addDeadlines.get(resource);
     if (until !== undefined && this.#active.get(resource) === "starting")
@@ -323,7 +326,10 @@ export class Resources {
     this.clock.after(killed ? spec.timeoutMs : workMs, end);
   }
 
-  /** One server is always down, so that a single attribute decides whether the backend is empty. */
+  /**
+   * Sets the node attributes that count the proxy's servers. One server is always down, so that a single attribute
+   * decides whether the backend is empty.
+   */
   #reportServers(proxy: ResourceId): void {
     const up = this.checks.serversUp(proxy);
     if (up === undefined) return;
@@ -334,8 +340,8 @@ export class Resources {
   }
 
   /**
-   * The promotion score that the agent sets after an operation. A stop deletes it; a probe of a stopped instance leaves
-   * it alone.
+   * Returns the promotion score that the agent sets after an operation, or undefined if it leaves the score alone, as
+   * in a probe of a stopped instance. After a stop, `score` is undefined, which deletes it.
    */
   #promotionScore({ resource, operation, params }: OperationSpec): { readonly score: string | undefined } | undefined {
     if (operation === "stop") return { score: undefined };
@@ -438,7 +444,7 @@ export class Resources {
     this.hooks.becamePromoted(resource);
   }
 
-  /** A failed promotion leaves the instance unpromoted, unless `leavesRunning` is set. */
+  /** Leaves the instance unpromoted after a failed promotion, unless `leavesRunning` is set. */
   #failPromotion({ resource }: OperationSpec, leavesRunning: boolean): void {
     if (!leavesRunning) this.#promoted.delete(resource);
   }
@@ -488,7 +494,7 @@ function rejectParameters(spec: OperationSpec): AgentFault["failure"] | undefine
 
 const NOTIFY = "CRM_meta_notify_";
 
-/** Omits empty variables. */
+/** Returns a description of a notification, without its empty variables. */
 function notificationText({ resource, params }: OperationSpec): string {
   const variables = Object.entries(params)
     .filter(([name, value]) => name.startsWith(NOTIFY) && value.trim() !== "")
@@ -512,7 +518,7 @@ function isLeased({ params }: OperationSpec): boolean {
   return params.CRM_meta_requires === "lease";
 }
 
-/** Whether the operation makes the resource active on this machine. */
+/** Returns whether the operation makes the resource active on this machine. */
 function activatesResource(spec: OperationSpec): boolean {
   return (
     spec.operation === "start" ||

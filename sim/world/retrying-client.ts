@@ -14,7 +14,7 @@ import { transmitRequest } from "./wire.js";
 export interface ClientHost {
   readonly queue: EventQueue;
   send(request: Request, onResult: (result: AttemptResult) => void): void;
-  /** `wasInDoubt`: an attempt before the last one had an unknown outcome. */
+  /** Receives the final response. `wasInDoubt` is true if an attempt before the last one had an unknown outcome. */
   finish(response: Response, wasInDoubt: boolean): void;
 }
 

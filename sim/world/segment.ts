@@ -22,7 +22,7 @@ export class Segment {
 
   constructor(private readonly machines: ReadonlyMap<NodeName, Machine<unknown>>) {}
 
-  /** The node loses its carrier for a moment, and the switch then blocks its port until it is attached again. */
+  /** Interrupts the node's carrier for a moment. The switch then blocks its port until it is attached again. */
   replug(node: NodeName): void {
     this.carrierChanges.set(node, (this.carrierChanges.get(node) ?? 0) + 2);
     this.detached.add(node);
@@ -32,7 +32,7 @@ export class Segment {
     return !this.detached.has(node) && !this.withoutGateway.has(node);
   }
 
-  /** The nodes that answer ARP requests for the address. */
+  /** Returns the nodes that answer ARP requests for the address. */
   responders(resource: ResourceId): readonly NodeName[] {
     const holders = [...this.machines.values()].filter(({ resources }) => resources.answers(resource));
     return holders.map(({ name }) => name).filter((node) => !this.detached.has(node));
@@ -42,7 +42,7 @@ export class Segment {
     if (this.responders(resource).includes(node)) this.#announcedBy.set(resource, node);
   }
 
-  /** The node that clients reach at the address, if any. */
+  /** Returns the node that clients reach at the address, if any. */
   server(resource: ResourceId): NodeName | undefined {
     return this.responders(resource).find((node) => node === this.#announcedBy.get(resource));
   }

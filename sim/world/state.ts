@@ -89,14 +89,14 @@ export class WorldState<State> {
     return [...this.machinesByName.values()];
   }
 
-  /** Throws a RangeError for an unknown node. */
+  /** Returns the node's machine. Throws a RangeError for an unknown node. */
   machine(node: NodeName): Machine<State> {
     const machine = this.machinesByName.get(node);
     if (!machine) throw new RangeError(`no node ${node}; the nodes are ${this.options.nodes.join(", ")}`);
     return machine;
   }
 
-  /** Throws a RangeError if no daemon runs on the node. */
+  /** Returns the node's daemon. Throws a RangeError if none runs. */
   daemon(node: NodeName): Daemon<State> {
     const { daemon } = this.machine(node);
     if (!daemon) throw new RangeError(`${node} has no running daemon`);
@@ -107,18 +107,18 @@ export class WorldState<State> {
     return this.#allNodes.nodes[node]?.addresses ?? [];
   }
 
-  /** The membership configuration in the node's own quorate.yaml. */
+  /** Returns the membership configuration in the node's own quorate.yaml. */
   localMembership(node: NodeName): MembershipConfig {
     return this.nodeFiles.get(node)?.membership ?? (this.membership.nodes[node] ? this.membership : this.#allNodes);
   }
 
-  /** The node's state with the replicated status; undefined if no daemon runs. */
+  /** Returns the node's state with the replicated status; undefined if no daemon runs. */
   stateOf(node: NodeName): ClusterState | undefined {
     const { daemon } = this.machine(node);
     return daemon && this.core.clusterState(daemon.state);
   }
 
-  /** The state that the node reports to clients; undefined if no daemon runs. */
+  /** Returns the state that the node reports to clients; undefined if no daemon runs. */
   reportOf(node: NodeName): ClusterState | undefined {
     const { daemon } = this.machine(node);
     return (daemon && this.core.report?.(daemon.state)) ?? this.stateOf(node);
@@ -129,7 +129,7 @@ export class WorldState<State> {
     return daemon ? this.core.journal(daemon.state) : [];
   }
 
-  /** The nodes on which the resource really is active, sorted. */
+  /** Returns the nodes on which the resource really is active, sorted. */
   holders(resource: ResourceId): readonly NodeName[] {
     return this.machines
       .filter((machine) => machine.resources.active.has(resource))
@@ -163,14 +163,17 @@ export class WorldState<State> {
     return cause.text;
   }
 
-  /** A daemon with an overdue timer counts as paused too: it handles that timer before it can act. */
+  /**
+   * Returns whether the node's daemon is paused. A daemon with an overdue timer counts as paused too: it handles that
+   * timer before it can act.
+   */
   #isPaused(node: NodeName): boolean {
     const { daemon } = this.machine(node);
     return daemon !== undefined && (daemon.frozen || daemon.timerDue);
   }
 }
 
-/** Whether scenarios show the event. `local` events only repeat on each node what other events say. */
+/** Returns whether scenarios show the event. `local` events only repeat on each node what other events say. */
 export function isNotable({ name, level }: Pick<TraceLine, "name" | "level">): boolean {
   return level !== "debug" && !name.startsWith("local.");
 }

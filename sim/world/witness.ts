@@ -81,7 +81,7 @@ export class Witness {
     for (const deliver of waiting) this.#transmit(node, deliver);
   }
 
-  /** With `silently`, the machine loses power and closes no connections. */
+  /** Stops the witness. With `silently`, the machine loses power and closes no connections. */
   stop(silently: boolean): void {
     if (this.state === "powered-off") return;
     this.state = silently ? "powered-off" : "stopped";
@@ -120,7 +120,7 @@ export class Witness {
     }
   }
 
-  /** One line per arbiter that has received a request: the view that holds its votes. */
+  /** Returns one line per arbiter that has received a request: the view that holds its votes. */
   describe(): readonly string[] {
     if (this.state !== "running") return [this.state === "stopped" ? "not running" : "powered off"];
     return [...this.#arbiters].map(([address, arbiter]) => {
@@ -216,7 +216,7 @@ export class Witness {
     for (const onOutcome of open) onOutcome({ kind: "failed", reason });
   }
 
-  /** The witness sees that the connection was closed. */
+  /** Tells the arbiters that the connection was closed, unless a newer one has replaced it. */
   #closed(connection: Connection): void {
     if (this.#accepted.get(connection.node) !== connection) return;
     this.#accepted.delete(connection.node);

@@ -80,7 +80,7 @@ export class World<State> extends WorldState<State> {
 
   // --- time
 
-  /** Time is shared, so the other clusters of the environment run too. */
+  /** Advances the simulation by `duration`. Time is shared, so the other clusters of the environment run too. */
   runFor(duration: Millis): void {
     const end = this.queue.now + duration;
     while (this.queue.next <= end) this.#runNextEvent();
@@ -203,7 +203,7 @@ export class World<State> extends WorldState<State> {
 
   // --- network
 
-  /** The node's peers see its connections closed although its daemon lives, as with forged RST packets. */
+  /** Makes the node's peers see its connections closed although its daemon lives, as forged RST packets would. */
   resetConnections(node: NodeName): void {
     this.#lifecycle.resetConnections(this.daemon(node));
   }
@@ -226,7 +226,7 @@ export class World<State> extends WorldState<State> {
     if (machine.daemon) this.#lifecycle.reportCarrier(machine, machine.daemon);
   }
 
-  /** The facts outlast a reboot. */
+  /** Sets the machine's facts, and tells its daemon. They outlast a reboot. */
   setMachineFacts(node: NodeName, facts: MachineFacts): void {
     const machine = this.machine(node);
     machine.facts = facts;
@@ -234,13 +234,13 @@ export class World<State> extends WorldState<State> {
     if (machine.daemon) this.#loop.deliverAfter(0, machine.daemon, { kind: "machine-facts", facts });
   }
 
-  /** An agent on the node writes handover data. */
+  /** Writes handover data as an agent on the node would. */
   writeHandoverData(node: NodeName, data: { resource: ResourceId; text: string; isUrgent: boolean }): void {
     const { daemon } = this.machine(node);
     if (daemon) this.#loop.deliver(daemon, { kind: "handover-data", ...data });
   }
 
-  /** `delayMs` is how late renewals of the lease gate are applied. */
+  /** Sets the condition of the node's lease gate. `delayMs` is how late renewals of the lease gate are applied. */
   setGate(node: NodeName, condition: GateCondition, delayMs: Millis = 0): void {
     const machine = this.machine(node);
     machine.resources.gate.delayMs = delayMs;
@@ -262,7 +262,7 @@ export class World<State> extends WorldState<State> {
     this.#clients.request(node, label, request, this.clientsRetry && request.kind !== "force-quorum");
   }
 
-  /** Whether an administrator has let a deleted resource keep running on the node, outside the cluster. */
+  /** Returns whether an administrator has let a deleted resource keep running on the node, outside the cluster. */
   isReleased(node: NodeName, resource: ResourceId): boolean {
     return this.#clients.released.has(`${resource} on ${node}`);
   }
@@ -275,7 +275,7 @@ export class World<State> extends WorldState<State> {
   }
 
   /**
-   * Like `writeMark`, but stores the mark in a resource's utilization, where it does not prevent the removal of a node.
+   * Writes a mark like `writeMark`, but in a resource's utilization, where it does not prevent the removal of a node.
    * Also overwrites a value that all such writes share, which reveals a write that is applied twice. `number` must be
    * unique.
    */
