@@ -60,7 +60,7 @@ export class Lab {
     return new Lab(await LabNetwork.create(), settings);
   }
 
-  /** The `switch` parameter of `fence_lab`. */
+  /** Returns the `switch` parameter of `fence_lab`. */
   get powerDirectory(): string {
     return join(this.settings.directory, "power");
   }
@@ -69,7 +69,10 @@ export class Lab {
     return addressIn(0, this.allocateHost(kind));
   }
 
-  /** The nodes of a large cluster reach into the range of the web servers. */
+  /**
+   * Reserves and returns the first free host number for this kind of machine. The nodes of a large cluster reach into
+   * the range of the web servers.
+   */
   private allocateHost(kind: AddressKind): number {
     let host: number = FIRST_HOST[kind];
     while (this.allocatedHosts.has(host)) host++;
@@ -117,7 +120,7 @@ export class Lab {
     return watchdog;
   }
 
-  /** The disk is removed when the lab closes. */
+  /** Returns a new shared disk, which is removed when the lab closes. */
   async addSharedDisk(name: string, bytes: number): Promise<SharedDisk> {
     const disk = await SharedDisk.create(join(this.settings.directory, name), bytes);
     this.closers.push(() => disk.close());

@@ -137,7 +137,7 @@ class SitePair {
     world.runFor(Math.max(0, performance.now() - this.startedAt - world.now));
   }
 
-  /** Whether both clusters have the vote of etcd, and one of them runs the resource. */
+  /** Returns whether both clusters have the vote of etcd, and one of them runs the resource. */
   get isHealthy(): boolean {
     const { worlds, world } = this.scenario;
     const hasVote = worlds.every((each) => each.stateOf(each.options.nodes[0] ?? "")?.witness?.grantedVotes === 1);
@@ -164,7 +164,10 @@ async function waitUntilReady(pairs: readonly SitePair[], samples: Sample[], log
   throw new LabError("the clusters did not get their votes and tickets: use fewer clusters or a longer token");
 }
 
-/** A restart invalidates all tokens, so every node logs in at once. Includes the waiting time of the tickets. */
+/**
+ * Restarts etcd, and returns the seconds until all pairs are healthy again, including the waiting time of the tickets.
+ * A restart invalidates all tokens, so every node logs in at once.
+ */
 async function measureRestart(server: Etcd, pairs: readonly SitePair[], samples: Sample[], log: Log): Promise<number> {
   await server.stop();
   while (pairs.some(({ isHealthy }) => isHealthy)) await delay(1000);

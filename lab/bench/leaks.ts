@@ -111,7 +111,7 @@ async function keepBusy(lab: Lab, cluster: Cluster, durationMs: Millis, gauges: 
   return counts;
 }
 
-/** One row for each quantity, and one column for each node. */
+/** Returns a Markdown table with one row for each quantity and one column for each node. */
 function formatQuarters({ nodes }: Cluster, series: readonly Series[]): string {
   const rows = new Map<string, string[]>();
   for (const { label, unit, values } of series) {
@@ -138,7 +138,10 @@ async function startCluster(lab: Lab): Promise<Cluster> {
   return cluster;
 }
 
-/** Every change uses new text, so that anything which is remembered by name or content grows. */
+/**
+ * Makes one of four kinds of change to the cluster, depending on the round. Every change uses new text, so that
+ * anything which is remembered by name or content grows.
+ */
 async function change(cluster: Cluster, round: number): Promise<unknown> {
   const crm = (line: string) => cluster.crm("--force", ...line.split(" "));
   switch (round % 4) {
@@ -156,7 +159,10 @@ async function change(cluster: Cluster, round: number): Promise<unknown> {
   }
 }
 
-/** Far cheaper than a command, so that the history fills early even on a busy machine. */
+/**
+ * Sets a node attribute through the daemon's socket. This is far cheaper than a command, so the history fills early
+ * even on a busy machine.
+ */
 async function setAttribute(cluster: Cluster, round: number): Promise<void> {
   const node = cluster.node(`lb${1 + (round % 3)}`);
   const edit = { kind: "node-attribute", node: node.name, set: { round: String(round) }, remove: [] } as const;
@@ -237,7 +243,7 @@ function sample({ name: node, machine, logFile }: LabNode, gauges: Map<string, G
   record("log", "MiB in total", treeBytes(logFile) / MEBIBYTE);
 }
 
-/** Files may disappear meanwhile. */
+/** Returns the disk usage of the files at or below `path`. A file that disappears during the scan counts as 0. */
 function treeBytes(path: string): number {
   try {
     const stats = lstatSync(path);

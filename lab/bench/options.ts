@@ -19,7 +19,7 @@ Benchmarks with their own options:
   scheduler    compare our crm_simulate with Pacemaker's
   peers        compare Quorate, Pacemaker and keepalived`;
 
-/** Throws CommanderError. */
+/** Returns the options of the command line. Throws CommanderError. */
 export function parseOptions(args: readonly string[], benches: Readonly<Record<string, Bench>>): BenchOptions {
   const program = createCommand("npm run bench --", "Run a benchmark in a lab.").addHelpText("after", OTHER_BENCHES);
   let parsed: BenchOptions | undefined;

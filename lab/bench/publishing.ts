@@ -4,7 +4,7 @@ import { availableParallelism, loadavg } from "node:os";
 import { join } from "node:path";
 import { PROJECT } from "../common/project.js";
 
-/** The sentences above published tables. Call it before the run, which changes the load average. */
+/** Returns the sentences above published tables. Call it before the run, which changes the load average. */
 export function describeMachine(): string {
   return (
     `Measured on ${new Date().toISOString().slice(0, 10)} with ${availableParallelism()} cores and Node.js ` +
@@ -12,13 +12,13 @@ export function describeMachine(): string {
   );
 }
 
-/** `file` is relative to the project. */
+/** Replaces the named section of a file. `file` is relative to the project. */
 export function publishSection(file: string, name: string, text: string): void {
   const path = join(PROJECT, file);
   writeFileSync(path, replaceSection(readFileSync(path, "utf8"), name, text));
 }
 
-/** `file` is relative to the project. */
+/** Writes a file of results. `file` is relative to the project. */
 export function publishFile(file: string, text: string): void {
   writeFileSync(join(PROJECT, file), text);
 }

@@ -146,7 +146,7 @@ function dummyIds(count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `d${index + 1}`);
 }
 
-/** A YAML configuration with a fence device and `count` monitored Dummy resources. */
+/** Returns a YAML configuration with a fence device and `count` monitored Dummy resources. */
 export function dummyResources(lab: Lab, nodes: readonly NodeName[], count: number): string {
   const dummies = dummyIds(count).map((id) => [
     id,

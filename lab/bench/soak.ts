@@ -52,7 +52,7 @@ export const soak = defineBench(
   },
 );
 
-/** The loops exit on their own, even if this program is killed. */
+/** Starts busy loops, and returns their processes. They exit on their own, even if this program is killed. */
 function startLoops(count: number, minutes: number): readonly ChildProcess[] {
   const seconds = String(Math.ceil(minutes * 60 + 5));
   return Array.from({ length: count }, () => spawn(process.execPath, [BUSY_LOOP, seconds], { stdio: "ignore" }));

@@ -40,7 +40,7 @@ export class ViewWatch {
     return this.latestByNode.get(node);
   }
 
-  /** True if all these nodes have installed the same view, and that view has no other members. */
+  /** Returns true if all these nodes have installed the same view, and that view has no other members. */
   shareView(nodes: readonly NodeName[]): boolean {
     const views = new Set(nodes.map((node) => this.latest(node)?.view));
     return views.size === 1 && nodes.every((node) => this.latest(node)?.members.length === nodes.length);

@@ -48,7 +48,10 @@ export async function injectFaults(
   return count;
 }
 
-/** Does nothing if the daemon is not running, for example because its node has just been fenced. */
+/**
+ * Signals the node's daemon. Does nothing if the daemon is not running, for example because its node has just been
+ * fenced.
+ */
 function signalDaemon(node: LabNode, signal: NodeJS.Signals): void {
   try {
     const { pid, parentPid } = node.daemonProcess();

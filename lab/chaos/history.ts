@@ -44,7 +44,10 @@ export function checkHistory({ writes, activities, finalValues }: History): read
   return [...problems, ...doubleStarts(activities)];
 }
 
-/** The final value must come from the last committed write, or from a later one whose outcome is unknown. */
+/**
+ * Returns the problem with the key's final value, if there is one. The final value must come from the last committed
+ * write, or from a later one whose outcome is unknown.
+ */
 function checkKey(key: string, writes: readonly Write[], finalValue: string | undefined): readonly string[] {
   const lastCommitted = writes.findLastIndex(({ outcome }) => outcome === "committed");
   const candidates = writes.slice(lastCommitted + 1).filter(({ value }) => value === finalValue);

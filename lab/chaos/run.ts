@@ -56,7 +56,10 @@ export async function runChaos(lab: Lab, minutes: number, seed: number): Promise
   ];
 }
 
-/** The fencing delay lets clients on a partitioned node get their results, as a real device would. */
+/**
+ * Returns the cluster's configuration in crm syntax. The fencing delay lets clients on a partitioned node get their
+ * results, as a real device would.
+ */
 function configuration(lab: Lab, nodes: readonly LabNode[]): string {
   const hosts = nodes.map(({ name }) => name).join(",");
   return [

@@ -22,7 +22,7 @@ export abstract class ClusterNode {
   /** Runs a Quorate command on this node. */
   abstract command(program: Program, ...args: readonly string[]): Promise<CommandResult>;
 
-  /** The path of the daemon's socket from outside the machine. Throws LabError if the machine is off. */
+  /** Returns the path of the daemon's socket from outside the machine. Throws LabError if the machine is off. */
   get socket(): string {
     return this.machine.pathInside(SOCKET);
   }

@@ -59,7 +59,7 @@ export class LabNode extends ClusterNode {
     return this.diskPath("quorated.log");
   }
 
-  /** Later daemons run on a copy of Node.js, and so share no memory with other nodes. */
+  /** Makes later daemons run on a copy of Node.js, so that they share no memory with other nodes. */
   copyNodejs(): void {
     this.nodejs = this.diskPath("node");
     copyFileSync(process.execPath, this.nodejs);

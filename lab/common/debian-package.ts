@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { runOrFail } from "./command.js";
 import { PROJECT } from "./project.js";
 
-/** False for the root of a user namespace. */
+/** Returns whether this process is root on the host, and not merely in a user namespace. */
 export function isRealRoot(): boolean {
   return process.getuid?.() === 0 && /^\s*0\s+0\s+4294967295/.test(readFileSync("/proc/self/uid_map", "utf8"));
 }

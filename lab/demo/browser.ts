@@ -37,7 +37,10 @@ export async function serveDashboard({ machine }: LabNode): Promise<() => Promis
   };
 }
 
-/** The browser runs in the node's network namespace, but survives whatever happens to the node's processes. */
+/**
+ * Starts Chromium and returns it. It runs in the node's network namespace, but survives whatever happens to the node's
+ * processes.
+ */
 export function launchBrowser({ machine }: LabNode): Promise<Browser> {
   const executablePath = join(machine.disk, "chromium");
   const script = `#!/bin/sh\nexec nsenter --target ${machine.initPid} --net chromium "$@"\n`;

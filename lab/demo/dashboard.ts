@@ -17,7 +17,7 @@ const CHECK_MS = 1000;
 
 const relaySocket = (directory: string) => join(directory, "dashboard.sock");
 
-/** Outside the lab: starts quorate-web, which ends with this process. Returns its URL. */
+/** Starts quorate-web, which ends with this process, and returns its URL. Call it outside the lab. */
 export async function startDashboard(directory: string): Promise<string> {
   const port = await freePort(PREFERRED_PORT).catch(() => freePort(0));
   const argv = programArgv("quorate-web", "--listen", String(port), "--show-details");
@@ -34,7 +34,10 @@ async function freePort(wanted: number): Promise<number> {
   return port;
 }
 
-/** Inside the lab: relays to a node with quorum, and changes to another one when a fault hits that node. */
+/**
+ * Relays the dashboard's connection to a node with quorum, and changes to another one when a fault hits that node. Call
+ * it inside the lab.
+ */
 export async function relayDashboard(directory: string, cluster: Cluster): Promise<never> {
   // The first node is usually the first to be active, and so the target of the first fault.
   const nodes = [...cluster.nodes].reverse();

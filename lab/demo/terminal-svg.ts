@@ -25,7 +25,7 @@ function applySgr(pen: Pen, [code, ...rest]: readonly number[]): Pen {
   }
   const layer = code < 40 ? "foreground" : "background";
   if (code % 10 !== 8) return applySgr({ ...pen, [layer]: COLOURS[code % 10] }, rest);
-  // Of the 256 colours, only the grey ramp is used.
+  // Only the grey ramp of the 256-colour palette is used.
   const grey = 8 + 10 * ((rest[1] ?? 0) - 232);
   return applySgr({ ...pen, [layer]: `rgb(${grey},${grey},${grey})` }, rest.slice(2));
 }

@@ -20,13 +20,13 @@ export class Bmc {
     machine.boot = async () => this.startSimulator();
   }
 
-  /** If true, the BMC reports power commands as successful without executing them. */
+  /** Sets whether the BMC reports power commands as successful without executing them. */
   set fakesSuccess(fakesSuccess: boolean) {
     if (fakesSuccess) writeFileSync(this.file("fake-success"), "1\n");
     else rmSync(this.file("fake-success"), { force: true });
   }
 
-  /** The delay between acknowledging a power command and executing it. */
+  /** Sets the delay between acknowledging a power command and executing it. */
   set delaySeconds(seconds: number) {
     writeFileSync(this.file("delay"), `${seconds}\n`);
   }

@@ -108,7 +108,10 @@ export class PowerSwitch {
     this.bootTimers.set(plug, setTimeout(boot, this.settings.bootDelayMs ?? 1000));
   }
 
-  /** Opening a FIFO for writing fails until its reader has opened it, so retry for a while without blocking. */
+  /**
+   * Writes the response to the request's FIFO. Opening a FIFO for writing fails until its reader has opened it, so
+   * retry for a while without blocking.
+   */
   private async reply(requestId: string, response: string): Promise<void> {
     const fifo = join(this.settings.directory, `reply.${requestId}`);
     for (let waitedMs = 0; waitedMs < READER_TIMEOUT_MS; waitedMs += READER_POLL_MS) {

@@ -59,7 +59,7 @@ export class LabWatchdog {
     this.timer = setTimeout(() => this.onExpiry(initPid), this.settings.timeoutMs);
   }
 
-  /** Ignores a timer that was armed before the machine last lost power. */
+  /** Resets the machine. Ignores a timer that was armed before the machine last lost power. */
   private onExpiry(initPid: number): void {
     this.timer = undefined;
     if (!this.machine.alive || this.machine.initPid !== initPid) return;

@@ -15,7 +15,7 @@ export const dnsPair: Setup = {
   run,
 };
 
-/** The options are those of Debian's service. */
+/** Starts dnsmasq with the options of Debian's service. */
 async function startDnsmasq(machine: Machine): Promise<void> {
   await machine.runOrFail(["dnsmasq", "--conf-dir=/etc/dnsmasq.d", "--pid-file=/run/dnsmasq.pid", "--local-service"]);
 }

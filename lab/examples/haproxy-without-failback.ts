@@ -66,7 +66,10 @@ async function run(site: Site): Promise<void> {
   site.expect(`${first} rejoined, and the address stays on`, await site.holder("vip"), second);
 }
 
-/** An invalid configuration is not copied to other nodes, and the local HAProxy keeps running the last valid one. */
+/**
+ * Checks that an invalid configuration is not copied to other nodes, and that the local HAProxy keeps running the last
+ * valid one.
+ */
 async function checkInvalidConfiguration(site: Site, holder: NodeName): Promise<void> {
   const machine = site.machine(holder);
   await site.step(`a syntax error in haproxy.cfg on ${holder}`, "planned", async () => {

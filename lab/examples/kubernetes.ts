@@ -144,7 +144,10 @@ async function waitUntilLeft(site: Site, { name }: Machine): Promise<void> {
   await site.cluster.waitFor(`kube-vip has left ${name}`, (model) => (activeNode(model, "kube-vip") ?? name) !== name);
 }
 
-/** After a power cut, the next holder can reset only the connections that the old one has reported. That takes up to 20 s. */
+/**
+ * Waits until a standby knows the watchers' connections, which takes up to 20 s. After a power cut, the next holder can
+ * reset only the connections that the old one has reported.
+ */
 async function waitUntilRecorded(site: Site, watchers: readonly Watcher[]): Promise<void> {
   await site.cluster.waitFor("a standby knows the connections of the watches", (model) => {
     const holder = activeNode(model, "kube-vip");

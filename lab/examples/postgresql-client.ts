@@ -13,7 +13,7 @@ export const AS_POSTGRES = ["setpriv", "--reuid=postgres", "--regid=postgres", "
 const SCHEMA = `SET synchronous_commit = local; CREATE ROLE app LOGIN PASSWORD '${PASSWORD}';
 CREATE TABLE orders (id int PRIMARY KEY); GRANT ALL ON orders TO app`;
 
-/** Debian creates this directory at boot, through tmpfiles.d. */
+/** Creates /run/postgresql, as Debian does at boot through tmpfiles.d. */
 export async function createSocketDirectory(machine: Machine): Promise<void> {
   await machine.runOrFail(["install", "-d", "-o", "postgres", "/run/postgresql"]);
 }

@@ -62,7 +62,9 @@ async function run(site: Site): Promise<void> {
   }
 }
 
-/** PAF gives a standby a score above 1 once it is streaming from the primary. */
+/**
+ * Waits until these nodes are replicating. PAF gives a standby a score above 1 once it is streaming from the primary.
+ */
 async function waitForStandbys(site: Site, nodes: readonly NodeName[]): Promise<void> {
   await site.cluster.waitFor(
     `${nodes.join(" and ")} are replicating`,

@@ -115,7 +115,7 @@ async function bootRouter(machine: Machine, lab: Lab): Promise<void> {
   );
 }
 
-/** The provider's gateway, which also stands in for the Internet. It has no route to the LAN's IPv4 network. */
+/** Starts the provider's gateway, which also stands in for the Internet. It has no route to the LAN's IPv4 network. */
 async function startProvider(machine: Machine, _number: number, lab: Lab): Promise<void> {
   await plugIntoWan(machine, lab);
   await shell(

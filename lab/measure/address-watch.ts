@@ -70,7 +70,7 @@ export class AddressWatch {
   }
 }
 
-/** True if this IPv4 address is local to the machine's kernel. */
+/** Returns true if this IPv4 address is local to the machine's kernel. */
 export function holdsAddress(machine: Machine, address: string): boolean {
   return heldAddresses(machine, [address]).length > 0;
 }
@@ -83,7 +83,7 @@ export function heldAddresses(machine: Machine, addresses: readonly string[]): s
   return addresses.filter((address) => local.has(address));
 }
 
-/** True if the address is on an interface other than loopback, and its lease gate is not closed. */
+/** Returns true if the address is on an interface other than loopback, and its lease gate is not closed. */
 function isReachable(machine: Machine, address: string): boolean {
   if (!machine.powered) return false;
   const addresses = tryRun(machine, ["ip", "-o", "-4", "address", "show", "to", address]) ?? "";

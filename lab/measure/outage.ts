@@ -52,7 +52,10 @@ export function measureOutage(results: readonly ProbeResult[], window: Window): 
   };
 }
 
-/** Like `measureOutage`, but the downtime is the longest of any one host. A response of another host does not end it. */
+/**
+ * Returns the outage as `measureOutage` does, but with the longest downtime of any one host. A response from another
+ * host does not end that downtime.
+ */
 export function measureWorstOutage(results: readonly ProbeResult[], hosts: readonly string[], window: Window): Outage {
   const byHost = groupBy(results, ({ host }) => host);
   const downtimeMs = maxDuration(hosts.map((host) => longestGap(byHost.get(host) ?? [], window)));

@@ -72,7 +72,7 @@ export class Prober {
     return this.measureSoFar(window);
   }
 
-  /** Like `measure`, but does not wait and ignores requests in flight. */
+  /** Returns the outage as `measure` does, but without waiting for the requests in flight, which it ignores. */
   measureSoFar(window: Window): Outage {
     return measureOutage(this.endedSince(window.fromMs), window);
   }

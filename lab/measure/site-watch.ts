@@ -33,12 +33,12 @@ export class SiteWatch {
     this.timer = setInterval(() => this.sample(), PERIOD_MS).unref();
   }
 
-  /** The sites that were active in the last sample. */
+  /** Returns the sites that were active in the last sample. */
   get active(): readonly string[] {
     return this.changes.at(-1)?.active ?? [];
   }
 
-  /** The changes after which several sites were active. */
+  /** Returns the changes after which several sites were active. */
   get conflicts(): readonly SiteChange[] {
     return this.changes.filter(({ active }) => active.length > 1);
   }

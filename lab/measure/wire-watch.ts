@@ -32,7 +32,9 @@ export class WireWatch {
     this.child = child;
   }
 
-  /** Every change so far, oldest first. Throws LabError if the watch has ended, since it would miss conflicts. */
+  /**
+   * Returns every change so far, oldest first. Throws LabError if the watch has ended, since it would miss conflicts.
+   */
   get history(): readonly AnswerChange[] {
     if (this.child.exitCode !== null || this.child.signalCode !== null) throw new LabError("arp-watch.pl has exited");
     return this.changes;

@@ -40,7 +40,7 @@ export function createTemporaryCgroup(): string {
   return cgroup;
 }
 
-/** The directory of this process's cgroup in the unified hierarchy (cgroups(7)). */
+/** Returns the directory of this process's cgroup in the unified hierarchy (cgroups(7)). */
 function ownCgroup(): string {
   const mountPoint = /^\S+ (\S+) cgroup2 /m.exec(readFileSync("/proc/self/mounts", "utf8"))?.[1];
   const path = /^0::(.*)$/m.exec(readFileSync("/proc/self/cgroup", "utf8"))?.[1];

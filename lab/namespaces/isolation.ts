@@ -65,7 +65,7 @@ export function runIsolated(script: string, args: readonly string[], options: Is
   });
 }
 
-/** Inside the namespaces: calls back once when the outer process gets a termination signal or exits. */
+/** Calls back once when the outer process gets a termination signal or exits. Call it inside the namespaces. */
 export function onShutdownRequest(callback: () => void): void {
   const shutdownPipe = new Socket({ fd: SHUTDOWN_PIPE_FD, readable: true, writable: false });
   shutdownPipe.on("error", () => undefined).once("close", callback);

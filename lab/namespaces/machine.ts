@@ -99,7 +99,7 @@ export class Machine {
     mkdirSync(this.disk, { recursive: true });
   }
 
-  /** The address on the first link. */
+  /** Returns the address on the first link. */
   get address(): string {
     return this.addresses[0] ?? "";
   }
@@ -113,18 +113,18 @@ export class Machine {
     return this.running !== undefined;
   }
 
-  /** True if the machine is on and no power cut is in progress. */
+  /** Returns true if the machine is on and no power cut is in progress. */
   get alive(): boolean {
     return this.running !== undefined && !this.running.dying;
   }
 
-  /** The pid of the machine's init in the lab's namespace. */
+  /** Returns the pid of the machine's init in the lab's namespace. */
   get initPid(): number {
     if (!this.running) throw new LabError(`${this.name} is off`);
     return this.running.initPid;
   }
 
-  /** Does nothing if the machine is on, or has been closed. */
+  /** Powers the machine on, unless it is already on or has been closed. */
   powerOn(): Promise<void> {
     return this.enqueue(async () => {
       if (this.running || this.isClosed) return;
@@ -211,7 +211,7 @@ export class Machine {
     return targets.filter((target) => signalProcess(target.pid, signal)).length;
   }
 
-  /** `pidFile` is a path on the machine. Returns whether the process existed. */
+  /** Signals the process named in `pidFile`, a path on the machine. Returns whether the process existed. */
   signalByPidFile(pidFile: string, signal: NodeJS.Signals): boolean {
     const innerPid = Number(readFileSync(this.pathInside(pidFile), "utf8").trim());
     const target = this.processes().find((each) => each.innerPid === innerPid);

@@ -110,7 +110,10 @@ export class LabNetwork {
   }
 }
 
-/** Without a MAC address of its own, a bridge would borrow that of a port, and lose it with that port. */
+/**
+ * Creates the bridge of a subnet. Without a MAC address of its own, a bridge would borrow that of a port, and lose it
+ * with that port.
+ */
 async function makeSwitch(subnet: number): Promise<void> {
   const name = switchName(subnet);
   const mac = `02:00:00:00:00:${subnet.toString(16).padStart(2, "0")}`;
@@ -124,7 +127,7 @@ export function switchName(subnet: number): string {
   return subnet === 0 ? "lab-switch" : `lab-switch${subnet}`;
 }
 
-/** Tolerates a missing port, because its machine may be rebooting concurrently. */
+/** Changes a port with `ip link`. Tolerates a missing port, because its machine may be rebooting concurrently. */
 async function changePortIfExists(port: string, ...args: readonly string[]): Promise<void> {
   const { code, stderr } = await run(["ip", "link", ...args]);
   if (code !== 0 && !stderr.includes("Cannot find device")) throw new LabError(`port ${port}: ${stderr.trim()}`);

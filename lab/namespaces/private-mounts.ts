@@ -38,7 +38,10 @@ done
 mount --bind "$disk/var/log" /var/log
 `;
 
-/** Call first at every boot. Also links the power switch to /run/power, where the examples expect it. */
+/**
+ * Gives the machine its own /etc, /var/lib and /var/log. Call first at every boot. Also links the power switch to
+ * /run/power, where the examples expect it.
+ */
 export async function mountPrivateDirectories(machine: Machine, { powerDirectory }: Lab): Promise<void> {
   await machine.runOrFail(["sh", "-c", MOUNT_SCRIPT, machine.disk, powerDirectory, ...WRITABLE_DIRECTORIES]);
 }

@@ -19,7 +19,7 @@ export function isProgram({ name, command }: LabProcess, program: string): boole
   return name === program && !/^\S*\/(ba|da)?sh /.test(command);
 }
 
-/** Omits processes that exit during the scan. */
+/** Returns the processes in the PID namespace of `initPid`, except those that exit during the scan. */
 export function listProcesses(initPid: number): readonly LabProcess[] {
   const namespace = ignoreIfInaccessible(() => readlinkSync(`/proc/${initPid}/ns/pid`));
   if (namespace === undefined) return [];

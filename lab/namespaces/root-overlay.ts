@@ -22,7 +22,10 @@ pivot_root . .
 umount -l .
 `;
 
-/** Call at boot, before starting anything else on the machine. */
+/**
+ * Gives the machine its own root file system, an in-memory overlay of `baseTree`. Call at boot, before starting
+ * anything else on the machine.
+ */
 export async function mountPrivateRoot(machine: Machine, baseTree = "/"): Promise<void> {
   await machine.runOrFail(["sh", "-c", MOUNT_SCRIPT, baseTree]);
 }

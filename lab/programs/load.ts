@@ -53,7 +53,10 @@ class Connection {
     this.socket.write(REQUEST);
   }
 
-  /** After a stall, timers fire before I/O. Defer the timeout so that a buffered response is read first. */
+  /**
+   * Fails the request, unless its response is already buffered. The decision is deferred because timers fire before I/O
+   * after a stall.
+   */
   private onTimeout(): void {
     const { responseTimer } = this;
     setImmediate(() => {
@@ -106,7 +109,10 @@ function sendDueRequests(): void {
   setTimeout(sendDueRequests, timerDelay(startMs + scheduledCount * periodMs - monotonicMs()));
 }
 
-/** A TLS handshake takes longer than the period, so a generator that opened more when behind would never catch up. */
+/**
+ * Returns whether the pool of TLS keep-alive connections is full and none is idle. A TLS handshake takes longer than
+ * the period, so a generator that opened more when behind would never catch up.
+ */
 function isPoolBusy(): boolean {
   return protocol === "tls" && keepAlive && openCount >= Number(connectionLimit) && idleConnections.length === 0;
 }

@@ -42,7 +42,7 @@ export class Bird {
     return bird;
   }
 
-  /** Does not wait for the control socket. The log is bird.log on the machine's disk. */
+  /** Starts BIRD, without waiting for the control socket. The log is bird.log on the machine's disk. */
   start(): void {
     const log = openSync(join(this.machine.disk, "bird.log"), "a");
     const argv = ["sh", "-c", LAUNCH_SCRIPT, "launch", "bird", "-f", "-c", this.configFile];
@@ -50,7 +50,7 @@ export class Bird {
     closeSync(log);
   }
 
-  /** `SIGTERM` closes the sessions in order, and `SIGKILL` simulates a crash. */
+  /** Stops BIRD and waits for it to exit. `SIGTERM` closes the sessions in order, and `SIGKILL` simulates a crash. */
   async stop(signal: "SIGTERM" | "SIGKILL" = "SIGTERM"): Promise<void> {
     if (this.machine.signalByName("bird", signal) === 0)
       throw new LabError(`BIRD is not running on ${this.machine.name}`);

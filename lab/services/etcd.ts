@@ -49,12 +49,12 @@ export class EtcdMember {
     return this.child?.exitCode === null && this.child.signalCode === null && this.machine?.alive !== false;
   }
 
-  /** On a machine, this is the pid of its nsenter parent. */
+  /** Returns the member's pid or, if it runs on a machine, that of its nsenter parent. */
   get pid(): number | undefined {
     return this.child?.pid;
   }
 
-  /** Does not wait for the member. Its log is next to its data directory. */
+  /** Starts the member, without waiting for it. Its log is next to its data directory. */
   start(): void {
     if (this.isRunning) return;
     const log = openSync(`${this.dataDirectory}.log`, "a");
@@ -73,7 +73,7 @@ export class EtcdMember {
     await exited;
   }
 
-  /** SIGSTOP makes a member that accepts connections but never responds. */
+  /** Signals the member. After SIGSTOP, it accepts connections but never responds. */
   signal(signal: NodeJS.Signals): void {
     if (this.machine) this.machine.signalByName("etcd", signal);
     else this.child?.kill(signal);
@@ -123,7 +123,7 @@ export class Etcd {
     return etcd;
   }
 
-  /** The arguments of `crm cluster etcd set`. */
+  /** Returns the arguments of `crm cluster etcd set`. */
   get setArguments(): readonly string[] {
     const { endpoints, caFile, certFile, keyFile, user, passwordFile } = this.options;
     return [

@@ -19,7 +19,7 @@ export class WebServer {
     return this.machine.name;
   }
 
-  /** `address:port`, for a proxy's configuration. */
+  /** Returns `address:port`, for a proxy's configuration. */
   get endpoint(): string {
     return `${this.machine.address}:${WEB_SERVER_PORT}`;
   }

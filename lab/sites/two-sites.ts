@@ -81,7 +81,7 @@ export class TwoSites {
     return sites;
   }
 
-  /** The site that is active. Throws LabError unless there is exactly one. */
+  /** Returns the site that is active. Throws LabError unless there is exactly one. */
   get active(): LabSite {
     const [name, ...others] = this.watch.active;
     if (name === undefined || others.length > 0) throw new LabError(`active sites: [${this.watch.active.join(", ")}]`);
@@ -136,7 +136,7 @@ export class TwoSites {
     }
   }
 
-  /** The documented limit on the time from a fault to the grant, for the waiting time that the status shows. */
+  /** Returns the documented limit on the time from a fault to the grant, for the waiting time that the status shows. */
   async recoveryBoundMs(): Promise<Millis> {
     const model = await this.active.cluster.waitFor("the waiting time is known", (each) => !!arbitration(each)?.waitMs);
     return recoveryBoundMs(LEASE_MS, arbitration(model)?.waitMs ?? 0);
@@ -163,7 +163,7 @@ export class TwoSites {
     }
   }
 
-  /** The commands of docs/how-to/two-sites.md. */
+  /** Configures the site with the commands of docs/how-to/two-sites.md. */
   private async configure(site: LabSite): Promise<void> {
     const { name, cluster } = site;
     await cluster.crm(...(await this.etcdSetCommand(site)));
@@ -191,7 +191,7 @@ async function startSite(
   return { name, subnet, address, cluster, machines: [...nodes, etcdMachine], prober, passwordFile };
 }
 
-/** The state of the ticket as the status shows it. */
+/** Returns the state of the ticket as the status shows it. */
 export function arbitration({ state }: StatusModel) {
   return state.status.tickets?.[TICKET]?.arbitration;
 }

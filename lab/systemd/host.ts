@@ -40,7 +40,10 @@ export interface SystemdLabOptions {
   readonly packageFile?: string;
 }
 
-/** Call before `runIsolated`. Creating the image takes a few minutes the first time. */
+/**
+ * Prepares the image, the package and the cgroup for machines with systemd. Call before `runIsolated`. Creating the
+ * image takes a few minutes the first time.
+ */
 export async function prepareSystemdLab(options: SystemdLabOptions = {}): Promise<void> {
   const image = debianImage(options.image ?? "systemd");
   const packageFile = options.packageFile ?? (await makePackage());
@@ -48,7 +51,7 @@ export async function prepareSystemdLab(options: SystemdLabOptions = {}): Promis
   process.env[VARIABLE] = JSON.stringify(host);
 }
 
-/** Inside the lab: returns what `prepareSystemdLab` has prepared. */
+/** Returns the image, package and cgroup from `prepareSystemdLab`. Call it inside the lab. */
 export function systemdHost(): SystemdHost {
   const text = process.env[VARIABLE];
   if (text === undefined) throw new LabError("call prepareSystemdLab before entering the lab");

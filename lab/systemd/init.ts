@@ -59,7 +59,10 @@ exec unshare --cgroup sh -ec '
     env -i container=quorate-lab /usr/lib/systemd/systemd'
 `;
 
-/** The directories are paths in the lab. Files below `root` on the machine's disk appear in its root file system. */
+/**
+ * Returns the init that boots the machine with systemd. The directories are paths in the lab. Files below `root` on the
+ * machine's disk appear in its root file system.
+ */
 export function systemdInit(machine: Machine, directories: { shared: string; power: string }): Init {
   const { image, cgroup } = systemdHost();
   return {

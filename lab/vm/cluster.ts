@@ -43,7 +43,7 @@ export class VmCluster extends RunningCluster<VmNode> {
     return new VmCluster(nodes, settings);
   }
 
-  /** The last native node. */
+  /** Returns the last native node. */
   get admin(): NativeNode {
     const node = this.nodes.findLast((each) => each instanceof NativeNode);
     if (!node) throw new LabError("the VM lab needs a native node");
@@ -95,7 +95,7 @@ export class VmCluster extends RunningCluster<VmNode> {
     return super.waitFor(description, condition, timeoutMs);
   }
 
-  /** The lab cannot reach the socket of an emulated DC, so this returns the replica of a quorate native node. */
+  /** Returns the replica of the status on a quorate native node, since the lab cannot reach an emulated DC's socket. */
   override async dcStatus(): Promise<StatusModel | undefined> {
     await delay(POLL_MS);
     const state = await this.admin.state(5000);

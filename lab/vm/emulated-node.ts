@@ -83,7 +83,10 @@ export class EmulatedNode extends VmNode {
     machine.boot = () => this.openMonitor();
   }
 
-  /** Standard error is part of `stdout`. The exit code is 255 if the guest does not answer. */
+  /**
+   * Runs a shell script in the guest, and returns its result. Standard error is part of `stdout`. The exit code is 255
+   * if the guest does not answer.
+   */
   run(script: string): Promise<CommandResult> {
     const socket = connect({ host: this.machine.addresses[1] ?? "", port: SHELL_PORT, timeout: 3000 });
     let output = "";
@@ -110,7 +113,10 @@ export class EmulatedNode extends VmNode {
     throw new LabError(`${this.name} has not booted: see ${join(this.machine.disk, "console.log")}`);
   }
 
-  /** Like `virsh suspend`: the guest's clocks, kernel timers and watchdog stop. Resolves with the monotonic time. */
+  /**
+   * Pauses the guest, and resolves with the monotonic time. As with `virsh suspend`, its clocks, kernel timers and
+   * watchdog stop.
+   */
   pause(): Promise<number> {
     return this.execute("stop", "STOP");
   }
@@ -119,7 +125,7 @@ export class EmulatedNode extends VmNode {
     return this.execute("cont", "RESUME");
   }
 
-  /** The first such event after a monotonic time. */
+  /** Returns the first QEMU event with this name since a monotonic time, if there is one. */
   eventSince(since: number, name: string): QemuEvent | undefined {
     return this.events.find((event) => event.name === name && event.at >= since);
   }

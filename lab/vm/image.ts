@@ -18,7 +18,7 @@ export function prepareVmLab(): Promise<void> {
   return prepareImage("x64", "scripts/vm-image.sh");
 }
 
-/** The same for an emulated arm64 node. The native nodes still need `prepareVmLab`. */
+/** Prepares the image of an emulated arm64 node. The native nodes still need `prepareVmLab`. */
 export function prepareArm64Image(): Promise<void> {
   return prepareImage("arm64", "scripts/vm-arm64-image.sh");
 }

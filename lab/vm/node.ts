@@ -39,7 +39,7 @@ export abstract class VmNode extends ClusterNode {
     return this.run([program, ...args].map(quote).join(" "));
   }
 
-  /** The file is on disk when this resolves. */
+  /** Writes a file on the node, and syncs it to disk. */
   async writeFile(path: string, text: string): Promise<void> {
     await this.sh(`printf %s ${quote(text)} >${quote(path)}; sync ${quote(path)}`);
   }

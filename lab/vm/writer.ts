@@ -27,7 +27,7 @@ export class WriteLog {
     createSocket("udp4", onReport).bind(PORT).unref();
   }
 
-  /** The writes after a monotonic time on any of these nodes. */
+  /** Returns the writes after a monotonic time on any of these nodes. */
   since(time: number, ...nodes: readonly NodeName[]): readonly Write[] {
     return this.writes.filter(({ node, at }) => at > time && nodes.includes(node));
   }

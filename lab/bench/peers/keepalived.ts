@@ -57,7 +57,10 @@ export class Keepalived implements Stack {
     await Promise.all(this.machines.map((machine) => machine.powerOn()));
   }
 
-  /** Preemption is on, so in the steady state only the machine with the highest priority holds an address. */
+  /**
+   * Starts missing daemons, and waits until each address is only on the machine with the highest priority for it.
+   * Preemption is on, so this is the steady state.
+   */
   async settle(): Promise<void> {
     for (const machine of this.machines) await this.startMissingDaemons(machine);
     const holdsItsOwn = (machine: Machine, index: number) => {
@@ -69,7 +72,10 @@ export class Keepalived implements Stack {
     );
   }
 
-  /** keepalived cannot move to a given node: the one with the next priority takes over. */
+  /**
+   * Moves the addresses away by stopping keepalived on `from`. keepalived cannot move to a given node: the one with the
+   * next priority takes over.
+   */
   async move(from: Machine): Promise<void> {
     from.signalByName("keepalived", "SIGTERM");
   }

@@ -88,7 +88,10 @@ const options = parseOrExit(parseOptions);
 const beganMs = monotonicMs();
 const outcomes: Outcome[] = [];
 
-/** Outages of milliseconds are measured alone. Those of seconds come last, and share the machine to save time. */
+/**
+ * Runs the comparison of the stacks. Outages of milliseconds are measured alone. Those of seconds come last, and share
+ * the machine to save time.
+ */
 async function compare(): Promise<void> {
   await runStage([QUORATE], repeat(FAULTS));
   await runStage([KEEPALIVED_TUNED], repeat(FAULTS));
@@ -105,7 +108,10 @@ async function comparePairs(): Promise<void> {
   await runStage(onTwoNetworks, repeat(Object.keys(CABLE_FAULTS) as CableFault[]));
 }
 
-/** One idle run takes as long as all the faults, and varies little. */
+/**
+ * Measures the failover time and idle cost of health checks. The idle run is not repeated: it takes as long as all the
+ * faults, and varies little.
+ */
 async function compareChecks(): Promise<void> {
   await runStage([QUORATE_PROCESS], repeat(["proxy-crash"]));
   await runStage([QUORATE_HTTP], repeat(["crash-between-checks"]));
@@ -128,7 +134,10 @@ async function compareServices(counts: readonly number[]): Promise<void> {
   if (!options.faults) await runStage([QUORATE], repeat(["throughput"]));
 }
 
-/** Each token soaks alone, because the clusters would stall each other for longer than their token timeouts. */
+/**
+ * Finds the shortest token timeout that is stable in a soak, and measures power cuts with it. Each token soaks alone,
+ * because the clusters would stall each other for longer than their token timeouts.
+ */
 async function searchToken(tokens: readonly number[]): Promise<void> {
   await runStage([KEEPALIVED_LIMIT], ["soak"]);
   for (const candidate of tokens.toSorted((a, b) => a - b).map(quorateWithToken)) {
@@ -163,7 +172,7 @@ async function runStage(contenders: readonly Contender[], scenarios: readonly Sc
   await Promise.all(batches.map(({ ended }) => ended));
 }
 
-/** Also returns if the batch has failed. */
+/** Waits until the batch is ready or has failed. */
 async function waitUntilReady({ directory, ended }: RunningBatch): Promise<void> {
   while (!existsSync(join(directory, "ready")) && !(await Promise.race([ended, delay(100, false)])));
 }

@@ -27,7 +27,7 @@ export interface PeersOptions {
   readonly publish?: true;
 }
 
-/** Throws CommanderError. */
+/** Returns the options of the command line. Throws CommanderError. */
 export function parseOptions(args: readonly string[]): PeersOptions {
   const command = createCommand(
     "npm run bench -- peers",

@@ -83,7 +83,7 @@ export class Pacemaker implements Stack {
     await this.anyMachine.runOrFail([CRMSH, "configure", "load", "update", file], { env, timeoutMs: TIMEOUT_MS });
   }
 
-  /** Any machine that is powered on. */
+  /** Returns any machine that is powered on. */
   private get anyMachine(): Machine {
     const machine = this.machines.find(({ alive }) => alive);
     if (!machine) throw new LabError("no node has power");
@@ -123,7 +123,10 @@ export class Pacemaker implements Stack {
   }
 }
 
-/** A HAProxy clone, an address colocated with it, and a fence device that responds within milliseconds. */
+/**
+ * Returns the crm lines for a HAProxy clone, an address colocated with it, and a fence device that responds within
+ * milliseconds.
+ */
 function serviceLines({ lab, haproxyFile }: StackSettings): readonly string[] {
   const monitor = "op monitor interval=10s timeout=20s";
   const hosts = MACHINE_NAMES.join(" ");

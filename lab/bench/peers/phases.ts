@@ -20,8 +20,9 @@ const PHASES: readonly (readonly [keyof Metrics, RegExp])[] = [
 ];
 
 /**
- * `log` begins at the fault. No log has the moment at which clients lose the address, so the detection is what remains of
- * `outageMs`. Undefined if the log is not that of a DC that has started the address.
+ * Returns the duration of each phase of a failover, or undefined if the log is not that of a DC that has started the
+ * address. `log` begins at the fault. No log has the moment at which clients lose the address, so the detection time is
+ * the remainder of `outageMs`.
  */
 export function findPhases(log: readonly LogRecord[], outageMs: number): Metrics | undefined {
   const ends = PHASES.map(([, end]) =>

@@ -9,7 +9,7 @@ import type { CheckKind, Contender } from "./contenders.js";
 import { startCluster } from "./quorate.js";
 import { type Stack, type StackSettings, startMissingProxy } from "./stack.js";
 
-/** The value of `--check`. An HTTP check has the default settings. */
+/** Returns the value of `--check`. An HTTP check has the default settings. */
 function checkOption(kind: CheckKind, index: number): string {
   return kind === "http" ? `http://127.0.0.1/${index === 0 ? "" : `?${index}`}` : "process:haproxy fall=1";
 }

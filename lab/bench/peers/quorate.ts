@@ -53,7 +53,10 @@ export class Quorate implements Stack {
     await this.cluster.crm("setup", "load-balancer", ...options, "--vip", ...this.addresses);
   }
 
-  /** Also forgets failures, because the cluster treats a proxy that crashes repeatedly differently. */
+  /**
+   * Clears any move constraint, and waits until HAProxy runs on every node. Also clears failures, because the cluster
+   * treats a proxy that crashes repeatedly differently.
+   */
   async settle(): Promise<void> {
     const cluster = this.startedCluster;
     await cluster.waitUntilSettled(TIMEOUT_MS);
@@ -123,7 +126,7 @@ async function joinLargeSubnet(machine: Machine): Promise<void> {
   await runAtEveryBoot(machine, ["ip", "address", "add", address, "dev", "eth0"]);
 }
 
-/** Also runs the command now. */
+/** Runs the command now and at every later boot of the machine. */
 async function runAtEveryBoot(machine: Machine, argv: readonly string[]): Promise<void> {
   const { boot } = machine;
   machine.boot = () => machine.runOrFail(argv).then(boot);

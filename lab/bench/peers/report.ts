@@ -164,7 +164,7 @@ export function formatScale(outcomes: Outcomes, simulated: readonly SimulatedFai
   ].join("\n\n");
 }
 
-/** The table of the project's README. */
+/** Returns the table of the project's README. */
 export function formatOverview(outcomes: Outcomes): string {
   const cell = (figure: Figure, unit: string) => {
     const median = summarizeFigure(outcomes, figure)?.median;
@@ -206,7 +206,10 @@ export function formatOverview(outcomes: Outcomes): string {
   );
 }
 
-/** A gap in which no request fails is no outage, so the goal is then met whichever gap is longer. */
+/**
+ * Returns the tables that compare a Quorate pair with a keepalived pair. A gap in which no request fails is no outage,
+ * so the goal is then met whichever gap is longer.
+ */
 export function formatPairComparison(outcomes: Outcomes): string {
   const rows = (Object.keys(PAIR_FAULTS) as PairFault[]).map((fault) => {
     const both = (metric: keyof Metrics) =>
@@ -248,7 +251,7 @@ export function formatTokenSearch(outcomes: Outcomes, soakSeconds: number): stri
   ].join("\n\n");
 }
 
-/** True for a soak in which no request failed, and neither the address nor the membership changed. */
+/** Returns true for a soak in which no request failed, and neither the address nor the membership changed. */
 export function isStable({ error, metrics }: Outcome): boolean {
   return error === undefined && !(metrics.failedRequests || metrics.moves || metrics.viewChanges || metrics.conflictMs);
 }
@@ -266,7 +269,10 @@ export function formatGoal(description: string, value: number | undefined, limit
   return [description, format(value), format(limit), verdict(value <= limit)];
 }
 
-/** A single conflict misses the goal, so this is no median. */
+/**
+ * Returns the table row for the goal that two nodes never answer at once, or no row if that was not measured. A single
+ * conflict misses the goal, so the row shows the worst run instead of the median.
+ */
 function checkConflicts(outcomes: Outcomes): readonly string[][] {
   const ours = outcomes.filter(({ contender }) => contender.startsWith(QUORATE.name));
   const totals = ours.flatMap(({ metrics }) => metrics.totalConflictMs ?? []);

@@ -65,7 +65,7 @@ function crashBetweenChecks(testbed: Testbed, { phase }: RunSettings): Promise<M
   }, 0);
 }
 
-/** Only the check uses the loopback interface. */
+/** Waits until the HTTP check next runs on the machine. Only the check uses the loopback interface. */
 export async function waitForLoopbackTraffic({ initPid, name }: Machine): Promise<void> {
   const readBytes = () => /^\s*lo:\s*(\d+)/m.exec(readFileSync(`/proc/${initPid}/net/dev`, "utf8"))?.[1];
   const before = readBytes();
@@ -74,7 +74,10 @@ export async function waitForLoopbackTraffic({ initPid, name }: Machine): Promis
   }
 }
 
-/** The cable stays out until the run has ended, so the run fails unless clients are served during the fault. */
+/**
+ * Unplugs a link of the holder or of the standbys, and returns the measurements. The cable stays out until the run has
+ * ended, so the run fails unless clients are served during the fault.
+ */
 function pullCable(testbed: Testbed, role: "holder" | "standby", link: number): Promise<Metrics> {
   return testbed.measureFault(async (holder) => {
     const machines = role === "holder" ? [holder] : testbed.standbys();

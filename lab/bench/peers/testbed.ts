@@ -139,7 +139,10 @@ export class Testbed {
   }
 }
 
-/** HAProxy serves the page, because the lab's own web server takes several times as much CPU from the stacks. */
+/**
+ * Starts a web server on a new machine, and returns the machine. HAProxy serves the page, because the lab's own web
+ * server takes several times as much CPU from the stacks.
+ */
 async function startBackend(lab: Lab, name: string, layout: Layout): Promise<Machine> {
   const machine = lab.addMachine(name, "web", countLinks(layout));
   const file = join(machine.disk, "backend.cfg");

@@ -8,7 +8,10 @@ import type { Testbed } from "./testbed.js";
 
 const WRK = ["wrk", "--threads", "1", "--connections", "50", "--duration", "2s"];
 
-/** The two proxies take turns, so a change in the machine's speed affects both. */
+/**
+ * Returns the request rates of the stack's proxy and of a plain one. The two proxies take turns, so a change in the
+ * machine's speed affects both.
+ */
 export async function measureThroughput(testbed: Testbed): Promise<Metrics> {
   const { client, stack } = testbed;
   await testbed.stopTraffic();

@@ -15,7 +15,7 @@ export interface SchedulerBenchOptions {
   readonly json: string | undefined;
 }
 
-/** Throws CommanderError. */
+/** Returns the options of the command line. Throws CommanderError. */
 export function parseOptions(args: readonly string[]): SchedulerBenchOptions {
   const sizes = new Option(
     "--sizes <list>",

@@ -61,7 +61,7 @@ function formatSeconds(costs: readonly Cost[]): string {
   return isLowerBound ? `more than ${(value / 1000).toFixed(0)}` : formatRounded(value / 1000);
 }
 
-/** For a program that did not finish, shows its peak memory until then. */
+/** Returns the median peak memory as a table cell. For a program that did not finish, this is its peak until then. */
 function formatMib(costs: readonly Cost[]): string {
   if (costs.length === 0) return "-";
   const peak = medianCost(costs, "mib")?.value ?? Math.max(...costs.map((cost) => cost.mib));

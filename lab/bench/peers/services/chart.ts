@@ -96,7 +96,10 @@ function drawPanel(outcomes: readonly Outcome[], fault: ServiceFault, counts: re
   ];
 }
 
-/** The vertical axis starts at zero, and has steps of 1, 2 or 5 times a power of ten. */
+/**
+ * Returns the mapping from values to chart coordinates, and the grid lines. The vertical axis starts at zero, and has
+ * steps of 1, 2 or 5 times a power of ten.
+ */
 function chooseScale(counts: readonly number[], maxMs: number): Scale {
   const minStepMs = maxMs / MAX_GRID_STEPS;
   const power = 10 ** Math.floor(Math.log10(minStepMs));
@@ -118,7 +121,10 @@ function drawAxes(counts: readonly number[], { x, y, gridMs }: Scale): string[] 
   ];
 }
 
-/** The lower of two points has its label below, if there is room. */
+/**
+ * Returns the SVG elements of a point: its range, its median and its label. The lower of two points has its label
+ * below, if there is room.
+ */
 function drawPoint({ count, median, min, max }: Point, all: readonly Point[], { x, y }: Scale): string[] {
   const isLower = all.some((other) => other.count === count && other.median > median);
   const labelY = isLower && y(min) + LABEL_HEIGHT <= PLOT.bottom ? y(min) + 17 : y(max) - 9;

@@ -58,7 +58,10 @@ function ours(count: number, fault: ServiceFault, metric: keyof Metrics = "outag
   return [quorateWithServices(count), fault, metric];
 }
 
-/** Times are compared by their medians. A single run misses the other goals. */
+/**
+ * Returns the table rows for the goals with 30 services. Times are compared by their medians. A single run misses the
+ * other goals.
+ */
 function checkThirty(outcomes: readonly Outcome[]): string[][] {
   const worst = (metric: keyof Metrics) => summarizeFigure(outcomes, ours(30, "planned-move", metric))?.max;
   const toKeepalived = (fault: ServiceFault, metric: keyof Metrics) =>

@@ -123,7 +123,10 @@ export class ServicesTestbed {
     );
   }
 
-  /** Each address has an idle connection until all have moved, so that there is something to drain. */
+  /**
+   * Moves the victim's addresses to another node, and returns the measurements. Each address has an idle connection
+   * until all have moved, so that there is something to drain.
+   */
   private async measureStandby(victim: Victim): Promise<Metrics> {
     const argv = ["bash", "-c", HOLD_CONNECTIONS, "hold", ...victim.addresses];
     const connections = this.client.spawn(argv, ["pipe", "ignore", "inherit"]);
