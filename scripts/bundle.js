@@ -21,7 +21,7 @@ const SHARING = Object.keys(COMMANDS).filter((command) =>
   /^(crm_(?!mon)|crmadmin|cib|attrd_updater|stonith_admin|iso8601|corosync-|pacemaker)/.test(command),
 );
 
-/** Programs with the same module share a bundle too. */
+/** Returns the name of the command's bundle. Programs with the same module share a bundle too. */
 function bundleName(command) {
   if (SHARING.includes(command)) return SHARED_BUNDLE;
   return Object.keys(COMMANDS).find((other) => COMMANDS[other].module === COMMANDS[command].module);
@@ -149,7 +149,10 @@ for (const file of readdirSync(BUNDLES)) if (!written.includes(file)) rmSync(joi
 execFileSync(process.execPath, [join(ROOT, "bin/code-cache.js"), BUNDLES], { stdio: "inherit" });
 await bundleDashboard();
 
-/** V8 keeps all source code in memory. Libraries keep the names of their functions, except for the generated codecs. */
+/**
+ * Returns the bundle's text, minified if it is a library, because V8 keeps all source code in memory. Libraries keep
+ * the names of their functions, except for the generated codecs.
+ */
 function compact(name, text) {
   if (!Object.values(LIBRARIES).includes(name)) return text;
   const minifyIdentifiers = name === LIBRARIES["#messages"];
@@ -158,7 +161,7 @@ function compact(name, text) {
   return transformSync(text, options).code;
 }
 
-/** The digest ties a code cache to its bundle (bin/code-cache.js). */
+/** Returns the text followed by its digest, which ties a code cache to its bundle (bin/code-cache.js). */
 function withDigest(text) {
   return `${text}// ${createHash("sha256").update(text).digest("hex")}\n`;
 }
@@ -200,7 +203,9 @@ function bundle() {
   });
 }
 
-/** The files whose mtimes reveal a stale bundle. npm's lock file stands in for packages, whose mtimes are fixed. */
+/**
+ * Returns the files whose mtimes reveal a stale bundle. npm's lock file stands in for packages, whose mtimes are fixed.
+ */
 function trackedInputs(inputs) {
   const own = inputs.filter(
     (input) => !input.split("/").includes("node_modules") && !/^(none|lazy|native|shared):/.test(input),
@@ -209,7 +214,7 @@ function trackedInputs(inputs) {
   return ["bin/command.js", ...own, ...(existsSync(join(ROOT, packages)) ? [packages] : [])];
 }
 
-/** Commands may be starting during a build, and must never read a partial file. Returns the name. */
+/** Writes a file and returns its name. Commands may start during a build, and must never read a partial file. */
 function writeAtomically(name, text) {
   const temporary = join(BUNDLES, `${name}.${process.pid}`);
   writeFileSync(temporary, text);

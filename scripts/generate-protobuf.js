@@ -43,7 +43,10 @@ async function writeMessages() {
   write("messages.js", [defineLazily(imported)]);
 }
 
-/** A program uses few of the several hundred types, so each is set up when it is first used. */
+/**
+ * Returns the generated code with lazy type definitions. A program uses few of the several hundred types, so each is
+ * set up when it is first used.
+ */
 function defineLazily(code) {
   const definition = /^ {4}quorate\.(\w+) = \(function\(\) \{$(.*?)^ {4}\}\)\(\);$/gms;
   if (!definition.test(code)) throw new Error("the output of pbjs does not define the types as expected");

@@ -7,7 +7,7 @@ export function npmLicenses(packages: readonly NpmPackage[]): string {
   return packages.map(({ directory }) => packageLicense(directory)).join(`\n${"-".repeat(80)}\n\n`);
 }
 
-/** Throws if the package states no license. */
+/** Returns the package's license. Throws if it states none. */
 function packageLicense(directory: string): string {
   const { name, version, license, author } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
   const texts = readdirSync(directory)

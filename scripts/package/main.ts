@@ -19,7 +19,7 @@ function write(path: string, content: string | Buffer): void {
   writeFileSync(file, content);
 }
 
-/** deploy/link-commands activates those for the other names. */
+/** Writes a program's bash completion. For a name that other packages use too, deploy/link-commands activates it. */
 function writeCompletion(name: string, script: string): void {
   write(`${isOwnName(name) ? "bash-completion" : "quorate"}/completions/${name}`, script);
 }

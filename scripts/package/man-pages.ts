@@ -12,7 +12,7 @@ export interface ManPage {
   readonly text: string;
 }
 
-/** The other names also belong to Pacemaker, crmsh or corosync. */
+/** Returns whether the program name is Quorate's alone. The other names also belong to Pacemaker, crmsh or corosync. */
 export function isOwnName(name: string): boolean {
   return name.startsWith("quorate");
 }
@@ -32,14 +32,14 @@ const REFERENCE_PAGES = [
 
 const referencePage = (name: string) => readFileSync(`docs/reference/${name}.md`, "utf8");
 
-/** The `--help` output of every program except crm, by name. */
+/** Returns the `--help` output of every program except crm, by name. */
 export function programHelp(): Map<string, string> {
   const page = readFileSync("scripts/package/program-help.md", "utf8");
   const sections = [...page.matchAll(/^## (\S+)\n\n```text\n(.*?)^```/gms)];
   return new Map(sections.map(([, name = "", help = ""]) => [name, help]));
 }
 
-/** The first sentence of the description, without its full stop. */
+/** Returns the first sentence of the description, without its full stop. */
 export function summarizeHelp(help: string): string {
   const [, description = ""] = help.trim().split("\n\n");
   return description.replace(/\s+/g, " ").replace(/\.( .*|$)/, "");
@@ -54,7 +54,10 @@ export function manPages(programs: ReadonlyMap<string, string>): ManPage[] {
   ];
 }
 
-/** Help consists of the usage, a description, and lists under headings that end in a colon. */
+/**
+ * Returns the man page made from a program's `--help` output. Help consists of the usage, a description, and lists
+ * under headings that end in a colon.
+ */
 function programPage(name: string, help: string): ManPage {
   const [usage = "", description = "", ...blocks] = help.trim().split("\n\n");
   const summary = summarizeHelp(help);

@@ -16,7 +16,10 @@ export interface NpmPackage extends LockEntry {
   readonly directory: string;
 }
 
-/** `architecture` is a value of `process.arch`. Packages for other platforms are left out. */
+/**
+ * Returns the installed npm packages that are needed at run time. `architecture` is a value of `process.arch`. Packages
+ * for other platforms are left out.
+ */
 export function shippedNpmPackages(architecture: string): NpmPackage[] {
   const lock: { packages: Record<string, LockEntry> } = JSON.parse(readFileSync("package-lock.json", "utf8"));
   return Object.entries(lock.packages)

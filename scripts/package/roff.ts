@@ -38,7 +38,7 @@ export function helpBlock(block: string): string {
   return [".SH", escapeRoff(heading.toUpperCase()), ...items].join("\n");
 }
 
-/** Omits the title. Headings of level 2 become sections, and deeper ones subsections. */
+/** Returns the page as roff, without its title. Headings of level 2 become sections, and deeper ones subsections. */
 export function markdownToRoff(markdown: string): string {
   const tokens = new MarkdownIt().parse(markdown.replace(/^<!--.*-->$/gm, "").replace(/^# .*/m, ""), {});
   const lines: string[] = [];

@@ -46,7 +46,7 @@ function npmComponent({ name, version, integrity, license }: NpmPackage) {
   };
 }
 
-/** The packages that scripts/release/conda-runtime.sh has assembled the runtime from, if it did. */
+/** Returns the packages that scripts/release/conda-runtime.sh has assembled the runtime from, if it did. */
 function condaComponents(prefix: string) {
   const file = join(prefix, "PACKAGES");
   const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];

@@ -17,7 +17,10 @@ export function agentsPage(): string[] {
     .map((entry) => entry.name)
     .sort()
     .map((file) => ({ name: `ocf:quorate:${file}`, metadata: readMetadata(file) }));
-  /** Refers to the first agent that has the same parameter, unless the text is short. */
+  /**
+   * Returns the parameter's description. Refers to the first agent that has the same parameter, unless the text is
+   * short.
+   */
   const describe = (agent: string, parameter: AgentParameter) => {
     const text = descriptionOf(parameter);
     const first = agents.find(({ metadata }) =>
@@ -52,7 +55,10 @@ function readMetadata(file: string) {
   return result.metadata;
 }
 
-/** The actions that every agent has are left out, unless their timeout is unusual. */
+/**
+ * Returns the sentence that lists an agent's actions with their intervals and timeouts. The actions that every agent
+ * has are left out, unless their timeout is unusual.
+ */
 function recommendedTimes({ actions }: AgentMetadata): string {
   const listed = actions.flatMap(({ name, timeout, interval }) => {
     if (timeout === BASIC_ACTIONS[name]) return [];

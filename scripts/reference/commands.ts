@@ -45,7 +45,10 @@ async function levelBlocks(level: string | undefined): Promise<string[]> {
   return [...describeSuperseded(commands), ...blocks];
 }
 
-/** `described` has the last description of each option of the level, which is not repeated. */
+/**
+ * Returns the Markdown blocks that document a command. `described` has the last description of each option of the
+ * level, which is not repeated.
+ */
 function commandBlocks(
   level: string | undefined,
   name: string,
@@ -86,7 +89,7 @@ async function unsupportedCommandList(): Promise<string> {
   return messages.map((message) => `- ${prose(message)}`).join("\n");
 }
 
-/** The `--help` output of every program except crm, by name. */
+/** Returns the `--help` output of every program except crm, by name. */
 export function readProgramHelp(): Map<string, string> {
   const manifest: { bin: Record<string, string> } = JSON.parse(readFileSync("package.json", "utf8"));
   const programs = Object.keys(manifest.bin)
@@ -97,7 +100,10 @@ export function readProgramHelp(): Map<string, string> {
   return new Map(programs.map((name) => [name, helpOf(name)]));
 }
 
-/** The tools that exist for the sake of Pacemaker's users get one line each. */
+/**
+ * Returns the Markdown blocks of the reference page on programs. The tools that exist for the sake of Pacemaker's users
+ * get one line each.
+ */
 export function programsPage(programs: ReadonlyMap<string, string>): string[] {
   const isTaught = (name: string) => isOwnName(name) || name === "crm_mon";
   const tools = [...programs].filter(([name]) => !isTaught(name));

@@ -19,7 +19,7 @@ export function table(headings: readonly string[], rows: readonly (readonly stri
   return [formatRow(headings), `|${"---|".repeat(headings.length)}`, ...rows.map(formatRow)].join("\n");
 }
 
-/** A link to a heading on the same page. */
+/** Returns a link to a heading on the same page. */
 export function headingLink(heading: string): string {
   const anchor = heading.replace(/[^\w -]/g, "").replaceAll(" ", "-");
   return `[${heading}](#${anchor.toLowerCase()})`;

@@ -10,7 +10,7 @@ const OUTPUT = join(PROJECT, "dist/docs");
 /** Files other than pages that a page links to, relative to the project. The site serves them as plain text. */
 const linkedFiles = new Set();
 
-/** The anchor that GitHub derives from a heading. */
+/** Returns the anchor that GitHub derives from a heading. */
 function slugify(heading) {
   return heading
     .toLowerCase()
@@ -45,7 +45,7 @@ function copyLinkedFiles() {
   }
 }
 
-/** One group for each section of the documentation index, with the pages that the section links to. */
+/** Returns one group for each section of the documentation index, with the pages that the section links to. */
 function readSidebar() {
   const [, ...sections] = readFileSync(join(PROJECT, "docs/README.md"), "utf8").split(/^## /m);
   return sections.map((section, index) => ({
