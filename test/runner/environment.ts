@@ -32,8 +32,9 @@ export async function prepareTestFile(path: string): Promise<void> {
 }
 
 /**
- * With autogroups, the kernel shares the CPU equally between sessions, and a nice value counts only within its session
- * (sched(7)). Labs start many sessions, so a computation gives way to them only from a session with a low priority.
+ * Lowers the priority of this process, and moves it to a session of its own. With autogroups, the kernel shares the CPU
+ * equally between sessions, and a nice value counts only within its session (sched(7)). Labs start many sessions, so a
+ * computation gives way to them only from a session with a low priority.
  */
 async function giveWayToLabs(): Promise<void> {
   const { systemCall } = await import("../../src/linux/libc.js");

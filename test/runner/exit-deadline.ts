@@ -7,7 +7,10 @@ const EXIT_DEADLINE_MS = 10_000;
 /** A test may leave mock timers in place. */
 const { setTimeout, clearTimeout } = globalThis;
 
-/** Call before the file defines its tests. */
+/**
+ * Fails the test file if its process exits early, or still runs `deadlineMs` after the last test. Call before the file
+ * defines its tests.
+ */
 export function requireExitAfterLastTest(deadlineMs = EXIT_DEADLINE_MS): void {
   refuseEarlyExit();
   let timer: NodeJS.Timeout | undefined;

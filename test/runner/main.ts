@@ -112,7 +112,10 @@ async function runComputations(): Promise<void> {
   rmSync(queue, { recursive: true });
 }
 
-/** Each kind has a lower priority than the one before it (environment.ts), and so uses the time in which that one waits. */
+/**
+ * Runs the labs, the unit and integration tests, and the computations at the same time. Each kind has a lower priority
+ * than the one before it (environment.ts), and so uses the time in which that one waits.
+ */
 async function runUntimedFiles(): Promise<void> {
   await Promise.all([
     runFiles(filesOfKind("lab"), CONCURRENT_LABS),
@@ -145,7 +148,10 @@ async function rerunFailedFiles(): Promise<void> {
   }
 }
 
-/** The files of each of these suites share an image or packages. Their modules are slow to load. */
+/**
+ * Prepares the image or packages that the files of the VM and release suites share. The modules for this are slow to
+ * load, so they are imported on demand.
+ */
 async function prepareSuites(): Promise<void> {
   if (files.some((file) => file.suite === "vm")) {
     const { prepareVmLab } = await import("../../lab/vm/image.js");

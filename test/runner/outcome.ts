@@ -83,7 +83,7 @@ export class Outcome {
   }
 }
 
-/** Includes the causes: fast-check and `assertSafety` keep the failed assertion there. */
+/** Returns the error's stack with its causes, where fast-check and `assertSafety` keep the failed assertion. */
 function formatError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const text = error.stack ?? error.message;

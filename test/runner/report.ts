@@ -64,7 +64,7 @@ export class Report {
     this.print(`${Math.round(elapsedMs / 1000)} s: ${endedFiles} of ${allFiles} files done${failed}`);
   }
 
-  /** `cpuMs` is the CPU time of the whole run. */
+  /** Prints the slowest files and the totals. `cpuMs` is the CPU time of the whole run. */
   printSummary(files: readonly FileUsage[], cpuMs: number, elapsedMs: number): void {
     const { passed, failures, skipReasons, print } = this;
     for (const { file, cpuMs } of files.toSorted((a, b) => b.cpuMs - a.cpuMs).slice(0, SLOWEST_FILES))

@@ -8,7 +8,7 @@ export function isSampleRun(): boolean {
   return Boolean(process.env[SAMPLE_ONLY]);
 }
 
-/** The number of examples to draw, out of `count`. */
+/** Returns the number of examples to draw, out of `count`. */
 export function sampled(count: number): number {
   return isSampleRun() ? Math.ceil(count * SAMPLE_SHARE) : count;
 }

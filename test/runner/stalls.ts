@@ -42,7 +42,10 @@ export async function withStalls(maxMs: Millis, runTests: () => Promise<void>): 
   delete process.env[STALL_CGROUP];
 }
 
-/** A machine with systemd has cgroups of its own. Its processes stay there, and are paused unit by unit. */
+/**
+ * Moves each process of `groups` to a random cgroup. A machine with systemd has cgroups of its own. Its processes stay
+ * there, and are paused unit by unit.
+ */
 function shuffleProcesses(root: string, groups: readonly string[]): void {
   // A running lab could move a process between our read and our write.
   setFrozen(root, true);
@@ -66,7 +69,10 @@ function setFrozen(cgroup: string, isFrozen: boolean): void {
   ignoreIfGone(() => writeFileSync(join(cgroup, "cgroup.freeze"), isFrozen ? "1" : "0"));
 }
 
-/** Processes exit, and systemd removes cgroups, at any time. */
+/**
+ * Returns the operation's result, or undefined if its process or cgroup is gone. Processes exit, and systemd removes
+ * cgroups, at any time.
+ */
 function ignoreIfGone<T>(operation: () => T): T | undefined {
   try {
     return operation();

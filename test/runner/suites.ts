@@ -119,7 +119,7 @@ export interface Shard {
   readonly count: number;
 }
 
-/** Deals the files out in turn. Neighbours have similar costs, so the shards take similar times. */
+/** Returns every `count`th file. Neighbours have similar costs, so the shards take similar times. */
 export function filesOfShard(files: readonly TestFile[], { index, count }: Shard): TestFile[] {
   return files.filter((_, position) => position % count === index - 1);
 }
@@ -128,18 +128,21 @@ export function isLabTest(path: string): boolean {
   return path.startsWith("test/lab/");
 }
 
-/** Whether the file runs in shared-process.ts. Most unit tests take less time than loading the modules that they test. */
+/**
+ * Returns whether the file runs in shared-process.ts. Most unit tests take less time than loading the modules that they
+ * test.
+ */
 export function sharesProcess({ path, kind }: TestFile): boolean {
   return path.startsWith("test/unit/") && kind === "computation";
 }
 
-/** Whether a stall can explain a failure of the file, which may then run once more. */
+/** Returns whether a stall can explain a failure of the file, which may then run once more. */
 export function allowsRerun({ path, kind, flags }: TestFile): boolean {
   if (kind === "computation" || kind === "unit" || flags.includes("safety")) return false;
   return ["lab", "integration"].includes(folderDefaults(path).kind);
 }
 
-/** The absolute path of a source's compiled file. */
+/** Returns the absolute path of a source's compiled file. */
 export function compiledPath(source: string): string {
   return resolve("dist", source.replace(/\.ts$/, ".js"));
 }

@@ -13,7 +13,10 @@ export interface FileUsage {
   readonly elapsedMs: number;
 }
 
-/** The user and system time of this process and of the descendants that have been waited for. See proc_pid_stat(5). */
+/**
+ * Returns the user and system time of this process and of the descendants that have been waited for. See
+ * proc_pid_stat(5).
+ */
 export function usedCpuMs(): number {
   const stat = readFileSync("/proc/self/stat", "utf8");
   const fieldsFromState = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
