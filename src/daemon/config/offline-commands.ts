@@ -153,7 +153,7 @@ export async function listUnits(settings: DaemonSettings): Promise<readonly stri
   return newest ? listReplacedUnits(newest.configuration, join(settings.config.stateDir, "agents")) : [];
 }
 
-/** Oldest first. Empty for a new node. */
+/** Returns the revisions in the node's history file, oldest first. A new node has none. */
 export async function readHistory({ config, self }: DaemonSettings): Promise<readonly Revision[]> {
   await checkNodeStateFormat(config.stateDir);
   const path = join(config.stateDir, "history");
