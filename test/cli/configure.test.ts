@@ -108,7 +108,7 @@ $ crm configure delete g-web -F
 > - constraint l-web: location g-web 100 on lb1
 > - constraint c-web: colocation g-web with cl-api INFINITY
 $ crm --yes configure delete haproxy web
-! WARNING: haproxy will stop on lb1, and no node will take over: deleted from the configuration
+! WARNING: haproxy will be deleted: it keeps running where the cluster found its systemd unit running, and stops elsewhere
 > crm configure delete haproxy web
 > - tag web: vip haproxy
 > - primitive haproxy (ocf:quorate:haproxy)

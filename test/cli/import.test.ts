@@ -59,7 +59,8 @@ exit 107
 $ crm --yes configure import lb1=- --apply
 ! WARNING: stdin:1:1: vrrp_instance VI_1: assuming that the other nodes have a lower priority for VI_1; pass NODE=FILE for each node to import the real priorities
 ! WARNING: stdin:1:1: vrrp_instance VI_1: keepalived serves as long as any one node is up; Quorate stops all addresses on a node without quorum, such as the last of three
-! WARNING: vip, haproxy will stop on lb1, and no node will take over: deleted from the configuration
+! WARNING: vip will stop on lb1, and no node will take over: deleted from the configuration
+! WARNING: haproxy will be deleted: it keeps running where the cluster found its systemd unit running, and stops elsewhere
 ! WARNING: api will stop on lb1, lb2, and no node will take over: deleted from the configuration
 > replace-configuration
 `,

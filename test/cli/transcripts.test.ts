@@ -336,7 +336,8 @@ $ crm -F configure import - --apply
 ! WARNING: stdin:7:1: ip needs fencing and waits for a fence device; add one: crm configure primitive fence-NODE stonith:AGENT params ...; or change the agent of ip to ocf:quorate:vip, which a lease protects: crm configure edit ip
 ! WARNING: stdin:8:3: skipped: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
 ! WARNING: stdin:14:35: skipped: unknown resource "web" (left out: constraint c)
-! WARNING: vip, haproxy will stop on lb1, and no node will take over: deleted from the configuration
+! WARNING: vip will stop on lb1, and no node will take over: deleted from the configuration
+! WARNING: haproxy will be deleted: it keeps running where the cluster found its systemd unit running, and stops elsewhere
 ! WARNING: api will stop on lb1, lb2, and no node will take over: deleted from the configuration
 ! ERROR: configure.import: the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again
 > {"kind":"replace-configuration","comment":"crm configure import - --apply","resources":1}
