@@ -100,6 +100,8 @@ export type Consequence =
       readonly nodes: readonly NodeName[];
       readonly canary: keyof typeof CANARY_TEXTS;
     }
+  /** `expiredOn` is a date, such as 2026-01-31. */
+  | { readonly kind: "expired-certificate"; readonly path: string; readonly expiredOn: string }
   /** `difference` completes "FILE on NODE ...". */
   | { readonly kind: "overwrite-file"; readonly path: string; readonly node: NodeName; readonly difference: string };
 
@@ -174,6 +176,8 @@ function describe(consequence: Consequence, subject: string): string {
     case "unsound":
       return `${subject} will serve no client: ${consequence.reason}`;
     case "unprotected":
+      if (consequence.protection.kind === "not-needed")
+        return `${subject} will no longer be protected against running twice`;
       return `${subject} will no longer be protected against running twice; the protection will be ${describeProtection(consequence.protection)}`;
     case "fence":
       return `${consequence.node} will be fenced`;
@@ -185,6 +189,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `on ${consequence.node}, ${consequence.reason}`;
     case "load-files":
       return `the servers of ${subject} will be reloaded on ${nodes}. A dry run cannot know whether the files are valid and serve clients: ${CANARY_TEXTS[consequence.canary]}`;
+    case "expired-certificate":
+      return `the valid certificate in ${consequence.path} will be replaced with one that expired on ${consequence.expiredOn}`;
     case "overwrite-file":
       return `${consequence.path} on ${consequence.node} will be overwritten, but it ${consequence.difference}`;
   }

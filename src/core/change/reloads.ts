@@ -22,19 +22,21 @@ export function predictReloads(state: ClusterState, change: Change, now: number)
   const [first] = nodes;
   if (!first) return [];
   const hasCanary = change.kind === "roll-out-files" && !change.skipsCanary;
-  return assessServices(state, currentView(input), { maxSize: 0 })
-    .filter(({ parts }) => parts.some(({ id }) => resources.includes(id)))
-    .map((service) => {
-      const isTested = hasCanary && planCanary({ ...input, services: [service] }, first, resources);
-      const place = service.nodes.includes(first) ? "holder" : "standby";
-      return {
-        kind: "load-files",
-        resource: service.id,
-        nodes,
-        canary: isTested ? place : "none",
-        severity: "harmless",
-      };
-    });
+  const services = assessServices(state, currentView(input), { maxSize: 0 }).filter(({ parts }) =>
+    parts.some(({ id }) => resources.includes(id)),
+  );
+  // A node that holds any of the services is no standby.
+  const place = services.some((service) => service.nodes.includes(first)) ? "holder" : "standby";
+  return services.map((service) => {
+    const isTested = hasCanary && planCanary({ ...input, services: [service] }, first, resources);
+    return {
+      kind: "load-files",
+      resource: service.id,
+      nodes,
+      canary: isTested ? place : "none",
+      severity: "harmless",
+    };
+  });
 }
 
 /** Returns the primitives that the change reloads. */

@@ -14,8 +14,13 @@ export function contentHash(content: Buffer): string {
   return createHash("sha256").update(content).digest("hex");
 }
 
+/** Returns when each certificate in the content expires, in milliseconds since 1970. */
+export function certificateExpiries(content: Buffer): number[] {
+  return [...content.toString("latin1").matchAll(CERTIFICATE_BLOCK)].flatMap(([pem]) => expiryOf(pem));
+}
+
 export function toFileData(content: Buffer): FileData {
-  const expiries = [...content.toString("latin1").matchAll(CERTIFICATE_BLOCK)].flatMap(([pem]) => expiryOf(pem));
+  const expiries = certificateExpiries(content);
   const data = { hash: contentHash(content), size: content.length };
   // The server's certificate comes first. A chain may include an expired cross-signed root that no client needs.
   return expiries[0] === undefined ? data : { ...data, expires: expiries[0] };

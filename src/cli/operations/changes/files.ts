@@ -12,8 +12,9 @@ import {
 } from "../../../core/cib/files/managed-files.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { contentHash } from "../../../formats/managed-files/content.js";
+import { certificateExpiries, contentHash } from "../../../formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../../formats/managed-files/template.js";
+import { formatExpiry } from "../../../status/resources/files.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { compareVersions } from "../file-differences.js";
@@ -142,6 +143,27 @@ export async function overwrittenFiles(
     ...differing.map((node) => overwrite(path, node, difference, severity)),
     ...unknown.map(({ node, reason }) => overwrite(path, node, `cannot be compared: ${reason}`, "harmful")),
   ];
+}
+
+/**
+ * Returns a consequence if the update replaces a valid certificate with one that has expired. Only the first
+ * certificate of a file counts. A rollback or a restore brings no new content, so it has no such consequence.
+ */
+export async function expiredCertificate(
+  session: SessionServices,
+  { revision, self }: ClusterState,
+  { path, data }: FileUpdate,
+): Promise<Impact> {
+  const now = Date.now();
+  if (data?.expires === undefined || data.expires >= now) return [];
+  const managed = findFile(revision.files?.current ?? [], path);
+  const replaced = managed
+    ? await contentOn(session, path, managed, self)
+    : Buffer.from((await session.nodeFile(self, path).catch(ignoring()))?.content ?? "", "base64");
+  const [first = managed?.expires, ...others] = replaced ? certificateExpiries(replaced) : [];
+  // In a bundle, an old certificate becomes the first when the one before it is removed.
+  if (first === undefined || first < now || others.includes(data.expires)) return [];
+  return [{ kind: "expired-certificate", path, expiredOn: formatExpiry(data.expires), severity: "dangerous" }];
 }
 
 /**

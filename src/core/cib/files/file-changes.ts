@@ -85,7 +85,7 @@ function buildCandidate(
   const requested = update.settings ?? current;
   if (!requested) return notManaged(path);
   // Stored settings too: after a resource was deleted, the rollout would succeed without any validation.
-  const settings = checkSettings(configuration, path, requested);
+  const settings = checkSettings(configuration, path, requested, current !== undefined);
   if ("code" in settings) return settings;
   if (update.data && update.previous) return invalid(`${path}: give either a content or the previous version`);
   const data = requestedData(files, update);
@@ -144,15 +144,22 @@ function isNormalPath(path: string): boolean {
   return root === "" && names.length > 0 && path.length <= FILE_LIMITS.pathLength && names.every(isName);
 }
 
-function checkSettings(configuration: Configuration, path: string, settings: FileSettings): FileSettings | Refusal {
+function checkSettings(
+  configuration: Configuration,
+  path: string,
+  settings: FileSettings,
+  isManaged: boolean,
+): FileSettings | Refusal {
   const account = [settings.owner, settings.group].find((name) => !ACCOUNT.test(name));
   if (account !== undefined) return invalid(`${path}: ${quoteInput(account)} is not the name of a user or group`);
   if (settings.mode > 0o777) return invalid(`${path}: the mode must be between 0000 and 0777`);
   const resources = new Set<ResourceId>();
   for (const id of new Set(settings.resources)) {
     const primitive = findReloadTarget(configuration, id);
-    if (typeof primitive !== "string")
-      return { ...primitive, message: `${path}: ${primitive.message}; ${registrationRemedy(path)}` };
+    if (typeof primitive !== "string") {
+      const remedy = isManaged ? `; ${registrationRemedy(path)}` : "";
+      return { ...primitive, message: `${path}: ${primitive.message}${remedy}` };
+    }
     resources.add(primitive);
   }
   return { ...settings, resources: [...resources] };

@@ -95,3 +95,9 @@ it("changes no registration during a rollout", () => {
   assert.ok(!("code" in begun));
   assert.match(JSON.stringify(unregisterFiles(begun, ["/a"])), /in progress/);
 });
+
+it("suggests `crm file remove` only for a managed file", () => {
+  const update = { ...file("/a", "new"), settings: { ...settings, resources: ["gone"] } };
+  assert.equal(refusal(NO_FILES, update), "/a: Resource 'gone' not found");
+  assert.match(refusal(commit(NO_FILES, file("/a", "old")), update), /crm file remove/);
+});
