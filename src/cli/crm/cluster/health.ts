@@ -77,12 +77,24 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
       : []),
     ...(state.etcd ? [check("etcd", "no node reports a problem")] : []),
     check("token timeout", describeToken(state)),
-    check("key", "readable by root only", local.keyProblem ? [local.keyProblem] : []),
+    withKeyProblem(check("key", "readable by root only"), state, local),
     { subject: "disk", problems: [], notes: checkDisk(local), okText: `${Math.round(local.freeBytes / 1e6)} MB free` },
     check("quorate.yaml", "matches the cluster's node list"),
   ];
   const others = [...byTopic.keys()].filter((topic) => !checks.some(({ subject }) => subject === topic));
   return [...checks, ...others.map((topic) => check(topic))];
+}
+
+/** Adds the problem of the local key file, which the daemon notices only after some seconds. */
+function withKeyProblem(
+  check: HealthCheck,
+  { self, mismatches = [] }: ClusterState,
+  { config, keyProblem }: LocalHealth,
+): HealthCheck {
+  const isReported = mismatches.some(({ node, setting }) => node === self && setting === "key-file");
+  if (!keyProblem || isReported) return check;
+  // Without quorate.yaml, the path of the key is a guess.
+  return config ? { ...check, problems: [...check.problems, keyProblem] } : { ...check, notes: [keyProblem] };
 }
 
 function describeToken(state: ClusterState): string {

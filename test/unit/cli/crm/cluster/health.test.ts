@@ -4,6 +4,7 @@ import { checkHealth, type LocalHealth } from "../../../../../src/cli/crm/cluste
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
+import { parseQuorateYaml } from "../../../../../src/formats/node-config/quorate-yaml.js";
 import { checkHealth as monitor } from "../../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 import { CONFIGURATION, clusterState } from "../../../status/cluster-states.js";
@@ -81,4 +82,14 @@ test("a bundled Node.js must be of the supported line, and before its end of lif
   assert.match(check("20.20.2", "9999-12-31") ?? "", /development build with the unsupported Node\.js 20\.20\.2/);
   assert.match(check("24.16.0", "2001-04-30") ?? "", /no security updates since 2001-04-30/);
   assert.ok(!checkHealth(clusterState(), HEALTHY).some(({ subject }) => subject === "runtime"), "a checkout has none");
+});
+
+test("an exposed key is a problem even before the daemon has noticed it", () => {
+  const parsed = parseQuorateYaml("cluster: web\nnodes: [{ name: lb1, id: 1, address: 198.18.0.1 }]", "quorate.yaml");
+  assert.ok(parsed.kind === "ok");
+  const checks = checkHealth(clusterState(), { ...HEALTHY, config: parsed.config, keyProblem: "open" });
+  assert.deepEqual(
+    checks.flatMap((check) => check.problems),
+    ["open"],
+  );
 });
