@@ -99,6 +99,19 @@ test("crm alert test shows each result, and fails if an alert does", async () =>
   assert.match((await crm("alert test pagr")).stderr, /did you mean "pager"/);
 });
 
+test("crm alert test fails if the service of a mail alert matches no event", async () => {
+  const run = async (service: string, path = "/usr/lib/quorate/alert-agents/mail") => {
+    const alerts = [{ id: "mail", path, attributes: { service }, meta: {}, recipients: [] }];
+    const revision = { ...STATE.revision, configuration: { ...STATE.revision.configuration, alerts } };
+    const { exitCode, stderr } = await crm("alert test", doneResponse('[{"label":"mail"}]'), { ...STATE, revision });
+    return `${exitCode} ${stderr}`;
+  };
+  assert.match(await run("shop"), /^1 .*will report no move.*service=vip/s);
+  assert.match(await run("gone"), /^1 .*will report no move/);
+  assert.equal(await run("vip"), "0 ");
+  assert.equal(await run("gone", "/srv/page"), "0 ");
+});
+
 test("crm why says that maintenance prevents the recovery", async () => {
   const shop = { kind: "group", id: "shop", members: [VIP, UNIT], meta: optionsOf({ maintenance: "true" }) } as const;
   const configuration = { ...STATE.revision.configuration, resources: [shop] };

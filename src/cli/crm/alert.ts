@@ -1,5 +1,6 @@
 /** `crm alert test`: runs the alert agents on the nodes, as for a real event, and prints their results. */
 import type { AlertTestResult } from "../../core/alerts/failures.js";
+import { findAlertServiceProblems } from "../../core/cib/validation/alert-services.js";
 import { memberNames } from "../../core/membership/view.js";
 import { commandFailed, noSuchObject } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -26,7 +27,9 @@ async function testCommand({ args: [id, nodeName], session }: Invocation): Promi
     }),
   );
   const results = answers.flat();
-  const ids = (state.revision.configuration.alerts ?? []).map((alert) => alert.id);
+  const { configuration } = state.revision;
+  const { alerts = [] } = configuration;
+  const ids = alerts.map((alert) => alert.id);
   if (id !== undefined && !ids.includes(id)) throw unknownObject(id, ids);
   if (ids.length === 0) throw noSuchObject("the cluster has no alert: add one with `crm configure alert`");
   if (results.length === 0) throw commandFailed(`nothing was sent, because ${id ?? "every alert"} has enabled=false`);
@@ -36,5 +39,9 @@ async function testCommand({ args: [id, nodeName], session }: Invocation): Promi
   const failures = results.filter(({ error }) => error !== undefined);
   for (const user of new Set(failures.map((failure) => failure.user)))
     session.info(`a failed alert runs as ${user}; if it needs other rights, define it with \`meta user=NAME\``);
+  const problems = alerts
+    .filter((alert) => id === undefined || alert.id === id)
+    .flatMap((alert) => findAlertServiceProblems(configuration, alert));
+  if (problems.length > 0) throw commandFailed(problems.join("\n"));
   return failures.length === 0 ? ExitCode.ok : ExitCode.error;
 }

@@ -99,10 +99,14 @@ export type KeyResult =
   | { readonly ok: true; readonly key: Buffer }
   | { readonly ok: false; readonly reason: string; readonly fault: KeyFileFault };
 
-/** Reads and validates a key file. `hint` tells the user how to obtain one. */
+/**
+ * Reads and validates a key file. `hint` tells the user how to obtain one, and `accessHint` what to do if this user may
+ * not read it.
+ */
 export async function readClusterKey(
   path: string,
   hint = `copy it from another node, or create one for a new cluster with: (umask 077; openssl rand -hex 32 >${path})`,
+  accessHint = "run the command as root",
 ): Promise<KeyResult> {
   try {
     const { untrusted } = await examinePath(path);
@@ -117,8 +121,7 @@ export async function readClusterKey(
     const { code, message } = error as NodeJS.ErrnoException;
     const problem =
       code === "ENOENT" ? `the key file ${path} does not exist` : `the key file cannot be read: ${message}`;
-    const cure =
-      code === "EACCES" ? `if the program runs as the right user, run: chown ${process.geteuid?.()} ${path}` : hint;
+    const cure = code === "EACCES" ? accessHint : hint;
     return { ok: false, fault: code === "ENOENT" ? "missing" : "unreadable", reason: `${problem}; ${cure}` };
   }
 }

@@ -8,6 +8,7 @@ import { describeMembershipChanges } from "../../core/cib/membership/membership-
 import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
 import { formatVersion, type Revision } from "../../core/cib/revisions/revision.js";
+import { validateConfiguration } from "../../core/cib/validation/validate.js";
 import { describeFileDrift } from "../../core/joining/file-drift.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { FileContent } from "../../core/protocol/host-io.js";
@@ -40,7 +41,11 @@ export async function checkNode(settings: DaemonSettings): Promise<readonly stri
   const cluster = newest && { name: config.cluster, membership: effective, revisions: history };
   const exposedPassword = await describeExposedPassword(file.path, content?.configuration);
   const drift = cluster && describeFileDrift({ ...file.config, path: file.path, content, modifiedAt }, cluster);
+  // Only at the first start is the file the whole configuration. Later, the cluster may have a fence device, say.
+  const issues =
+    content && !newest ? validateConfiguration(content.configuration, { nodes: Object.keys(effective.nodes) }) : [];
   const warnings = [
+    ...issues.map(({ message }) => message),
     ...(exposedPassword ? [`the file ${exposedPassword}`] : []),
     ...(drift ? [`the file ${drift}`] : []),
     ...(newest ? findAddressConflicts(newest.configuration, effective) : []),

@@ -235,7 +235,7 @@ export class IpcClient {
       };
     }
     if (!this.readOnly || READ_ONLY_KINDS.has(request.kind)) return undefined;
-    const rejection = checkFileRequest(caller, request) ?? readOnlyError(request.kind);
+    const rejection = checkFileRequest(caller, request) ?? readOnlyError(`make this request (${request.kind})`);
     this.events.onRefused(caller, request, rejection.message);
     return rejection;
   }

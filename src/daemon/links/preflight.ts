@@ -131,7 +131,8 @@ async function testWitness(host: PreflightHost, { address, port }: WitnessOption
   if (error === undefined) return;
   throw new Error(
     `${self} cannot use the witness at ${address} TCP port ${port} (${error}); check that quorate-witness runs there ` +
-      "with the key from `quorated --witness-key`, and check the firewall, or use crm --force",
+      `with the cluster name "${cluster}" and the key from \`quorated --witness-key\` in witness.yaml, ` +
+      "and check the firewall, or use crm --force",
   );
 }
 

@@ -103,7 +103,11 @@ async function readKeys(config: WitnessConfig, file: string): Promise<ReadonlyMa
   const results = await Promise.all(
     config.clusters.map(async ({ name, keyFile }) => ({
       name,
-      key: await readClusterKey(keyFile, hint),
+      key: await readClusterKey(
+        keyFile,
+        hint,
+        `if the program runs as the right user, run: chown ${process.geteuid?.()} ${keyFile}`,
+      ),
     })),
   );
   const errors = results.flatMap(({ name, key }) => (key.ok ? [] : [`${file}: cluster ${name}: ${key.reason}`]));

@@ -76,7 +76,10 @@ function assessWithoutDevice(view: ClusterView): FencingReadiness {
   const [remedies] = waiting.flatMap((each) => pairRemedies(view, each) ?? []);
   if (remedies && waiting.every((each) => pairRemedies(view, each)))
     return { style: "bad", text: describeUnprotectedPair(waiting, remedies) };
-  const text = describeWaitForDevice(waiting, remedies ? `or ${remedies}` : alternativeToDevice(first));
+  const text = describeWaitForDevice(
+    waiting,
+    remedies ? `or ${remedies}` : alternativeToDevice(view.input.configuration, first),
+  );
   return { style: "bad", text };
 }
 

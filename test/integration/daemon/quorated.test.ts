@@ -14,6 +14,7 @@ import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState, Request } from "../../../src/core/protocol/client-api.js";
+import { readClusterKey } from "../../../src/daemon/config/cluster-key.js";
 import { processStartTime } from "../../../src/linux/process-start-time.js";
 import { assertSecretHidden } from "../../lab/support/safety-assertions.js";
 import { listChildProcesses } from "../../unit/daemon/child-processes.js";
@@ -90,6 +91,30 @@ test("--check confirms a valid configuration and names the local node", async (c
   const { code, output } = await quorated(context, ["--config", setup.config, "--check"]).exited;
   assert.deepEqual({ code, output }, { code: 0, output: `${setup.config}: valid; this machine is lb1\n` });
   assert.equal(existsSync(join(setup.directory, "state")), false);
+});
+
+test("before the first start, --check warns of a service that would not start and of a silent alert", async (context) => {
+  const declarations = `setup:
+  - service: { unit: wiki, vip: 198.18.0.80 }
+configuration:
+  alerts:
+    mail: { path: /usr/lib/quorate/alert-agents/mail, attributes: { service: wiki } }
+`;
+  const setup = await setUpNode(context, (yaml) => yaml + declarations);
+  const { code, output } = await quorated(context, ["--config", setup.config, "--check"]).exited;
+  assert.match(output, /warning: wiki-unit needs fencing.*may-run-twice: true/);
+  assert.match(output, /warning: the alert mail .*use service=wiki-vip/);
+  assert.equal(code, 0);
+});
+
+test("a user who may not read the cluster key is told to become root", {
+  skip: process.geteuid?.() !== 0 && "needs root",
+}, async (context) => {
+  const { directory } = await setUpNode(context);
+  chmodSync(directory, 0o755);
+  process.seteuid?.(65534);
+  const result = await readClusterKey(join(directory, "key")).finally(() => process.seteuid?.(0));
+  assert.match(result.ok ? "" : result.reason, /EACCES[^;]*; run the command as root$/);
 });
 
 test("configuration errors are reported with their position", async (context) => {

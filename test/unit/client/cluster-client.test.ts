@@ -146,7 +146,10 @@ test("denied writes are reported to the node, with a rate limit", async (context
   const reader = await client(context, readOnly);
   for (let times = 0; times < 15; times++) assert.equal((await reader.request(FENCE)).kind, "refused");
   assert.equal(refused.size, 10);
-  assert.match((await refused.take()).message, /only root and members of the group haclient may fence/);
+  assert.match(
+    (await refused.take()).message,
+    /only root and members of the group haclient may make this request \(fence\)/,
+  );
 });
 
 test("the queries of crm why are denied without a report, unlike other inspections", async (context) => {

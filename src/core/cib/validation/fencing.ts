@@ -16,6 +16,7 @@ import { effectiveValues, inPrecedenceOrder } from "../options/attribute-sets.js
 import { readOption } from "../options/option.js";
 import { CLUSTER_PROPERTIES, usesWatchdogFencing } from "../options/registry.js";
 import { type Path, setPath } from "../path.js";
+import { setupContaining } from "../setups/setups.js";
 import type { Issues } from "./issue.js";
 
 /** A value of `requires`, in lower case, and the place where it is written. */
@@ -73,7 +74,7 @@ function warnOfMissingFencing(issues: Issues, configuration: Configuration, all:
   if (all.some(({ primitive }) => primitive.agent.class === "stonith")) return;
   const waiting = all.filter(needsFencing).map(({ primitive }) => primitive);
   const [first] = waiting;
-  if (first) issues.warning(["resources"], describeWaitForDevice(waiting, alternativeToDevice(first)));
+  if (first) issues.warning(["resources"], describeWaitForDevice(waiting, alternativeToDevice(configuration, first)));
 }
 
 function needsFencing({ primitive: { agent }, candidates }: Requirement): boolean {
@@ -102,11 +103,19 @@ function listIds(resources: readonly { readonly id: string }[]): string {
 }
 
 /** Says how a resource that needs fencing could run without a device, in a cluster that has a majority. */
-export function alternativeToDevice({ id, agent }: { readonly id: string; readonly agent: AgentName }): string {
+export function alternativeToDevice(
+  configuration: Configuration,
+  { id, agent }: { readonly id: string; readonly agent: AgentName },
+): string {
   if (implementsLease(agent)) return `or protect ${id} with a lease: crm resource meta ${id} set requires lease`;
   if (isAddressAgent(agent))
     return `or change the agent of ${id} to ocf:quorate:vip, which a lease protects: crm configure edit ${id}`;
-  return `or, if ${id} may run on two nodes at once: crm resource meta ${id} set requires quorum`;
+  const setup = setupContaining(configuration, id);
+  const command =
+    setup?.kind === "service" && setup.server?.id === id
+      ? `crm setup service --name ${setup.name} --may-run-twice (in a file, may-run-twice: true)`
+      : `crm resource meta ${id} set requires quorum`;
+  return `or, if ${id} may run on two nodes at once: ${command}`;
 }
 
 function requirements(

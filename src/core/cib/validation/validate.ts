@@ -25,6 +25,7 @@ import {
   RESOURCE_META,
 } from "../options/registry.js";
 import type { Path } from "../path.js";
+import { findAlertServiceProblems } from "./alert-services.js";
 import { checkHealthChecks } from "./checks.js";
 import { checkClientPorts } from "./client-ports.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraints.js";
@@ -76,7 +77,7 @@ export function validateConfiguration(configuration: Configuration, context: Val
   checkDuplicateIds(issues, configuration);
   checkCycles(issues, configuration, known);
   checkTopology(issues, configuration.fencingTopology, known);
-  for (const alert of configuration.alerts ?? []) checkAlert(issues, alert);
+  for (const alert of configuration.alerts ?? []) checkAlert(issues, configuration, alert);
   checkAcls(issues, configuration);
   checkRequirements(issues, configuration);
   for (const { path, value } of configurationObjects(configuration)) checkAllText(issues, path, [value, path]);
@@ -217,7 +218,7 @@ function namesPrivilegedOption({ kind, xpath }: Permission): boolean {
 }
 
 /** Validates alerts. The alert agent need not exist yet, because it may be installed later. */
-function checkAlert(issues: Issues, alert: Alert): void {
+function checkAlert(issues: Issues, configuration: Configuration, alert: Alert): void {
   const path = ["alerts", alert.id];
   const { path: program, select, selectAttributes = [], recipients } = alert;
   checkId(issues, path, "alert", alert.id);
@@ -231,6 +232,7 @@ function checkAlert(issues: Issues, alert: Alert): void {
     issues.error([...path, "select"], "attribute names are listed, but the alert does not select attributes");
   for (const name of selectAttributes) checkName(issues, [...path, "select"], name);
   checkAlertOptions(issues, path, alert);
+  for (const message of findAlertServiceProblems(configuration, alert)) issues.warning(path, message);
   const { user } = alert.meta;
   if (user !== undefined && !/^\w[\w.@$-]*$/.test(user))
     issues.error([...path, "meta", "user"], `user is ${quoteInput(user)}, but must be the name of one account`);

@@ -228,7 +228,7 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
         };
       return {
         text: publicText`${name} needs fencing, but no fence device is configured`,
-        command: `crm configure primitive NAME stonith:AGENT params ...  # ${alternativeToDevice(resource)}`,
+        command: `crm configure primitive NAME stonith:AGENT params ...  # ${alternativeToDevice(context.model.input.configuration, resource)}`,
       };
     }
     case "left-running": {
