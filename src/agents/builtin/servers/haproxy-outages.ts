@@ -18,6 +18,8 @@ const ROUNDING_MS: Millis = 500;
 export class ServerOutageWatch {
   private hadServer: boolean | undefined;
   private change: EstimatedTime | undefined;
+  /** The configuration of the last call, and when it was first seen to have replaced another. */
+  private loaded: { readonly configuration: string; readonly reloadedAt?: number } | undefined;
   private parsed: { readonly configuration: string; readonly intervals: CheckIntervals } | undefined;
 
   checkIntervals(configuration: string): CheckIntervals {
@@ -28,37 +30,45 @@ export class ServerOutageWatch {
 
   /** Returns the last change that two calls have shown. The result stays the same until the next change. */
   observe(servers: readonly ServerStatistics[], configuration: string, now: number): EstimatedTime | undefined {
+    this.loaded ??= { configuration };
+    if (this.loaded.configuration !== configuration) this.loaded = { configuration, reloadedAt: now };
     if (servers.length === 0) return this.change;
     const up = servers.filter(isUp);
     const hasServer = up.length > 0;
     if (this.hadServer === !hasServer)
       this.change = hasServer
         ? { time: now - Math.max(...up.map(({ unchangedMs }) => unchangedMs)), errorMs: ROUNDING_MS }
-        : lastFailureTime(servers, configuration, now);
+        : lastFailureTime(servers, configuration, now, this.loaded.reloadedAt);
     this.hadServer = hasServer;
     return this.change;
   }
 }
 
-function lastFailureTime(servers: readonly ServerStatistics[], configuration: string, now: number): EstimatedTime {
+function lastFailureTime(
+  servers: readonly ServerStatistics[],
+  configuration: string,
+  now: number,
+  reloadedAt?: number,
+): EstimatedTime {
   const configured = listServers(configuration);
   return servers
-    .map((each) => failureTime(each, configured.get(`${each.backend}/${each.server}`)?.options ?? [], now))
+    .map((each) => failureTime(each, configured.get(`${each.backend}/${each.server}`)?.options ?? [], now, reloadedAt))
     .reduce((a, b) => (a.time > b.time ? a : b));
 }
 
 /**
  * Returns an estimate of when a server failed. On average, a server fails half an interval before the first of the
- * checks that fail.
+ * checks that fail. After a reload, one failed check marks a server down, so the estimate does not go back beyond it.
  */
-function failureTime(server: ServerStatistics, options: readonly string[], now: number): EstimatedTime {
+function failureTime(server: ServerStatistics, options: readonly string[], now: number, reloadedAt = 0): EstimatedTime {
   const markedAt = now - server.unchangedMs;
   if (server.status !== "DOWN") return { time: markedAt, errorMs: ROUNDING_MS };
   const option = (name: string) => numericOption(options, name);
   const intervalMs = option("inter") ?? DEFAULT_INTERVAL_MS;
   const fall = option("fall") ?? DEFAULT_FALL;
   const detectionMs = intervalMs / 2 + fall * server.checkMs + (fall - 1) * (option("fastinter") ?? intervalMs);
-  return { time: markedAt - detectionMs, errorMs: intervalMs / 2 + ROUNDING_MS };
+  const time = Math.max(markedAt - detectionMs, Math.min(reloadedAt, markedAt));
+  return { time, errorMs: intervalMs / 2 + ROUNDING_MS };
 }
 
 function readCheckIntervals(configuration: string): CheckIntervals {

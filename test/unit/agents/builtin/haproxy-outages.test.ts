@@ -50,3 +50,13 @@ test("a backend reports the longest interval of its checks", () => {
   };
   assert.deepEqual(["check", "inter 10s", "inter 3000 downinter 1m"].map(reported), [2000, 10_000, 60_000]);
 });
+
+test("an outage does not begin before the reload that caused it", () => {
+  const ageAfterReload = (reloadAgeMs: number) => {
+    const watch = new ServerOutageWatch();
+    watch.observe([server("UP")], "# old", NOW - 90_000);
+    watch.observe([server("UP")], "# new", NOW - reloadAgeMs);
+    return NOW - (watch.observe([server("DOWN", 1000)], "# new", NOW)?.time ?? Number.NaN);
+  };
+  assert.deepEqual([0, 2000, 60_000].map(ageAfterReload), [1000, 2000, 6000]);
+});
