@@ -108,12 +108,12 @@ test("stop sends the configured stop_signal", () =>
     },
   ));
 
-test("a suspended program fails the monitor with a hint, and can still be stopped", () =>
+test("a suspended program fails the monitor, and can still be stopped", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     const pid = await start(subject);
     process.kill(pid, "SIGSTOP");
     await eventually("the monitor fails", async () => assert.equal((await subject.run("monitor")).rc, 1));
-    assert.match((await subject.run("monitor")).reason, new RegExp(`kill -CONT ${pid}`));
+    assert.match((await subject.run("monitor")).reason, new RegExp(`process ${pid} was suspended by a signal$`));
     assert.equal((await subject.run("stop")).rc, 0);
     assert.ok(!alive(pid));
   }));

@@ -73,10 +73,7 @@ async function start(call: AgentCall, settings: Settings): Promise<void> {
   call.makeStateDirectory();
   const state = await readState(call);
   if (state.kind === "running") return call.writeWatchFile([String(state.group.id)]);
-  if (state.kind === "suspended")
-    throw failure(
-      `process ${state.group.id} is suspended by a signal: run 'kill -CONT ${state.group.id}', or stop the resource first`,
-    );
+  if (state.kind === "suspended") throw failure(`process ${state.group.id} was suspended by a signal`);
   if (state.kind === "leftover") {
     call.log(`killing the leftover children of process ${state.group.id}`);
     await state.group.kill(call);
@@ -106,8 +103,7 @@ async function monitor(call: AgentCall, settings: Settings): Promise<void> {
     throw failure(
       `the program (pid ${pid}) has exited, but its children are still running: stop the resource to kill them`,
     );
-  if (state.kind === "suspended")
-    throw failure(`process ${pid} is suspended by a signal: resume it with 'kill -CONT ${pid}'`);
+  if (state.kind === "suspended") throw failure(`process ${pid} was suspended by a signal`);
   call.writeWatchFile([String(pid)]);
   noteChildren(pid, listChildren(pid));
   if (settings.check) {

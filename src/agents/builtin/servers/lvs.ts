@@ -149,8 +149,7 @@ export class Lvs implements ServerKind {
     if (missing.length > 0) throw failure(describeMissing(missing));
     const checkers = listWorkers(main);
     const suspended = checkers.find(({ isSuspended }) => isSuspended);
-    if (suspended)
-      throw failure(`the health checker is suspended by a signal: resume it with 'kill -CONT ${suspended.pid}'`);
+    if (suspended) throw failure(`the health checker (pid ${suspended.pid}) was suspended by a signal`);
     if (checkers.length === 0) warnings.push(`the health checker has exited, and ${main.name} has yet to restart it`);
     if (call.action === "monitor") publish(call, servers, this.parsed.servers);
     return { isResponsive: true, hasServed: async () => servers.some(isUsable) };

@@ -270,7 +270,8 @@ function inspect(server: Server, main: ServerProcess, configuration: string, lev
 }
 
 function refuseSuspended({ name, pid, isSuspended }: ServerProcess): void {
-  if (isSuspended) throw failure(`${name} (pid ${pid}) is suspended by a signal: resume it with 'kill -CONT ${pid}'`);
+  // The reason gives no advice, because it is still shown after the recovery has replaced the process.
+  if (isSuspended) throw failure(`${name} (pid ${pid}) was suspended by a signal`);
 }
 
 /**

@@ -150,7 +150,7 @@ for (const runner of ["direct start", "unit"] as const) {
       const { expect, signal, isAlive } = serverOf(context, runner);
       await expect("start", /^ok$/);
       await signal("SIGSTOP");
-      await expect("monitor", /^error: .*suspended/);
+      await expect("monitor", /^error: .*was suspended by a signal$/);
       await expect("stop", /^ok$/);
       assert.ok(!isAlive("watch"));
     });
