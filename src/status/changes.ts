@@ -3,7 +3,7 @@ import { isBookkeeping } from "../core/journal/bookkeeping.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { groupEntries } from "./incidents/grouping.js";
 import { findIncidents } from "./incidents/incidents.js";
-import { describeOutcome } from "./incidents/outcome-text.js";
+import { appendOutcome } from "./incidents/outcome-text.js";
 import { describeEntry, type EntryDescription, type FindEntry } from "./text/journal-entries.js";
 
 export interface Change extends EntryDescription {
@@ -19,8 +19,8 @@ const STYLES = { info: undefined, warning: "warning", critical: "bad" } as const
  */
 export function findChanges(entries: readonly JournalEntry[], findEntry: FindEntry, now: number): Change[] {
   const incidents = findIncidents(entries).map((incident): Change => {
-    const { time, summary, severity, outcome, outage, events } = incident;
-    const text = outcome === "completed" && !outage ? summary : `${summary} (${describeOutcome(incident, now)})`;
+    const { time, summary, severity, events } = incident;
+    const text = appendOutcome(summary, incident, now);
     const style = STYLES[severity];
     return { time, text, ...(style && { style }), details: events.map((event) => event.text) };
   });

@@ -31,6 +31,9 @@ export function incidentLines(incident: Incident, width: number, now: number, wi
     span(result ? `; ${result}` : ""),
   ];
   if (severity === "info" && incident.outcome === "completed") return [truncate(summary, width)];
+  // The result says that the rollout has failed, and `completed` would read as a success.
+  if (incident.kind === "rollout" && incident.outcome === "completed" && !incident.outage)
+    return wrap(summary, width, INDENT).slice(0, MAX_SUMMARY_LINES);
   const wrapped = wrap([...summary, span("  "), outcomeSpan(incident, now)], width, INDENT);
   // A long summary is cut, but never the outcome.
   const lines =

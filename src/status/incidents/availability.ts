@@ -61,7 +61,7 @@ export function findOutages(entries: readonly JournalEntry[]): ServiceRecord {
   const since = new Map<ResourceId, number>();
   for (const [service, reports] of reportsByService(sorted)) {
     since.set(service, Math.max(journalStart, reports[0]?.since ?? 0));
-    for (const gap of findGaps(reports, absences))
+    for (const gap of findGaps(reports, absences).flatMap((each) => splitAtLostTarget(each, sorted)))
       outages.push(gap.end === undefined && unknownSince !== undefined ? { ...gap, unknownSince } : gap);
   }
   return { outages: outages.sort((a, b) => a.start - b.start), since };
@@ -100,6 +100,26 @@ function findGaps(reports: readonly Report[], absences: readonly Absence[]): Out
   }
   addGap(Number.POSITIVE_INFINITY);
   return gaps;
+}
+
+/**
+ * Returns the outage of a move, split in two if its target was lost before it could report the service. The time from
+ * then on is due to that loss.
+ */
+function splitAtLostTarget(gap: Outage, entries: readonly JournalEntry[]): Outage[] {
+  const { cause, start, end = Number.POSITIVE_INFINITY } = gap;
+  if (cause.kind !== "reported" || (cause.reason !== "stopped" && cause.reason !== "migrated")) return [gap];
+  let target: NodeName | undefined;
+  for (const { event, time } of entries) {
+    if (time >= end) break;
+    const change = event.kind === "decided" && event.summary.find(({ subject }) => subject === cause.resource);
+    if (change) target = change.to;
+    if (event.kind !== "view" || time < start || !target || !event.lost.includes(target)) continue;
+    const lostAt = Math.max(start, faultTime(time, event.silentMs));
+    const loss: Outage = { ...gap, start: lostAt, node: target, cause: { kind: "node-lost" } };
+    return lostAt > start ? [{ ...gap, end: lostAt }, loss] : [loss];
+  }
+  return [gap];
 }
 
 /** Returns whether a migration has carried the clients from one period to the `next`, so that no request has failed. */

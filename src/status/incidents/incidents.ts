@@ -31,7 +31,7 @@ export function findIncidents(entries: readonly JournalEntry[], scope?: Incident
   const ownGroups = groups.filter((group) => !scope || byGroup.has(group) || isInScope(group, scope, entries));
   const incidents = ownGroups.map((group) => {
     const outages = byGroup.get(group) ?? [];
-    const incident = toIncident(scope ? narrowToScope(group, scope) : group, findEntry, entries);
+    const incident = toIncident(scope ? narrowToScope(group, scope) : group, findEntry, entries, outages.length > 0);
     return withOutages(withBackendCause(incident, outages), outages);
   });
   // The journal's order is independent of the nodes' clocks, so only the incidents without entries are placed by time.
@@ -40,13 +40,18 @@ export function findIncidents(entries: readonly JournalEntry[], scope?: Incident
   return incidents.reverse();
 }
 
-function toIncident(group: EntryGroup, findEntry: FindEntry, journal: readonly JournalEntry[]): Incident {
+function toIncident(
+  group: EntryGroup,
+  findEntry: FindEntry,
+  journal: readonly JournalEntry[],
+  hasOutage: boolean,
+): Incident {
   const { first, kind, entries } = group;
   const rollout = kind === "rollout" ? describeRollout(group) : undefined;
   const phases = rollout?.phases ?? findPhases(group);
   const time = Math.min(first.time, ...phases.map(({ start }) => start));
   const { title, result, severity, outcome, recoveredAt }: Summary =
-    rollout ?? summarize(group, phases, findEntry, journal);
+    rollout ?? summarize(group, phases, findEntry, journal, hasOutage);
   // Fencing may end long after a leased address has moved, so the duration ends with the last resource action.
   const actions = phases.filter((phase) => phase.kind !== "fencing" && phase.kind !== "detection");
   const ends = (actions.length > 0 ? actions : phases).flatMap(({ end }) => end ?? []);

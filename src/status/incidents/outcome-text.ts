@@ -17,3 +17,10 @@ export function describeOutcome({ outcome, outage, durationMs, time }: Incident,
   if (outcome === "ongoing") return `ongoing for ${formatElapsed(Math.max(0, now - time))}`;
   return outcome === "recovered" && durationMs !== undefined ? `recovered in ${formatElapsed(durationMs)}` : outcome;
 }
+
+/** Returns the summary with the outcome in parentheses. A bare `completed` is left out, because it reads as a success. */
+export function appendOutcome(summary: string, incident: Incident, now: number): string {
+  return incident.outcome === "completed" && !incident.outage
+    ? summary
+    : `${summary} (${describeOutcome(incident, now)})`;
+}

@@ -17,7 +17,7 @@ import { listResources, type TimedAction, timedActions } from "./phases.js";
 import { concludes } from "./summary-lines.js";
 
 export type Summary = Pick<Incident, "title" | "result" | "severity" | "outcome"> & {
-  /** Set if the incident was resolved by an entry that is not its own. */
+  /** Set if the incident was resolved by a check, or by an entry that is not its own. */
   readonly recoveredAt?: number | undefined;
 };
 
@@ -36,10 +36,16 @@ export function summarize(
   phases: readonly IncidentPhase[],
   findEntry: FindEntry,
   journal: readonly JournalEntry[],
+  hasOutage: boolean,
 ): Summary {
   const actions = finalActions(timedActions(group));
-  const ownOutcome = findOutcome(group, phases, actions);
-  const recoveredAt = ownOutcome === "unresolved" ? findLaterRecovery(group, actions, journal) : undefined;
+  // Without an outage whose end shows that the actions have helped, a failed check lasts until it passes.
+  const endsWithCheck =
+    group.kind === "check-failure" && !hasOutage && findOutcome(group, phases, actions) === "recovered";
+  const remedies = endsWithCheck ? [] : actions;
+  const ownOutcome = findOutcome(group, phases, remedies);
+  const recoveredAt =
+    endsWithCheck || ownOutcome === "unresolved" ? findLaterRecovery(group, remedies, journal) : undefined;
   const outcome = recoveredAt === undefined ? ownOutcome : "recovered";
   const result = [
     ...describeFencing(group, phases),

@@ -169,3 +169,21 @@ test("a machine that boots soon after a power cut does not shorten its outage", 
   assert.doesNotMatch(JSON.stringify(findIncidents(withReset)), /exited/);
   assert.match(JSON.stringify(findIncidents(withReset)), /gamma closed its connections, as after .* a reboot/);
 });
+
+test("a node that is lost just after a service has moved to it has the outage", () => {
+  const configuration = [
+    "primitive vip ocf:quorate:vip",
+    "primitive unit ocf:test:Dummy meta requires=quorum",
+    "group app vip unit meta resource-stickiness=100",
+  ];
+  for (const delay of ["100ms", "400ms"]) {
+    const observed = observe(
+      configuration,
+      ["vip", "unit"],
+      ["crm resource move app gamma", `run for=${delay}`, "crash gamma"],
+    );
+    assertAgrees(observed);
+    const loss = observed.incidents.find(({ kind }) => kind === "node-loss");
+    assert.equal(Math.round((loss?.outage?.totalMs ?? 0) / TOKEN_MS), 1, delay);
+  }
+});

@@ -337,3 +337,18 @@ test("a pulled cable is named when the node is back, and its incident absorbs no
   );
   assert.deepEqual(after.slice(0, before.length).map(outline), before);
 });
+
+test("a failed check without an outage lasts until it passes, even if the cluster has started something", () => {
+  for (const node of ["beta", "gamma"]) {
+    const steps = [`health app fails ${node}`, "run for=20s"];
+    // A service that has never worked has no reports, and so no outage.
+    const failureAfter = (...more: string[]) =>
+      findIncidents(journalAfter(CHECKED, [...steps, ...more]).filter(({ event }) => event.kind !== "serving")).find(
+        ({ kind }) => kind === "check-failure",
+      );
+    assert.equal(failureAfter()?.outcome, "unresolved");
+    const ended = failureAfter(`health app passes ${node}`, "run for=5s");
+    assert.equal(ended?.outcome, "recovered");
+    assert.ok((ended.durationMs ?? 0) >= 19_000);
+  }
+});
