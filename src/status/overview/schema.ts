@@ -19,6 +19,7 @@ export interface ServiceRow {
   readonly addresses: readonly string[];
   /** The state of the assessment, `up, not probed` or `disabled`. */
   readonly state: Label;
+  /** The nodes that serve clients or, if none does, those on which its resource or its whole group still runs. */
   readonly nodes: readonly string[];
   /** The outcome if one of `nodes` fails. Absent unless clients are served. */
   readonly failover?: Label;

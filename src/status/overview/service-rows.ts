@@ -50,18 +50,16 @@ export function serviceRows(
     const addressed = parts.filter(({ id }) => !assessments.has(id) || members.some((root) => root.id === id));
     const first = at(members, 0);
     const failover = failoverOf(assessed);
+    // A service that is down may still run and hold its address, as when its check fails on every node.
+    const holders = members.flatMap(({ id }) => rows.get(id)?.servingOn ?? []);
+    const serving = assessed.flatMap(({ nodes }) => nodes);
+    const reached = serving.length > 0 ? serving : holders;
     return {
       name,
       resource: rows.has(first.id) ? first.id : at(own, 0).id,
       addresses: [...new Set(addressed.flatMap(({ id }) => rows.get(id)?.address?.split(" ") ?? []))],
       state: stateOf(assessed, unprobed),
-      nodes: sortedNames(
-        new Set(
-          assessed.length > 0
-            ? assessed.flatMap(({ nodes }) => nodes)
-            : own.flatMap(({ id }) => rows.get(id)?.nodes ?? []),
-        ),
-      ),
+      nodes: sortedNames(new Set(assessed.length > 0 ? reached : own.flatMap(({ id }) => rows.get(id)?.nodes ?? []))),
       ...(failover && { failover }),
     };
   });

@@ -2,9 +2,10 @@
 
 import { truncate } from "../../../core/journal/truncation.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { FOLLOW_UP_MS } from "../../../status/incidents/grouping.js";
 import type { Incident } from "../../../status/incidents/incident.js";
 import { findIncidents } from "../../../status/incidents/incidents.js";
-import { describeOutcome } from "../../../status/incidents/outcome-text.js";
+import { appendOutcome } from "../../../status/incidents/outcome-text.js";
 import type { IncidentScope } from "../../../status/incidents/scope.js";
 import { CommandError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
@@ -28,9 +29,29 @@ export async function readRecentIncidents(session: Session, now: number, scope?:
 }
 
 export function incidentLines(incidents: readonly Incident[], now: number, detail: Detail): string[] {
-  const lines = incidents.slice(Math.max(0, incidents.length - detail.incidents)).map((incident) => {
-    const summary = truncate(incident.summary, detail.incidentLength);
-    return `  * ${formatTimestamp(incident.time)}  ${summary} (${describeOutcome(incident, now)})`;
+  const lines = selectIncidents(incidents, detail.incidents).map((incident) => {
+    const summary = shortenSummary(incident, detail.incidentLength);
+    return `  * ${formatTimestamp(incident.time)}  ${appendOutcome(summary, incident, now)}`;
   });
   return lines.length > 0 ? ["Recent incidents (for more, run `crm history events`):", ...lines] : [];
+}
+
+/** Returns the last `count` incidents. If some must be left out, the side effects of other incidents go first. */
+function selectIncidents(incidents: readonly Incident[], count: number): Incident[] {
+  const sideEffects = incidents.filter((incident) => incidents.some((other) => isSideEffect(incident, other)));
+  const ranked = [...new Set([...sideEffects, ...incidents])];
+  return ranked.slice(Math.max(0, ranked.length - count)).sort((a, b) => a.time - b.time);
+}
+
+/** Returns whether the incident is a check that failed harmlessly while the cluster was recovering a resource. */
+function isSideEffect({ kind, outcome, outage, time }: Incident, cause: Incident): boolean {
+  if (kind !== "check-failure" || outcome !== "recovered" || outage || cause.kind !== "resource-failure") return false;
+  return time >= cause.time && time <= cause.time + (cause.durationMs ?? 0) + FOLLOW_UP_MS;
+}
+
+/** Returns the summary in at most `length` characters. A long title leaves up to half of them for the result. */
+function shortenSummary({ summary, title, result }: Incident, length: number): string {
+  if (!result) return truncate(summary, length);
+  const ending = `; ${result}`;
+  return truncate(truncate(title, Math.max(Math.ceil(length / 2), length - ending.length)) + ending, length);
 }

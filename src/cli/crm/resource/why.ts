@@ -181,7 +181,9 @@ async function explainSubject(
   const problems = observed("problem").map((text) => `  * ${text}`);
   const excerpts = await readExcerpts(session, model, [...findings, ...suspects]);
   const isBroken = services.some(isImpaired) || problems.length > 0 || findings.some(({ kind }) => kind === "failure");
-  const recentChange = isBroken ? await suspectLines(session, model, ids, problemTime(subject, model.now)) : [];
+  const recentChange = isBroken
+    ? await suspectLines(session, model, ids, incidentScope(state, subject), problemTime(subject))
+    : [];
   const paragraphs = run && placement(run, subject);
   return (detail) => [
     [
@@ -199,13 +201,13 @@ async function explainSubject(
   ];
 }
 
-/** Returns when the newest symptom appeared, or `now` if that is unknown. No later change can be the cause. */
-function problemTime({ services, findings }: Subject, now: number): number {
+/** Returns when the newest symptom appeared, or undefined if that is unknown. No later change can be the cause. */
+function problemTime({ services, findings }: Subject): number | undefined {
   // A service that is stopped without a failure has no symptom, and its older findings say nothing about the stop.
   const isStopped = services.some(({ faults }) => faults.some(isAbsence));
   const kinds: readonly Finding["kind"][] = isStopped ? ["failure"] : ["failure", "check", "address-probe", "server"];
-  const times = findings.filter(({ kind }) => kinds.includes(kind)).map(({ time = now }) => time);
-  return times.length > 0 ? Math.max(...times) : now;
+  const times = findings.filter(({ kind }) => kinds.includes(kind)).map(({ time }) => time);
+  return times.length > 0 && times.every((time) => time !== undefined) ? Math.max(...times) : undefined;
 }
 
 function serviceLines(cluster: ClusterState, { id, state, nodes, cause, losses }: ServiceAssessment): string[] {

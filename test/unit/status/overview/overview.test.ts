@@ -178,3 +178,13 @@ test("a migration is up while one of its nodes works on it, and down when it is 
   assert.equal(stateWith([record(VIP, "migrate_from", { ...endpoints, callId: 99, outcome: "pending" })]).state, "up");
   assert.equal(stateWith([]).text, "Down: the migration of vip has not finished");
 });
+
+test("a service that is down is shown on its node while it still runs there", () => {
+  const rowWith = (lb1: ReturnType<typeof member>) => {
+    const row = overview({ nodes: { lb1 } }).services.find(({ name }) => name === "g-web");
+    return [row?.state.text, row?.nodes];
+  };
+  const attributes = { "servers-up.haproxy.web": "0", "servers-down.haproxy.web": "2" };
+  assert.deepEqual(rowWith(member(running(FENCE, VIP, HAPROXY, API), { attributes })), ["down", ["lb1"]]);
+  assert.deepEqual(rowWith(member([...running(FENCE, VIP, API), ...stopped(HAPROXY)])), ["down", []]);
+});
