@@ -1,3 +1,4 @@
+// Tags: full
 /** The address probe, from the core to every screen. The simulator stands in for the network. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

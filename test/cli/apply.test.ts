@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm configure apply` tries new checks, owns only what its file declares, and undoes an outage. */
 import assert from "node:assert/strict";
 import { dirname } from "node:path";

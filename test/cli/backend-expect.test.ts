@@ -1,3 +1,4 @@
+// Tags: full
 /** The ways to set the expectation of a backend. The tests set the attributes that the agent would report. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Transcripts of `crm configure` commands: their output and the resulting configuration changes. */
 import { after, before, test } from "node:test";
 import { diffConfigurations } from "../../src/core/cib/editing/diff.js";

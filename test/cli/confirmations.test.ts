@@ -1,3 +1,4 @@
+// Tags: full
 /** A command whose question is declined sends no change to the daemon. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /**
  * Commands that show and change single values: `crm resource param|meta|failcount...` and `crm node
  * utilization|server`.

@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm file push` with files that load, but do harm. `deaf` loses a listener (sim/world/files.ts). */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

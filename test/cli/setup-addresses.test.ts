@@ -1,3 +1,4 @@
+// Tags: full
 /** Adding and removing an address of a set-up, against a simulated cluster. */
 
 import assert from "node:assert/strict";

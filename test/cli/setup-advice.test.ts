@@ -1,3 +1,4 @@
+// Tags: full
 /** The commands that `crm why` advises for the constraints of a set-up. */
 
 import assert from "node:assert/strict";

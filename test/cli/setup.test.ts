@@ -1,4 +1,4 @@
-// Tags: long
+// Tags: full, long
 /** `crm setup` against a simulated cluster. The tutorials run it with real agents. */
 
 import assert from "node:assert/strict";

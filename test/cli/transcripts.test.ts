@@ -1,4 +1,4 @@
-// Tags: long
+// Tags: full, long
 /**
  * Transcripts of `crm` and `crm_mon`, run as processes against a fake daemon. Standard error starts with `!` and
  * requests to the cluster with `>`. A non-zero exit code comes last.

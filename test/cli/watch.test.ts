@@ -1,4 +1,4 @@
-// Tags: sampled
+// Tags: full, sampled
 /** The watch of a change in a simulated cluster: ports, backends, other services and the loss of a node. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full
 /** A change has the same outcome whichever command makes it. */
 
 import assert from "node:assert/strict";

@@ -1,4 +1,3 @@
-// Tags: fast
 /** The `check` agent's mapping from command results to attribute values. */
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** The removal of absent nodes, what they may do when they return, and the changes that a returning node displaces. */
 
 import assert from "node:assert/strict";
