@@ -37,7 +37,10 @@ test("an incident that names no resource belongs to the service of its file, nod
 });
 
 test("a shared incident has only the actions and the outage of the service", () => {
-  const [loss] = findIncidents(journalAfter("crm resource move db gamma", "run for=5s", "crash gamma"), SCOPES.web);
+  const gatherOnGamma = ["crm node standby alpha", "crm node standby beta", "run for=5s", "crm node online beta"];
+  const journal = journalAfter(...gatherOnGamma, "run for=5s", "crash gamma");
+  assert.deepEqual(findIncidents(journal)[0]?.outage?.services, ["web", "db"]);
+  const [loss] = findIncidents(journal, SCOPES.web);
   assert.match(loss?.summary ?? "", /^gamma lost; (lease expired; )?web started on \w+$/);
   assert.deepEqual(loss?.outage?.services, ["web"]);
 });
