@@ -7,6 +7,7 @@ import { monotonicMs } from "../../lab/common/monotonic.js";
 import { conflictSpans } from "../../lab/measure/answer-history.js";
 import { WireWatch } from "../../lab/measure/wire-watch.js";
 import { VmCluster } from "../../lab/vm/cluster.js";
+import { expectViolations } from "../lab/support/expected-violations.js";
 import { openLabForFile } from "../lab/support/in-lab.js";
 import { inVmLab, SLOW_OPERATIONS, seconds, waitUntil } from "./support/in-vm-lab.js";
 
@@ -34,6 +35,8 @@ await inVmLab(import.meta.url, () => {
       const before = await cluster.waitFor("vip runs", (model) => activeNode(model, "vip") !== undefined);
       if (activeNode(before, "vip") !== "lb1")
         await cluster.admin.sh("crm_resource --wait; crm --wait resource move vip lb1; crm resource clear vip");
+      // The kernel answers before the daemon can learn of the pause, so this test checks the bounds of the overlap.
+      const readViolations = expectViolations();
       const wire = new WireWatch(
         ADDRESS,
         cluster.nodes.map(({ machine }) => machine),
@@ -49,6 +52,7 @@ await inVmLab(import.meta.url, () => {
         "vip",
       );
       if (maintenance) await cluster.configure("property maintenance-mode=true");
+      assert.equal(readViolations(), "", "two nodes answered before the resume");
       const resumedAt = await victim.resume();
       await cluster.waitForMembers();
       // A lease that was renewed would outlast this.
