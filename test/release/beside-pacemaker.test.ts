@@ -32,7 +32,8 @@ function defineTests(): void {
   const onBoth = (script: string) => Promise.all(cluster.nodes.map((node) => node.sh(script)));
   const shows = (command: string, pattern: RegExp) =>
     eventually(`${command} shows ${pattern}`, async () => assert.match(await lb1.sh(`${command} || true`), pattern));
-  const pacemakerProcesses = () => onBoth("pgrep 'corosync|pacemaker'");
+  // Only the daemons count. Their short-lived children have the same names.
+  const pacemakerProcesses = () => onBoth("pgrep --parent 1,$(pgrep --oldest pacemakerd) 'corosync|pacemaker'");
 
   test("installing the package changes none of Pacemaker's processes, files and commands", async () => {
     cluster = await SystemdCluster.boot(lab(), 2);
