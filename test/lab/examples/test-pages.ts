@@ -14,7 +14,10 @@ export function testPages(isSelected: (file: string) => boolean): void {
     test(`the examples in ${page.file} work, and print the documented output`, { skip }, async () => {
       const transcript: string[] = [];
       const errors = await runPage(page, (text) => transcript.push(text));
-      assert.equal(errors.length, 0, [...errors, ...transcript].join("\n"));
+      // The runner shortens a long message, so it has only the steps that failed.
+      const steps = transcript.join("\n").split(/^(?=--- \S+:\d+ )/m);
+      const failedSteps = steps.filter((step) => errors.some((error) => step.includes(error)));
+      assert.equal(errors.length, 0, [...errors, ...failedSteps].join("\n"));
     });
   }
 }
