@@ -49,7 +49,10 @@ async function run(site: Site): Promise<void> {
 
   await site.step("crm cluster drill lb1", "planned", async () => {
     const output = await cluster.crm("--yes", "cluster", "drill", "lb1");
-    site.expect("the drill reports the downtime of vip1", /vip1/.test(output), true);
+    site.expect("the drill reports", output.trim().split("\n").slice(-2), [
+      "No service was interrupted by putting lb1 in standby.",
+      "No service was interrupted by bringing lb1 back online.",
+    ]);
   });
   const before = await cluster.crm("configure", "show");
   const version = (await cluster.crm("configure", "history")).match(/\d+\.\d+/g)?.at(-1) ?? "";
