@@ -15,7 +15,7 @@ export function contentHash(content: Buffer): string {
 }
 
 /** Returns when each certificate in the content expires, in milliseconds since 1970. */
-export function certificateExpiries(content: Buffer): number[] {
+function certificateExpiries(content: Buffer): number[] {
   return [...content.toString("latin1").matchAll(CERTIFICATE_BLOCK)].flatMap(([pem]) => expiryOf(pem));
 }
 

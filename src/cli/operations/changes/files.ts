@@ -12,7 +12,7 @@ import {
 } from "../../../core/cib/files/managed-files.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { certificateExpiries, contentHash } from "../../../formats/managed-files/content.js";
+import { contentHash, toFileData } from "../../../formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../../formats/managed-files/template.js";
 import { formatExpiry } from "../../../status/resources/files.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
@@ -156,14 +156,15 @@ export async function expiredCertificate(
 ): Promise<Impact> {
   const now = Date.now();
   if (data?.expires === undefined || data.expires >= now) return [];
-  const managed = findFile(revision.files?.current ?? [], path);
-  const replaced = managed
-    ? await contentOn(session, path, managed, self)
-    : Buffer.from((await session.nodeFile(self, path).catch(ignoring()))?.content ?? "", "base64");
-  const [first = managed?.expires, ...others] = replaced ? certificateExpiries(replaced) : [];
-  // In a bundle, an old certificate becomes the first when the one before it is removed.
-  if (first === undefined || first < now || others.includes(data.expires)) return [];
+  const replaced = findFile(revision.files?.current ?? [], path) ?? (await readFileData(session, self, path));
+  if (replaced?.expires === undefined || replaced.expires < now) return [];
   return [{ kind: "expired-certificate", path, expiredOn: formatExpiry(data.expires), severity: "dangerous" }];
+}
+
+/** Returns the hash, size and expiry of a node's copy, or undefined if the node does not send its content. */
+async function readFileData(session: SessionServices, node: NodeName, path: string): Promise<FileData | undefined> {
+  const file = await session.nodeFile(node, path).catch(ignoring());
+  return file?.content === undefined ? undefined : toFileData(Buffer.from(file.content, "base64"));
 }
 
 /**

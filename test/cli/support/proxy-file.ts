@@ -1,0 +1,45 @@
+/** A simulated cluster whose proxy has a managed file. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { TestContext } from "node:test";
+import { CommandRunner } from "./command-runner.js";
+import { SimulatedCluster } from "./simulated-cluster.js";
+
+export const WEB = `primitive vip ocf:quorate:vip params ip=198.18.0.80
+primitive proxy ocf:quorate:haproxy op monitor interval=10s
+clone proxies proxy
+colocation with-proxy inf: vip proxies
+location home vip 100: lb1`;
+
+export const AS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };
+
+/** Returns a cluster that manages /proxy.cfg. `push` returns the exit code and the output in one line. */
+export async function openCluster(context: TestContext, configuration: string) {
+  const cluster = await SimulatedCluster.open(configuration);
+  const runner = await CommandRunner.start(cluster.socket);
+  const directory = mkdtempSync(join(tmpdir(), "rollouts-"));
+  context.after(async () => {
+    await runner.close();
+    await cluster.close();
+    rmSync(directory, { recursive: true });
+  });
+  const push = async (text: string, ...options: string[]) => {
+    const source = join(directory, "new.cfg");
+    writeFileSync(source, text);
+    const { exitCode, stdout, stderr } = await runner.run("crm", [
+      "file",
+      "push",
+      "/proxy.cfg",
+      "--from",
+      source,
+      ...options,
+    ]);
+    return `${exitCode} ${stdout}${stderr}`.replace(/\s+/g, " ");
+  };
+  cluster.step("listen 80");
+  cluster.step("crm file push first proxy /proxy.cfg=good");
+  cluster.runFor(60_000);
+
+  return { cluster, runner, directory, push };
+}
