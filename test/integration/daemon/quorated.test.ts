@@ -1,71 +1,23 @@
 /** Runs quorated as a process: configuration errors, startup, persistence, requests and shutdown. */
 import assert from "node:assert/strict";
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { assertSafety } from "../../../lab/common/safety.js";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState, Request } from "../../../src/core/protocol/client-api.js";
-import { readClusterKey } from "../../../src/daemon/config/cluster-key.js";
 import { processStartTime } from "../../../src/linux/process-start-time.js";
 import { assertSecretHidden } from "../../lab/support/safety-assertions.js";
 import { listChildProcesses } from "../../unit/daemon/child-processes.js";
 import { freePort } from "../../unit/daemon/loopback.js";
-import { temporaryDirectory } from "../../unit/daemon/temporary-directory.js";
-
-/** Relative to the compiled file in dist/test/unit/daemon. */
-const PROGRAM = fileURLToPath(new URL("../../../../bin/quorated.js", import.meta.url));
-
-interface Exit {
-  readonly code: number | null;
-  readonly output: string;
-}
-
-function quorated(
-  context: TestContext,
-  args: readonly string[],
-  env = process.env,
-): { child: ChildProcess; exited: Promise<Exit> } {
-  const child = spawn(process.execPath, [PROGRAM, ...args], { stdio: ["ignore", "pipe", "pipe"], env });
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk) => (output += chunk));
-  context.after(() => child.kill("SIGKILL"));
-  return { child, exited: once(child, "close").then(([code]) => ({ code, output })) };
-}
-
-interface NodeSetup {
-  readonly directory: string;
-  readonly config: string;
-  readonly socket: string;
-  readonly env?: NodeJS.ProcessEnv;
-}
-
-async function setUpNode(context: TestContext, change: (yaml: string) => string = (yaml) => yaml): Promise<NodeSetup> {
-  const directory = temporaryDirectory(context);
-  const setup = (name: string) => join(directory, name);
-  writeFileSync(setup("key"), `${randomBytes(32).toString("hex")}\n`, { mode: 0o600 });
-  const yaml = [
-    "cluster: web",
-    "node: lb1",
-    `port: ${await freePort()}`,
-    "token: 1s",
-    `key: ${setup("key")}`,
-    `state: ${setup("state")}`,
-    `run: ${setup("run")}`,
-    "nodes:",
-    "  - { name: lb1, id: 1, address: 127.0.0.1 }",
-  ];
-  writeFileSync(setup("quorate.yaml"), change(`${yaml.join("\n")}\n`));
-  return { directory, config: setup("quorate.yaml"), socket: setup("run/quorated.sock") };
-}
+import { type NodeSetup, PROGRAM, quorated, setUpNode } from "../../unit/daemon/quorated-process.js";
 
 /** Starts a daemon and waits for its startup log line, after which its sockets exist. */
 async function startDaemon(context: TestContext, setup: NodeSetup, logLine = "starting quorated") {
@@ -91,30 +43,6 @@ test("--check confirms a valid configuration and names the local node", async (c
   const { code, output } = await quorated(context, ["--config", setup.config, "--check"]).exited;
   assert.deepEqual({ code, output }, { code: 0, output: `${setup.config}: valid; this machine is lb1\n` });
   assert.equal(existsSync(join(setup.directory, "state")), false);
-});
-
-test("before the first start, --check warns of a service that would not start and of a silent alert", async (context) => {
-  const declarations = `setup:
-  - service: { unit: wiki, vip: 198.18.0.80 }
-configuration:
-  alerts:
-    mail: { path: /usr/lib/quorate/alert-agents/mail, attributes: { service: wiki } }
-`;
-  const setup = await setUpNode(context, (yaml) => yaml + declarations);
-  const { code, output } = await quorated(context, ["--config", setup.config, "--check"]).exited;
-  assert.match(output, /warning: wiki-unit needs fencing.*may-run-twice: true/);
-  assert.match(output, /warning: the alert mail .*use service=wiki-vip/);
-  assert.equal(code, 0);
-});
-
-test("a user who may not read the cluster key is told to become root", {
-  skip: process.geteuid?.() !== 0 && "needs root",
-}, async (context) => {
-  const { directory } = await setUpNode(context);
-  chmodSync(directory, 0o755);
-  process.seteuid?.(65534);
-  const result = await readClusterKey(join(directory, "key")).finally(() => process.seteuid?.(0));
-  assert.match(result.ok ? "" : result.reason, /EACCES[^;]*; run the command as root$/);
 });
 
 test("configuration errors are reported with their position", async (context) => {

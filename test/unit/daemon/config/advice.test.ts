@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { chmodSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { readClusterKey } from "../../../../src/daemon/config/cluster-key.js";
+import { quorated, setUpNode } from "../quorated-process.js";
+
+test("before the first start, --check warns of a service that would not start and of a silent alert", async (context) => {
+  const declarations = `setup:
+  - service: { unit: wiki, vip: 198.18.0.80 }
+configuration:
+  alerts:
+    mail: { path: /usr/lib/quorate/alert-agents/mail, attributes: { service: wiki } }
+`;
+  const setup = await setUpNode(context, (yaml) => yaml + declarations);
+  const { code, output } = await quorated(context, ["--config", setup.config, "--check"]).exited;
+  assert.match(output, /warning: wiki-unit needs fencing.*may-run-twice: true/);
+  assert.match(output, /warning: the alert mail .*use service=wiki-vip/);
+  assert.equal(code, 0);
+});
+
+test("a user who may not read the cluster key is told to become root", {
+  skip: process.geteuid?.() !== 0 && "needs root",
+}, async (context) => {
+  const { directory } = await setUpNode(context);
+  chmodSync(directory, 0o755);
+  process.seteuid?.(65534);
+  const result = await readClusterKey(join(directory, "key")).finally(() => process.seteuid?.(0));
+  assert.match(result.ok ? "" : result.reason, /EACCES[^;]*; run the command as root$/);
+});
