@@ -63,7 +63,7 @@ async function readLock(path: string): Promise<string | undefined> {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return undefined;
-    const hint = "check that no quorated is running, then remove it";
+    const hint = code === "EACCES" ? "run the command as root" : "check that no quorated is running, then remove it";
     throw new StateDirectoryError(`cannot read ${path} (${message}): ${hint}`);
   }
 }
