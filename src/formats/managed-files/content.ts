@@ -6,7 +6,7 @@ import { CHUNK_BYTES, type Chunk, type ChunkRef } from "../../core/protocol/cont
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 
 const PRIVATE_KEY_HEADER = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----/;
-const CERTIFICATE_BLOCK = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
+const CERTIFICATE_BLOCK = /-----BEGIN (TRUSTED |X509 )?CERTIFICATE-----[^-]*-----END \1CERTIFICATE-----/g;
 const DER_SEQUENCE = 0x30;
 
 /** Returns the SHA-256 hash of the content, in hexadecimal. */
