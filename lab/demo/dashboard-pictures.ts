@@ -62,7 +62,7 @@ async function takePictures(demo: DemoEnvironment): Promise<void> {
   await victim.machine.cutPower();
   await page.getByText(/Recovered.*fenced/).waitFor();
   await capture(page, "failover", ["dark"]);
-  await cluster.crm("backend", "drain", "servers/web2");
+  await cluster.crm("--wait", "backend", "drain", "servers/web2");
   demo.killProxy(await demo.activeNode());
   await page.getByText(/Last failure at/).waitFor();
   await page
