@@ -170,9 +170,11 @@ class Launcher {
 
   /** Keeps the event loop alive only while agents are running, and restarts the idle timer. */
   private keepAlive(): void {
-    const stdout = this.child.stdout as Socket;
-    if (this.runningCount > 0) stdout.ref();
-    else stdout.unref();
+    // The pipe alone is not enough: if the launcher dies, it can close before the exit is reported.
+    for (const handle of [this.child, this.child.stdout as Socket]) {
+      if (this.runningCount > 0) handle.ref();
+      else handle.unref();
+    }
     this.idleTimer.refresh();
   }
 

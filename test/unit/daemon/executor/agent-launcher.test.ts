@@ -26,6 +26,8 @@ test("agents are killed when the launcher dies, and the next agent gets a new la
     assert.ok(existsSync(file));
     assert.match(readFileSync(file, "utf8"), /\n$/);
   });
+  // An agent can run before the launcher has reported its start. That report precedes the result of a later agent.
+  assertSucceeded(await runAgent({ path: "/bin/true", args: [], ...defaults }));
   process.kill(launcher, "SIGKILL");
   const result = await hanging;
   assert.equal(result.kind === "signalled" && result.signal, "SIGKILL");
@@ -33,6 +35,19 @@ test("agents are killed when the launcher dies, and the next agent gets a new la
   await eventually("the agent is gone", () => assert.equal(processStartTime(agent), undefined));
   const next = assertSucceeded(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
   assert.notEqual(next.stdout, parent);
+});
+
+test("a caller with nothing else to wait for learns that the launcher has died", async () => {
+  // The end of the launcher's output and its exit arrive in either order.
+  for (let round = 0; round < 20; round++) {
+    await new Promise<unknown>((resolve) => {
+      const ignore = () => undefined;
+      launch(
+        { path: "/bin/sh", args: ["-c", "kill -KILL $PPID"], descriptors: 2, ...defaults },
+        { started: ignore, output: ignore, closed: ignore, failed: resolve, exited: resolve },
+      );
+    });
+  }
 });
 
 test("a launcher that was delayed reports all output of an agent before its exit", async () => {
