@@ -44,7 +44,7 @@ function listSubsystems() {
 
 /** The other folders and the packages that each folder of src may import. */
 const SRC = {
-  core: { folders: [], packages: ["re2js"] },
+  core: { folders: [], packages: ["@noble/hashes", "re2js"] },
   formats: { folders: ["core"], packages: ["@xmldom/xmldom", "xpath", "yaml", "zod"] },
   wire: { folders: ["core"], packages: ["protobufjs"] },
   linux: { folders: [], packages: ["koffi"] },
@@ -112,6 +112,11 @@ module.exports = {
       ),
     ]),
     forbid("folder-layers", { path: "^sim/" }, { path: "^(src|lab|test)/", pathNot: "^src/(core|formats|wire)/" }),
+    forbid(
+      "md5-only-for-pacemaker",
+      { path: "^src/", pathNot: "^src/core/scheduler/resolve/digest\\.ts$" },
+      { path: "@noble/hashes/legacy" },
+    ),
     forbid("package-homes", { path: "^sim/" }, { path: "node_modules/", pathNot: "node_modules/commander/" }),
     forbid(
       "checks-are-independent",

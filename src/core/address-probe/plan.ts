@@ -16,8 +16,8 @@ import { includesPort, type ProbedPort } from "../cib/health/probe-results.js";
 import { primitiveValues } from "../cib/options/attribute-sets.js";
 import { addressesIn } from "../cib/setups/setups.js";
 import { type Millis, parseDuration } from "../model/duration.js";
-import { md5 } from "../model/md5.js";
 import type { Name, ResourceId } from "../model/names.js";
+import { sha256 } from "../model/sha256.js";
 import type { Service } from "../scheduler/services.js";
 import type { Inspection, InspectionRequest, PortRequest, ProbedServer } from "./tasks.js";
 
@@ -88,7 +88,7 @@ export function planAddressProbes(configuration: Configuration, services: readon
       servers,
       checks,
       optionalBackends,
-      digest: md5(JSON.stringify(definition)),
+      digest: sha256(JSON.stringify(definition)),
     };
   });
 }

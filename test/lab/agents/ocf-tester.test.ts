@@ -16,6 +16,7 @@ const PACKAGE_FILES = [
   "bin",
   "package.json",
   "dist/src",
+  "node_modules/@noble",
   "node_modules/re2js",
   "node_modules/koffi",
   "node_modules/@koromix",

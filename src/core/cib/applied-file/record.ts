@@ -1,7 +1,7 @@
 /** Maintains `Revision.applied`, which has a record for each applied file. See "Ownership" in docs/internals/changes.md. */
 import { deepEqual } from "../../model/deep-equal.js";
-import { md5 } from "../../model/md5.js";
 import { isRecord } from "../../model/records.js";
+import { sha256 } from "../../model/sha256.js";
 import type { AppliedFile, FileRecord, Revision } from "../revisions/revision.js";
 import { type DeclaredFile, declarationKeys, resourceKey } from "./declarations.js";
 
@@ -144,5 +144,5 @@ export function isRecorded(file: DeclaredFile, records: readonly FileRecord[]): 
 function digestOf({ configuration, defaults = [] }: DeclaredFile): string {
   const sortKeys = (_key: string, value: unknown) =>
     isRecord(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
-  return md5(JSON.stringify([configuration, defaults.toSorted()], sortKeys)).slice(0, DIGEST_LENGTH);
+  return sha256(JSON.stringify([configuration, defaults.toSorted()], sortKeys)).slice(0, DIGEST_LENGTH);
 }

@@ -7,7 +7,7 @@
  */
 
 import type { ClusterKey } from "../../cib/membership/credentials.js";
-import { md5 } from "../../model/md5.js";
+import { sha256 } from "../../model/sha256.js";
 import type { SealedAnnouncement } from "../../protocol/announcement.js";
 import { hasConfiguration } from "../context/queries.js";
 import { hasJustStartedListening } from "./discovery.js";
@@ -32,7 +32,7 @@ export function recordKeyRetirement(context: StepContext, sealed: SealedAnnounce
   if (sealed.retiredKey !== undefined || sealed.isAlternateKey || state.peers.retiredKeyDigest !== undefined) return;
   // A removed node may rotate the key by itself, while the members' rotation is still waiting.
   if (hasConfiguration(state) && !Object.hasOwn(state.nodeIds, from)) return;
-  const digest = md5(current);
+  const digest = sha256(current);
   setPeersState(context, { retiredKeyDigest: digest });
   context.persist({ kind: "retired-key", digest }, { kind: "retired-key" });
   context.trace("error", "node.key-retired", { from }, describeRetiredKey(state));
@@ -41,5 +41,5 @@ export function recordKeyRetirement(context: StepContext, sealed: SealedAnnounce
 /** Ends the isolation of a node that has been given another key. */
 export function forgetReplacedKey(context: StepContext, current: ClusterKey): void {
   const digest = context.state.peers.retiredKeyDigest;
-  if (digest !== undefined && digest !== md5(current)) setPeersState(context, { retiredKeyDigest: undefined });
+  if (digest !== undefined && digest !== sha256(current)) setPeersState(context, { retiredKeyDigest: undefined });
 }

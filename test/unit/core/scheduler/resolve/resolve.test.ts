@@ -123,6 +123,8 @@ test("digests keep the format that existing histories contain", () => {
     md5('CRM_meta_fails="2" CRM_meta_timeout="3000" b="2" id="1" z="&lt;&amp;"'),
   );
   assert.equal(computeNamedDigest(p.parametersOn(a), ["b", "constructor"]), md5('b="2"'));
+  assert.equal(computeNamedDigest({ b: "é漢😀" }, ["b"]), md5('b="é漢😀"'));
+  assert.equal(computeNamedDigest({}, []), "f2317cad3d54cec5d7d7aa7d0bf35cf8", "as Pacemaker records it");
 });
 
 test("remote nodes and guest nodes are refused by name", () => {
