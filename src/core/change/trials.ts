@@ -48,12 +48,12 @@ export interface TrialPlan {
  * - `exposed`: the agent has not tried it, because another user can change a file that root would run.
  * - `inconclusive`: the trial did not run, or did not finish.
  */
-export interface Verdict {
+export interface TrialVerdict {
   readonly outcome: "passed" | "warning" | "failed" | "exposed" | "inconclusive";
   readonly reason: string;
 }
 
-export type TrialResult = Trial & Verdict;
+export type TrialResult = Trial & TrialVerdict;
 
 const CHECK_AGENT = { class: "ocf", provider: "quorate", type: "check" } as const;
 
@@ -91,7 +91,7 @@ export function operationOf({ operation, proposal }: Trial): OperationSpec {
 export function judgeTrial(
   { kind, resource, operation: { agent } }: Trial,
   result: Pick<Extract<Response, { kind: "operation" }>, "rc" | "reason" | "timedOut">,
-): Verdict {
+): TrialVerdict {
   const { rc } = result;
   if (result.timedOut) return { outcome: "inconclusive", reason: `the trial of ${resource} timed out` };
   if (rc === OcfRc.ok) {

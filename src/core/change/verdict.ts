@@ -16,7 +16,7 @@ import { checksOf, describeFaults, isAbsence } from "../services/faults.js";
 import { locations } from "../services/forecast.js";
 import { includesAny, type Watch, type WatchedService } from "./watch.js";
 
-export type Verdict =
+export type ServiceVerdict =
   | { readonly kind: "up" }
   /** The cluster is still working on a service. */
   | { readonly kind: "pending"; readonly reason: string }
@@ -26,14 +26,14 @@ export type Verdict =
   | { readonly kind: "inconclusive"; readonly reason: string };
 
 /** Returns the worst verdict on any watched service. `now` is in milliseconds since 1970. */
-export function judgeServices(watch: Watch, state: ClusterState, now: number): Verdict {
+export function judgeServices(watch: Watch, state: ClusterState, now: number): ServiceVerdict {
   const verdicts = judgeEachService(watch, state, now);
-  const find = (kind: Verdict["kind"]) => verdicts.find((each) => each.kind === kind);
+  const find = (kind: ServiceVerdict["kind"]) => verdicts.find((each) => each.kind === kind);
   return find("failed") ?? find("down") ?? find("pending") ?? find("inconclusive") ?? { kind: "up" };
 }
 
 /** Returns the verdicts on the watched services. One that a later change has stopped or deleted no longer counts. */
-export function judgeEachService(watch: Watch, state: ClusterState, now: number): Verdict[] {
+export function judgeEachService(watch: Watch, state: ClusterState, now: number): ServiceVerdict[] {
   if (state.dc === undefined) return [{ kind: "pending", reason: "the cluster has no DC" }];
   const run = runScheduler(inputWithSecrets(state, now));
   const failures = newFailures(watch.before, state);
@@ -51,7 +51,7 @@ function judgeService(
   state: ClusterState,
   run: SchedulerRun,
   failures: readonly Failure[],
-): Verdict {
+): ServiceVerdict {
   // A new proxy may be set up before its servers.
   const isExcused = !service.previous && service.faults.every((fault) => "backend" in fault);
   // A failure of the address probe leaves `nodes` as it is. It may be older than the change, so watched-ports.ts judges ports.
@@ -72,7 +72,7 @@ function judgeService(
 }
 
 /** Blames the change for a backend of a disturbed proxy that is worse than it was on the same node. */
-function judgeBackends(service: JudgedService, { revision, status }: ClusterState, run: SchedulerRun): Verdict {
+function judgeBackends(service: JudgedService, { revision, status }: ClusterState, run: SchedulerRun): ServiceVerdict {
   const lost = service.faults.filter((fault) => {
     if (!("backend" in fault) || !service.disturbed.includes(fault.resource)) return false;
     const attributes = getOwn(status.nodes, fault.node)?.attributes ?? {};

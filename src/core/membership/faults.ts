@@ -29,7 +29,7 @@ export const FAULT_KINDS = [
  * - `storage`: the newest revision is not on the node's disk, which may be full; `subject` is empty
  * - `lease`: the lease of the resource `subject` has expired, and its address is down
  */
-export interface NodeFault {
+export interface AnnouncedFault {
   readonly kind: (typeof FAULT_KINDS)[number];
   readonly subject: Name;
 }
@@ -53,16 +53,19 @@ export interface FaultReport {
   readonly publicMessage?: PublicText;
 }
 
-export function isLocalFault({ kind }: NodeFault): boolean {
+export function isLocalFault({ kind }: AnnouncedFault): boolean {
   return kind === "disk" || kind === "executor";
 }
 
-export function isPeerFault({ kind }: NodeFault): boolean {
+export function isPeerFault({ kind }: AnnouncedFault): boolean {
   return kind === "connection" || kind === "unresponsive";
 }
 
 /** Returns the faults in `faults` that are not in `others`. */
-export function faultsExcept(faults: readonly NodeFault[], others: readonly NodeFault[]): readonly NodeFault[] {
+export function faultsExcept(
+  faults: readonly AnnouncedFault[],
+  others: readonly AnnouncedFault[],
+): readonly AnnouncedFault[] {
   return faults.filter(
     (fault) => !others.some(({ kind, subject }) => kind === fault.kind && subject === fault.subject),
   );
@@ -74,7 +77,7 @@ export function faultsExcept(faults: readonly NodeFault[], others: readonly Node
  */
 export function describeFault(
   node: NodeName,
-  { kind, subject }: NodeFault,
+  { kind, subject }: AnnouncedFault,
   diagnosis = publicText`the TCP connection carries no data; check the firewall, the MTU and packet loss`,
 ): PublicText {
   switch (kind) {
@@ -120,7 +123,7 @@ export function packetLossReport({ node, peers, outboundPercent, inboundPercent 
  */
 export function withoutExpiredLeases(
   status: ClusterStatus,
-  faults: Readonly<Record<NodeName, readonly NodeFault[]>>,
+  faults: Readonly<Record<NodeName, readonly AnnouncedFault[]>>,
 ): ClusterStatus {
   let { nodes } = status;
   for (const [node, announced] of Object.entries(faults)) {

@@ -6,7 +6,7 @@ import type { NodeName } from "../model/names.js";
 import type { PublicText } from "../model/public-text.js";
 import type { Timing } from "../model/timing.js";
 import type { ViewId } from "../model/view-id.js";
-import type { NodeFault } from "./faults.js";
+import type { AnnouncedFault } from "./faults.js";
 import type { Member } from "./view.js";
 
 export interface Heartbeat {
@@ -41,7 +41,7 @@ export interface Heartbeat {
   readonly acks?: HeartbeatAcks;
   readonly peerInfo?: PeerInfo;
   /** Absent while the sender has none. */
-  readonly faults?: readonly NodeFault[];
+  readonly faults?: readonly AnnouncedFault[];
   /** The daemons that the sender knows to be fenced, possibly including itself (fencer/fence-reaction.ts). */
   readonly fenced?: readonly Member[];
 }

@@ -40,8 +40,8 @@ export function whyFencingFails(view: ClusterView, target: NodeName, observed = 
 function hasFailed(view: ClusterView, id: ResourceId, target: NodeName): boolean {
   const instances = view.observation.instancesOf.get(id) ?? [];
   const online = view.observation.nodes.filter(({ presence }) => presence === "online");
-  const nodesWhere = (verdict: Verdict) =>
-    online.filter((node) => instances.some((instance) => verdictOn(view, instance, node) === verdict));
+  const nodesWhere = (verdict: DeviceForecast) =>
+    online.filter((node) => instances.some((instance) => forecastOn(view, instance, node) === verdict));
   const failing = nodesWhere("fails");
   if (failing.length === 0) return false;
   const working = nodesWhere("works");
@@ -57,9 +57,9 @@ function hasFailed(view: ClusterView, id: ResourceId, target: NodeName): boolean
   return online.filter(({ name }) => name !== target).every(isCutOff);
 }
 
-type Verdict = "works" | "fails" | "unknown";
+type DeviceForecast = "works" | "fails" | "unknown";
 
-function verdictOn({ input }: ClusterView, instance: ObservedInstance, { name, index }: ObservedNode): Verdict {
+function forecastOn({ input }: ClusterView, instance: ObservedInstance, { name, index }: ObservedNode): DeviceForecast {
   const result = newestRecord(input.status.nodes[name] ?? NEW_NODE_STATUS, instance.historyId, hasContactedDevice);
   // A ban outlives the records when the daemon restarts.
   if (!result) return instance.bans.some(({ node }) => node === index) ? "fails" : "unknown";

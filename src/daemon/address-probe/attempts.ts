@@ -1,7 +1,7 @@
 /** Tries the ports of services that another node holds, as a client would. */
 
-import { createProbe } from "../../agents/builtin/checks/check-agent.js";
-import { type Probe, runAttempt } from "../../agents/builtin/checks/probe.js";
+import { createChecker } from "../../agents/builtin/checks/check-agent.js";
+import { type Checker, runAttempt } from "../../agents/builtin/checks/checker.js";
 import { Network } from "../../agents/builtin/vip/network.js";
 import { ATTEMPT_TIMEOUT_MS, type PortAttempt, type PortRequest } from "../../core/address-probe/tasks.js";
 import type { CheckTarget } from "../../core/cib/health/check-settings.js";
@@ -9,7 +9,7 @@ import { publicText } from "../../core/model/public-text.js";
 import { pick } from "../../core/model/records.js";
 import { sourceAddress, tryHandshake } from "../../linux/half-open.js";
 
-type Verdict = Pick<PortAttempt, "outcome" | "reason">;
+type AttemptOutcome = Pick<PortAttempt, "outcome" | "reason">;
 
 const HANDSHAKES = {
   accepted: { outcome: "passed", reason: publicText`accepted` },
@@ -19,7 +19,7 @@ const HANDSHAKES = {
 
 const MAX_CACHED_CHECKS = 512;
 /** By their target. An HTTPS check would otherwise load its authorities in every round. */
-const checks = new Map<string, Probe>();
+const checks = new Map<string, Checker>();
 
 /** Resolves with one attempt for each request, within about `ATTEMPT_TIMEOUT_MS`. */
 export function tryPorts(requests: readonly PortRequest[]): Promise<PortAttempt[]> {
@@ -27,14 +27,14 @@ export function tryPorts(requests: readonly PortRequest[]): Promise<PortAttempt[
   return Promise.all(
     requests.map(async (request) => {
       const verdict = await tryPort(request, network).catch(
-        (): Verdict => ({ outcome: "untried", reason: publicText`it cannot send to the address` }),
+        (): AttemptOutcome => ({ outcome: "untried", reason: publicText`it cannot send to the address` }),
       );
       return { ...pick(request, "service", "address", "port", "method"), ...verdict };
     }),
   );
 }
 
-async function tryPort({ address, port, method, check }: PortRequest, network: Network): Promise<Verdict> {
+async function tryPort({ address, port, method, check }: PortRequest, network: Network): Promise<AttemptOutcome> {
   // The packets would not leave this node. Those to an address that it only drains do, and `network` omits such an address.
   if (network.holders([address]).length > 0)
     return { outcome: "untried", reason: publicText`it has the address itself` };
@@ -48,11 +48,11 @@ async function tryPort({ address, port, method, check }: PortRequest, network: N
   return { outcome: hasTimedOut && check.timeoutMs > ATTEMPT_TIMEOUT_MS ? "untried" : "failed", reason };
 }
 
-function checkOf(target: CheckTarget): Probe {
+function checkOf(target: CheckTarget): Checker {
   const key = JSON.stringify(target);
   const check =
     checks.get(key) ??
-    createProbe(target, { timeoutMs: ATTEMPT_TIMEOUT_MS, environment: {}, changed: () => undefined });
+    createChecker(target, { timeoutMs: ATTEMPT_TIMEOUT_MS, environment: {}, changed: () => undefined });
   if (checks.size >= MAX_CACHED_CHECKS) checks.clear();
   checks.set(key, check);
   return check;

@@ -9,9 +9,9 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { Environment } from "../../agents/builtin/agent.js";
-import { createProbe, progressFile, readProgress, writeProgress } from "../../agents/builtin/checks/check-agent.js";
+import { createChecker, progressFile, readProgress, writeProgress } from "../../agents/builtin/checks/check-agent.js";
+import { type Checker, runAttempt } from "../../agents/builtin/checks/checker.js";
 import { type PortWatch, watchPort } from "../../agents/builtin/checks/listener-watch.js";
-import { type Probe, runAttempt } from "../../agents/builtin/checks/probe.js";
 import { needsConfirmation, withEvidence } from "../../core/cib/health/check-evidence.js";
 import {
   applyAttempt,
@@ -106,8 +106,8 @@ export class HealthChecks {
 
   /** Makes an attempt of its own, which also works if the check does not run here. A running check then looks too. */
   async runNow(run: CheckRun): Promise<CheckAttempt> {
-    const probe = probeFor(run, this.host, () => undefined);
-    const attempt = await runAttempt(probe, run.settings.timeoutMs, run.secrets).finally(() => probe.close?.());
+    const checker = checkerFor(run, this.host, () => undefined);
+    const attempt = await runAttempt(checker, run.settings.timeoutMs, run.secrets).finally(() => checker.close?.());
     const loop = this.loops.get(run.resource);
     if (attempt.hasPassed !== loop?.hasPassed) loop?.handleEvent();
     return attempt;
@@ -159,7 +159,7 @@ class AttemptMarker {
 class CheckLoop {
   /** The outcome of the latest attempt that has counted. */
   hasPassed: boolean | undefined;
-  private readonly probe: Probe;
+  private readonly checker: Checker;
   private readonly listeners: PortWatch | undefined;
   private readonly marker: AttemptMarker;
   private phase: "waiting" | "attempting" | "outdated" | "closed" = "waiting";
@@ -173,7 +173,7 @@ class CheckLoop {
     private readonly host: HealthCheckHost,
   ) {
     this.marker = new AttemptMarker(host, run.resource);
-    this.probe = probeFor(run, host, () => this.handleEvent());
+    this.checker = checkerFor(run, host, () => this.handleEvent());
     const port = failsOnRefusal(run.settings) ? checkedPort(run.settings.target) : undefined;
     this.listeners = port && watchPort(port, () => this.handleEvent());
     this.report();
@@ -194,7 +194,7 @@ class CheckLoop {
   }
 
   close(): void {
-    if (this.phase !== "closed") this.probe.close?.();
+    if (this.phase !== "closed") this.checker.close?.();
     this.phase = "closed";
     this.listeners?.close();
     this.marker.clear();
@@ -212,9 +212,9 @@ class CheckLoop {
     const startedAt = performance.now();
     const wall = Date.now();
     this.marker.add();
-    const { attempt, isConfirmed } = await this.probeAndConfirm();
+    const { attempt, isConfirmed } = await this.attemptAndConfirm();
     const phase = this.phase as CheckLoop["phase"];
-    if (phase === "closed") return void this.probe.close?.();
+    if (phase === "closed") return void this.checker.close?.();
     this.marker.clear();
     if (!attempt.isRefused) void this.listeners?.refresh();
     const before = this.progress;
@@ -232,13 +232,13 @@ class CheckLoop {
   }
 
   /** Asks again after a short pause if the port of a passing check is closed. A second refusal confirms the first. */
-  private async probeAndConfirm(): Promise<{ attempt: CheckAttempt; isConfirmed: boolean }> {
+  private async attemptAndConfirm(): Promise<{ attempt: CheckAttempt; isConfirmed: boolean }> {
     const { settings, secrets } = this.run;
-    const first = await runAttempt(this.probe, settings.timeoutMs, secrets);
+    const first = await runAttempt(this.checker, settings.timeoutMs, secrets);
     if (!first.isRefused || this.progress.result?.state !== "passing" || !failsOnRefusal(settings))
       return { attempt: first, isConfirmed: false };
     await delay(CONFIRMATION_PAUSE_MS);
-    const second = await runAttempt(this.probe, settings.timeoutMs, secrets);
+    const second = await runAttempt(this.checker, settings.timeoutMs, secrets);
     return { attempt: second, isConfirmed: second.isRefused === true };
   }
 
@@ -268,9 +268,9 @@ class CheckLoop {
   }
 }
 
-function probeFor(run: CheckRun, host: HealthCheckHost, changed: () => void): Probe {
+function checkerFor(run: CheckRun, host: HealthCheckHost, changed: () => void): Checker {
   const { target, timeoutMs } = run.settings;
-  return createProbe(target, { timeoutMs, environment: host.environment(run), changed });
+  return createChecker(target, { timeoutMs, environment: host.environment(run), changed });
 }
 
 function saveProgress(host: HealthCheckHost, resource: ResourceId, progress: CheckProgress): void {

@@ -1,7 +1,7 @@
 /** Codecs for heartbeats (proto/heartbeat.proto). */
 
 import * as enums from "#enums";
-import { FAULT_KINDS, type NodeFault } from "../../core/membership/faults.js";
+import { type AnnouncedFault, FAULT_KINDS } from "../../core/membership/faults.js";
 import type {
   Absence,
   DownLinks,
@@ -30,7 +30,7 @@ import { member, revisionVersion, timing, viewId } from "./common.js";
 
 const stall = record<Stall>({ lateMs: number, time: number });
 
-const nodeFault = record<NodeFault>({
+const announcedFault = record<AnnouncedFault>({
   kind: enumeration(enums.FaultKind, FAULT_KINDS),
   subject: text,
 });
@@ -49,7 +49,7 @@ export const heartbeat = record<Heartbeat>({
   epoch: count,
   revision: revisionVersion,
   stall: optional(stall),
-  faults: optionalItems(list(nodeFault)),
+  faults: optionalItems(list(announcedFault)),
   fenced: optionalItems(list(member)),
   acks: optional(
     record<HeartbeatAcks>({

@@ -6,7 +6,7 @@ import { appendFileSync, chmodSync, existsSync, linkSync, mkdirSync, symlinkSync
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { CHECK_AGENT } from "../../../src/agents/builtin/checks/check-agent.js";
-import { findUnprotected } from "../../../src/agents/builtin/checks/local-probes.js";
+import { findUnprotected } from "../../../src/agents/builtin/checks/local-checkers.js";
 import { readPidFile } from "../../../src/agents/builtin/processes.js";
 import { readConfiguration } from "../../../src/agents/builtin/servers/configuration.js";
 import { findMain, saveMain, startDaemon } from "../../../src/agents/builtin/servers/control.js";

@@ -23,29 +23,29 @@ import {
 } from "../agent.js";
 import { runProgram } from "../programs.js";
 import { refuseExposedPaths } from "../proposed-paths.js";
+import { type Checker, type CheckerContext, runAttempt } from "./checker.js";
 import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./description.js";
-import { commandProbe, interfaceProbe, ProcessProbe, UnitProbe } from "./local-probes.js";
-import { dnsProbe, httpProbe, pingProbe, tcpProbe } from "./network-probes.js";
-import { type Probe, type ProbeContext, runAttempt } from "./probe.js";
+import { commandChecker, interfaceChecker, ProcessChecker, UnitChecker } from "./local-checkers.js";
+import { dnsChecker, httpChecker, pingChecker, tcpChecker } from "./network-checkers.js";
 
-export function createProbe(target: CheckTarget, context: ProbeContext): Probe {
+export function createChecker(target: CheckTarget, context: CheckerContext): Checker {
   switch (target.kind) {
     case "http":
-      return httpProbe(target, context);
+      return httpChecker(target, context);
     case "tcp":
-      return tcpProbe(target, context);
+      return tcpChecker(target, context);
     case "dns":
-      return dnsProbe(target, context);
+      return dnsChecker(target, context);
     case "ping":
-      return pingProbe(target, context);
+      return pingChecker(target, context);
     case "systemd":
-      return new UnitProbe(target, context);
+      return new UnitChecker(target, context);
     case "process":
-      return new ProcessProbe(target, context);
+      return new ProcessChecker(target, context);
     case "interface":
-      return interfaceProbe(target, context);
+      return interfaceChecker(target, context);
     case "command":
-      return commandProbe(target, context);
+      return commandChecker(target, context);
   }
 }
 
@@ -106,23 +106,23 @@ async function tryProposal(call: AgentCall, settings: CheckSettings): Promise<vo
   const owner = call.proposal.isCheckOfResource ? "resource" : "check";
   const params: Values = target.kind === "command" ? { command: target.command, user: target.user ?? "" } : {};
   await refuseExposedPaths(pathsOfCheck({ id: primitiveId(call.instance), owner, params }));
-  const { hasPassed, reason, output } = await probeOnce(call, settings);
+  const { hasPassed, reason, output } = await runChecker(call, settings);
   if (hasPassed) return;
   const problem = [`${call.instance} (${target.kind}) fails`, reason, output].filter(Boolean).join(": ");
   const advice = userAdvice({ owner, params });
   throw new AgentFailure(OcfRc.degraded, advice ? `${problem}; ${advice}` : problem);
 }
 
-function probeOnce(call: AgentCall, { target, timeoutMs }: CheckSettings): Promise<CheckAttempt> {
-  const probe = createProbe(target, { timeoutMs, environment: call.environment, changed: () => undefined });
-  // Events and sockets of a probe do not keep the process alive, but the timer of the attempt does.
-  return runAttempt(probe, timeoutMs, []).finally(() => probe.close?.());
+function runChecker(call: AgentCall, { target, timeoutMs }: CheckSettings): Promise<CheckAttempt> {
+  const checker = createChecker(target, { timeoutMs, environment: call.environment, changed: () => undefined });
+  // Events and sockets of a checker do not keep the process alive, but the timer of the attempt does.
+  return runAttempt(checker, timeoutMs, []).finally(() => checker.close?.());
 }
 
 async function attemptOnce(call: AgentCall, settings: CheckSettings): Promise<void> {
   const file = call.stateFile("answers");
   const at = Date.now();
-  const attempt = await probeOnce(call, settings);
+  const attempt = await runChecker(call, settings);
   const isStart = call.action === "start";
   const progress = applyAttempt((!isStart && readProgress(file)) || { startedAt: at }, attempt, at, settings);
   writeProgress(file, progress);

@@ -9,7 +9,7 @@ import { watchExit } from "../../../linux/process.js";
 import { socketAt } from "../../../linux/programs.js";
 import { findSocketHolders, type SocketHolder } from "../../../linux/socket-holders.js";
 import { findListeners } from "./listeners.js";
-import { addressesOf } from "./network-probes.js";
+import { addressesOf } from "./network-checkers.js";
 
 /** Other users decide what a search costs, so a pause of this multiple of its processor time follows it. */
 const PAUSE_FACTOR = 20;

@@ -5,8 +5,8 @@ import { networkInterfaces } from "node:os";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { type PublicText, publicText } from "../../../core/model/public-text.js";
 import { listTcpSockets, type TcpSocket } from "../../../linux/netlink/tcp-sockets.js";
-import { NO_SUCH_USER, userLookup } from "./local-probes.js";
-import { FailedAttempt, MisconfiguredAttempt, type ProbeContext } from "./probe.js";
+import { type CheckerContext, FailedAttempt, MisconfiguredAttempt } from "./checker.js";
+import { NO_SUCH_USER, userLookup } from "./local-checkers.js";
 
 const MAX_LISTENERS_PER_USER = 256;
 /** A connection to a wildcard address goes to the loopback address. */
@@ -34,7 +34,7 @@ export type ListenerGuard = (address: string, port: number) => Promise<() => voi
  * A connection has no reliable owner until it is accepted, which a server may defer until it has the request. But a socket
  * that listens both before and after the connection is made has kept all other users off the port in between.
  */
-export function listenerGuard(users: string | undefined, protocol: Protocol, context: ProbeContext): ListenerGuard {
+export function listenerGuard(users: string | undefined, protocol: Protocol, context: CheckerContext): ListenerGuard {
   if (users === undefined) return async () => () => undefined;
   const lookUp = uidLookup(users, context);
   return async (address, port) => {
@@ -75,7 +75,7 @@ export async function findLocalListeners(
  * Returns a function that resolves a list of user names and uids to uids. A uid needs no account, because the users of
  * containers have none.
  */
-function uidLookup(users: string, context: ProbeContext): () => Promise<number[]> {
+function uidLookup(users: string, context: CheckerContext): () => Promise<number[]> {
   const words = users.split(/[\s,]+/).map((word) => (word === "root" ? "0" : word));
   const isUid = (word: string) => /^\d+$/.test(word);
   const uids = words.filter(isUid).map(Number);

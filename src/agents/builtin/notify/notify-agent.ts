@@ -13,7 +13,7 @@ import { OcfRc } from "../../../core/model/ocf.js";
 import type { User } from "../../as-user.js";
 import { findDefaultUser } from "../../default-user.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent, waitUntil } from "../agent.js";
-import { findUnprotected } from "../checks/local-probes.js";
+import { findUnprotected } from "../checks/local-checkers.js";
 import { readParameters } from "../parameters.js";
 import { findUser, setPromotionScore, startDetached } from "../programs.js";
 import { resourceOf } from "../servers/server-attributes.js";

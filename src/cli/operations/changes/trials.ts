@@ -1,6 +1,12 @@
 /** Has the nodes run trials. Nothing else sends `check-resource`. */
 
-import { judgeTrial, operationOf, type Trial, type TrialResult, type Verdict } from "../../../core/change/trials.js";
+import {
+  judgeTrial,
+  operationOf,
+  type Trial,
+  type TrialResult,
+  type TrialVerdict,
+} from "../../../core/change/trials.js";
 import { groupBy } from "../../../core/model/collections.js";
 import { CommandError } from "../../common/command-error.js";
 import { mapConcurrently } from "../../common/concurrency.js";
@@ -20,7 +26,7 @@ export async function runTrials(session: SessionServices, trials: readonly Trial
   return (await Promise.all(byNode.map((ofNode) => mapConcurrently(ofNode, limit, run)))).flat();
 }
 
-async function runTrial(session: SessionServices, trial: Trial): Promise<Verdict> {
+async function runTrial(session: SessionServices, trial: Trial): Promise<TrialVerdict> {
   const request = { kind: "check-resource", node: trial.node, operation: operationOf(trial) } as const;
   try {
     return judgeTrial(trial, await session.runForcedOperation(request));

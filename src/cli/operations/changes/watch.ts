@@ -2,7 +2,7 @@
 import type { ProbePlan } from "../../../core/address-probe/plan.js";
 import { worseReplies } from "../../../core/canary/losses.js";
 import { requestsToRepeat, type Survey } from "../../../core/canary/survey.js";
-import { judgeServices, lostNodes, type Verdict } from "../../../core/change/verdict.js";
+import { judgeServices, lostNodes, type ServiceVerdict } from "../../../core/change/verdict.js";
 import type { Watch } from "../../../core/change/watch.js";
 import { portGrace, portsToKeep } from "../../../core/change/watched-ports.js";
 import { includesPort, isSamePort, type ProbedPort } from "../../../core/cib/health/probe-results.js";
@@ -58,14 +58,14 @@ export async function findOutage(
   reached: readonly ReachedPorts[] = [],
 ): Promise<string | undefined> {
   const { now, sleep } = session.clock;
-  const certainAfterMs: Record<Verdict["kind"], Millis> = {
+  const certainAfterMs: Record<ServiceVerdict["kind"], Millis> = {
     up: watch.holdMs,
     failed: 0,
     down: DOWN_GRACE_MS,
     inconclusive: DOWN_GRACE_MS,
     pending: Number.POSITIVE_INFINITY,
   };
-  let streak: { readonly kind: Verdict["kind"]; readonly since: Millis } | undefined;
+  let streak: { readonly kind: ServiceVerdict["kind"]; readonly since: Millis } | undefined;
   const failingSince = new Map<ResourceId, Millis>();
   let outage: string | undefined;
 

@@ -1,12 +1,12 @@
 /** Keeps the faults that each node has announced, and reports them in the log, the journal and the status. */
 
 import {
+  type AnnouncedFault,
   describeFault,
   type FaultReport,
   faultsExcept,
   isLocalFault,
   isPeerFault,
-  type NodeFault,
 } from "../../membership/faults.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { silenceMs } from "../../membership/state.js";
@@ -20,7 +20,7 @@ import { setPeersState, updateProgress } from "./writer.js";
 
 const NONE: readonly never[] = [];
 
-export function setFaults(context: StepContext, node: NodeName, faults: readonly NodeFault[] = NONE): void {
+export function setFaults(context: StepContext, node: NodeName, faults: readonly AnnouncedFault[] = NONE): void {
   const { progress } = context.state.peers;
   const previous = progress.faults[node] ?? NONE;
   if (deepEqual(previous, faults)) return;
@@ -58,8 +58,8 @@ export function logPeerFaults(context: StepContext, from: NodeName, { eligible, 
 
 export function logFaultChanges(
   context: StepContext,
-  previous: readonly NodeFault[],
-  current: readonly NodeFault[],
+  previous: readonly AnnouncedFault[],
+  current: readonly AnnouncedFault[],
 ): void {
   // Lease and storage faults are logged by leases/addresses.ts and replication/revision-store.ts.
   for (const fault of faultsExcept(current, previous)) {
@@ -73,7 +73,7 @@ export function logFaultChanges(
   }
 }
 
-function logFault(context: StepContext, node: NodeName, fault: NodeFault): void {
+function logFault(context: StepContext, node: NodeName, fault: AnnouncedFault): void {
   const message = formatFault(context.state, node, fault);
   context.trace("error", "node.fault", { fault: faultCause(node, fault, message) }, message);
   recordLocalEvent(context, {
@@ -84,14 +84,14 @@ function logFault(context: StepContext, node: NodeName, fault: NodeFault): void 
   });
 }
 
-function formatFault({ settings, peers: { progress } }: NodeState, node: NodeName, fault: NodeFault): PublicText {
+function formatFault({ settings, peers: { progress } }: NodeState, node: NodeName, fault: AnnouncedFault): PublicText {
   const peer = node === settings.self ? fault.subject : node;
   const isOwnConnection = node === settings.self || fault.subject === settings.self;
   return describeFault(node, fault, isOwnConnection ? progress.connections[peer]?.diagnosis : undefined);
 }
 
 /** Returns whether the other end of the connection reports the fault too. */
-export function isMutual({ peers: { progress } }: NodeState, node: NodeName, fault: NodeFault): boolean {
+export function isMutual({ peers: { progress } }: NodeState, node: NodeName, fault: AnnouncedFault): boolean {
   return progress.faults[fault.subject]?.some(({ kind, subject }) => kind === fault.kind && subject === node) ?? false;
 }
 
@@ -115,7 +115,7 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
   });
 }
 
-function faultCause(node: NodeName, fault: NodeFault, text: string): Cause {
+function faultCause(node: NodeName, fault: AnnouncedFault, text: string): Cause {
   const peer = isPeerFault(fault) || fault.kind === "delayed" ? fault.subject : undefined;
   return cause(fault.kind, [node, peer], text);
 }

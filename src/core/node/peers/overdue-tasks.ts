@@ -4,7 +4,7 @@
  */
 
 import { buildMonitorSpec } from "../../fencing/device.js";
-import { isLocalFault, type NodeFault } from "../../membership/faults.js";
+import { type AnnouncedFault, isLocalFault } from "../../membership/faults.js";
 import { overdueAfterMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
@@ -28,7 +28,7 @@ const AGENT_QUEUE_MS: Millis = 200;
 /** A pending task with a timeout. A local fault is announced after `warnMs`, and acted on after `timeoutMs`. */
 interface PendingTask {
   readonly key: string;
-  readonly fault: NodeFault;
+  readonly fault: AnnouncedFault;
   readonly warnMs: Millis;
   readonly timeoutMs: Millis;
 }
@@ -91,12 +91,12 @@ export function extendAgentRun(context: StepContext, resource: ResourceId): void
 export function advancePendingTasks(
   context: StepContext,
   inputs: ProgressInputs,
-): Record<"warned" | "expired", readonly NodeFault[]> {
+): Record<"warned" | "expired", readonly AnnouncedFault[]> {
   const { state, now } = context;
   const elapsedMs = Math.min(now.mono - state.peers.progress.checkedAt, overdueAfterMs(state.membership));
   const waitedMs: Record<string, Millis> = {};
-  const warned: NodeFault[] = [];
-  const expired: NodeFault[] = [];
+  const warned: AnnouncedFault[] = [];
+  const expired: AnnouncedFault[] = [];
   for (const { key, fault, warnMs, timeoutMs } of [
     ...pendingDiskWrites(state),
     ...pendingAgentRuns(state, inputs.isUrgent),
@@ -132,7 +132,7 @@ function pendingAgentRuns(state: NodeState, isUrgent: boolean): readonly Pending
   const firstByQueue = new Map<string, PendingTask>();
   for (const [key, { queue, timeoutMs }] of Object.entries(state.peers.progress.runs)) {
     if (firstByQueue.has(queue)) continue;
-    const fault: NodeFault = { kind: "executor", subject: "" };
+    const fault: AnnouncedFault = { kind: "executor", subject: "" };
     firstByQueue.set(queue, { key, fault, warnMs: timeoutMs + graceMs / 2, timeoutMs: timeoutMs + graceMs });
   }
   return [...firstByQueue.values()];

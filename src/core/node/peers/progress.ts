@@ -8,7 +8,7 @@
  * its disk or executor withdraws by itself, provided that the others can continue without it.
  */
 
-import { isLocalFault, isPeerFault, type NodeFault } from "../../membership/faults.js";
+import { type AnnouncedFault, isLocalFault, isPeerFault } from "../../membership/faults.js";
 import { type Exclusions, HEARTBEATS_PER_TOKEN, NEVER } from "../../membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
@@ -59,7 +59,7 @@ export function checkProgress(context: StepContext, inputs: ProgressInputs): Exc
   const { others } = membership.roster;
   const unresponsive = excludeUnresponsive(context, expired);
   const slow = expired.filter(({ kind }) => kind === "slow");
-  const faults: NodeFault[] = [
+  const faults: AnnouncedFault[] = [
     ...makeFaults(
       "connection",
       others.filter((node) => progress.connections[node]?.broken),
@@ -90,7 +90,7 @@ export function checkProgress(context: StepContext, inputs: ProgressInputs): Exc
   return deepEqual(exclusions, membership.exclusions) ? undefined : exclusions;
 }
 
-function makeFaults(kind: NodeFault["kind"], subjects: readonly string[]): readonly NodeFault[] {
+function makeFaults(kind: AnnouncedFault["kind"], subjects: readonly string[]): readonly AnnouncedFault[] {
   return subjects.map((subject) => ({ kind, subject }));
 }
 
@@ -98,7 +98,7 @@ function makeFaults(kind: NodeFault["kind"], subjects: readonly string[]): reado
  * Excludes the peers that have not replied in time, and returns all peers that are excluded now. Nothing signals the
  * recovery of an unresponsive peer, so its exclusion expires after a while.
  */
-function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]): readonly NodeName[] {
+function excludeUnresponsive(context: StepContext, expired: readonly AnnouncedFault[]): readonly NodeName[] {
   const { state, now } = context;
   for (const { subject } of expired.filter(isPeerFault)) {
     const until = now.mono + 4 * scaledTimeout(REPLY_TIMEOUT_MS, state);

@@ -2,7 +2,7 @@
 
 import type { RevisionVersion } from "../../cib/revisions/revision.js";
 import { createLinks, type LinksState } from "../../links/links.js";
-import type { NodeFault } from "../../membership/faults.js";
+import type { AnnouncedFault } from "../../membership/faults.js";
 import type { HeardGeneration, PeerInfo, Stall } from "../../membership/heartbeat.js";
 import { NEVER } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
@@ -146,7 +146,7 @@ export interface ProgressState {
   /** Unresponsive peers are excluded until these monotonic times. */
   readonly excludedUntil: Readonly<Record<NodeName, number>>;
   /** This node's faults, and those that each peer announced last. */
-  readonly faults: Readonly<Record<NodeName, readonly NodeFault[]>>;
+  readonly faults: Readonly<Record<NodeName, readonly AnnouncedFault[]>>;
   /** The peers with faults, or named in faults, whose heartbeats have stopped. */
   readonly silent: readonly NodeName[];
   /** Monotonic times of the last new connection fault of any node, and of the last check. */

@@ -10,7 +10,7 @@ import { setImmediate as yieldToEvents } from "node:timers/promises";
 import { isRealRoot } from "../../../../lab/common/debian-package.js";
 import type { AgentCall } from "../../../../src/agents/builtin/agent.js";
 import { AttemptLimit } from "../../../../src/agents/builtin/attempt-limit.js";
-import { pingProbe } from "../../../../src/agents/builtin/checks/network-probes.js";
+import { pingChecker } from "../../../../src/agents/builtin/checks/network-checkers.js";
 import { Bird } from "../../../../src/agents/builtin/routed-vip/bird.js";
 import { checkHealth } from "../../../../src/agents/builtin/servers/health.js";
 import { querySocket, requestUrl } from "../../../../src/agents/builtin/servers/requests.js";
@@ -132,8 +132,8 @@ test("a ping check needs replies from the required number of hosts", {
 }, async () => {
   const context = { timeoutMs: 60_000, environment: {}, changed: () => undefined };
   for (const required of [1, 2, 3]) {
-    const probe = pingProbe({ kind: "ping", hosts: ["127.0.0.1", "127.0.0.2"], attempts: 1, required }, context);
-    const { hasPassed, answers } = await probe.attempt(new AttemptLimit());
+    const checker = pingChecker({ kind: "ping", hosts: ["127.0.0.1", "127.0.0.2"], attempts: 1, required }, context);
+    const { hasPassed, answers } = await checker.attempt(new AttemptLimit());
     assert.deepEqual({ hasPassed, answers }, { hasPassed: required <= 2, answers: 2 });
   }
 });

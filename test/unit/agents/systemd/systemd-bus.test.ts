@@ -3,11 +3,11 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import net from "node:net";
 import { test } from "node:test";
-import { UnitProbe } from "../../../../src/agents/builtin/checks/local-probes.js";
+import { UnitChecker } from "../../../../src/agents/builtin/checks/local-checkers.js";
 import { BusFailure, type Method, SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
 
-function createProbe(): UnitProbe {
-  return new UnitProbe(
+function createChecker(): UnitChecker {
+  return new UnitChecker(
     { kind: "systemd", unit: "web" },
     { timeoutMs: 60_000, environment: {}, changed: () => undefined },
   );
@@ -22,10 +22,10 @@ test("a unit's check outlasts only a short silence of systemd", async (context) 
     if (isSilent) throw new BusFailure("timeout", "no reply");
     return body?.includes("MainPID") ? process.pid : "active";
   });
-  const probe = createProbe();
+  const checker = createChecker();
   const results: boolean[] = [];
   for (isSilent of [false, true, true, true, false, true]) {
-    results.push((await probe.attempt()).hasPassed);
+    results.push((await checker.attempt()).hasPassed);
     now += 6000;
   }
   assert.deepEqual(results, [true, true, true, false, true, true]);
@@ -37,6 +37,6 @@ test("root avoids the system bus, where other users can send it messages", async
   context.mock.method(fs, "existsSync", () => true);
   const connect = context.mock.method(net.Socket.prototype, "connect", () => assert.fail("no connection in a test"));
   syncBuiltinESMExports();
-  await createProbe().attempt();
+  await createChecker().attempt();
   assert.match(JSON.stringify(connect.mock.calls[0]?.arguments), /\/run\/systemd\/private/);
 });

@@ -13,8 +13,8 @@ import { type TestContext, test } from "node:test";
 import { PACKAGE_ROOT } from "../../../../src/agents/agent-files.js";
 import { readIfPresent } from "../../../../src/agents/builtin/agent.js";
 import { AttemptLimit } from "../../../../src/agents/builtin/attempt-limit.js";
+import { runAttempt } from "../../../../src/agents/builtin/checks/checker.js";
 import { findListeners, listenerGuard } from "../../../../src/agents/builtin/checks/listeners.js";
-import { runAttempt } from "../../../../src/agents/builtin/checks/probe.js";
 import { httpGet } from "../../../../src/agents/builtin/http-client.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import type { CheckResult } from "../../../../src/core/cib/health/check-results.js";
@@ -443,8 +443,8 @@ test("only changes are reported, a flapping target causes none, and a new execut
 });
 
 test("a check that cannot run fails, and says why", async () => {
-  const probe = { attempt: () => Promise.reject(Object.assign(new Error(), { code: "EMFILE" })) };
-  const { hasPassed, reason } = await runAttempt(probe, 60_000, []);
+  const checker = { attempt: () => Promise.reject(Object.assign(new Error(), { code: "EMFILE" })) };
+  const { hasPassed, reason } = await runAttempt(checker, 60_000, []);
   assert.equal(hasPassed, false);
   assert.match(reason, /^not run: .*EMFILE/);
 });

@@ -10,8 +10,8 @@ import { linkIndex } from "../../../linux/netlink/links.js";
 import { ping } from "../../../linux/ping.js";
 import type { AttemptLimit } from "../attempt-limit.js";
 import { type HttpReply, httpGet, loadAuthorities, openConnection } from "../http-client.js";
+import { type Checker, type CheckerContext, CUT_OFF, failed, passed, refreshed, type Target } from "./checker.js";
 import { listenerGuard, WrongListener } from "./listeners.js";
-import { CUT_OFF, failed, type Probe, type ProbeContext, passed, refreshed, type Target } from "./probe.js";
 
 const NOT_CONNECTED = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 const LOOKUP_AGE_MS: Millis = 10_000;
@@ -46,7 +46,7 @@ async function tryEach(
   throw errors.find((error) => error instanceof WrongListener && error.listener === "other-user") ?? errors.at(-1);
 }
 
-export function tcpProbe({ host, port, user }: Target<"tcp">, context: ProbeContext): Probe {
+export function tcpChecker({ host, port, user }: Target<"tcp">, context: CheckerContext): Checker {
   const lookUp = addressesOf(host);
   const guard = listenerGuard(user, "tcp", context);
   const ask = async (address: string, limit: AttemptLimit) => {
@@ -58,7 +58,7 @@ export function tcpProbe({ host, port, user }: Target<"tcp">, context: ProbeCont
   return { attempt: async (limit) => tryEach(await lookUp(), (address) => ask(address, limit)) };
 }
 
-export function httpProbe(target: Target<"http">, context: ProbeContext): Probe {
+export function httpChecker(target: Target<"http">, context: CheckerContext): Checker {
   const url = new URL(target.url);
   const headers = { Host: target.host ?? url.host, "User-Agent": "quorate-check" };
   const loadTls = url.protocol === "https:" ? tlsOptions(target, headers.Host) : undefined;
@@ -114,7 +114,7 @@ function judgeReply(reply: HttpReply, target: Target<"http">): CheckAttempt {
   }
 }
 
-export function dnsProbe({ server, name, type, expect, user }: Target<"dns">, context: ProbeContext): Probe {
+export function dnsChecker({ server, name, type, expect, user }: Target<"dns">, context: CheckerContext): Checker {
   const { timeoutMs } = context;
   const url = new URL(`dns://${server}`);
   const guard = listenerGuard(user, "udp", context);
@@ -136,7 +136,7 @@ export function dnsProbe({ server, name, type, expect, user }: Target<"dns">, co
   };
 }
 
-export function pingProbe({ hosts, attempts, required }: Target<"ping">, { timeoutMs }: ProbeContext): Probe {
+export function pingChecker({ hosts, attempts, required }: Target<"ping">, { timeoutMs }: CheckerContext): Checker {
   const lookUps = hosts.map(addressesOf);
   const answers = async (lookUp: () => Promise<LookupAddress[]>, limit: AttemptLimit) => {
     // A name that cannot be resolved in time must not keep the other hosts from counting.

@@ -27,18 +27,18 @@ export class FailedAttempt extends Error {
 export class MisconfiguredAttempt extends FailedAttempt {}
 
 /** Tests one target. It lives across attempts, which the caller makes one at a time. */
-export interface Probe {
+export interface Checker {
   /**
    * Tests the target once, and returns the outcome. A rejection is a failed attempt. Anything that must end with the
    * attempt is registered with `limit`.
    */
   attempt(limit: AttemptLimit): Promise<CheckAttempt>;
-  /** The time that an attempt may take, if the probe applies the timeout by itself. */
+  /** The time that an attempt may take, if the checker applies the timeout by itself. */
   readonly limitMs?: Millis;
   close?(): void;
 }
 
-export interface ProbeContext {
+export interface CheckerContext {
   readonly timeoutMs: Millis;
   /** For commands. */
   readonly environment: Environment;
@@ -85,12 +85,16 @@ export function timedOut(timeoutMs: Millis, output?: string): CheckAttempt {
 }
 
 /** Makes one attempt within the time limit. Never rejects: an attempt that cannot be made has failed. */
-export async function runAttempt(probe: Probe, timeoutMs: Millis, secrets: readonly string[]): Promise<CheckAttempt> {
+export async function runAttempt(
+  checker: Checker,
+  timeoutMs: Millis,
+  secrets: readonly string[],
+): Promise<CheckAttempt> {
   const limit = new AttemptLimit();
   let timer: NodeJS.Timeout | undefined;
   try {
     const attempt = await new Promise<CheckAttempt>((resolve, reject) => {
-      const limitMs = probe.limitMs ?? timeoutMs;
+      const limitMs = checker.limitMs ?? timeoutMs;
       const due = performance.now() + limitMs;
       // Deferred, so that a reply that has already arrived is seen first.
       const expire = () => setImmediate(() => resolve(timedOut(timeoutMs)));
@@ -98,7 +102,7 @@ export async function runAttempt(probe: Probe, timeoutMs: Millis, secrets: reado
         if (performance.now() - due < PAUSE_MS) expire();
         else timer = setTimeout(expire, timerDelay(limitMs));
       }, timerDelay(limitMs));
-      probe.attempt(limit).then(resolve, reject);
+      checker.attempt(limit).then(resolve, reject);
     }).catch(describeError);
     return attempt.output ? { ...attempt, output: cleanOutput(attempt.output, secrets) } : attempt;
   } finally {

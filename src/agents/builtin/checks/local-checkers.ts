@@ -19,17 +19,17 @@ import { unitName } from "../../systemd/unit-name.js";
 import type { AttemptLimit } from "../attempt-limit.js";
 import { readProcessFile } from "../processes.js";
 import { type Caller, findUser, runProgram, safeFile } from "../programs.js";
-import { commandUserLookup } from "./command-user.js";
 import {
+  type Checker,
+  type CheckerContext,
   failed,
   misconfigured,
-  type Probe,
-  type ProbeContext,
   passed,
   refreshed,
   type Target,
   timedOut,
-} from "./probe.js";
+} from "./checker.js";
+import { commandUserLookup } from "./command-user.js";
 
 const USER_AGE_MS: Millis = 10_000;
 /** The time that a command has to exit after its timeout, so that the result can include its output. */
@@ -43,7 +43,7 @@ const SCAN_PAUSE_FACTOR = 20;
 export const NO_SUCH_USER = publicText`not run: the user does not exist`;
 const UNPROTECTED = publicText`not run as root: the program is missing, or another user can replace it`;
 
-export function interfaceProbe({ name }: Target<"interface">, { changed }: ProbeContext): Probe {
+export function interfaceChecker({ name }: Target<"interface">, { changed }: CheckerContext): Checker {
   let monitor: NetworkMonitor;
   const listed = new Promise<void>((resolve) => {
     const onChange = () => {
@@ -65,7 +65,7 @@ export function interfaceProbe({ name }: Target<"interface">, { changed }: Probe
   };
 }
 
-export class UnitProbe implements Probe {
+export class UnitChecker implements Checker {
   readonly limitMs: Millis;
   private readonly bus: SystemdBus;
   /** The unit's object, once this connection receives its signals. */
@@ -75,7 +75,7 @@ export class UnitProbe implements Probe {
 
   constructor(
     private readonly target: Target<"systemd">,
-    private readonly context: ProbeContext,
+    private readonly context: CheckerContext,
   ) {
     this.limitMs = context.timeoutMs + EXIT_MS;
     const lost = () => {
@@ -126,14 +126,14 @@ export class UnitProbe implements Probe {
 }
 
 /** Any user can give a process any name, so only the processes of trusted users count (linux/programs.ts). */
-export class ProcessProbe implements Probe {
+export class ProcessChecker implements Checker {
   private readonly users: () => Promise<readonly User[]>;
   private watched: { readonly pid: number; readonly cancel: () => void } | undefined;
   private nextScanAt = 0;
 
   constructor(
     private readonly target: Target<"process">,
-    private readonly context: ProbeContext,
+    private readonly context: CheckerContext,
   ) {
     this.users = userLookup(target.user, context);
   }
@@ -199,7 +199,7 @@ function isProgram(pid: number, program: string, isUser: (uid: number) => boolea
   return isNamed && runsProgram(pid, executable, isUser);
 }
 
-export function commandProbe({ command, user, isSecure }: Target<"command">, context: ProbeContext): Probe {
+export function commandChecker({ command, user, isSecure }: Target<"command">, context: CheckerContext): Checker {
   const { timeoutMs } = context;
   const caller = callerOf(context);
   const findCommandUser = commandUserLookup(user, (names) => userLookup(names, context));
@@ -236,7 +236,7 @@ export async function findUnprotected(caller: Caller, command: string): Promise<
 }
 
 /** Looks up those of the space-separated users that exist. */
-export function userLookup(names: string | undefined, context: ProbeContext): () => Promise<readonly User[]> {
+export function userLookup(names: string | undefined, context: CheckerContext): () => Promise<readonly User[]> {
   if (!names) return async () => [];
   return refreshed(USER_AGE_MS, async () => {
     const found = await Promise.all((names.match(/\S+/g) ?? []).map((name) => findUser(callerOf(context), name)));
@@ -244,6 +244,6 @@ export function userLookup(names: string | undefined, context: ProbeContext): ()
   });
 }
 
-function callerOf({ environment, timeoutMs }: ProbeContext): Caller {
+function callerOf({ environment, timeoutMs }: CheckerContext): Caller {
   return { environment, remainingMs: Math.max(timeoutMs, 2000) };
 }
