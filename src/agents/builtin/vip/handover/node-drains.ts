@@ -40,17 +40,27 @@ export function nodeDrains({
   return drains;
 }
 
+/** Who polls the handovers. `timer` runs the next check. */
+type Supervision =
+  | { readonly kind: "idle" }
+  /** Nobody polls, and the next check decides who will. */
+  | { readonly kind: "unassigned"; readonly timer: NodeJS.Timeout }
+  | { readonly kind: "polling-here"; readonly timer: NodeJS.Timeout; readonly supervisor: DrainSupervisor }
+  /** The drain process polls. Its last poll has had the same `stamp` for `staleChecks` checks. */
+  | {
+      readonly kind: "delegated";
+      readonly timer: NodeJS.Timeout;
+      readonly stamp: number;
+      readonly staleChecks: number;
+    };
+
+type ActiveSupervision = Exclude<Supervision, { kind: "idle" }>;
+
 export class NodeDrains {
-  private timer: NodeJS.Timeout | undefined;
-  /** Exists while no drain process is needed. */
-  private supervisor: DrainSupervisor | undefined;
-  private firstMoveAt: Millis = Number.NEGATIVE_INFINITY;
-  private lastActionAt: Millis = Number.NEGATIVE_INFINITY;
-  private runningActions = 0;
-  private lastPoll = { stamp: 0, checks: 0 };
-  /** Ends the `nft` of a poll in this process. */
+  private state: Supervision = { kind: "idle" };
+  private readonly pacer = new StartPacer();
+  /** Ends the `nft` of a poll in this process, which may outlast the state `polling-here`. */
   private polls = new AbortController();
-  private nextStartAt: Millis = 0;
   /** The number of running actions that could not get their lock. Nothing may poll meanwhile. */
   private unlockedActions = 0;
 
@@ -63,15 +73,14 @@ export class NodeDrains {
   async whileLocked(call: AgentCall, action: () => Promise<void>): Promise<void> {
     // Only a migration begins a handover.
     if (!call.action.startsWith("migrate_") && !this.hasHandover(call)) return action();
-    if (!this.timer) this.firstMoveAt = performance.now();
-    this.runningActions++;
+    this.pacer.beginAction(this.state.kind === "idle");
     const lock = await this.acquireLock(call).catch(() => undefined);
     const isUnlocked = lock === undefined;
     if (isUnlocked) this.unlockedActions++;
     try {
       call.signal.throwIfAborted();
       if (isUnlocked) {
-        this.supervisor = undefined;
+        this.unassign();
         await killDrainProcess(this.files.directory);
       }
       lock?.beginChange();
@@ -81,8 +90,7 @@ export class NodeDrains {
       this.resume(call);
       lock?.release();
       if (isUnlocked) this.unlockedActions--;
-      this.runningActions--;
-      this.lastActionAt = performance.now();
+      this.pacer.endAction();
     }
   }
 
@@ -94,7 +102,7 @@ export class NodeDrains {
     if (!this.hasHandover(call)) return;
     // If this fails, the drain keeps its deadline.
     unlessThrown(() => this.files.writeTimeout(call.instance, readSettings(call).drainTimeoutMs));
-    this.scheduleCheck(FIRST_CHECK_MS);
+    this.beginChecks();
   }
 
   /**
@@ -102,29 +110,17 @@ export class NodeDrains {
    * Never throws.
    */
   resumeAll(): void {
-    if (unlessThrown(() => this.hasWork())) this.scheduleCheck(FIRST_CHECK_MS);
+    if (unlessThrown(() => this.hasWork())) this.beginChecks();
   }
 
   /** Leaves the remaining handovers to the drain process. Never throws. */
   close(): void {
-    if (!this.timer) return;
-    clearTimeout(this.timer);
-    this.timer = undefined;
-    this.supervisor = undefined;
+    if (this.state.kind === "idle") return;
+    clearTimeout(this.state.timer);
+    this.state = { kind: "idle" };
     unlessThrown(() => {
       if (this.files.list("handover").length > 0) startDrainProcess(this.files.directory, this.environment);
     });
-  }
-
-  /**
-   * Returns whether the start of the drain process should wait for further moves. Many addresses move in waves, and
-   * starting the process would take the processor from the later ones.
-   */
-  private expectsMoreMoves(): boolean {
-    const now = performance.now();
-    if (now >= this.firstMoveAt + MAX_POSTPONEMENT_MS) return false;
-    const pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_PER_HANDOVER_MS * this.files.list("handover").length);
-    return this.runningActions > 0 || now < this.lastActionAt + pauseMs;
   }
 
   private hasHandover({ instance }: AgentCall): boolean {
@@ -144,7 +140,7 @@ export class NodeDrains {
     if (lock || findDrainProcess(this.files.directory)) return lock;
     this.polls.abort();
     this.polls = new AbortController();
-    this.supervisor = undefined;
+    this.unassign();
     return this.waitForLock(call);
   }
 
@@ -157,40 +153,80 @@ export class NodeDrains {
     return lock;
   }
 
-  /**
-   * Kills a drain process that has stopped polling. Counts checks instead of time, so that a pause of the whole machine
-   * is not blamed on the process.
-   */
-  private async killIfFrozen(): Promise<void> {
-    const stamp = readPollStamp(this.files.directory);
-    this.lastPoll = { stamp, checks: stamp === this.lastPoll.stamp ? this.lastPoll.checks + 1 : 0 };
-    if (this.lastPoll.checks < FROZEN_CHECKS) return;
-    this.lastPoll = { stamp, checks: 0 };
-    await killDrainProcess(this.files.directory);
+  private beginChecks(): void {
+    if (this.state.kind === "idle") this.state = { kind: "unassigned", timer: this.scheduleCheck(FIRST_CHECK_MS) };
+  }
+
+  private unassign(): void {
+    if (this.state.kind !== "idle") this.state = { kind: "unassigned", timer: this.state.timer };
   }
 
   private scheduleCheck(delayMs: Millis): NodeJS.Timeout {
     // If a check fails, the next one tries again.
-    this.timer ??= setTimeout(() => this.check().catch(() => undefined), delayMs);
-    return this.timer;
+    return setTimeout(() => this.check().catch(() => undefined), delayMs);
   }
 
   private async check(): Promise<void> {
-    this.timer = undefined;
-    if (unlessThrown(() => this.hasWork()) === false) return;
-    const nextCheck = this.scheduleCheck(POLL_INTERVAL_MS);
+    if (unlessThrown(() => this.hasWork()) === false) this.state = { kind: "idle" };
+    if (this.state.kind === "idle") return;
+    this.state = { ...this.state, timer: this.scheduleCheck(POLL_INTERVAL_MS) };
     if (this.unlockedActions > 0) return;
-    if (findDrainProcess(this.files.directory)) {
-      // An agent that runs as a program need not stay for the drain.
-      nextCheck.unref();
-      return this.killIfFrozen();
-    }
-    this.supervisor ??= new DrainSupervisor(this.files, this.environment, this.polls.signal);
-    this.supervisor.refresh();
-    if (!this.supervisor.isDraining && !this.hasReports()) return this.supervisor.poll(() => ({ reports: [] }));
-    this.supervisor = undefined;
-    if (performance.now() < this.nextStartAt || this.expectsMoreMoves()) return;
-    this.nextStartAt = performance.now() + MIN_RESTART_MS;
-    startDrainProcess(this.files.directory, this.environment);
+    return findDrainProcess(this.files.directory) ? this.watchProcess(this.state) : this.pollOrDelegate(this.state);
+  }
+
+  /**
+   * Kills a drain process that has stopped polling. Counts checks instead of time, so that a pause of the whole machine
+   * is not blamed on the process.
+   */
+  private async watchProcess(last: ActiveSupervision): Promise<void> {
+    // An agent that runs as a program need not stay for the drain.
+    const timer = last.timer.unref();
+    const stamp = readPollStamp(this.files.directory);
+    const staleChecks = last.kind === "delegated" && last.stamp === stamp ? last.staleChecks + 1 : 0;
+    this.state = { kind: "delegated", timer, stamp, staleChecks };
+    if (staleChecks < FROZEN_CHECKS) return;
+    this.unassign();
+    await killDrainProcess(this.files.directory);
+  }
+
+  private async pollOrDelegate(last: ActiveSupervision): Promise<void> {
+    const supervisor =
+      last.kind === "polling-here"
+        ? last.supervisor
+        : new DrainSupervisor(this.files, this.environment, this.polls.signal);
+    this.state = { kind: "polling-here", timer: last.timer, supervisor };
+    supervisor.refresh();
+    if (!supervisor.isDraining && !this.hasReports()) return supervisor.poll(() => ({ reports: [] }));
+    this.unassign();
+    if (this.pacer.claimStart(this.files.list("handover").length))
+      startDrainProcess(this.files.directory, this.environment);
+  }
+}
+
+/** Delays the start of the drain process. Many addresses move in waves, and it would take the processor from the later ones. */
+class StartPacer {
+  private firstActionAt: Millis = Number.NEGATIVE_INFINITY;
+  private lastActionAt: Millis = Number.NEGATIVE_INFINITY;
+  private runningActions = 0;
+  private nextStartAt: Millis = 0;
+
+  beginAction(isFirst: boolean): void {
+    if (isFirst) this.firstActionAt = performance.now();
+    this.runningActions++;
+  }
+
+  endAction(): void {
+    this.runningActions--;
+    this.lastActionAt = performance.now();
+  }
+
+  /** Returns whether the process may start now, given the number of handovers. If so, the next start has to wait. */
+  claimStart(handovers: number): boolean {
+    const now = performance.now();
+    const pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_PER_HANDOVER_MS * handovers);
+    const expectsMoreMoves = this.runningActions > 0 || now < this.lastActionAt + pauseMs;
+    if (now < this.nextStartAt || (expectsMoreMoves && now < this.firstActionAt + MAX_POSTPONEMENT_MS)) return false;
+    this.nextStartAt = now + MIN_RESTART_MS;
+    return true;
   }
 }
