@@ -80,8 +80,7 @@ const SERVER_REPORTS = /^\S+(?: [\w.:-]+(?:,(?:ready|drain|maint|up|down|uncheck
 
 const utilization = obscureUnless((_name, value) => NUMBERS.test(value));
 
-/** Every local user can see these with `ip address` anyway. */
-
+/** Returns the configuration as the public view shows it. */
 export const publicConfiguration = memoize((configuration: Configuration): Public<Configuration> => {
   const { nodes, resources, templates } = configuration;
   return {

@@ -2,8 +2,9 @@
  * Reports the host's facts about this machine to the DC, which stores them in the node's conditions.
  *
  * The other nodes rely on a reported sbd when they can no longer ask. If sbd ends, this node must therefore withdraw its
- * report before they can count it as fenced. If every partition that could fence it does not confirm that in time, it
- * fences itself. sbd's `msgwait` covers that time: see docs/internals/safety.md.
+ * report before they can count it as fenced. Each partition that could fence this node must confirm the withdrawal.
+ * If even one has not confirmed it in time, this node fences itself. sbd's `msgwait` covers that time: see
+ * docs/internals/safety.md.
  */
 
 import type { MachineFacts } from "../../cib/health/conditions.js";
