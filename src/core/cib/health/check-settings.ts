@@ -298,12 +298,26 @@ export interface CheckPort {
   readonly protocol: "tcp" | "udp";
 }
 
-/** Returns where an HTTP, TCP or DNS check sends its request. Undefined for the other kinds. */
+/**
+ * Returns where a check sends its request, or undefined if its kind has no port. The refusal of a check of its own
+ * virtual address depends on this (validation/guarded-addresses.ts).
+ */
 export function checkedPort(target: CheckTarget): CheckPort | undefined {
-  if (target.kind === "tcp") return { host: target.host, port: target.port, protocol: "tcp" };
-  if (target.kind !== "http" && target.kind !== "dns") return undefined;
-  const url = new URL(target.kind === "http" ? target.url : `dns://${target.server}`);
-  return { host: unbracketedHost(url), port: urlPort(url), protocol: target.kind === "http" ? "tcp" : "udp" };
+  const endpointOf = (url: URL) => ({ host: unbracketedHost(url), port: urlPort(url) });
+  switch (target.kind) {
+    case "tcp":
+      return { host: target.host, port: target.port, protocol: "tcp" };
+    case "http":
+      return { ...endpointOf(new URL(target.url)), protocol: "tcp" };
+    case "dns":
+      return { ...endpointOf(new URL(`dns://${target.server}`)), protocol: "udp" };
+    case "ping":
+    case "systemd":
+    case "process":
+    case "interface":
+    case "command":
+      return undefined;
+  }
 }
 
 /** Returns the port of an http, https or dns URL, or the default port of its scheme. */

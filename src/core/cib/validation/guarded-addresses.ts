@@ -66,13 +66,24 @@ function optionOf({ owner, params }: ConfiguredCheck): Path {
 }
 
 function hostsOf(target: CheckTarget): readonly string[] {
-  if (target.kind === "ping") return target.hosts;
-  if (target.kind === "command") {
-    const words = [...target.command.split(/[^\w.]+/), ...target.command.split(/[^\w.:]+/)];
-    return words.filter((word) => parseIpAddress(word));
+  switch (target.kind) {
+    case "ping":
+      return target.hosts;
+    case "command": {
+      const words = [...target.command.split(/[^\w.]+/), ...target.command.split(/[^\w.:]+/)];
+      return words.filter((word) => parseIpAddress(word));
+    }
+    case "http":
+    case "tcp":
+    case "dns": {
+      const port = checkedPort(target);
+      return port ? [port.host] : [];
+    }
+    case "systemd":
+    case "process":
+    case "interface":
+      return [];
   }
-  const port = checkedPort(target);
-  return port ? [port.host] : [];
 }
 
 /**
