@@ -7,13 +7,13 @@
  * A proxy that has loaded the word `deaf` has no listener.
  */
 
-import { EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../src/core/canary/survey.js";
 import type { Values } from "../../src/core/cib/configuration.js";
 import type { FileData, ManagedFile } from "../../src/core/cib/files/managed-files.js";
 import type { ResourceId } from "../../src/core/model/names.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { batchChunks, chunksOf, isLastChunk } from "../../src/core/protocol/content-chunks.js";
 import type { ContentTask, FileTask, FileTaskResult } from "../../src/core/protocol/file-tasks.js";
+import { EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../src/core/survey/survey.js";
 import { chunkOf, contentHash, toNodeFile } from "../../src/formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../src/formats/managed-files/template.js";
 import { Violation } from "../checks/violation.js";

@@ -12,7 +12,6 @@ import {
   portRequest,
 } from "../../core/address-probe/plan.js";
 import type { Inspection, PortAttempt, PortRequest } from "../../core/address-probe/tasks.js";
-import type { Survey, SurveyRequest } from "../../core/canary/survey.js";
 import { traitsOf } from "../../core/cib/agent-traits.js";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { includesPort, isSamePort, type ProbedPort, type ProbeFailure } from "../../core/cib/health/probe-results.js";
@@ -24,6 +23,7 @@ import type { ClusterView } from "../../core/scheduler/current.js";
 import { findServices } from "../../core/scheduler/services.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
+import type { Survey, SurveyRequest } from "../../core/survey/survey.js";
 import { portCommand, probeResultOf } from "../../status/health/address-probe.js";
 import type { StatusModel } from "../../status/model.js";
 import { CommandError, ignoring } from "../common/command-error.js";

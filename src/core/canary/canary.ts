@@ -10,9 +10,9 @@ import { backendId } from "../cib/health/backend-states.js";
 import type { NodeFacts } from "../cib/health/node-faults.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import type { Millis } from "../model/duration.js";
+import { type Endpoint, requestsToRepeat, type Survey, type SurveyRequest } from "../survey/survey.js";
 import { findLosses, includesLoss, type Loss, repliesSince, type Sample } from "./losses.js";
 import type { CanaryPlan } from "./plan.js";
-import { type Endpoint, requestsToRepeat, type Survey, type SurveyRequest } from "./survey.js";
 
 export const SAMPLE_INTERVAL_MS: Millis = 300;
 /** So many samples in a row must be free of losses. As many with a loss confirm it, also if only every other request fails. */

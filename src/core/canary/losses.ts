@@ -9,7 +9,6 @@ import { formatClientPort } from "../cib/health/client-ports.js";
 import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import { groupBy } from "../model/collections.js";
-import type { CanaryPlan } from "./plan.js";
 import {
   type FrontendReplies,
   REPLY_GRADES,
@@ -17,7 +16,8 @@ import {
   type SurveyedBackend,
   type SurveyedReply,
   urlOf,
-} from "./survey.js";
+} from "../survey/survey.js";
+import type { CanaryPlan } from "./plan.js";
 
 /** Fewer replies say nothing about a frontend. */
 const MIN_REPLIES = 20;

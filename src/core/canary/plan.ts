@@ -14,7 +14,7 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { Service } from "../scheduler/services.js";
-import type { Endpoint, SurveyRequest } from "./survey.js";
+import type { Endpoint, SurveyRequest } from "../survey/survey.js";
 
 export interface CanaryPlan extends Pick<SurveyRequest, "servers" | "addresses"> {
   /** The primitives that run on the node, and load the files. */

@@ -11,7 +11,6 @@
 import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../address-probe/tasks.js";
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AlertResult } from "../alerts/failures.js";
-import type { Survey, SurveyRequest } from "../canary/survey.js";
 import type { DeclaredFile } from "../cib/applied-file/declarations.js";
 import type { CheckResult } from "../cib/health/check-results.js";
 import type { CheckRun } from "../cib/health/check-settings.js";
@@ -36,6 +35,7 @@ import type { PublicText } from "../model/public-text.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
+import type { Survey, SurveyRequest } from "../survey/survey.js";
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
 import type { Endpoint, RemovalNotice, SealedAnnouncement } from "./announcement.js";
 import type { Request, Response } from "./client-api.js";

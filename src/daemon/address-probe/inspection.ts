@@ -10,8 +10,8 @@ import type { Millis } from "../../core/model/duration.js";
 import { findClaims } from "../../linux/duplicates.js";
 import { formatHardwareAddress } from "../../linux/netlink/neighbours.js";
 import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
+import { findServerSockets, type ServerHost } from "../survey/server-sockets.js";
 import { inspectHaproxy, limitsOf, statisticsPorts } from "./haproxy.js";
-import { findServerSockets, type ServerHost } from "./server-sockets.js";
 
 const ANSWER_MS: Millis = 100;
 const QUEUE_SAMPLES = 10;

@@ -15,7 +15,6 @@ import { findUntrustedMatch, readMatchingFiles, readScript } from "../../agents/
 import { findUntrustedComponent } from "../../agents/trusted-path.js";
 import type { InspectionRequest } from "../../core/address-probe/tasks.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
-import type { SurveyRequest } from "../../core/canary/survey.js";
 import { type CheckRun, unbracketedHost, urlPort } from "../../core/cib/health/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
@@ -30,6 +29,7 @@ import {
   PACEMAKER_PROGRAMS,
   type ProgramReport,
 } from "../../core/protocol/host-tasks.js";
+import type { SurveyRequest } from "../../core/survey/survey.js";
 import type { TextFile } from "../../formats/keepalived/statements.js";
 import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
 import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";

@@ -1,7 +1,6 @@
 /** Waits for a lasting verdict on the services of a change, and then tries them through their addresses. */
 import type { ProbePlan } from "../../../core/address-probe/plan.js";
 import { worseReplies } from "../../../core/canary/losses.js";
-import { requestsToRepeat, type Survey } from "../../../core/canary/survey.js";
 import { judgeServices, lostNodes, type ServiceVerdict } from "../../../core/change/verdict.js";
 import type { Watch } from "../../../core/change/watch.js";
 import { portGrace, portsToKeep } from "../../../core/change/watched-ports.js";
@@ -10,6 +9,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { assessServices } from "../../../core/services/assessment.js";
+import { requestsToRepeat, type Survey } from "../../../core/survey/survey.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { commandFailed, ignoring } from "../../common/command-error.js";
 import { type ProbeRound, probeAll, probeNow, surveyHolder } from "../address-probe.js";

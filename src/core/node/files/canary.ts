@@ -9,11 +9,11 @@ import {
 } from "../../canary/canary.js";
 import { takeSample } from "../../canary/losses.js";
 import { planCanary } from "../../canary/plan.js";
-import { EMPTY_SURVEY, type Survey } from "../../canary/survey.js";
 import { type Rollout, resourcesOf } from "../../cib/files/managed-files.js";
 import { NEW_NODE_STATUS } from "../../cib/status.js";
 import type { ResourceId } from "../../model/names.js";
 import { findServices } from "../../scheduler/services.js";
+import { EMPTY_SURVEY, type Survey } from "../../survey/survey.js";
 import { idleView } from "../context/idle-view.js";
 import { newestRevision } from "../context/queries.js";
 import { activeInstances } from "./reload.js";

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { advanceCanary, type Canary, SAMPLE_INTERVAL_MS } from "../../../../src/core/canary/canary.js";
 import type { Sample } from "../../../../src/core/canary/losses.js";
 import type { CanaryPlan } from "../../../../src/core/canary/plan.js";
-import type { SurveyedBackend, SurveyedReply } from "../../../../src/core/canary/survey.js";
+import type { SurveyedBackend, SurveyedReply } from "../../../../src/core/survey/survey.js";
 
 const address = "198.18.0.100";
 const PLAN: CanaryPlan = {

@@ -3,15 +3,15 @@ import { join } from "node:path";
 import { readIfPresent } from "../../agents/builtin/agent.js";
 import { Network } from "../../agents/builtin/vip/network.js";
 import type { ProbedServer } from "../../core/address-probe/tasks.js";
-import type { Endpoint, HttpEndpoint, Survey, SurveyRequest } from "../../core/canary/survey.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
 import { groupBy } from "../../core/model/collections.js";
+import type { Endpoint, HttpEndpoint, Survey, SurveyRequest } from "../../core/survey/survey.js";
 import { acceptsClientsOf, listListeners, selectOwnSockets } from "../address-probe/inspection.js";
-import type { ServerHost } from "../address-probe/server-sockets.js";
 import { surveyHaproxy } from "./haproxy.js";
 import { type ConfiguredPort, haproxyHosts, haproxyPorts, nginxHosts, nginxPorts, schemeOf } from "./http-ports.js";
 import { type Route, requestRoot } from "./request.js";
+import type { ServerHost } from "./server-sockets.js";
 
 const MAX_REQUESTS = 32;
 const MAX_HOSTS = 1000;

@@ -5,9 +5,9 @@ import { AttemptLimit } from "../../agents/builtin/attempt-limit.js";
 import { type HttpReply, httpGet } from "../../agents/builtin/http-client.js";
 import { startTimer } from "../../agents/builtin/servers/requests.js";
 import { ATTEMPT_TIMEOUT_MS } from "../../core/address-probe/tasks.js";
-import { type Endpoint, type HttpEndpoint, type SurveyedReply, urlOf } from "../../core/canary/survey.js";
 import { urlPort } from "../../core/cib/health/check-settings.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
+import { type Endpoint, type HttpEndpoint, type SurveyedReply, urlOf } from "../../core/survey/survey.js";
 import { sourceAddress } from "../../linux/half-open.js";
 import { connectOverLoopback } from "../../linux/loopback-connection.js";
 

@@ -3,7 +3,7 @@ import { listBinds, listStatements } from "../../agents/builtin/servers/haproxy-
 import { directives } from "../../agents/builtin/servers/nginx.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import type { Listener } from "../../agents/builtin/servers/server.js";
-import type { Endpoint, HttpEndpoint } from "../../core/canary/survey.js";
+import type { Endpoint, HttpEndpoint } from "../../core/survey/survey.js";
 
 const HOST_NAME = /^(?=.{1,253}$)([a-z\d-]+\.)+[a-z][a-z\d-]*$/i;
 /** The criteria of an ACL that compare the name of the site. */

@@ -8,7 +8,7 @@ import {
   nginxHosts,
   nginxPorts,
   schemeOf,
-} from "../../../../src/daemon/canary/http-ports.js";
+} from "../../../../src/daemon/survey/http-ports.js";
 
 function schemes(configured: readonly ConfiguredPort[]) {
   return [80, 443, 8443, 3306, 25].map((port) => schemeOf({ address: "198.18.0.100", port }, configured));

@@ -14,13 +14,13 @@ import {
 import { nameOf, surveyServers } from "../../agents/builtin/servers/haproxy-servers.js";
 import { countServers } from "../../agents/builtin/servers/server-attributes.js";
 import { parseSavedUnit } from "../../agents/builtin/servers/unit-lookup.js";
-import type { Endpoint, Survey, SurveyedBackend } from "../../core/canary/survey.js";
 import { backendState } from "../../core/cib/health/backend-states.js";
 import { formatClientPort } from "../../core/cib/health/client-ports.js";
 import { groupBy } from "../../core/model/collections.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { printable } from "../../core/model/printable.js";
+import type { Endpoint, Survey, SurveyedBackend } from "../../core/survey/survey.js";
 import { sourceAddress, tryHandshake } from "../../linux/half-open.js";
 import { askWorker, stateFile } from "../diagnosis/haproxy.js";
 
