@@ -1,24 +1,25 @@
 /** The holder's half of the address probe: its listeners, its proxy's limits, and other hosts that have its addresses. */
 
 import { setTimeout as delay } from "node:timers/promises";
+import { type Bind, listBinds } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { parseListener } from "../../agents/builtin/servers/ports.js";
 import { Network } from "../../agents/builtin/vip/network.js";
-import type { Inspection, InspectionRequest, Listener } from "../../core/address-probe/tasks.js";
-import { mayBeUnit } from "../../core/cib/agent-traits.js";
+import type { Inspection, InspectionRequest, Listener, ProbedServer } from "../../core/address-probe/tasks.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
 import { groupBy } from "../../core/model/collections.js";
 import type { Millis } from "../../core/model/duration.js";
 import { findClaims } from "../../linux/duplicates.js";
 import { formatHardwareAddress } from "../../linux/netlink/neighbours.js";
-import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
-import { findServerSockets, type ServerHost } from "../survey/server-sockets.js";
-import { inspectHaproxy, limitsOf, statisticsPorts } from "./haproxy.js";
+import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";
+import { surveyHaproxy } from "../survey/haproxy.js";
+import { listListeners, type ServerHost, selectOwnSockets, socketsByPort } from "../survey/server-sockets.js";
+import { loadedConfiguration } from "../survey/state-files.js";
 
 const ANSWER_MS: Millis = 100;
 const QUEUE_SAMPLES = 10;
 const SAMPLE_MS: Millis = 50;
-const MAX_LISTENERS_PER_USER = 256;
-/** A unit's listener on such a port was probably given it by the kernel, and gets another after a restart. */
-const FIRST_EPHEMERAL_PORT = 32768;
+/** A worker of HAProxy, which is not root, chooses the number of rows. */
+const MAX_ROWS = 100;
 
 /** Resolves with one inspection for each request. Rejects if the kernel cannot be asked. */
 export async function inspectServices(requests: readonly InspectionRequest[], host: ServerHost): Promise<Inspection[]> {
@@ -50,48 +51,9 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
   return inspections;
 }
 
-/** Returns the listeners on these addresses and on the wildcards. Without `ports`, returns those of all ports. */
-export function listListeners(addresses: readonly string[], ports?: number[]): TcpSocket[] {
-  return listTcpSockets({
-    states: ["listening"],
-    addresses: ["0.0.0.0", "::", ...addresses],
-    ports,
-    maxPerUser: MAX_LISTENERS_PER_USER,
-  });
-}
-
-/** Returns those of the sockets on which the service's own servers wait for clients. */
-export async function selectOwnSockets(
-  servers: InspectionRequest["servers"],
-  sockets: readonly TcpSocket[],
-  host: ServerHost,
-) {
-  const found: TcpSocket[] = [];
-  for (const server of servers) {
-    const inodes = await findServerSockets(server, host);
-    const isStable = ({ local }: TcpSocket) => !mayBeUnit(server.agent) || local.port < FIRST_EPHEMERAL_PORT;
-    const ignored = isHaproxy(server) ? statisticsPorts(server.resource, host.directory) : [];
-    found.push(
-      ...sockets.filter((each) => inodes.has(each.inode) && isStable(each) && !ignored.includes(each.local.port)),
-    );
-  }
-  return found;
-}
-
-/** Returns whether the listener would get the connections to an address of this node. */
-export function acceptsClientsOf(address: string, { local, isIpv6Only }: TcpSocket): boolean {
-  const isIpv6 = address.includes(":");
-  if (local.address === "::") return isIpv6 || !isIpv6Only;
-  return local.address === "0.0.0.0" ? !isIpv6 : local.address === address;
-}
-
-/**
- * Returns a listener for each port that accepts clients of the address. A port can have several sockets, as during a
- * reload. It is stalled if one of them is.
- */
+/** Returns a listener for each port that accepts clients of the address. It is stalled if one of its sockets is. */
 function listenersOn(address: string, sockets: readonly TcpSocket[], stalled: ReadonlySet<number>): Listener[] {
-  const reached = sockets.filter((socket) => acceptsClientsOf(address, socket));
-  return [...groupBy(reached, ({ local }) => local.port)].map(([port, own]) => ({
+  return socketsByPort(address, sockets).map(([port, own]) => ({
     address,
     port,
     isStalled: own.some(({ inode }) => stalled.has(inode)),
@@ -123,6 +85,33 @@ async function findDuplicates(addresses: readonly string[]): Promise<Inspection[
 
 /** Asks each HAProxy once, however many addresses it serves. */
 function inspectProxies(requests: readonly InspectionRequest[], { directory }: ServerHost) {
-  const proxies = new Set(requests.flatMap(({ servers }) => servers.filter(isHaproxy)).map(({ resource }) => resource));
-  return Promise.all([...proxies].map((resource) => inspectHaproxy(resource, directory)));
+  const proxies = new Map(
+    requests.flatMap(({ servers }) => servers.filter(isHaproxy)).map((each) => [each.resource, each]),
+  );
+  return Promise.all([...proxies.values()].map((proxy) => inspectProxy(proxy, directory)));
+}
+
+interface ProxyReport extends Pick<Inspection, "limits" | "replies">, ProbedServer {
+  /** By `frontend NAME`, the endpoints of its `bind` lines. Empty unless a limit is reached. */
+  readonly binds: ReadonlyMap<string, readonly Bind[]>;
+}
+
+async function inspectProxy(proxy: ProbedServer, directory: string): Promise<ProxyReport> {
+  const { limits = [], replies = [] } = (await surveyHaproxy(proxy, directory, "sections")) ?? {};
+  const configuration = limits.length > 0 ? loadedConfiguration(proxy, directory) : "";
+  const binds = groupBy(listBinds(configuration), ({ section }) => `frontend ${section}`);
+  return { ...proxy, binds, limits: limits.slice(0, MAX_ROWS), replies: replies.slice(0, MAX_ROWS) };
+}
+
+/** Returns the reached limits, without those of the frontends that are known to have other clients than the service's. */
+function limitsOf({ limits, binds }: ProxyReport, { addresses, ports }: InspectionRequest): Inspection["limits"] {
+  const mayServe = ({ endpoint }: Bind) => {
+    const [listener] = parseListener(endpoint);
+    // A name or a variable may stand for the address, but a Unix socket does not.
+    if (!listener) return !/^(\/|unix@|abns@)/.test(endpoint);
+    const [first, last] = listener.ports;
+    const hasPort = ports.length === 0 || ports.some((port) => first <= port && port <= last);
+    return hasPort && ["0.0.0.0", "::", ...addresses].includes(listener.address);
+  };
+  return limits.filter(({ section }) => binds.get(section)?.some(mayServe) ?? true);
 }

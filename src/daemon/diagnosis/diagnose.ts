@@ -1,14 +1,12 @@
 /** Runs the host task `diagnose` (core/protocol/diagnosis.ts). Everything that it reads is another user's input. */
 
-import { join } from "node:path";
-import { readIfPresent } from "../../agents/builtin/agent.js";
 import { isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { SAFE_FILE } from "../../agents/builtin/programs.js";
-import { parseSavedUnit } from "../../agents/builtin/servers/unit-lookup.js";
 import { unitName } from "../../agents/systemd/unit-name.js";
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { checkAgentType } from "../../core/cib/health/check-settings.js";
 import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js";
+import { lastUnit } from "../survey/state-files.js";
 import { type CheckedPrograms, listenerExcerpts } from "./checked-programs.js";
 import { fullFileSystemsExcerpt } from "./file-systems.js";
 import { haproxyExcerpts } from "./haproxy.js";
@@ -55,7 +53,7 @@ async function agentExcerpts(subject: DiagnosisSubject, directory: string): Prom
   const { resource, agent, params, failedAt } = subject;
   if (agent.class === "systemd" || agent.class === "service") return unitExcerpts(agent.type, failedAt);
   if (!isBuiltIn(agent)) return [];
-  const unit = parseSavedUnit(readIfPresent(join(directory, `${agent.type}-${resource}.last-unit`)));
+  const unit = lastUnit(subject, directory);
   const journal = async () => (unit ? unitExcerpts(unit.name, failedAt) : []);
   switch (agent.type) {
     case "process":

@@ -1,21 +1,18 @@
 /** Collects HAProxy's own report of a problem from its master socket, or else from the journal. */
 
-import { readFile, realpath } from "node:fs/promises";
+import { realpath } from "node:fs/promises";
 import { isAbsolute, join } from "node:path";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
-import { describeDownServers } from "../../agents/builtin/servers/haproxy-replies.js";
-import { masterSocketOf } from "../../agents/builtin/servers/haproxy-states.js";
-import { querySocket } from "../../agents/builtin/servers/requests.js";
 import type { ServerUnit } from "../../agents/builtin/servers/server.js";
 import { scopePrefix } from "../../agents/systemd/scopes.js";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
-import type { ResourceId } from "../../core/model/names.js";
 import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js";
+import { describeDownServers, surveyHaproxy } from "../survey/haproxy.js";
+import { loadedConfiguration } from "../survey/state-files.js";
 import { MAX_LINES, readOutput } from "./quoting.js";
 import { journalExcerpt, unitExcerpts } from "./units.js";
 
-const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
 const LEAD_SECONDS = 60;
 
 /**
@@ -23,17 +20,16 @@ const LEAD_SECONDS = 60;
  * files of the built-in agents.
  */
 export async function haproxyExcerpts(
-  { resource, params, failedAt }: DiagnosisSubject,
+  { resource, agent, params, failedAt }: DiagnosisSubject,
   directory: string,
   unit: ServerUnit | undefined,
 ): Promise<Excerpt[]> {
-  const statistics = await askWorker(resource, directory, unit, SHOW_FRONTENDS_AND_SERVERS);
-  const lines = describeDownServers(statistics, MAX_LINES);
+  const survey = await surveyHaproxy({ resource, agent }, directory, "servers");
+  const lines = describeDownServers(survey?.statistics.servers ?? []).slice(0, MAX_LINES);
   if (lines.length > 0) return [{ source: "HAProxy's checks of its servers", lines, command: "crm backend list" }];
   if (unit) return unitExcerpts(unit.name, failedAt);
   if (!isSystemdRunning()) return [];
-  const configuration = await readFile(stateFile(resource, directory, "active"), "latin1").catch(() => "");
-  const sender = await senderMatches(params.binary || "haproxy", configuration);
+  const sender = await senderMatches(params.binary || "haproxy", loadedConfiguration({ resource, agent }, directory));
   if (!sender) return [];
   // The units match all runs of HAProxy, so only the time tells them apart.
   const since = `--since=@${Math.floor((failedAt ?? Date.now()) / 1000) - LEAD_SECONDS}`;
@@ -42,22 +38,6 @@ export async function haproxyExcerpts(
   const units = ["quorated.service", scopes];
   const matches = ["-p", "warning", ...units.map((unit) => `--unit=${unit}`), ...sender, since];
   return [await journalExcerpt("HAProxy's last warnings", matches, failedAt)];
-}
-
-/** Resolves with the reply of the current worker, which is empty if it does not answer. */
-export async function askWorker(
-  resource: ResourceId,
-  directory: string,
-  unit: ServerUnit | undefined,
-  command: string,
-) {
-  const socket = (unit && masterSocketOf(unit)) ?? stateFile(resource, directory, "sock");
-  const reply = await querySocket(socket, `@1 ${command}`, new AbortController().signal);
-  return reply.kind === "answered" ? reply.text : "";
-}
-
-export function stateFile(resource: ResourceId, directory: string, key: string): string {
-  return join(directory, `haproxy-${resource}.${key}`);
 }
 
 /**

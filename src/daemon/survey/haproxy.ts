@@ -1,76 +1,141 @@
-/** Asks HAProxy for its backends now. Its monitor reports later, and calls a server up that has not been checked yet. */
+/**
+ * HAProxy's part of the survey, and the only place in which the daemon queries it. The agent's monitor reports later, and
+ * calls a server up that has not been checked yet. `directory` always has the state files of that agent.
+ */
 import { isIP } from "node:net";
-import { readIfPresent } from "../../agents/builtin/agent.js";
 import {
-  describeDownServers,
+  type BackendStatistics,
+  type FrontendStatistics,
   type HaproxyServer,
+  type HaproxyStatistics,
   isUp,
-  parseReachedLimits,
-  parseSections,
+  parseInfo,
   parseServerTable,
   parseStatistics,
   type ServerStatistics,
 } from "../../agents/builtin/servers/haproxy-replies.js";
-import { nameOf, surveyServers } from "../../agents/builtin/servers/haproxy-servers.js";
+import { classifyServers, nameOf } from "../../agents/builtin/servers/haproxy-servers.js";
+import { masterSocketOf } from "../../agents/builtin/servers/haproxy-states.js";
+import { querySocket } from "../../agents/builtin/servers/requests.js";
 import { countServers } from "../../agents/builtin/servers/server-attributes.js";
-import { parseSavedUnit } from "../../agents/builtin/servers/unit-lookup.js";
+import type { Inspection, ProbedServer } from "../../core/address-probe/tasks.js";
 import { backendState } from "../../core/cib/health/backend-states.js";
-import { formatClientPort } from "../../core/cib/health/client-ports.js";
 import { groupBy } from "../../core/model/collections.js";
 import type { Millis } from "../../core/model/duration.js";
-import type { ResourceId } from "../../core/model/names.js";
 import { printable } from "../../core/model/printable.js";
 import type { Endpoint, Survey, SurveyedBackend } from "../../core/survey/survey.js";
 import { sourceAddress, tryHandshake } from "../../linux/half-open.js";
-import { askWorker, stateFile } from "../diagnosis/haproxy.js";
+import { lastUnit, stateFile } from "./state-files.js";
 
+/** The arguments select all proxies, the types of row (1: frontends, 2: backends), and all servers. */
+const SHOW_STATISTICS = { sections: "show stat -1 3 -1", servers: "show stat" };
 /** A worker, which is not root, chooses the number of rows and the addresses in them. */
 const MAX_SECTIONS = 2000;
+const MAX_NAME_LENGTH = 100;
 const MAX_HANDSHAKES = 64;
-const MAX_DETAILS = 50;
 const MAX_DETAIL_LENGTH = 200;
 const HANDSHAKE_MS: Millis = 1000;
 /** The values of `check_status` for a check that has passed: L4OK, L6OK, L7OK, L7OKC and PROCOK. */
 const PASSED = /OKC?$/;
 
-interface HaproxySurvey extends Pick<Survey, "backends" | "frontends" | "limits"> {
-  readonly resource: ResourceId;
+interface HaproxySurvey extends Pick<Survey, "frontends" | "limits">, Pick<Inspection, "replies"> {
+  readonly proxy: ProbedServer;
+  readonly statistics: HaproxyStatistics;
 }
 
-/** Resolves with undefined if HAProxy does not answer. `directory` has the state files of its agent. */
-export async function surveyHaproxy(resource: ResourceId, directory: string): Promise<HaproxySurvey | undefined> {
-  const unit = parseSavedUnit(readIfPresent(stateFile(resource, directory, "last-unit")));
-  const ask = (command: string) => askWorker(resource, directory, unit, command);
-  const [info, statistics, states] = await Promise.all([ask("show info"), ask("show stat"), ask("show servers state")]);
-  if (!statistics.startsWith("#") || !states.includes("be_name")) return undefined;
-  const owned = <Row>(rows: readonly Row[]) => rows.slice(0, MAX_SECTIONS).map((row) => ({ ...row, resource }));
-  const frontends = parseSections(statistics, "FRONTEND").filter(({ isHttp }) => isHttp);
+/**
+ * Resolves with what the current worker reports, or with undefined if it does not answer. The depth `sections` leaves the
+ * servers out, of which there can be thousands.
+ */
+export async function surveyHaproxy(
+  proxy: ProbedServer,
+  directory: string,
+  depth: keyof typeof SHOW_STATISTICS,
+): Promise<HaproxySurvey | undefined> {
+  const [info, statistics] = await Promise.all([
+    askWorker(proxy, directory, "show info").then(parseInfo),
+    askWorker(proxy, directory, SHOW_STATISTICS[depth]).then(parseStatistics),
+  ]);
+  if (!statistics) return undefined;
+  const owned = <Row>(rows: readonly Row[]) =>
+    rows.slice(0, MAX_SECTIONS).map((row) => ({ ...row, resource: proxy.resource }));
+  const frontends = statistics.frontends.filter(hasShortName);
+  const counts = [
+    { ...info, section: "global" },
+    ...frontends.map((each) => ({ ...each, section: `frontend ${each.name}` })),
+  ];
   return {
-    resource,
-    backends: owned(await rateBackends(statistics, parseServerTable(states))),
-    frontends: owned(frontends.map(({ name, replies }) => ({ frontend: name, ...replies }))),
-    limits: owned(parseReachedLimits(info, statistics)),
+    proxy,
+    statistics,
+    frontends: owned(frontends.filter(({ isHttp }) => isHttp).map(countFrontendReplies)),
+    limits: owned(
+      counts.flatMap(({ section, sessions, limit }) => (limit && sessions >= limit ? { section, limit } : [])),
+    ),
+    replies: owned(statistics.backends.filter(hasShortName).flatMap(countServerErrors)),
   };
 }
 
-async function rateBackends(statistics: string, table: readonly HaproxyServer[]) {
+/** Resolves with the reply of the current worker, which is empty if it does not answer. */
+async function askWorker(proxy: ProbedServer, directory: string, command: string): Promise<string> {
+  const unit = lastUnit(proxy, directory);
+  const socket = (unit && masterSocketOf(unit)) ?? stateFile(proxy, directory, "sock");
+  const reply = await querySocket(socket, `@1 ${command}`, new AbortController().signal);
+  return reply.kind === "answered" ? reply.text : "";
+}
+
+function hasShortName({ name }: { readonly name: string }): boolean {
+  return name.length <= MAX_NAME_LENGTH;
+}
+
+function countFrontendReplies({ name, deniedRequests, replies }: FrontendStatistics) {
+  const { total, clientErrors, serverErrors } = replies;
+  const denied = Math.min(deniedRequests, clientErrors);
+  return { frontend: name, total, denied, rejected: clientErrors - denied, failed: serverErrors };
+}
+
+function countServerErrors({ name, activeServers, failedConnections, replies }: BackendStatistics) {
+  // The 503 for a failed connection or an empty backend is HAProxy's own, and its checks report that.
+  const errors = activeServers > 0 ? replies.serverErrors - failedConnections : 0;
+  return errors > 0 ? [{ backend: name, errors, others: replies.total - replies.serverErrors }] : [];
+}
+
+/** Returns a line for each server that is down, such as `app/web1 (192.0.2.21:80): Layer7 wrong status: 503`. */
+export function describeDownServers(servers: readonly ServerStatistics[]): string[] {
+  return servers
+    .filter(({ status }) => status === "DOWN")
+    .map((server) => `${nameOf(server)} (${server.endpoint}): ${server.checkDescription}`);
+}
+
+/**
+ * Resolves with the survey at the depth `servers` and the state of each backend, or with undefined if the worker does not
+ * answer. It tries a handshake with the servers whose port HAProxy does not check.
+ */
+export async function surveyBackends(proxy: ProbedServer, directory: string) {
+  const [survey, table] = await Promise.all([
+    surveyHaproxy(proxy, directory, "servers"),
+    askWorker(proxy, directory, "show servers state").then(parseServerTable),
+  ]);
+  return survey && table && { ...survey, backends: await rateBackends(survey, table) };
+}
+
+async function rateBackends({ proxy: { resource }, statistics }: HaproxySurvey, table: readonly HaproxyServer[]) {
   const obstacles = await findObstacles(table);
-  const servers = parseStatistics(statistics).map((each) =>
-    obstacles.has(nameOf(each)) ? { ...each, status: "DOWN" } : each,
-  );
+  const servers = statistics.servers.map((each) => {
+    const obstacle = obstacles.get(nameOf(each));
+    return obstacle ? { ...each, status: "DOWN", checkDescription: obstacle } : each;
+  });
   const serversByBackend = groupBy(servers, ({ backend }) => backend);
-  const counted = groupBy(surveyServers(servers, table, new Map()).counted, ({ backend }) => backend);
-  const details = [...describeDownServers(statistics, MAX_DETAILS), ...[...obstacles.values()].slice(0, MAX_DETAILS)];
-  return parseSections(statistics, "BACKEND")
-    .slice(0, MAX_SECTIONS)
-    .map(({ name: backend }): Omit<SurveyedBackend, "resource"> => {
-      const categories = counted.get(backend)?.map(({ category }) => category);
-      if (!categories) return { backend, state: "serverless" };
-      const state = backendState(countServers(backend, categories));
-      if (state === "up") return { backend, state: isTested(serversByBackend.get(backend) ?? []) ? state : "untested" };
-      const detail = details.find((each) => each.startsWith(`${backend}/`));
-      return { backend, state, detail: detail && printable(detail.slice(0, MAX_DETAIL_LENGTH)) };
-    });
+  const counted = groupBy(classifyServers(servers, table, new Map()).counted, ({ backend }) => backend);
+  const names = new Set(statistics.backends.filter(hasShortName).map(({ name }) => name));
+  return [...names].slice(0, MAX_SECTIONS).map((backend): SurveyedBackend => {
+    const categories = counted.get(backend)?.map(({ category }) => category);
+    if (!categories) return { resource, backend, state: "serverless" };
+    const own = serversByBackend.get(backend) ?? [];
+    const state = backendState(countServers(backend, categories));
+    if (state === "up") return { resource, backend, state: isTested(own) ? state : "untested" };
+    const [detail] = describeDownServers(own);
+    return { resource, backend, state, detail: detail && printable(detail.slice(0, MAX_DETAIL_LENGTH)) };
+  });
 }
 
 /** Returns whether a server that gets clients has passed its last check, or has none. */
@@ -85,11 +150,11 @@ function isTested(servers: readonly ServerStatistics[]): boolean {
 async function findObstacles(table: readonly HaproxyServer[]): Promise<Map<string, string>> {
   const usable = table.filter(({ admin, health }) => admin === "ready" && (health === "up" || health === "unchecked"));
   const weightless = usable.filter(({ weight }) => weight === "0").map(nameOf);
-  const obstacles = new Map(weightless.map((name) => [name, `${name} has the weight 0`]));
+  const obstacles = new Map(weightless.map((name) => [name, "it has the weight 0"]));
   const targets = usable.flatMap((server) => (server.unchecked ? { ...server.unchecked, name: nameOf(server) } : []));
   await Promise.all(
     targets.slice(0, MAX_HANDSHAKES).map(async ({ name, ...target }) => {
-      if (await isClosed(target)) obstacles.set(name, `${name} (${formatClientPort(target)}) accepts no connection`);
+      if (await isClosed(target)) obstacles.set(name, "it accepts no connection");
     }),
   );
   return obstacles;

@@ -1,17 +1,14 @@
-/** The host's half of the canary test (core/canary). */
-import { join } from "node:path";
-import { readIfPresent } from "../../agents/builtin/agent.js";
+/** Observes what this node serves: its listeners, backends and sites (core/survey). */
 import { Network } from "../../agents/builtin/vip/network.js";
 import type { ProbedServer } from "../../core/address-probe/tasks.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
-import { groupBy } from "../../core/model/collections.js";
 import type { Endpoint, HttpEndpoint, Survey, SurveyRequest } from "../../core/survey/survey.js";
-import { acceptsClientsOf, listListeners, selectOwnSockets } from "../address-probe/inspection.js";
-import { surveyHaproxy } from "./haproxy.js";
+import { surveyBackends } from "./haproxy.js";
 import { type ConfiguredPort, haproxyHosts, haproxyPorts, nginxHosts, nginxPorts, schemeOf } from "./http-ports.js";
 import { type Route, requestRoot } from "./request.js";
-import type { ServerHost } from "./server-sockets.js";
+import { listListeners, type ServerHost, selectOwnSockets, socketsByPort } from "./server-sockets.js";
+import { loadedConfiguration } from "./state-files.js";
 
 const MAX_REQUESTS = 32;
 const MAX_HOSTS = 1000;
@@ -23,9 +20,7 @@ export async function surveyNode(request: SurveyRequest, host: ServerHost): Prom
   const listeners = all.filter(({ address, port }) =>
     addresses.some((each) => each.address === address && (each.ports?.includes(port) ?? true)),
   );
-  const reports = await Promise.all(
-    servers.filter(isHaproxy).map(({ resource }) => surveyHaproxy(resource, host.directory)),
-  );
+  const reports = await Promise.all(servers.filter(isHaproxy).map((proxy) => surveyBackends(proxy, host.directory)));
   const proxies = reports.filter((each) => each !== undefined);
   const frontends = proxies.flatMap((each) => each.frontends);
   const hosts = [...new Set(servers.flatMap((server) => configuredHosts(server, host)))].slice(0, MAX_HOSTS);
@@ -37,7 +32,7 @@ export async function surveyNode(request: SurveyRequest, host: ServerHost): Prom
           servers.flatMap((server) => configuredPorts(server, frontends, host)),
         )
       : request.requests;
-  const code = servers.map((server) => loadedConfiguration(server, host).replace(/#.*/g, "")).join("\n");
+  const code = servers.map((server) => loadedConfiguration(server, host.directory).replace(/#.*/g, "")).join("\n");
   const rules = { filtersBySource: /\bsrc\b/.test(code), limitsRates: /\btrack-sc/.test(code) };
   const replies = await Promise.all(
     endpoints.flatMap((endpoint) => {
@@ -49,7 +44,7 @@ export async function surveyNode(request: SurveyRequest, host: ServerHost): Prom
     listeners: listeners.map(({ address, port }) => ({ address, port })),
     hosts,
     replies: replies.filter((each) => each !== undefined),
-    reporting: proxies.map(({ resource }) => resource),
+    reporting: proxies.map(({ proxy }) => proxy.resource),
     backends: proxies.flatMap(({ backends }) => backends),
     frontends,
     limits: proxies.flatMap(({ limits }) => limits),
@@ -61,8 +56,7 @@ async function findListeners({ servers, addresses }: SurveyRequest, host: Server
   const network = new Network();
   return addresses.flatMap(({ address }) => {
     const isHolder = network.holders([address]).length > 0;
-    const reached = sockets.filter((socket) => acceptsClientsOf(address, socket));
-    return [...groupBy(reached, ({ local }) => local.port)].map(([port, own]) => {
+    return socketsByPort(address, sockets).map(([port, own]) => {
       const onStandby = own.some(({ local }) => local.address === address) ? "loopback" : "node-address";
       const route: Route = isHolder ? "service-address" : onStandby;
       return { address, port, route };
@@ -70,17 +64,12 @@ async function findListeners({ servers, addresses }: SurveyRequest, host: Server
   });
 }
 
-/** Returns the agent's copy of what the server has loaded. A unit has none. */
-function loadedConfiguration({ agent, resource }: ProbedServer, { directory }: ServerHost): string {
-  return agent.provider === "quorate" ? readIfPresent(join(directory, `${agent.type}-${resource}.active`)) : "";
-}
-
 function configuredHosts(server: ProbedServer, host: ServerHost): string[] {
-  return (server.agent.type === "nginx" ? nginxHosts : haproxyHosts)(loadedConfiguration(server, host));
+  return (server.agent.type === "nginx" ? nginxHosts : haproxyHosts)(loadedConfiguration(server, host.directory));
 }
 
 function configuredPorts(server: ProbedServer, frontends: Survey["frontends"], host: ServerHost): ConfiguredPort[] {
-  const text = loadedConfiguration(server, host);
+  const text = loadedConfiguration(server, host.directory);
   if (server.agent.type === "nginx") return nginxPorts(text);
   const own = frontends.filter(({ resource }) => resource === server.resource).map(({ frontend }) => frontend);
   return haproxyPorts(text, own);

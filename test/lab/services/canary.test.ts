@@ -44,7 +44,7 @@ http {
 
 const MISTAKES = [
   ["8080 check", "8081 check", /no server is up in backend servers: servers\/app .*8081.*Connection refused/],
-  ["8080 weight", "8081 weight", /backend raw: raw\/db \(127.0.0.1:8081\) accepts no connection/],
+  ["8080 weight", "8081 weight", /backend raw: raw\/db \(127.0.0.1:8081\): it accepts no connection/],
   ["use_backend servers", "http-request deny", /shop.example:80\/ gives HTTP status 403/],
   [":80 ", ":81 ", /nothing listens on port 80 of 198.18.0.100/],
   ["default_backend servers", "", /:80\/ gives HTTP status 503 instead of HTTP status 200/],

@@ -1,10 +1,45 @@
-/** Interprets HAProxy's replies (Management Guide, "CSV format" and "show servers state"). */
+/**
+ * Parses HAProxy's replies into typed rows (Management Guide, "CSV format" and "show servers state"). Columns are found by
+ * the names in the header. A worker, which is not root, writes the replies, so a row with an invalid name is dropped.
+ */
 import { isServerName, type ServerOverrides } from "../../../core/cib/health/server-states.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { ServerState } from "./server-attributes.js";
 import type { TrafficCounters } from "./traffic-log.js";
 
-/** A server in the reply to `show stat`. */
+/** The reply to `show stat`. Its counters start when HAProxy loads a configuration. */
+export interface HaproxyStatistics {
+  readonly frontends: readonly FrontendStatistics[];
+  readonly backends: readonly BackendStatistics[];
+  readonly servers: readonly ServerStatistics[];
+}
+
+interface SectionStatistics {
+  readonly name: string;
+  /** The HTTP replies: all, those with a 4xx status, and those with a 5xx status. */
+  readonly replies: { readonly total: number; readonly clientErrors: number; readonly serverErrors: number };
+}
+
+export interface FrontendStatistics extends SectionStatistics, SessionCount {
+  readonly isHttp: boolean;
+  /** A TCP frontend has no requests, so its connections count. */
+  readonly requests: number;
+  /** Includes the denials that get no reply, or another status than 4xx. */
+  readonly deniedRequests: number;
+}
+
+interface SessionCount {
+  readonly sessions: number;
+  /** The value of `maxconn`, if it is reported. */
+  readonly limit: number | undefined;
+}
+
+export interface BackendStatistics extends SectionStatistics {
+  /** The usable servers, without the backups. */
+  readonly activeServers: number;
+  readonly failedConnections: number;
+}
+
 export interface ServerStatistics {
   readonly backend: string;
   readonly server: string;
@@ -13,6 +48,10 @@ export interface ServerStatistics {
   readonly isBackup: boolean;
   /** The result of the last health check. Empty if the server has none. */
   readonly check: string;
+  /** The same in words, such as `Layer7 wrong status: 503: Service Unavailable`. It can quote the server. */
+  readonly checkDescription: string;
+  /** `ADDRESS:PORT`, for display only. */
+  readonly endpoint: string;
   /** Includes queued requests. */
   readonly sessions: number;
   /** The time since the server last went up or down, in steps of a second. */
@@ -35,10 +74,12 @@ export interface HaproxyServer extends ServerState {
 /** More rows of statistics do not fit into a reply. A hostile one could consist of millions of empty lines. */
 const MAX_LINES = 100_000;
 const MAX_COLUMNS = 200;
+const MAX_TABLE_COLUMNS = 40;
 const MAX_ROW_LENGTH = 2048;
 const CSV_FIELD = /(?:"((?:[^"]|"")*)"|([^,]*)),/gy;
-const SECTION_NAME = /^[\w.:-]{1,100}$/;
+/** Values of the column `type`. */
 const TYPE_FRONTEND = "0";
+const TYPE_BACKEND = "1";
 const TYPE_SERVER = "2";
 /** Bits of srv_admin_state. The bit 0x40 only says that the host name was set at run time, as from an SRV record. */
 const MAINTENANCE = 0x01 | 0x02;
@@ -48,126 +89,129 @@ const DRAIN = 0x08 | 0x10;
 /** A bit of srv_check_state. */
 const CHECK_ENABLED = 0x04;
 
-export function parseStatistics(reply: string): ServerStatistics[] {
-  return reply.split("\n", MAX_LINES).flatMap((line) => {
-    const fields = line.split(",", 39);
-    if (fields[32] !== TYPE_SERVER) return [];
-    const [backend = "", server = "", queued, , current] = fields;
-    const [status = ""] = (fields[17] ?? "").split(" ");
-    const times = { unchangedMs: 1000 * Number(fields[23]) || 0, checkMs: Number(fields[38]) || 0 };
-    return {
-      backend,
-      server,
-      status,
-      isBackup: fields[20] === "1",
-      check: fields[36] ?? "",
-      sessions: Number(queued) + Number(current),
-      ...times,
-    };
-  });
+/** Returns the field in the named column, which is empty if the row has none. */
+type Row = (column: string) => string;
+
+/** Yields the rows that follow a header. A reply from several workers has a header for each. */
+function* readRows(reply: string, split: (line: string) => string[]): Generator<Row> {
+  let header: ReadonlyMap<string, number> | undefined;
+  for (const line of reply.split("\n", MAX_LINES)) {
+    const columns = header;
+    if (line.startsWith("# ")) {
+      header = new Map(split(line.slice(2)).map((name, index) => [name, index]));
+    } else if (columns) {
+      const fields = split(line);
+      yield (column) => fields[columns.get(column) ?? fields.length] ?? "";
+    }
+  }
 }
 
-/**
- * Returns the first `limit` servers that are down, each like `app/web1 (192.0.2.21:80): Layer7 wrong status: 503:
- * Service Unavailable`.
- */
-export function describeDownServers(reply: string, limit: number): string[] {
-  const [header = "", ...rows] = reply.split("\n", MAX_LINES);
-  const columns = header.split(",", MAX_COLUMNS);
-  const down = rows.filter((row) => row.split(",", 18)[17]?.startsWith("DOWN"));
-  return down.slice(0, limit).map((row) => {
-    const fields = [...row.slice(0, MAX_ROW_LENGTH).matchAll(CSV_FIELD)].map(([, quoted, plain]) => quoted ?? plain);
-    const field = (name: string) => fields[columns.indexOf(name)] ?? "";
-    const result = ["check_desc", "check_code", "last_chk"].map(field).filter(Boolean).join(": ");
-    return `${fields[0]}/${fields[1]} (${field("addr")}): ${result || field("status")}`;
-  });
+function splitCsv(line: string): string[] {
+  if (!line.includes('"')) return line.split(",", MAX_COLUMNS);
+  const fields: string[] = [];
+  for (const [, quoted, plain = ""] of line.slice(0, MAX_ROW_LENGTH).matchAll(CSV_FIELD)) {
+    if (fields.length === MAX_COLUMNS) break;
+    fields.push(quoted?.replaceAll('""', '"') ?? plain);
+  }
+  return fields;
 }
 
-/** Returns the limits that are reached, by the replies to `show info` and `show stat`. HAProxy leaves further clients waiting. */
-export function parseReachedLimits(info: string, statistics: string): { section: string; limit: number }[] {
-  const infoValue = (name: string) => new RegExp(`^${name}: (\\d{1,10})$`, "m").exec(info)?.[1];
-  const frontends = statistics
-    .split("\n", MAX_LINES)
-    .map((line) => line.split(",", 7))
-    .filter(([name = "", server]) => server === "FRONTEND" && SECTION_NAME.test(name))
-    .map(([name, , , , current, , limit]) => ({ section: `frontend ${name}`, current, limit }));
-  return [{ section: "global", current: infoValue("CurrConns"), limit: infoValue("Maxconn") }, ...frontends]
-    .filter(({ current, limit }) => /^[1-9]\d{0,9}$/.test(limit ?? "") && Number(current) >= Number(limit))
-    .map(({ section, limit }) => ({ section, limit: Number(limit) }));
+/** Returns 0 for a field that is empty or no count. */
+function toCount(field = ""): number {
+  return /^\d{1,15}$/.test(field) ? Number(field) : 0;
 }
 
-/**
- * Returns the counts of HTTP replies for each backend that has an active server (`act`) and has had an error. The 503 for a
- * failed connection (`econ`) is HAProxy's own, and its checks report that.
- */
-export function parseReplyCounts(statistics: string): { backend: string; errors: number; others: number }[] {
-  return statistics.split("\n", MAX_LINES).flatMap((line) => {
-    const fields = line.split(",", 44);
-    const count = (column: number) => Number(fields[column]) || 0;
-    const [backend = "", server] = fields;
-    if (server !== "BACKEND" || !SECTION_NAME.test(backend) || count(19) === 0) return [];
-    // The columns 39 to 43 are hrsp_1xx to hrsp_5xx.
-    const errors = count(43) - count(13);
-    return errors > 0 ? { backend, errors, others: count(39) + count(40) + count(41) + count(42) } : [];
-  });
+/** Returns the rows of a reply to `show stat`, or undefined if it has no header. */
+export function parseStatistics(reply: string): HaproxyStatistics | undefined {
+  if (!/^#/m.test(reply)) return undefined;
+  const frontends: FrontendStatistics[] = [];
+  const backends: BackendStatistics[] = [];
+  const servers: ServerStatistics[] = [];
+  for (const row of readRows(reply, splitCsv)) {
+    if (!isServerName(`${row("pxname")}/${row("svname")}`)) continue;
+    if (row("type") === TYPE_FRONTEND) frontends.push(toFrontend(row));
+    if (row("type") === TYPE_BACKEND) backends.push(toBackend(row));
+    if (row("type") === TYPE_SERVER) servers.push(toServer(row));
+  }
+  return { frontends, backends, servers };
 }
 
-/** Returns the frontends or backends in a reply to `show stat`, with their mode and their counts of HTTP replies. */
-export function parseSections(statistics: string, kind: "FRONTEND" | "BACKEND") {
-  return statistics.split("\n", MAX_LINES).flatMap((line) => {
-    if (!line.includes(kind)) return [];
-    const fields = line.split(",", 76);
-    const count = (column: number) => Number(fields[column]) || 0;
-    const [name = "", server] = fields;
-    if (server !== kind || !SECTION_NAME.test(name)) return [];
-    const total = count(39) + count(40) + count(41) + count(42) + count(43);
-    // `dreq` also counts the denials that get no reply, or another status.
-    const denied = Math.min(count(10), count(42));
-    return {
-      name,
-      isHttp: fields[75] === "http",
-      replies: { total, denied, rejected: count(42) - denied, failed: count(43) },
-    };
-  });
+function toSection(row: Row): SectionStatistics {
+  const repliesOf = (statusClass: number) => toCount(row(`hrsp_${statusClass}xx`));
+  const total = [1, 2, 3, 4, 5].reduce((sum, statusClass) => sum + repliesOf(statusClass), 0);
+  return { name: row("pxname"), replies: { total, clientErrors: repliesOf(4), serverErrors: repliesOf(5) } };
 }
 
-/** Sums `req_tot` and `scur` over the frontends. A TCP frontend has no requests, so its connections (`stot`) count. */
-export function countTraffic(reply: string, servers: readonly ServerStatistics[]): TrafficCounters {
-  const lines = reply.split("\n", MAX_LINES).filter((line) => line.includes(",FRONTEND,"));
-  const frontends = lines.map((line) => line.split(",", 49)).filter((fields) => fields[32] === TYPE_FRONTEND);
+function toFrontend(row: Row): FrontendStatistics {
   return {
-    requests: frontends.reduce((sum, fields) => sum + (Number(fields[48]) || Number(fields[7]) || 0), 0),
-    sessions: frontends.reduce((sum, fields) => sum + (Number(fields[4]) || 0), 0),
+    ...toSection(row),
+    isHttp: row("mode") === "http",
+    sessions: toCount(row("scur")),
+    limit: toCount(row("slim")) || undefined,
+    requests: toCount(row("req_tot")) || toCount(row("stot")),
+    deniedRequests: toCount(row("dreq")),
+  };
+}
+
+function toBackend(row: Row): BackendStatistics {
+  return { ...toSection(row), activeServers: toCount(row("act")), failedConnections: toCount(row("econ")) };
+}
+
+function toServer(row: Row): ServerStatistics {
+  return {
+    backend: row("pxname"),
+    server: row("svname"),
+    status: row("status").replace(/ .*/, ""),
+    isBackup: row("bck") === "1",
+    check: row("check_status"),
+    checkDescription: ["check_desc", "check_code", "last_chk"].map(row).filter(Boolean).join(": ") || row("status"),
+    endpoint: row("addr"),
+    sessions: toCount(row("qcur")) + toCount(row("scur")),
+    unchangedMs: 1000 * toCount(row("lastchg")),
+    checkMs: toCount(row("check_duration")),
+  };
+}
+
+/** Returns the sessions of the whole process in a reply to `show info`. */
+export function parseInfo(reply: string): SessionCount {
+  const countOf = (name: string) => toCount(new RegExp(`^${name}: (.*)`, "m").exec(reply)?.[1]);
+  return { sessions: countOf("CurrConns"), limit: countOf("Maxconn") || undefined };
+}
+
+export function countTraffic({ frontends, servers }: HaproxyStatistics): TrafficCounters {
+  return {
+    requests: frontends.reduce((sum, { requests }) => sum + requests, 0),
+    sessions: frontends.reduce((sum, { sessions }) => sum + sessions, 0),
     servers: servers.map(({ backend, server, sessions }) => ({ name: `${backend}/${server}`, sessions })),
   };
 }
 
-export function parseServerTable(reply: string): HaproxyServer[] {
-  const rows = reply
-    .split("\n", MAX_LINES)
-    .map((line) => line.split(" ", 22))
-    .filter(
-      (fields) => !fields[0]?.startsWith("#") && fields.length >= 14 && isServerName(`${fields[1]}/${fields[3]}`),
-    );
+/** Returns the servers in a reply to `show servers state`, or undefined if it has no header. */
+export function parseServerTable(reply: string): HaproxyServer[] | undefined {
+  if (!reply.includes("be_name")) return undefined;
+  const rows = [...readRows(reply, (line) => line.split(" ", MAX_TABLE_COLUMNS))].filter(
+    (row) => row("srv_check_state") !== "" && isServerName(`${row("be_name")}/${row("srv_name")}`),
+  );
   // The servers of a backend that have the same host name and port share the addresses of that name.
-  const poolOf = (fields: readonly string[]) => `${fields[1]} ${fields[17]} ${fields[18]}`;
+  const poolOf = (row: Row) => ["be_name", "srv_fqdn", "srv_port"].map(row).join(" ");
   const pools = groupBy(rows, poolOf);
-  return rows.map((fields) => {
-    const [, backend = "", , server = "", address = "", operational, flags, weight = ""] = fields;
-    const adminFlags = Number(flags);
+  return rows.map((row) => {
+    const server = { backend: row("be_name"), server: row("srv_name"), weight: row("srv_uweight") };
+    const address = row("srv_addr");
+    const adminFlags = toCount(row("srv_admin_state"));
     const admin = adminFlags & MAINTENANCE ? "maint" : adminFlags & DRAIN ? "drain" : "ready";
     const isUnresolved = (adminFlags & UNRESOLVED) !== 0;
-    const working = Number(fields[13]) & CHECK_ENABLED ? "up" : "unchecked";
+    const working = toCount(row("srv_check_state")) & CHECK_ENABLED ? "up" : "unchecked";
     const stopped = isUnresolved ? "unresolved" : "down";
-    const health = admin === "maint" ? "unchecked" : operational === "0" ? stopped : working;
+    const health = admin === "maint" ? "unchecked" : row("srv_op_state") === "0" ? stopped : working;
     const isDisabledInFile = admin === "maint" && (adminFlags & CONFIGURED_MAINTENANCE) !== 0;
-    const hasSrvRecord = (fields[19] ?? "-") !== "-";
-    const isPooled = hasSrvRecord || pools.get(poolOf(fields))?.length !== 1;
+    const hasSrvRecord = !["", "-"].includes(row("srvrecord"));
+    const isPooled = hasSrvRecord || pools.get(poolOf(row))?.length !== 1;
     const isVacant = isUnresolved ? isPooled : isDisabledInFile && address === "0.0.0.0";
-    const port = Number(fields[18]);
-    const isPortChecked = working === "up" && (Number(fields[21]) || port) === port;
+    const port = toCount(row("srv_port"));
+    const isPortChecked = working === "up" && (toCount(row("srv_check_port")) || port) === port;
     const unchecked = isPortChecked ? {} : { unchecked: { address, port } };
-    return { backend, server, admin, adminFlags, health, weight, isDisabledInFile, isVacant, ...unchecked };
+    return { ...server, admin, adminFlags, health, isDisabledInFile, isVacant, ...unchecked };
   });
 }
 

@@ -3,7 +3,7 @@ import type { ServerOverrides } from "../../../core/cib/health/server-states.js"
 import { type HaproxyServer, isUp, type ServerStatistics } from "./haproxy-replies.js";
 import type { ServerCategory, ServerState } from "./server-attributes.js";
 
-interface ServerSurvey {
+interface ClassifiedServers {
   readonly counted: readonly { readonly backend: string; readonly category: ServerCategory }[];
   readonly listed: readonly ServerState[];
 }
@@ -12,11 +12,11 @@ interface ServerSurvey {
  * Returns the servers without the spare slots. A vacant slot is spare while its backend has a regular server. Otherwise
  * the discovery has found nothing, and the slot counts as down.
  */
-export function surveyServers(
+export function classifyServers(
   statistics: readonly ServerStatistics[],
   table: readonly HaproxyServer[],
   overrides: ServerOverrides,
-): ServerSurvey {
+): ClassifiedServers {
   const states = new Map(table.map((each) => [nameOf(each), each]));
   const isVacant = (server: Named) => states.get(nameOf(server))?.isVacant === true;
   const regular = statistics.filter(({ isBackup }) => !isBackup);

@@ -148,10 +148,10 @@ export async function queryWorkers(
 /** Returns the servers of the current worker, or undefined if the socket does not answer. */
 export async function readServerTable(call: AgentCall, socket: CommandSocket): Promise<HaproxyServer[] | undefined> {
   if (socket.kind === "none" || !existsSync(socket.path)) return undefined;
-  let reply = "";
-  const isAnswered = await waitUntil(call, MASTER_WAIT_MS, async () => {
-    reply = await queryWorkers(call, socket, "show servers state");
-    return reply.includes("be_name");
+  let table: HaproxyServer[] | undefined;
+  await waitUntil(call, MASTER_WAIT_MS, async () => {
+    table = parseServerTable(await queryWorkers(call, socket, "show servers state"));
+    return table !== undefined;
   });
-  return isAnswered ? parseServerTable(reply) : undefined;
+  return table;
 }

@@ -30,7 +30,7 @@ import {
   parseStatistics,
   type ServerStatistics,
 } from "./haproxy-replies.js";
-import { surveyServers } from "./haproxy-servers.js";
+import { classifyServers } from "./haproxy-servers.js";
 import {
   type Enforcement,
   enforceStates,
@@ -424,11 +424,10 @@ async function readServers(call: AgentCall, socket: string | undefined, traffic?
   if (!socket) return NOT_ASKED;
   const reply = await querySocket(socket, SHOW_FRONTENDS_AND_SERVERS, call.signal);
   if (reply.kind !== "answered") return reply;
-  const hasHeader = /^#/m.test(reply.text);
-  if (!hasHeader) return { kind: "invalid" };
-  const servers = parseStatistics(reply.text);
-  traffic?.record(countTraffic(reply.text, servers), Date.now());
-  return { kind: "answered", servers };
+  const statistics = parseStatistics(reply.text);
+  if (!statistics) return { kind: "invalid" };
+  traffic?.record(countTraffic(statistics), Date.now());
+  return { kind: "answered", servers: statistics.servers };
 }
 
 /** Publishes the state of the servers as node attributes. */
@@ -445,7 +444,7 @@ async function publish(
   const change = outages.observe(servers, configuration, Date.now());
   const sessions = table.length > 0 ? await readSessions(inspection) : undefined;
   const intervals = outages.checkIntervals(configuration);
-  const { counted, listed } = surveyServers(servers, table, parseServerStates(storedStates(inspection)));
+  const { counted, listed } = classifyServers(servers, table, parseServerStates(storedStates(inspection)));
   const attributes = {
     ...countAttributes(resource, counted, ({ category }) => category, intervals),
     ...stateAttributes(resource, listed, sessions),
@@ -458,9 +457,9 @@ async function publish(
 }
 
 /** Returns the statistics without a stats socket. The table of servers does not say which are backups. */
-async function askMaster(inspection: Inspection): Promise<ServerStatistics[]> {
+async function askMaster(inspection: Inspection): Promise<readonly ServerStatistics[]> {
   const socket = findCommandSocket(inspection, inspection.configuration);
-  return parseStatistics(await queryWorkers(inspection.call, socket, SHOW_SERVERS));
+  return parseStatistics(await queryWorkers(inspection.call, socket, SHOW_SERVERS))?.servers ?? [];
 }
 
 /**
@@ -472,5 +471,5 @@ async function readSessions(inspection: Inspection): Promise<ReadonlyMap<string,
   if (![...overrides.values()].some(({ state }) => state)) return new Map();
   const { call, configuration, oldWorkers } = inspection;
   const reply = await queryWorkers(call, findCommandSocket(inspection, configuration), SHOW_SERVERS, oldWorkers);
-  return countSessions(overrides, parseStatistics(reply));
+  return countSessions(overrides, parseStatistics(reply)?.servers ?? []);
 }

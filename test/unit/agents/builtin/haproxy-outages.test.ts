@@ -9,7 +9,8 @@ import { checkIntervalOf } from "../../../../src/core/cib/health/backend-attribu
 const NOW = 1_000_000;
 
 function server(status: string, unchangedMs = 0, checkMs = 0): ServerStatistics {
-  return { backend: "app", server: "one", status, isBackup: false, check: "", sessions: 0, unchangedMs, checkMs };
+  const check = { check: "", checkDescription: "", checkMs };
+  return { backend: "app", server: "one", endpoint: "", status, isBackup: false, sessions: 0, unchangedMs, ...check };
 }
 
 /** How long before NOW the outage began, if a monitor at NOW finds the server like this. */

@@ -55,7 +55,7 @@ test("HAProxy gets the changes of server_states, and the configured values when 
   const replyTo = (line: string) => {
     const [, setting, value = ""] = /^@1 set server app\/web (\w+) (\w+)/.exec(line) ?? [];
     if (setting !== "state" && setting !== "weight")
-      return `# be_id be_name\n1 app 1 web 198.18.0.1 2 ${ADMIN_FLAGS[web.state]} ${web.weight} 10 0 6 3 4 6\n`;
+      return `# be_name srv_name srv_op_state srv_admin_state srv_uweight srv_check_state\napp web 2 ${ADMIN_FLAGS[web.state]} ${web.weight} 6\n`;
     commands.push(`${setting} ${value}`);
     if (value === "99") return "Backend is using a static LB algorithm\n";
     web[setting] = value;

@@ -5,7 +5,6 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, linkSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { describeDownServers, parseReachedLimits } from "../../../../src/agents/builtin/servers/haproxy-replies.js";
 import { CheckedPrograms } from "../../../../src/daemon/diagnosis/checked-programs.js";
 import { diagnose } from "../../../../src/daemon/diagnosis/diagnose.js";
 import { describeFullFileSystems } from "../../../../src/daemon/diagnosis/file-systems.js";
@@ -88,18 +87,6 @@ test("the key entries are those of the run that failed, although its successor h
   assert.match(formatEntries(entries).join(), /out of memory.*Main process failed/);
 });
 
-test("a server that is down is described by its last check", () => {
-  const gap = ",".repeat(16);
-  const reply = [
-    `# pxname,svname${gap}status,check_code,last_chk,check_desc,addr,`,
-    `app,web1${gap}UP,200,,Layer7 check passed,198.18.0.21:80,`,
-    `app,web2${gap}DOWN 1/2,503,"Sorry, closed",Layer7 wrong status,198.18.0.22:80,`,
-  ].join("\n");
-  assert.deepEqual(describeDownServers(reply, 5), [
-    "app/web2 (198.18.0.22:80): Layer7 wrong status: 503: Sorry, closed",
-  ]);
-});
-
 test("an excerpt leaves out earlier incidents", () => {
   const logged = (seconds: number, message: string, run: string) => ({
     ...fromProgram(message, run),
@@ -137,16 +124,6 @@ test("a file system can run out of space or of inodes", () => {
     "/a b uses 100% of its space",
     "/var uses 100% of its inodes",
   ]);
-});
-
-test("HAProxy's connection limits are named only when they are reached", () => {
-  const statistics = "# pxname,svname\nweb,FRONTEND,,,40,40,40,9\nmail,FRONTEND,,,39,40,40,9\napp,web1,0,0,5,5,5,9\n";
-  assert.deepEqual(parseReachedLimits("Maxconn: 79\nCurrConns: 79\n", statistics), [
-    { section: "global", limit: 79 },
-    { section: "frontend web", limit: 40 },
-  ]);
-  assert.deepEqual(parseReachedLimits("Maxconn: 80\nCurrConns: 79\n", ""), []);
-  assert.deepEqual(parseReachedLimits("", ""), []);
 });
 
 test("HAProxy's journal entries are selected by its executable and users, which no other user can take", async (context) => {

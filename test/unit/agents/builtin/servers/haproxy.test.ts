@@ -15,7 +15,7 @@ import {
   parseServerTable,
   parseStatistics,
 } from "../../../../../src/agents/builtin/servers/haproxy-replies.js";
-import { surveyServers } from "../../../../../src/agents/builtin/servers/haproxy-servers.js";
+import { classifyServers } from "../../../../../src/agents/builtin/servers/haproxy-servers.js";
 import {
   countAttributes,
   resourceOf,
@@ -32,19 +32,19 @@ const OVERRIDES: ServerOverrides = new Map([
 
 /** A server's row in the reply to `show stat`, with one queued request and two sessions. */
 function statisticsRow(server: string, status: string, check = "L7OK"): string {
-  const columns = {
-    0: "app",
-    1: server,
-    2: 1,
-    4: 2,
-    17: status,
-    20: Number(server === "backup"),
-    23: 5,
-    32: 2,
-    36: check,
-    38: 12,
-  };
-  return `${Object.assign([], columns).join()}\n`;
+  return `app,${server},1,2,${status},${Number(server === "backup")},2,${check}\n`;
+}
+
+function serversOf(rows: string) {
+  return parseStatistics(`# pxname,svname,qcur,scur,status,bck,type,check_status\n${rows}`)?.servers ?? [];
+}
+
+function tableOf(rows: string) {
+  const header =
+    "be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_iweight " +
+    "srv_time_since_last_change srv_check_status srv_check_result srv_check_health srv_check_state srv_agent_state " +
+    "bk_f_forced_id srv_f_forced_id srv_fqdn srv_port srvrecord";
+  return parseServerTable(`1\n# ${header}\n${rows}`) ?? [];
 }
 
 /** A row in the reply to `show servers state`. */
@@ -123,7 +123,7 @@ test("the flags of a server give its state and health", () => {
   for (const [operational, adminFlags, checkFlags, expected] of cases) {
     const row = stateRow("a", operational, adminFlags, checkFlags);
     assert.deepEqual(
-      parseServerTable(`1\n# ${row}${row}`).map(({ admin, health }) => `${admin} ${health}`),
+      tableOf(row).map(({ admin, health }) => `${admin} ${health}`),
       [expected],
       row,
     );
@@ -137,13 +137,11 @@ test("a backend is known to be up after a passed check, or if it has no checks",
     [statisticsRow("a", "UP", "* INI"), false],
     [statisticsRow("a", "DOWN", "L4CON") + statisticsRow("b", "no check", ""), false],
   ] as const;
-  for (const [reply, expected] of cases) assert.equal(isBackendKnownUp(parseStatistics(reply)), expected, reply);
+  for (const [reply, expected] of cases) assert.equal(isBackendKnownUp(serversOf(reply)), expected, reply);
 });
 
 test("the attributes count servers, and the sessions of a draining one in all workers", () => {
-  const statistics = parseStatistics(
-    statisticsRow("a", "DRAIN") + statisticsRow("b", "UP") + statisticsRow("c", "no check"),
-  );
+  const statistics = serversOf(statisticsRow("a", "DRAIN") + statisticsRow("b", "UP") + statisticsRow("c", "no check"));
   const resource = resourceOf(agentCall("monitor", {}, { OCF_RESOURCE_INSTANCE: "proxy:1" }));
   assert.deepEqual(
     countAttributes(resource, statistics, (each) => (isUp(each) ? "up" : "down"), new Map()),
@@ -152,7 +150,7 @@ test("the attributes count servers, and the sessions of a draining one in all wo
       "servers-down.proxy.app": "1",
     },
   );
-  const table = parseServerTable(stateRow("a", 2, 8, 6) + stateRow("b", 2, 0, 6));
+  const table = tableOf(stateRow("a", 2, 8, 6) + stateRow("b", 2, 0, 6));
   const sessions = countSessions(OVERRIDES, [...statistics, ...statistics]);
   assert.deepEqual(stateAttributes(resource, table, sessions), {
     "servers.proxy.app": "app a,drain,up,10,6 b,ready,up,10",
@@ -195,11 +193,7 @@ for (const [title, names, categories, healths] of [
   test(title, () => {
     const rows = names.map((name) => statisticsRow(name, SERVERS[name][0]));
     const table = names.map((name) => `3 app 1 ${name} ${SERVERS[name][1]}\n`);
-    const { counted, listed } = surveyServers(
-      parseStatistics(rows.join("")),
-      parseServerTable(table.join("")),
-      OVERRIDES,
-    );
+    const { counted, listed } = classifyServers(serversOf(rows.join("")), tableOf(table.join("")), OVERRIDES);
     assert.equal(counted.map(({ category }) => category).join(" "), categories);
     assert.equal(listed.map(({ health }) => health).join(" "), healths);
   });

@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { test } from "node:test";
+import { surveyBackends } from "../../../../src/daemon/survey/haproxy.js";
+import { temporaryDirectory } from "../temporary-directory.js";
+
+const resource = "lb";
+const PROXY = { resource, agent: { class: "ocf", provider: "quorate", type: "haproxy" } } as const;
+
+/** The columns are not in HAProxy's order, and a quoted comma comes before those that matter. */
+const REPLIES: Readonly<Record<string, string>> = {
+  "@1 show info\n": "Maxconn: 79\nCurrConns: 79\n",
+  "@1 show servers state\n": "1\n# be_name srv_name\n",
+  "@1 show stat\n": `# last_chk,type,svname,pxname,status,addr,mode,scur,slim,dreq,act,econ,hrsp_2xx,hrsp_4xx,hrsp_5xx,
+,0,FRONTEND,web,OPEN,,http,40,40,2,,,10,5,1,
+,0,FRONTEND,mail,OPEN,,tcp,39,40,
+"Sorry, ""closed""",2,FRONTEND,app,DOWN 1/2,198.18.0.22:80,http,5,5,
+,1,BACKEND,app,DOWN,,http,,,,0,0,0,0,9,
+,2,one,api,no check,
+,1,BACKEND,api,UP,,http,,,,1,2,Infinity,4,9,
+,2,$(id),app,UP,
+,1,BACKEND,a;b,UP,
+`,
+};
+
+test("the survey reads HAProxy's columns by name, and drops rows with invalid names", async (context) => {
+  const directory = temporaryDirectory(context);
+  assert.equal(await surveyBackends(PROXY, directory), undefined);
+  const master = createServer((socket) => socket.once("data", (line) => socket.end(REPLIES[String(line)] ?? "")));
+  context.after(() => master.close());
+  await once(master.listen(join(directory, "haproxy-lb.sock")), "listening");
+
+  const { limits, frontends, replies, backends } = (await surveyBackends(PROXY, directory)) ?? {};
+  assert.deepEqual(limits, [
+    { resource, section: "global", limit: 79 },
+    { resource, section: "frontend web", limit: 40 },
+  ]);
+  assert.deepEqual(frontends, [{ resource, frontend: "web", total: 16, denied: 2, rejected: 3, failed: 1 }]);
+  assert.deepEqual(replies, [{ resource, backend: "api", errors: 7, others: 4 }]);
+  assert.deepEqual(backends, [
+    { resource, backend: "app", state: "empty", detail: 'app/FRONTEND (198.18.0.22:80): Sorry, "closed"' },
+    { resource, backend: "api", state: "up" },
+  ]);
+});
