@@ -18,7 +18,6 @@ const CORE = [
   "scheduler",
   "address-probe",
   "survey",
-  "canary",
   "tickets",
   "transition",
   "planner",
@@ -27,6 +26,7 @@ const CORE = [
   "protocol",
   "client",
   "services",
+  "canary",
   "change",
   "access",
   "joining",
@@ -146,11 +146,11 @@ module.exports = {
     // The node runs on the real-time thread. It emits a scheduler job instead (planner/scheduler-job.ts).
     forbid(
       "no-scheduler-on-main-thread",
-      { path: "^src/(core/node|daemon)/", pathNot: "^src/daemon/scheduler/" },
+      { path: "^src/(core/node|core/canary|daemon)/", pathNot: "^src/daemon/scheduler/" },
       {
         path: "^src/core/(planner/|services/|change/|scheduler/(schedule\\.ts|pipeline\\.ts|solve/|explain/))",
-        // It declares the types of jobs, and the parser does not tell type imports from others.
-        pathNot: "^src/core/planner/scheduler-job\\.ts$",
+        // One declares the types of jobs, and the parser does not tell type imports from others. The other has only words.
+        pathNot: "^src/core/(planner/scheduler-job|services/fault-texts)\\.ts$",
       },
     ),
     forbid("node-is-private", { pathNot: "^(src/core/node|src/daemon|sim)/" }, { path: "^src/core/node/" }),

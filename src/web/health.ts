@@ -3,7 +3,8 @@
 import { primitiveId } from "../core/model/names.js";
 import type { ActiveView, InstanceView, ResourceView } from "../core/scheduler/current.js";
 import { findServices, type ServicePart } from "../core/scheduler/services.js";
-import { describeFaults, faultsOn, isFatal } from "../core/services/faults.js";
+import { describeFaults } from "../core/services/fault-texts.js";
+import { faultsOn, isFatal } from "../core/services/faults.js";
 import { mayRunResources, usesAvailabilityMode } from "../status/cluster/two-node.js";
 import type { StatusModel } from "../status/model.js";
 

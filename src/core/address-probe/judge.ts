@@ -5,7 +5,7 @@ import { obstacleToStart } from "../cib/health/node-faults.js";
 import { isSamePort, type ProbedPort, type ProbeFailure } from "../cib/health/probe-results.js";
 import type { ClusterStatus } from "../cib/status.js";
 import { type Name, type NodeName, sortedKeys } from "../model/names.js";
-import { publicText } from "../model/public-text.js";
+import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
 import type { ProbePlan } from "./plan.js";
 import type { Inspection, PortAttempt } from "./tasks.js";
@@ -42,7 +42,7 @@ export function judgeInspection(
       return { cause: "duplicate", resource: ownerOf(plan, address), address, reason, since };
     }),
     ...limits.slice(0, 1).map(({ resource, section, limit }): ProbeFailure => {
-      const reason = publicText`maxconn ${limit} (${section}) is reached, so new clients wait`;
+      const reason = describeLimit({ section, limit });
       return { cause: "limit", resource, reason, since };
     }),
     ...stalled.map(({ address, port }): ProbeFailure => {
@@ -70,10 +70,18 @@ export function judgeAttempts(
     }
     return listeners.some((each) => isSamePort(each, attempt))
       ? { ...failure, cause: "blocked", reason: publicText`${place} cannot be reached: ${reason}` }
-      : { ...failure, cause: "no-listener", reason: publicText`nothing listens on ${place}` };
+      : { ...failure, cause: "no-listener", reason: describeMissingListener({ address, port }) };
   });
 }
 
 function ownerOf({ addresses, service }: ProbePlan, address: Name) {
   return addresses.find((each) => each.address === address)?.resource ?? service;
+}
+
+export function describeLimit({ section, limit }: Omit<Inspection["limits"][number], "resource">): PublicText {
+  return publicText`maxconn ${limit} (${section}) is reached, so new clients wait`;
+}
+
+export function describeMissingListener({ address, port }: Pick<ProbedPort, "address" | "port">): PublicText {
+  return publicText`nothing listens on port ${port} of ${address}`;
 }

@@ -3,12 +3,14 @@
  *
  * Never: a fault that the first sample has too is a loss.
  */
+import { describeLimit, describeMissingListener } from "../address-probe/judge.js";
 import type { Configuration } from "../cib/configuration.js";
 import { backendId, expectationOf, reportedBackends } from "../cib/health/backend-states.js";
 import { formatClientPort } from "../cib/health/client-ports.js";
 import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import { groupBy } from "../model/collections.js";
+import { FAULT_TEXTS } from "../services/fault-texts.js";
 import {
   type FrontendReplies,
   REPLY_GRADES,
@@ -52,11 +54,15 @@ export function takeSample(plan: CanaryPlan, survey: Survey, configuration: Conf
     ({ resource, backend }) => expectationOf(configuration, resource, backend) !== "optional",
   );
   const faults = nodeFaults(configuration, node).flatMap((fault): Loss | [] => {
-    const { kind, resource, reason } = fault;
-    if (kind === "check" && plan.checks.includes(resource))
-      return { kind, subject: resource, reason: `the check ${resource} fails (${reason})`, lags: true };
-    if (kind === "address-probe" && plan.services.includes(fault.service) && fault.cause !== "duplicate")
-      return { kind, subject: [resource, fault.address, fault.port, fault.backendName].join(), reason, lags: true };
+    const { kind, resource } = fault;
+    if (kind === "check" && plan.checks.includes(resource)) {
+      const reason = `${FAULT_TEXTS.check.statement(resource, "")} (${fault.reason})`;
+      return { kind, subject: resource, reason, lags: true };
+    }
+    if (kind === "address-probe" && plan.services.includes(fault.service) && fault.cause !== "duplicate") {
+      const subject = [resource, fault.address, fault.port, fault.backendName].join();
+      return { kind, subject, reason: fault.reason, lags: true };
+    }
     return [];
   });
   return { ...survey, backends, faults };
@@ -84,7 +90,7 @@ function lostListeners(before: Sample, after: Sample): Loss[] {
     .map((listener) => ({
       kind: "listener",
       subject: formatClientPort(listener),
-      reason: `nothing listens on port ${listener.port} of ${listener.address}`,
+      reason: describeMissingListener(listener),
     }));
 }
 
@@ -117,18 +123,14 @@ function serves({ state }: Pick<SurveyedBackend, "state">): boolean {
 }
 
 function describeBackend({ backend, state, detail }: SurveyedBackend): string {
-  const problem = state === "backup-only" ? "only backup servers are up" : "no server is up";
-  return `${problem} in backend ${backend}${detail ? `: ${detail}` : ""}`;
+  const statement = FAULT_TEXTS[state === "backup-only" ? state : "empty-backend"].statement(backend, "");
+  return detail ? `${statement}: ${detail}` : statement;
 }
 
 function reachedLimits(before: Sample, after: Sample): Loss[] {
   return after.limits
     .filter(({ resource }) => !before.limits.some((each) => each.resource === resource))
-    .map(({ resource, section, limit }) => ({
-      kind: "limit",
-      subject: resource,
-      reason: `maxconn ${limit} (${section}) is reached, so new clients wait`,
-    }));
+    .map((limit) => ({ kind: "limit", subject: limit.resource, reason: describeLimit(limit) }));
 }
 
 /** Returns a loss for each request that gets a worse reply, unless the new configuration shows that this is meant. */

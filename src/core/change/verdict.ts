@@ -12,7 +12,8 @@ import { currentView, observedView } from "../scheduler/current.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
 import type { Service } from "../scheduler/services.js";
 import { assessServices, type ServiceAssessment } from "../services/assessment.js";
-import { checksOf, describeFaults, isAbsence } from "../services/faults.js";
+import { describeFaults } from "../services/fault-texts.js";
+import { checksOf, isAbsence } from "../services/faults.js";
 import { locations } from "../services/forecast.js";
 import { includesAny, type Watch, type WatchedService } from "./watch.js";
 

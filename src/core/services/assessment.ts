@@ -14,8 +14,8 @@ import { getOwn } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { findServices, type Service } from "../scheduler/services.js";
-import { adviseExpectation } from "./backend-advice.js";
-import { describeFaults, type Fault, isAbsence, isFatal, type LocatedFault, listNames } from "./faults.js";
+import { adviseOnFaults, describeFaults } from "./fault-texts.js";
+import { type Fault, isAbsence, isFatal, type LocatedFault, listNames } from "./faults.js";
 import type { TrialFailure } from "./forecast.js";
 import { harmlessLoss, lossMayMatter, lossPredictor, type NodeLoss } from "./node-loss.js";
 import { passiveResources } from "./passive-resources.js";
@@ -88,7 +88,11 @@ function assessState(service: Service, state: ClusterState, view: ClusterView): 
   const located = { ...service, nodes, faults, losses: [] };
   const [firstFault] = faults;
   if (!firstFault) return { ...located, ...stateWithoutFaults(located, view) };
-  const explained = { ...located, cause: describeFaults(faults), nextStep: nextStep(firstFault, service, view) };
+  const explained = {
+    ...located,
+    cause: describeFaults(faults),
+    nextStep: adviseOnFaults(view.input.configuration, [firstFault]),
+  };
   if (isServed(located)) return { ...explained, state: isUnreachable(nodes, probed) ? "down" : "degraded" };
   if (faults.every(({ kind }) => kind === "starting")) return { ...explained, state: "starting" };
   if (lacksTicket(service, state, view)) return { ...located, faults: [], state: "passive" };
@@ -155,11 +159,4 @@ function whyItMayRunElsewhere(faults: readonly Fault[], state: ClusterState): st
   const findings = getOwn(state.status.nodes, state.self)?.conditions?.addresses;
   const areInUse = absent.every((id) => getOwn(findings, id)?.use === "in-use");
   return areInUse ? `the other node, or another host, answers for ${absent.join(", ")}` : undefined;
-}
-
-function nextStep(fault: Fault, { id }: Service, { input }: ClusterView): string {
-  if (fault.kind === "check") return `repair the service that it tests; \`crm why ${id}\` shows the results`;
-  if ("backend" in fault)
-    return `\`crm backend list\` shows which servers to repair or enable; ${adviseExpectation(input.configuration, [fault])}`;
-  return `\`crm why ${fault.resource}\` says what to do`;
 }

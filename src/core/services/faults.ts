@@ -3,7 +3,7 @@ import { awaitsOwnCheck, clientFaults, type NodeFault } from "../cib/health/node
 import { isFailedOperation } from "../cib/operations/operation-result.js";
 import { operationKey } from "../cib/status.js";
 import { at } from "../model/collections.js";
-import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
+import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { ClusterView } from "../scheduler/current.js";
 import type { Activity, ObservedInstance } from "../scheduler/observe/observation.js";
@@ -20,6 +20,14 @@ export type Fault =
   | LocatedFault;
 
 export type LocatedFault = NodeFault & { readonly node: NodeName };
+
+/** `several-primaries`: a check passes on this node and on others, although it should pass on one. */
+export type ClusterFault =
+  | LocatedFault
+  | (Pick<LocatedFault, "resource" | "node" | "since"> & {
+      readonly kind: "several-primaries";
+      readonly reason: string;
+    });
 
 export function isAbsence({ kind }: Fault): boolean {
   return ABSENCES.some((each) => each === kind);
@@ -102,44 +110,6 @@ function hasFailingMonitor(
     const record = getOwn(operations, operationKey(historyId, monitor.operation, monitor.interval));
     return monitor.node === node && record !== undefined && isFailedOperation(record);
   });
-}
-
-/** Returns one clause for the faults that resemble the first one. `label` names a primitive. Empty without faults. */
-export function describeFaults(faults: readonly Fault[], label = (id: ResourceId) => id): string {
-  const [first] = faults;
-  if (!first) return "";
-  const isDown = ({ kind }: Fault) => kind === "failed" || kind === "stopped";
-  const alike = faults.filter((each) => each.kind === first.kind || (isDown(each) && isDown(first)));
-  const names = listNames(alike.map(({ resource }) => label(resource)));
-  const nodesOf = (list: readonly Fault[]) => listNames(sortedNames(list.flatMap(({ node }) => node ?? [])));
-  const where = alike.every(({ node }) => node) ? ` on ${nodesOf(alike)}` : "";
-  switch (first.kind) {
-    case "failed":
-    case "stopped": {
-      const check = describeFaults(faults.filter(({ kind }) => kind === "check"));
-      return `${names} not running${where}${check && `, because ${check}`}`;
-    }
-    case "starting":
-      return `${names} has not passed its check${where} yet`;
-    case "restarting":
-      return `${names} has failed, and has not passed its check since it was restarted${where}`;
-    case "migrating":
-      return `the migration of ${names} has not finished`;
-    case "unobserved":
-      return `${names} was left running on a node whose daemon has stopped`;
-    case "unpromoted":
-      return `${names} has no promoted instance${where}`;
-    case "check":
-      return `check ${first.resource} fails on ${nodesOf(alike.filter((each) => each.resource === first.resource))} (${first.reason})`;
-    case "address-probe":
-      return first.reason;
-    case "server-down":
-    case "readiness":
-      return `${names}${where}: ${first.reason}`;
-    case "empty-backend":
-    case "backup-only":
-      return `${first.reason} in backend ${listNames(alike.flatMap((each) => ("backend" in each ? each.backend : [])))}${where}`;
-  }
 }
 
 /** Drops duplicates, and abbreviates a list of more than three names. */

@@ -4,20 +4,10 @@ import { type Backend, backendId } from "../../core/cib/health/backend-states.js
 import { listChecks } from "../../core/cib/health/checks.js";
 import { type NodeFault, nodeFaults, ratedBackends } from "../../core/cib/health/node-faults.js";
 import { groupBy } from "../../core/model/collections.js";
-import type { NodeName, ResourceId } from "../../core/model/names.js";
+import type { ResourceId } from "../../core/model/names.js";
 import { getOwn, memoize } from "../../core/model/records.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
-import type { LocatedFault } from "../../core/services/faults.js";
-
-/** `several-primaries`: a check passes on this node and on others, although it should pass on one. */
-export type ClusterFault =
-  | LocatedFault
-  | {
-      readonly kind: "several-primaries";
-      readonly resource: ResourceId;
-      readonly node: NodeName;
-      readonly since: number;
-    };
+import type { ClusterFault } from "../../core/services/faults.js";
 
 export type FaultOf<Kind extends ClusterFault["kind"]> = ClusterFault & { readonly kind: Kind };
 
@@ -54,7 +44,7 @@ export const clusterFaults = memoize(({ input, nodes, settings }: ClusterView): 
       .filter(({ kind, resource }) => kind !== "check" || countPrimaries(resource) === 0),
     ...primaries
       .filter(({ resource }) => countPrimaries(resource) > 1)
-      .map((each) => ({ ...each, kind: "several-primaries" as const })),
+      .map((each) => ({ ...each, kind: "several-primaries" as const, reason: "only one node should be the primary" })),
   ];
 });
 

@@ -10,12 +10,14 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import { memoize } from "../../core/model/records.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { adviseExpectation } from "../../core/services/backend-advice.js";
+import { subjectOf, textOf } from "../../core/services/fault-texts.js";
+import type { ClusterFault } from "../../core/services/faults.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import type { StatusModel } from "../model.js";
 import { failedActions } from "../resources/history.js";
 import { backendServers, serverName } from "./backends.js";
 import { describeResult } from "./checks.js";
-import { type ClusterFault, clusterFaults, faultsOfBackend } from "./faults.js";
+import { clusterFaults, faultsOfBackend } from "./faults.js";
 import { describeWithheldRetry } from "./withheld-retries.js";
 
 export interface Finding {
@@ -26,15 +28,27 @@ export interface Finding {
   readonly text: string;
   /** When it last happened or began, in milliseconds since 1970, if that is known. */
   readonly time: number | undefined;
+  /** The fault of its first node. Undefined for an operation, or a server that was disabled. */
+  readonly fault?: ClusterFault;
 }
 
-interface Report extends Pick<Finding, "kind" | "resource"> {
+interface Report extends Pick<Finding, "kind" | "resource" | "fault"> {
   readonly node: NodeName;
   /** The parts of the text before and after the nodes. */
   readonly statement: string;
   readonly reason: string;
   readonly time?: number;
 }
+
+const FINDING_KINDS: Readonly<Record<ClusterFault["kind"], Finding["kind"]>> = {
+  check: "check",
+  "several-primaries": "check",
+  "address-probe": "address-probe",
+  "empty-backend": "server",
+  "backup-only": "server",
+  "server-down": "server",
+  readiness: "not-ready",
+};
 
 /**
  * Returns the failures, faults and other findings that concern `ids`, optionally on one node only. `ids` are
@@ -81,9 +95,16 @@ function merge(reports: readonly Report[]): Finding[] {
     ({ resource, statement, reason }) => `${resource} ${statement} ${withoutTimesAndPids(reason)}`,
   );
   return [...groups.values()].map((group) => {
-    const { kind, resource, statement, reason, time } = at(group, 0);
+    const { kind, resource, statement, reason, time, fault } = at(group, 0);
     const nodes = [...new Set(group.map(({ node }) => node))].sort();
-    return { kind, resource, nodes, time, text: `${statement} on ${nodes.join(", ")}${reason && `: ${reason}`}` };
+    return {
+      kind,
+      resource,
+      nodes,
+      time,
+      fault,
+      text: `${statement} on ${nodes.join(", ")}${reason && `: ${reason}`}`,
+    };
   });
 }
 
@@ -105,50 +126,20 @@ function describeOutcome(record: OperationRecord): string {
   return record.operation === "monitor" ? "failed" : `failed to ${record.operation.replace(/[_-].*/, "")}`;
 }
 
-/** Returns the words for a fault. */
 function faultReport({ view }: StatusModel, fault: ClusterFault): Report {
-  const { resource, node, since: time } = fault;
-  const check = `check ${resource} (${findCheck(view.input.configuration, resource)?.description})`;
-  switch (fault.kind) {
-    case "check":
-      return { kind: "check", resource, node, time, statement: `${check} fails`, reason: describeResult(fault) };
-    case "several-primaries": {
-      const reason = "only one node should be the primary";
-      return { kind: "check", resource, node, time, statement: `${check} passes`, reason };
-    }
-    case "address-probe":
-      return {
-        kind: "address-probe",
-        resource,
-        node,
-        time,
-        statement: "the address probe fails",
-        reason: fault.reason,
-      };
-    case "empty-backend":
-    case "backup-only": {
-      const statement = `${fault.reason} in backend ${fault.backend}`;
-      return {
-        kind: "server",
-        resource,
-        node,
-        statement,
-        reason: adviseExpectation(view.input.configuration, [fault]),
-      };
-    }
-    case "server-down": {
-      const statement = `server ${serverName(fault)} ${fault.isUnresolved ? "has no address in DNS" : "is down"} for the proxy`;
-      // The advice is given once for each backend.
-      const isLast = faultsOfBackend(view, fault).every((each) => "server" in each && each.server <= fault.server);
-      const reason = isLast ? adviseExpectation(view.input.configuration, [fault]) : "";
-      return { kind: "server", resource, node, statement, reason };
-    }
-    case "readiness": {
-      const verdict = fault.effect === "warning" ? "has a warning" : "cannot start";
-      const statement = resource === WHOLE_NODE ? "the machine has a problem" : `${resource} ${verdict}`;
-      return { kind: "not-ready", resource, node, statement, reason: fault.reason };
-    }
-  }
+  const { configuration } = view.input;
+  const { resource, node } = fault;
+  const kind = FINDING_KINDS[fault.kind];
+  const subject =
+    kind === "check" ? `${resource} (${findCheck(configuration, resource)?.description})` : subjectOf(fault);
+  const time = kind === "not-ready" ? undefined : fault.since;
+  const report = { kind, resource, node, time, fault, statement: textOf(fault).statement(subject, "", fault) };
+  if (!("backend" in fault)) return { ...report, reason: describeResult(fault) };
+  // The advice is given once for each backend.
+  const isLast =
+    !("server" in fault) ||
+    faultsOfBackend(view, fault).every((each) => "server" in each && each.server <= fault.server);
+  return { ...report, reason: isLast ? adviseExpectation(configuration, [fault]) : "" };
 }
 
 function disabledServerReports(model: StatusModel): Report[] {

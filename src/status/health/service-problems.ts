@@ -1,20 +1,19 @@
 import { backendId } from "../../core/cib/health/backend-states.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
-import { type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
+import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import { isImpaired } from "../../core/services/assessment.js";
-import { adviseExpectation } from "../../core/services/backend-advice.js";
-import { type Fault, listNames } from "../../core/services/faults.js";
+import { adviseOnFaults, FAULT_TEXTS } from "../../core/services/fault-texts.js";
+import { type ClusterFault, type Fault, listNames } from "../../core/services/faults.js";
 import { passiveResources } from "../../core/services/passive-resources.js";
 import { mayRunElsewhere } from "../cluster/membership.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
 import type { StatusModel } from "../model.js";
 import { failureBans, retriedFailures } from "../resources/history.js";
-import { adviseOnProbe } from "./address-probe.js";
 import { type Assessment, essentialServices } from "./assessment.js";
 import { serverName } from "./backends.js";
 import { describeResult } from "./checks.js";
-import { type ClusterFault, type FaultOf, faultsOfBackend, listFaults } from "./faults.js";
+import { type FaultOf, faultsOfBackend, listFaults } from "./faults.js";
 import { failureAdvice } from "./findings.js";
 import {
   about,
@@ -77,24 +76,17 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
     ...unexplained.map((service) => {
       const { id, state, cause, nextStep = "" } = service;
       const [first] = service.faults;
-      const cure =
-        first?.kind === "address-probe" ? adviseOnProbe(model.view.input.configuration, first, first.node) : undefined;
+      const failed = first?.kind === "address-probe" ? [] : service.faults.map(({ resource }) => resource);
       // The problem of the check has all its nodes, and its output.
       const check = checkBehind(service);
       const problem = resourceProblem(`service ${state}: ${id} (${check?.text ?? cause})`, id, true);
       return advise(
         repeatable(problem, id, [state, first?.kind, check?.pattern?.key ?? first?.node]),
-        cure ??
-          check?.advice ??
-          failureAdvice(
-            model,
-            service.faults.map(({ resource }) => resource),
-          ) ??
-          nextStep,
+        check?.advice ?? failureAdvice(model, failed) ?? nextStep,
       );
     }),
     ...problems,
-    ...optionalProbeProblems(model, services),
+    ...optionalProbeProblems(services),
     ...about(
       "checks",
       checks.filter((check) => !stated.has(check)),
@@ -148,7 +140,7 @@ function missingInstances(resource: ResourceView, passive: ReadonlySet<string>):
   return resource.kind === "clone" && !instances.every(isMissing) ? [] : instances.filter(isMissing);
 }
 
-/** Returns one problem for each group of faults of one kind that have the same key. */
+/** Returns one problem, with its cure, for each group of faults of one kind that have the same key. */
 function problemsOf<Kind extends ClusterFault["kind"]>(
   { view }: StatusModel,
   kind: Kind,
@@ -156,7 +148,15 @@ function problemsOf<Kind extends ClusterFault["kind"]>(
   describe: (first: FaultOf<Kind>, nodes: string) => HealthProblem,
 ): HealthProblem[] {
   const groups = [...groupBy(listFaults(view, kind), keyOf).values()];
-  return groups.map((faults) => describe(at(faults, 0), faults.map(({ node }) => node).join(" ")));
+  return groups.map((faults) =>
+    withCure(describe(at(faults, 0), faults.map(({ node }) => node).join(" ")), view, faults),
+  );
+}
+
+function withCure(problem: HealthProblem, { input }: ClusterView, faults: readonly ClusterFault[]): HealthProblem {
+  const first = at(faults, 0);
+  const cure = adviseOnFaults(input.configuration, faults);
+  return advise(problem, "reason" in first ? `${describeResult(first)}; ${cure}` : cure);
 }
 
 /**
@@ -164,16 +164,12 @@ function problemsOf<Kind extends ClusterFault["kind"]>(
  * `noticed`, the faults that clients notice.
  */
 function backendProblems(model: StatusModel, noticed: readonly Fault[]): HealthProblem[] {
-  const list = (kind: "empty-backend" | "backup-only", label: string) =>
+  return (["empty-backend", "backup-only"] as const).flatMap((kind) =>
     problemsOf(model, kind, backendId, (fault, nodes) => {
       const critical = noticed.some((each) => each.kind === kind && backendId(each) === backendId(fault));
-      const alternative = adviseExpectation(model.view.input.configuration, [fault]);
-      return advise(
-        nodeProblem(`${label}: ${backendId(fault)} on ${nodes}`, fault.node, critical),
-        `\`crm why ${fault.resource}\` shows which servers to repair or enable; ${alternative}`,
-      );
-    });
-  return [...list("empty-backend", "no server up"), ...list("backup-only", "only backup servers up")];
+      return nodeProblem(`${FAULT_TEXTS[kind].title}: ${backendId(fault)} on ${nodes}`, fault.node, critical);
+    }),
+  );
 }
 
 /** Returns one problem for each proxy. Omits the servers of a backend that has a problem of its own. */
@@ -181,11 +177,8 @@ function serverProblems({ view }: StatusModel): HealthProblem[] {
   const down = listFaults(view, "server-down").filter(
     (server) => !faultsOfBackend(view, server).some(({ kind, node }) => kind !== "server-down" && node === server.node),
   );
-  return [...groupBy(down, ({ resource }) => resource)].map(([proxy, faults]) =>
-    advise(
-      clusterWarning(`server down: ${listNames(faults.map(serverName))}`),
-      `${at(faults, 0).reason}: repair the server, see \`crm why ${proxy}\`; ${adviseExpectation(view.input.configuration, faults)}`,
-    ),
+  return [...groupBy(down, ({ resource }) => resource).values()].map((faults) =>
+    withCure(clusterWarning(`${FAULT_TEXTS["server-down"].title}: ${listNames(faults.map(serverName))}`), view, faults),
   );
 }
 
@@ -193,28 +186,19 @@ function serverProblems({ view }: StatusModel): HealthProblem[] {
  * Returns a problem for each optional service whose address probe fails. The failed probe of an essential service is
  * reported as its outage.
  */
-function optionalProbeProblems({ view }: StatusModel, services: Assessment): HealthProblem[] {
-  return services.flatMap(({ id, kind, state, cause, faults: [first] }) =>
+function optionalProbeProblems(services: Assessment): HealthProblem[] {
+  return services.flatMap(({ id, kind, state, cause, nextStep = "", faults: [first] }) =>
     kind === "optional" && first?.kind === "address-probe"
-      ? advise(
-          resourceProblem(`service ${state}: ${id} (${cause})`, id),
-          adviseOnProbe(view.input.configuration, first, first.node),
-        )
+      ? advise(resourceProblem(`service ${state}: ${id} (${cause})`, id), nextStep)
       : [],
   );
 }
 
 function checkProblems(model: StatusModel): HealthProblem[] {
-  const checkId = ({ resource }: ClusterFault) => resource;
-  return [
-    ...problemsOf(model, "check", checkId, (fault, nodes) =>
-      advise(
-        resourceWarning("failing check", fault.resource, nodes),
-        `${describeResult(fault)}; run \`crm why ${fault.resource}\``,
-      ),
+  const checkId = ({ resource }: Pick<ClusterFault, "resource">) => resource;
+  return (["check", "several-primaries"] as const).flatMap((kind) =>
+    problemsOf(model, kind, checkId, ({ resource }, nodes) =>
+      resourceWarning(FAULT_TEXTS[kind].title, resource, nodes),
     ),
-    ...problemsOf(model, "several-primaries", checkId, ({ resource }, nodes) =>
-      advise(resourceWarning("check passes on several nodes", resource, nodes), "only one should be the primary"),
-    ),
-  ];
+  );
 }

@@ -6,7 +6,7 @@ import { formatClientPort } from "../../../core/cib/health/client-ports.js";
 import { isSamePort } from "../../../core/cib/health/probe-results.js";
 import { at } from "../../../core/model/collections.js";
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
-import { adviseOnProbe, portCommand } from "../../../status/health/address-probe.js";
+import { adviseOnProbe, portCommand } from "../../../core/services/fault-texts.js";
 import type { Finding } from "../../../status/health/findings.js";
 import type { StatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";

@@ -5,7 +5,7 @@
 
 import { listChecks } from "../../../core/cib/health/checks.js";
 import { addressesOf, setupOf } from "../../../core/cib/setups/setups.js";
-import { at, groupBy } from "../../../core/model/collections.js";
+import { groupBy } from "../../../core/model/collections.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -18,8 +18,8 @@ import {
 } from "../../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { isImpaired, type ServiceAssessment } from "../../../core/services/assessment.js";
+import { adviseOnFaults, FAULT_TEXTS, textOf } from "../../../core/services/fault-texts.js";
 import { isAbsence } from "../../../core/services/faults.js";
-import { adviseOnProbe } from "../../../status/health/address-probe.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
 import { listFaults } from "../../../status/health/faults.js";
 import { type Finding, listFindings } from "../../../status/health/findings.js";
@@ -278,23 +278,25 @@ function adviceLines(model: StatusModel, findings: readonly Finding[]): string[]
   return steps.size > 0 ? ["What to do:", ...steps] : [];
 }
 
-function advise(model: StatusModel, { kind, resource, nodes }: Finding): string {
-  const where = nodes.join(", ");
-  switch (kind) {
-    case "failure":
-      return adviseOnFailure(model, resource);
-    case "check":
-      return `Repair what ${resource} tests on ${where}. The cluster notices that by itself; to test it now: crm resource check ${resource}`;
-    case "address-probe":
-      return adviseOnAddress(model, resource);
-    case "server":
-      return "Repair or enable the servers, or the network between the nodes and them. The proxy then uses them again.";
-    case "warning":
-    case "not-ready":
-      return `Correct the problem on ${where}. The cluster notices that by itself.`;
-    case "pending":
-      return `Wait for ${resource}. If it hangs, the cluster acts when the operation times out.`;
+function advise(model: StatusModel, { kind, resource, nodes, fault }: Finding): string {
+  if (kind === "failure") return adviseOnFailure(model, resource);
+  if (kind === "pending") return `Wait for ${resource}. If it hangs, the cluster acts when the operation times out.`;
+  const { configuration } = model.view.input;
+  if (fault?.kind === "address-probe") {
+    // The first failure of a service explains its others, so they share its advice.
+    const related = listFaults(model.view, fault.kind).filter(({ service }) => service === fault.service);
+    return toSentence(adviseOnFaults(configuration, related));
   }
+  const where = ` on ${nodes.join(", ")}`;
+  // A disabled server and a degraded monitor are no faults, but have the same cures.
+  const similar = FAULT_TEXTS[kind === "server" ? "server-down" : "readiness"];
+  const cure = (fault && textOf(fault).cure?.(where, fault, configuration)) ?? similar.cure(where);
+  const ending = kind === "check" ? `; to test it now: crm resource check ${resource}` : ".";
+  return `${toSentence(cure)} The cluster notices that by itself${ending}`;
+}
+
+function toSentence(clause: string): string {
+  return `${clause.replace(/^./, (letter) => letter.toUpperCase())}.`;
 }
 
 function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
@@ -305,18 +307,4 @@ function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
   if (withheld) return withheld;
   const purpose = bans.length > 0 ? "try again at once" : "clear the failure";
   return `Repair what made ${resource} fail. Then, to ${purpose}: crm resource cleanup ${resource}`;
-}
-
-/**
- * Returns the advice for a failed address probe. The first failure of a service explains its others, so they share its
- * advice.
- */
-function adviseOnAddress({ view }: StatusModel, resource: ResourceId): string {
-  const faults = listFaults(view, "address-probe");
-  const service = faults.find((fault) => fault.resource === resource)?.service;
-  const first = at(
-    faults.filter((fault) => fault.service === service),
-    0,
-  );
-  return `${adviseOnProbe(view.input.configuration, first, first.node).replace(/^./, (letter) => letter.toUpperCase())}.`;
 }

@@ -6,11 +6,12 @@
 
 import { reportedBackends } from "../../../core/cib/health/backend-states.js";
 import { ratedBackends } from "../../../core/cib/health/node-faults.js";
-import { at, groupBy } from "../../../core/model/collections.js";
+import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { adviseExpectation, EXPLANATIONS, findPossibleDesigns } from "../../../core/services/backend-advice.js";
+import { FAULT_TEXTS } from "../../../core/services/fault-texts.js";
 import { listNames } from "../../../core/services/faults.js";
 import { type BackendServer, backendServers } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
@@ -56,10 +57,11 @@ async function proposeExpectations(call: CommandContext, state: ClusterState, pr
   const { configuration } = state.revision;
   const designs = findPossibleDesigns(configuration, reportingNodes(state, proxy), proxy);
   for (const [kind, faults] of groupBy(designs, (fault) => fault.kind)) {
-    const finding = kind === "server-down" ? "the same servers are down" : at(faults, 0).reason;
     const names = listNames(faults.map(({ backend }) => backend));
+    const finding =
+      kind === "server-down" ? `the same servers are down in backend ${names}` : FAULT_TEXTS[kind].statement(names, "");
     session.warn(
-      `on every node, ${finding} in backend ${names}: repair the servers, or ${adviseExpectation(configuration, faults)}`,
+      `on every node, ${finding}: ${FAULT_TEXTS[kind].cure("")}; ${adviseExpectation(configuration, faults)}`,
     );
     if (session.options.yes || session.options.force || !session.isLive) continue;
     const { expectation } = EXPLANATIONS[kind];

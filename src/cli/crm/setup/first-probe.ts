@@ -4,7 +4,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import { getOwn } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
-import { adviseOnProbe } from "../../../status/health/address-probe.js";
+import { adviseOnProbe } from "../../../core/services/fault-texts.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { ignoring } from "../../common/command-error.js";
 import { describeDoubt, describeRound, type ProbeRound, probeAll, probeNow } from "../../operations/address-probe.js";

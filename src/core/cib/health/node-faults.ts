@@ -22,7 +22,6 @@ interface FaultBase {
   readonly resource: ResourceId;
   /** The effect of the fault on this node for the services that need `resource`. */
   readonly effect: "serves-nobody" | "serves-some" | "cannot-start" | "warning";
-  readonly reason: string;
   /** When it began, in milliseconds since 1970, if that is known. */
   readonly since?: number;
 }
@@ -31,18 +30,19 @@ interface FaultBase {
 export type NodeFault = FaultBase &
   (
     | /** `resource` is the check, or the primitive that has it. `reason` is public, and `output` is not. */
-    { readonly kind: "check"; readonly output?: string }
+    { readonly kind: "check"; readonly reason: string; readonly output?: string }
     | { readonly kind: "empty-backend"; readonly backend: string }
     | { readonly kind: "backup-only"; readonly backend: string }
     | {
         readonly kind: "server-down";
         readonly backend: string;
         readonly server: string;
+        readonly reason: string;
         readonly isUnresolved: boolean;
       }
     /** It is only reported, and never acted on: a firewall may treat a node differently from a client. */
     | ({ readonly kind: "address-probe"; readonly service: ResourceId } & ProbeFailure)
-    | { readonly kind: "readiness"; readonly state: ReadinessProblem["state"] }
+    | { readonly kind: "readiness"; readonly reason: string; readonly state: ReadinessProblem["state"] }
   );
 
 /** A fault of a backend, or of one of its servers. */
@@ -206,12 +206,12 @@ function backendFaults(configuration: Configuration, { attributes }: NodeFacts):
       // A backup may be a maintenance page or a working database, so it never counts as serving nobody.
       const isReplaced = expectation === "one" && !reliesOnUncheckedServers(attributes, resource, backend);
       const effect = isReplaced ? "warning" : "serves-some";
-      return { kind: "backup-only", resource, backend, effect, reason: "only backup servers are up" };
+      return { kind: "backup-only", resource, backend, effect };
     }
     // A disabled backend is deliberate. It is a fault only if nothing else explains why the proxy has no server.
     if (state === "disabled" && (serving.has(resource) || failing.has(resource))) return [];
     const effect = serving.has(resource) ? "serves-some" : "serves-nobody";
-    return { kind: "empty-backend", resource, backend, effect, reason: "no server is up" };
+    return { kind: "empty-backend", resource, backend, effect };
   });
 }
 

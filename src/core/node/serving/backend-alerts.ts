@@ -5,6 +5,7 @@ import { nodeFaults } from "../../cib/health/node-faults.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { getOwn } from "../../model/records.js";
+import { textOf } from "../../services/fault-texts.js";
 import { newestRevision } from "../context/queries.js";
 import { sendAlerts } from "../journal/alerts.js";
 import type { StepContext } from "./state.js";
@@ -23,7 +24,8 @@ export function alertOnBackends(context: StepContext, status: NodeStatus): void 
   for (const resource of new Set(reportedBackends(configuration, status.attributes).map((each) => each.resource))) {
     const failures = nodeFaults(configuration, status)
       .filter((fault) => fault.resource === resource && fault.effect !== "warning")
-      .flatMap((fault) => ("backend" in fault ? `${fault.reason} in backend ${fault.backend}` : []))
+      .map((fault) => ({ ...fault, node }))
+      .flatMap((fault) => ("backend" in fault ? textOf(fault).statement(fault.backend, "", fault) : []))
       .slice(0, MAX_NAMED);
     if (deepEqual(failures, getOwn(state.serving.alertedBackends, resource) ?? [])) continue;
     setServingState(context, { alertedBackends: { ...state.serving.alertedBackends, [resource]: failures } });

@@ -1,0 +1,153 @@
+/** The statement and the cure of each kind of fault. The status, `crm why`, changes and the canary test all use these words. */
+
+import { allResources, type Configuration } from "../cib/configuration.js";
+import { CLIENT_PORTS } from "../cib/health/client-ports.js";
+import type { ProbeFailure } from "../cib/health/probe-results.js";
+import { WHOLE_NODE } from "../cib/health/readiness.js";
+import { setupOf } from "../cib/setups/setups.js";
+import { at } from "../model/collections.js";
+import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
+import { adviseExpectation } from "./backend-advice.js";
+import { type ClusterFault, type Fault, listNames } from "./faults.js";
+
+type AnyFault = Fault | ClusterFault;
+
+/** `names` are the resources, backends or servers. `where` is ` on NODES`, or empty. */
+interface FaultText<F> {
+  /** The heading in the list of problems, if the kind has entries of its own there. */
+  readonly title?: string;
+  statement(names: string, where: string, fault: F): string;
+  /** An imperative clause. Absent if the cure depends on the placement, which `crm why` explains. */
+  cure?(where: string, fault: F, configuration: Configuration): string;
+}
+
+const NOT_RUNNING = { statement: (names: string, where: string) => `${names} not running${where}` };
+const repairServers = (where: string) =>
+  `repair or enable the servers${where && ", or the network between the nodes and them"}`;
+
+export const FAULT_TEXTS = {
+  failed: NOT_RUNNING,
+  stopped: NOT_RUNNING,
+  migrating: { statement: (names) => `the migration of ${names} has not finished` },
+  unobserved: { statement: (names) => `${names} was left running on a node whose daemon has stopped` },
+  unpromoted: { statement: (names, where) => `${names} has no promoted instance${where}` },
+  starting: { statement: (names, where) => `${names} has not passed its check${where} yet` },
+  restarting: {
+    statement: (names, where) => `${names} has failed, and has not passed its check since it was restarted${where}`,
+  },
+  check: {
+    title: "failing check",
+    statement: (names, where) => `check ${names} fails${where}`,
+    cure: (where, { resource }) => `repair what ${resource} tests${where}`,
+  },
+  "several-primaries": {
+    title: "check passes on several nodes",
+    statement: (names, where) => `check ${names} passes${where}`,
+    cure: () => "demote all primaries but one, or correct the check",
+  },
+  "empty-backend": {
+    title: "no server up",
+    statement: (names, where) => `no server is up in backend ${names}${where}`,
+    cure: repairServers,
+  },
+  "backup-only": {
+    title: "only backup servers up",
+    statement: (names, where) => `only backup servers are up in backend ${names}${where}`,
+    cure: repairServers,
+  },
+  "server-down": {
+    title: "server down",
+    statement: (names, where, { isUnresolved }) =>
+      `server ${names} ${isUnresolved ? "has no address in DNS" : "is down"} for the proxy${where}`,
+    cure: repairServers,
+  },
+  readiness: {
+    statement: (names, where, { resource, effect }) =>
+      resource === WHOLE_NODE
+        ? `the machine has a problem${where}`
+        : `${names} ${effect === "warning" ? "has a warning" : "cannot start"}${where}`,
+    cure: (where) => `correct the problem${where}`,
+  },
+  "address-probe": {
+    statement: (_names, where) => `the address probe fails${where}`,
+    cure: (_where, fault, configuration) => adviseOnProbe(configuration, fault, fault.node),
+  },
+} satisfies { readonly [Kind in AnyFault["kind"]]: FaultText<AnyFault & { readonly kind: Kind }> };
+
+/** Returns the fault's row of the table. Its functions accept only faults of that kind. */
+export function textOf({ kind }: AnyFault): FaultText<AnyFault> {
+  return FAULT_TEXTS[kind] as FaultText<AnyFault>;
+}
+
+/** Returns the server, the backend or the resource that has the fault. `label` names a resource. */
+export function subjectOf(fault: AnyFault, label = (id: ResourceId) => id): string {
+  if ("server" in fault) return `${fault.backend}/${fault.server}`;
+  return "backend" in fault ? fault.backend : label(fault.resource);
+}
+
+/** Returns one clause for the faults that resemble the first one. `label` names a primitive. Empty without faults. */
+export function describeFaults(faults: readonly Fault[], label?: (id: ResourceId) => string): string {
+  const [first] = faults;
+  if (!first) return "";
+  // This reason is a whole clause, which names the address.
+  if (first.kind === "address-probe") return first.reason;
+  const text = textOf(first);
+  const alike = faults.filter(
+    (each) => textOf(each) === text && (each.kind !== "check" || each.resource === first.resource),
+  );
+  const nodes = alike.flatMap(({ node }) => node ?? []);
+  const where = nodes.length === alike.length ? ` on ${listNames(sortedNames(nodes))}` : "";
+  const statement = text.statement(listNames(alike.map((each) => subjectOf(each, label))), where, first);
+  if ("reason" in first) return `${statement} (${first.reason})`;
+  const check = text === NOT_RUNNING ? describeFaults(faults.filter(({ kind }) => kind === "check")) : "";
+  return check ? `${statement}, because ${check}` : statement;
+}
+
+/** Returns the cure of the first fault, the command that shows more, and the setting that ends a false alarm. */
+export function adviseOnFaults(configuration: Configuration, faults: readonly AnyFault[]): string {
+  const first = at(faults, 0);
+  const why = `\`crm why ${first.resource}\``;
+  const cure = textOf(first).cure?.("", first, configuration);
+  if (cure === undefined) return `${why} says what to do`;
+  if (first.kind === "address-probe") return cure;
+  const ofBackends = faults.filter((fault) => "backend" in fault);
+  return `${cure}; see ${why}${"backend" in first ? `; ${adviseExpectation(configuration, ofBackends)}` : ""}`;
+}
+
+/** Returns the cure for a failure of the address probe, and the setting that ends a false alarm. */
+export function adviseOnProbe(
+  configuration: Configuration,
+  { cause, resource, backendName }: ProbeFailure,
+  holder: NodeName,
+): string {
+  const command = (ports: string) => `\`${portCommand(configuration, resource, ports)}\``;
+  switch (cause) {
+    case "duplicate":
+      return `remove the address from that host; if it is a router with proxy ARP, run \`crm resource param ${resource} set conflict_wait 0\``;
+    case "limit":
+      return `raise maxconn, or find the clients that hold the connections with \`ss -tn\` on ${holder}`;
+    case "not-accepting":
+      return `the server on ${holder} hangs, or has reached its connection limit: restart it, or raise the limit`;
+    case "server-errors":
+      return `read the logs of its servers, which still pass their checks; if the errors are intended, run \`crm backend expect ${backendName} optional --resource ${resource}\``;
+    case "no-listener":
+      return `make the server on ${holder} listen on that address; if clients use other ports, run ${command("PORT")}`;
+    case "blocked":
+      return `check the firewall and the routes of ${holder}; if only clients may connect, run ${command("none")}`;
+    case "check":
+      return `check the firewall of ${holder}, and that the server answers on that address; if only clients may ask, run ${command("none")}`;
+  }
+}
+
+/** Returns the command that states the ports of an address resource. */
+export function portCommand(configuration: Configuration, resource: ResourceId, ports: string): string {
+  const setup = findOwner(configuration, resource);
+  return setup
+    ? `crm setup ${setup.kind} --name ${setup.name} --port ${ports}`
+    : `crm resource meta ${resource} set ${CLIENT_PORTS} ${ports}`;
+}
+
+function findOwner(configuration: Configuration, id: ResourceId) {
+  const resource = allResources(configuration).find((each) => each.id === id);
+  return resource && setupOf(resource);
+}
