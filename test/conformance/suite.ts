@@ -8,7 +8,9 @@ import path from "node:path";
 export const SUITE = process.env.SCHEDULER_SUITE ?? path.resolve("..", "shared", "scheduler-suite");
 
 /** The reason to skip a test that needs the corpus, or false. */
-export const skipWithoutSuite = !existsSync(SUITE) && `optional: no scheduler corpus in ${SUITE}`;
+export const skipWithoutSuite =
+  !existsSync(SUITE) &&
+  "optional: set SCHEDULER_SUITE to a copy of Pacemaker's scheduler regression corpus; see CONTRIBUTING.md";
 
 export interface SuiteCase {
   readonly name: string;

@@ -21,7 +21,7 @@ for (const scenario of SCENARIOS) {
 const contract = readContract();
 
 test("the scenarios cover every command and option of the contract", {
-  skip: contract ? false : "optional: no contract file (QUORATE_CONTRACT)",
+  skip: !contract && "optional: set QUORATE_CONTRACT to a copy of the list of required commands; see CONTRIBUTING.md",
 }, () => {
   const missing = computeCoverage(contract ?? [], results).filter(({ verdict }) => verdict === "missing");
   assert.deepEqual(missing, []);

@@ -11,7 +11,9 @@ import type { NodeFile } from "../../../../src/formats/keepalived/translation.js
 
 const ARTICLES = process.env.CLASSIC_SETUPS ?? path.resolve("..", "shared", "classic-setups");
 
-export const skipWithoutArticles = existsSync(ARTICLES) ? false : `optional: no articles in ${ARTICLES}`;
+export const skipWithoutArticles =
+  !existsSync(ARTICLES) &&
+  "optional: set CLASSIC_SETUPS to a copy of the articles with keepalived configurations; see CONTRIBUTING.md";
 
 export interface ClassicSetup {
   readonly files: readonly NodeFile[];
