@@ -125,3 +125,16 @@ test("the preview of a removal does not say that an adopted proxy stops", async 
   assert.doesNotMatch(output, /lb-proxy.* will stop/);
   assert.match(await cluster.crm("setup remove lb --yes"), /lb-proxy will be deleted: it keeps running/);
 });
+
+for (const [line, warning] of [
+  ["resource stop shop", /will stop/],
+  ["node standby lb2 lb3", /will no longer fail over/],
+] as const)
+  test(`on a terminal, crm ${line} warns and asks first`, async (context) => {
+    const cluster = new IdealCluster(context);
+    await cluster.crm(ADDRESS);
+    cluster.requests.length = 0;
+    cluster.answerQuestion = () => "n";
+    assert.match(await cluster.crm(line, ExitCode.error), warning);
+    assert.ok(cluster.requests.every(({ kind }) => kind === "get-state"));
+  });

@@ -3,25 +3,36 @@ import { test } from "node:test";
 import { NO_MEMORY, poll } from "../../../../src/core/handover/drain.js";
 import { IDLE, SETTLE_MS } from "../../../../src/core/handover/state.js";
 
+const drain = { id: "d", address: "198.18.0.100", nic: "eth0", deadline: 300_000 };
+const local = "198.18.0.100 80 198.18.0.12 4000";
+const remote = "198.18.0.100 80 198.18.0.51 4000";
+const quiet = {
+  reports: [],
+  packets: { d: 0 },
+  active: [],
+  connections: [],
+  connecting: [],
+  misrouted: [],
+  unresolved: [],
+};
+const forwards = [{ ...drain, node: "lb1", nextHop: "198.18.0.11", connections: [local, remote], keepUntil: 0 }];
+const holds = [{ ...drain, since: 0, round: 0, baseline: 0 }];
+
 test("a drain does not wait for a client that the new holder has reset", () => {
-  const drain = { id: "d", address: "198.18.0.100", nic: "eth0", deadline: 300_000 };
-  const local = "198.18.0.100 80 198.18.0.12 4000";
-  const remote = "198.18.0.100 80 198.18.0.51 4000";
-  const quiet = {
-    reports: [],
-    packets: { d: 0 },
-    active: [],
-    connections: [],
-    connecting: [],
-    misrouted: [],
-    unresolved: [],
-  };
-  const forwards = [{ ...drain, node: "lb1", nextHop: "198.18.0.11", connections: [local, remote], keepUntil: 0 }];
   const onNewHolder = { ...quiet, active: [drain.address], resetClients: { d: ["198.18.0.12"] } };
   const reports = poll({ ...IDLE, forwards }, NO_MEMORY, onNewHolder, 0).report;
-  const holds = [{ ...drain, since: 0, round: 0, baseline: 0 }];
   const pollOldHolder = (connections: string[]) =>
     poll({ ...IDLE, holds }, NO_MEMORY, { ...quiet, reports, connections }, SETTLE_MS);
   assert.equal(pollOldHolder([local, remote]).heldConnections, 1);
   assert.deepEqual(pollOldHolder([local]).state, IDLE);
 });
+
+for (const [side, state, seen] of [
+  ["old", { ...IDLE, holds }, { ...quiet, connections: [remote] }],
+  ["new", { ...IDLE, forwards }, { ...quiet, active: [drain.address] }],
+] as const)
+  test(`the ${side} holder ends a drain if its peer is silent, but not while its own daemon is down`, () => {
+    const { memory } = poll(state, NO_MEMORY, seen, 0);
+    assert.deepEqual(poll(state, memory, { ...seen, reports: [] }, 60_000).state, IDLE);
+    assert.deepEqual(poll(state, memory, { ...seen, reports: undefined }, 60_000).state, state);
+  });

@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { type Candidate, computeScores, ineffectiveChecks } from "../../../../src/formats/keepalived/election.js";
+import { simulateHolders } from "./holders.js";
+import { runImport } from "./run-import.js";
 
 const CHECKS = ["a", "b"] as const;
 
@@ -65,4 +67,16 @@ test("returns a situation that scores cannot reproduce", () => {
   );
   // Both priorities are capped at 254, so they are equal while both checks pass.
   assert.notEqual(computeScores([candidate("lb1", 250, 50), candidate("lb2", 240, 50)]).mismatch, undefined);
+});
+
+test("with `reverse`, a positive weight lowers the priority while the check passes", () => {
+  const instance = (settings: string) =>
+    `vrrp_instance VI {\nvirtual_router_id 1\nvirtual_ipaddress {\n198.18.0.100\n}\n${settings}\n}\n`;
+  const script = "vrrp_script busy {\nscript /bin/busy\nweight 20 reverse\n}\n";
+  // Only lb1 has the check, because the same error in every priority would not change the election.
+  const { configuration } = runImport([
+    { node: "lb1", file: "lb1", text: script + instance("priority 100\ntrack_script {\nbusy\n}") },
+    { node: "lb2", file: "lb2", text: instance("priority 90") },
+  ]);
+  assert.equal(simulateHolders(configuration, "VI", "health busy fails lb1"), "lb2 lb1");
 });

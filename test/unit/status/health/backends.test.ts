@@ -1,6 +1,7 @@
 /** How the screens judge backends by their expectations. Everything is read from the public view. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
 import { PUBLIC_PROJECTION, projectState } from "../../../../src/core/access/projection.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { mapResources } from "../../../../src/core/cib/editing/map-resources.js";
@@ -13,7 +14,18 @@ import { listFindings } from "../../../../src/status/health/findings.js";
 import { serviceProblems } from "../../../../src/status/health/service-problems.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { backendRows, serverRows } from "../../../../src/status/overview/backend-rows.js";
-import { API, CONFIGURATION, clusterState, FENCE, HAPROXY, member, NOW, running, VIP } from "../cluster-states.js";
+import {
+  API,
+  CONFIGURATION,
+  clusterState,
+  FENCE,
+  HAPROXY,
+  LEASED_VIP,
+  member,
+  NOW,
+  running,
+  VIP,
+} from "../cluster-states.js";
 
 /** A server's health, or `backup` (checked), `page` (an unchecked backup) or `disabled`. By backend. */
 type Backends = Readonly<Record<string, string>>;
@@ -85,6 +97,21 @@ for (const [expectations, backends, state, problem, setting] of CASES) {
     );
   });
 }
+
+test("a service survives the loss of its node only if the standbys reach every backend that it reaches", () => {
+  const address = ["primitive vip ocf:quorate:vip meta requires=lease", "colocation with-proxy inf: vip proxies"];
+  const proxy = ["primitive haproxy ocf:quorate:haproxy meta requires=quorum", "clone proxies haproxy"];
+  const configuration = readConfiguration([...address, ...proxy], {});
+  const outcome = (onHolder: Backends, onStandbys: Backends) => {
+    const lb1 = member(running(LEASED_VIP, HAPROXY), { attributes: attributesOf(onHolder) });
+    const standby = member(running(HAPROXY), { attributes: attributesOf(onStandbys) });
+    const state = clusterState({ configuration, nodes: { lb1, lb2: standby, lb3: standby } });
+    return assessmentOf(buildStatusModel(state, NOW))[0]?.losses[0]?.outcome;
+  };
+  const withoutDb = { app: "up", db: "down" };
+  assert.equal(outcome({ app: "up", db: "up" }, withoutDb), "fails");
+  assert.equal(outcome(withoutDb, withoutDb), "survives");
+});
 
 test("an expectation is proposed only for what all nodes see, and never for a proxy without servers", () => {
   const proposed = (expectations: string, ...nodes: Backends[]) => {

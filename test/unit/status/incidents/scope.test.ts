@@ -36,6 +36,13 @@ test("an incident that names no resource belongs to the service of its file, nod
   assert.deepEqual(after("alpha", { kind: "serving", periods: [] }), ["db"]);
 });
 
+test("the outage after the loss of a node includes the token timeout of 1 s", () => {
+  for (const steps of [["crash gamma"], ["partition gamma | alpha beta", "run for=3s", "heal"]]) {
+    const loss = findIncidents(journalAfter(...steps), SCOPES.web).find(({ outage }) => outage);
+    assert.equal(Math.round((loss?.outage?.totalMs ?? 0) / 1000), 1, steps[0]);
+  }
+});
+
 test("a shared incident has only the actions and the outage of the service", () => {
   const gatherOnGamma = ["crm node standby alpha", "crm node standby beta", "run for=5s", "crm node online beta"];
   const journal = journalAfter(...gatherOnGamma, "run for=5s", "crash gamma");

@@ -7,7 +7,7 @@ import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { initialConfiguration } from "../../../../src/core/joining/initial-configuration.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
-import { mapValues } from "../../../../src/core/model/records.js";
+import { mapValues, pick } from "../../../../src/core/model/records.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { applySetup } from "../../../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../../../src/formats/setups/options.js";
@@ -124,6 +124,14 @@ test("a check that takes a service down is stated once, with all its nodes", () 
   const text = screen(withCheck("failing"));
   assert.match(text, /^dns +198.18.0.50 +down .*dns-check on lb1 lb2 lb3/ms);
   assert.equal(text.match(/the reason/g)?.length, 1, text);
+});
+
+test("a service whose check fails on its standbys is up, but would go down", () => {
+  const state = withCheck("passing");
+  const nodes = { ...state.status.nodes, ...pick(withCheck("failing").status.nodes, "lb2", "lb3") };
+  const text = screen({ ...state, status: { ...state.status, nodes } });
+  assert.match(text, /^web: WARNING/);
+  assert.match(text, /^dns .* up.* lb1 +goes down: check dns-check fails on lb[23]/m);
 });
 
 test("a short live screen lists a check only while it fails", () => {
