@@ -16,6 +16,7 @@ import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 import { assertSecretHidden } from "../support/safety-assertions.js";
 
+const MAX_DRILLS = 8;
 const EXAMPLE = join(PROJECT, "examples/three-nodes");
 const EXTRA_CONFIGURATION = `
   d: { agent: ocf:quorate:Dummy }
@@ -65,7 +66,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("a drill reports no outage for a handover, and the client is served again", { skip }, async (context) => {
+  test("a drill reports no outage for a handover, and the client is served again", { skip }, async () => {
     const prober = lab().startProber({
       machine: await lab().startClient("client"),
       host: "198.18.0.100",
@@ -73,20 +74,17 @@ await inLab(import.meta.url, () => {
       rate: 50,
     });
     assert.ok(await prober.firstSuccess(0, 60_000));
-    const fromMs = monotonicMs();
-    const output = await crm("--yes", "cluster", "drill");
-    const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
+    // On a busy machine, a handover may be slow enough to count as an outage. Only such a drill is repeated.
+    for (let attempt = 1; ; attempt++) {
+      const holder = await cluster.waitUntilActive("vip");
+      const output = await crm("--yes", "cluster", "drill", holder);
+      if (output.match(/^No service was interrupted/gm)?.length === 2) break;
+      const downtimeMs = 1000 * Number(/^web: down for ([\d.]+) s$/m.exec(output)?.[1]);
+      assert.ok(downtimeMs >= MAX_MIGRATION_PAUSE_MS, `a quick handover was reported as an outage:\n${output}`);
+      assert.ok(attempt < MAX_DRILLS, `all ${MAX_DRILLS} drills reported an outage. The last one:\n${output}`);
+    }
     assert.ok(await prober.firstSuccess(monotonicMs(), 60_000), "the service recovers");
     prober.stop();
-    const downtimes = [...output.matchAll(/^([\w-]+): down for ([\d.]+) s$/gm)].map(
-      ([, name, seconds]) => [name, Number(seconds) * 1000] as const,
-    );
-    context.diagnostic(
-      `${output.trim().replace(/\n/g, ", ")}; the client: ${outage.downtimeMs.toFixed(0)} ms, ${outage.failed} failed`,
-    );
-    assert.equal(output.match(/^(No service was interrupted|web: down for)/gm)?.length, 2, output);
-    // On a busy machine, a handover may be slow enough to count.
-    for (const [, ms] of downtimes) assert.ok(ms >= MAX_MIGRATION_PAUSE_MS, output);
   });
 
   const AS_NOBODY = {
