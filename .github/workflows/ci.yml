@@ -18,11 +18,11 @@ jobs:
       fail-fast: false
       matrix:
         node: ["20", "24"]
-        shard: [1, 2, 3]
+        part: ["--fast", "--shard 1/3", "--shard 2/3", "--shard 3/3"]
     uses: ./.github/workflows/debian.yml
     with:
       node: ${{ matrix.node }}
-      command: bash .ci/run --shard ${{ matrix.shard }}/3
+      command: bash .ci/run ${{ matrix.part }}
 
   # .ci/run runs npm test as root on a minimal system. This is the opposite case.
   ordinary-user:
