@@ -54,7 +54,7 @@ for (const { line, agent } of KEPT) {
   test(`crm ${line} reports a failed start, and keeps the set-up`, async (context) => {
     const { cluster, configuration } = await openCluster(context);
     cluster.brokenAgents.add(agent);
-    assert.match(await cluster.crm(line, ExitCode.error), /is configured, but not running/);
+    assert.match(await cluster.crm(line, ExitCode.error), /is configured, but \S+ is down: .*(not running|has failed)/);
     assert.notDeepEqual(configuration().resources, []);
   });
 }

@@ -3,10 +3,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
-import { formatOutput, type Output } from "../../src/cli/common/output.js";
-import { runCrmLine } from "../../src/cli/crm/main.js";
-import { Session } from "../../src/cli/operations/session.js";
-import { NO_OPTIONS } from "../../src/cli/operations/session-services.js";
 import { isSampleRun } from "../runner/sample.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
@@ -73,8 +69,9 @@ for (const [title, { before = [], after, undone }] of Object.entries(ROWS)) {
     const original = cluster.state.revision.configuration;
     cluster.duringWait.push(() => run(after));
 
-    const { exitCode, output, elapsedMs } = await change(cluster);
-    assert.equal(exitCode, undone ? ExitCode.undone : ExitCode.ok, output);
+    const startedAt = cluster.now;
+    const output = await cluster.crm(CHANGE, undone ? ExitCode.undone : ExitCode.ok);
+    const elapsedMs = cluster.now - startedAt;
     if (undone) {
       assert.match(output, undone);
       assert.deepEqual(cluster.state.revision.configuration, original);
@@ -86,26 +83,9 @@ test("a change in maintenance gets a warning, and the end of maintenance reports
   const cluster = await SimulatedCluster.open(CONFIGURATION, { localNode: "lb3" });
   context.after(() => cluster.close());
   cluster.stopClock();
-  await change(cluster, "configure property maintenance-mode=true");
-  assert.match((await change(cluster)).output, /the change of proxy takes effect only when maintenance ends/);
+  await cluster.crm("configure property maintenance-mode=true");
+  assert.match(await cluster.crm(CHANGE), /the change of proxy takes effect only when maintenance ends/);
   cluster.step("op-fail proxy start rc=6 times=9");
-  const { exitCode, output } = await change(cluster, "configure property maintenance-mode=false");
-  assert.equal(exitCode, ExitCode.error, output);
+  const output = await cluster.crm("configure property maintenance-mode=false", ExitCode.error);
   assert.match(output, /vip is down.*crm configure rollback/s);
 });
-
-async function change(cluster: SimulatedCluster, line = CHANGE) {
-  let output = "";
-  let elapsedMs = 0;
-  const print = (text: Output) => {
-    output += formatOutput(text);
-  };
-  const sleep = async (ms: number) => {
-    elapsedMs += await cluster.sleep(ms);
-  };
-  process.env.QUORATE_SOCKET = cluster.socket;
-  const terminal = { isTty: false, print, printError: print, prompt: async () => undefined };
-  const session = new Session(terminal, NO_OPTIONS, {}, { now: () => elapsedMs, sleep });
-  const exitCode = await runCrmLine(line.split(" "), session).finally(() => session.close());
-  return { exitCode, output, elapsedMs };
-}

@@ -63,6 +63,7 @@ export interface SessionServices {
   print(lines: readonly Output[]): void;
   info(text: string): void;
   warn(text: string): void;
+  warnOnce(text: string): void;
   confirm(question: string, notice?: readonly string[]): Promise<boolean>;
   state(): Promise<ClusterState>;
   liveState(): Promise<ClusterState>;

@@ -35,6 +35,7 @@ import {
   CommandError,
   commandFailed,
   Interrupted,
+  ignoring,
   RequestError,
   unsafe,
 } from "../common/command-error.js";
@@ -72,6 +73,9 @@ export class Session implements SessionServices {
   impact: Impact = [];
   /** The approved changes of the current command to the live cluster. */
   changes: readonly Change[] = [];
+  /** With `--wait`, the cluster before the first of those changes. */
+  before: ClusterState | undefined;
+  private readonly warnings = new Set<string>();
   /** The set-ups that the current command has added or changed, and has yet to report on. */
   unreviewedSetups: string[] = [];
   /** Set by Ctrl-C in the interactive shell. The command then neither contacts the daemon nor gets a change approved. */
@@ -121,6 +125,8 @@ export class Session implements SessionServices {
     this.changed = false;
     this.impact = [];
     this.changes = [];
+    this.before = undefined;
+    this.warnings.clear();
     this.unreviewedSetups = [];
   }
 
@@ -135,6 +141,12 @@ export class Session implements SessionServices {
 
   warn(text: string): void {
     this.terminal.printError(`WARNING: ${text}`);
+  }
+
+  /** Warns, unless an earlier step of the current command has passed the same text. */
+  warnOnce(text: string): void {
+    if (!this.warnings.has(text)) this.warn(text);
+    this.warnings.add(text);
   }
 
   /** Returns whether commands act on the running cluster, rather than on a shadow CIB or a file. */
@@ -251,6 +263,7 @@ export class Session implements SessionServices {
       const impact = await review(this, { changes, isLive, confirmation, reported: this.impact, explained });
       this.impact = [...this.impact, ...impact];
     }
+    if (mayHaveImpact && this.options.wait) this.before ??= await this.recentState().catch(ignoring());
     // A signal that arrived during the prediction is handled only in the next round of the event loop.
     if (this.terminal.isTty) await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
     this.refuseIfInterrupted();

@@ -115,6 +115,11 @@ export type Severity = "harmless" | "requested" | "harmful" | "dangerous";
 
 export type Impact = readonly (Consequence & { readonly severity: Severity })[];
 
+/** Returns the resources that have a consequence of one of these kinds. */
+export function subjectsOf(impact: readonly Consequence[], ...kinds: readonly Consequence["kind"][]): ResourceId[] {
+  return impact.flatMap((each) => ("resource" in each && kinds.includes(each.kind) ? each.resource : []));
+}
+
 /** Returns one sentence for each consequence. Resources with the same fate share one. */
 export function describeImpact(impact: readonly Consequence[]): string[] {
   const groups = groupBy(impact, (each) => describe(each, ""));

@@ -1,3 +1,5 @@
+/** The one judge of whether clients are served after a command. See docs/internals/changes.md. */
+
 import { backendId, reportedBackends } from "../cib/health/backend-states.js";
 import { userAdvice } from "../cib/health/check-users.js";
 import { type ConfiguredCheck, findCheck } from "../cib/health/checks.js";
@@ -24,63 +26,90 @@ export type ServiceVerdict =
   /** `failed`: one of its resources has failed since the change. `down`: no action in progress would repair it. */
   | { readonly kind: "failed" | "down"; readonly reason: string }
   /** It is down, but the loss of a node explains that. */
-  | { readonly kind: "inconclusive"; readonly reason: string };
+  | { readonly kind: "inconclusive"; readonly reason: string }
+  /** It runs, but serves nobody. That may be older than the change: its address probe fails, or a new proxy has no server. */
+  | { readonly kind: "unserved"; readonly reason: string };
 
-/** Returns the worst verdict on any watched service. `now` is in milliseconds since 1970. */
+export type JudgedService = WatchedService & ServiceAssessment;
+
+export interface Judgement {
+  readonly service: JudgedService;
+  readonly verdict: ServiceVerdict;
+}
+
+/**
+ * Returns the worst verdict that may be the fault of the change. It ignores `unserved`, so watched-ports.ts must judge the
+ * ports. `now` is in milliseconds since 1970.
+ */
 export function judgeServices(watch: Watch, state: ClusterState, now: number): ServiceVerdict {
-  const verdicts = judgeEachService(watch, state, now);
-  const find = (kind: ServiceVerdict["kind"]) => verdicts.find((each) => each.kind === kind);
-  return find("failed") ?? find("down") ?? find("pending") ?? find("inconclusive") ?? { kind: "up" };
+  if (state.dc === undefined) return { kind: "pending", reason: "the cluster has no DC" };
+  return firstVerdict(judgeEachService(watch, state, now), ["failed", "down", "pending", "inconclusive"]);
+}
+
+/** Returns a verdict of the first of `kinds` that occurs, or else `up`. */
+export function firstVerdict(
+  judgements: readonly Judgement[],
+  kinds: readonly ServiceVerdict["kind"][],
+): ServiceVerdict {
+  const [first] = kinds.flatMap((kind) => judgements.filter(({ verdict }) => verdict.kind === kind));
+  return first?.verdict ?? { kind: "up" };
 }
 
 /** Returns the verdicts on the watched services. One that a later change has stopped or deleted no longer counts. */
-export function judgeEachService(watch: Watch, state: ClusterState, now: number): ServiceVerdict[] {
-  if (state.dc === undefined) return [{ kind: "pending", reason: "the cluster has no DC" }];
+export function judgeEachService(watch: Watch, state: ClusterState, now: number): Judgement[] {
   const run = runScheduler(inputWithSecrets(state, now));
   const failures = newFailures(watch.before, state);
-  return assessServices(state, observedView(run), { maxSize: 0 }).flatMap((service) => {
-    const watched = watch.services.find(({ id }) => id === service.id);
-    return watched ? judgeService({ ...watched, ...service }, watch.before, state, run, failures) : [];
+  return assessServices(state, observedView(run), { maxSize: 0 }).flatMap((assessed) => {
+    const watched = watch.services.find(({ id }) => id === assessed.id);
+    if (!watched) return [];
+    const service = { ...watched, ...assessed };
+    return { service, verdict: judgeService(service, watch, state, run, failures) };
   });
 }
 
-type JudgedService = WatchedService & ServiceAssessment;
-
 function judgeService(
   service: JudgedService,
-  before: ClusterState,
+  { before, awaitsOperations }: Watch,
   state: ClusterState,
   run: SchedulerRun,
   failures: readonly Failure[],
 ): ServiceVerdict {
   // A new proxy may be set up before its servers.
   const isExcused = !service.previous && service.faults.every((fault) => "backend" in fault);
-  // A failure of the address probe leaves `nodes` as it is. It may be older than the change, so watched-ports.ts judges ports.
+  // A failure of the address probe leaves `nodes` as it is.
   const isDown = service.state === "down" && service.nodes.length === 0 && !isExcused;
   const failure = failures.find(({ resource, mayBeDueToLoss }) => includesAny(service, [resource]) && !mayBeDueToLoss);
   const advice = adviseOnUsers(service, state, run);
   if (isDown && failure) return { kind: "failed", reason: `${service.id} is down: ${failure.description}${advice}` };
   const ids = [...service.parts, ...checksOf(run, service.parts)].map(({ id }) => id);
-  const work = describeWork(run, ids) ?? describeSilentHolder(service, state);
+  const work =
+    (awaitsOperations ? describeWork : describeAwaitedCheck)(run, ids) ?? describeSilentHolder(service, state);
   if (work) return { kind: "pending", reason: work };
 
   const reason = `${service.id} is down: ${service.cause}${advice}`;
   if (service.state === "unknown") return { kind: "pending", reason };
-  if (!isDown) return judgeBackends(service, before, run);
+  if (!isDown) {
+    const otherwise: ServiceVerdict = service.state === "down" ? { kind: "unserved", reason } : { kind: "up" };
+    return judgeBackends(service, before, run) ?? otherwise;
+  }
   if (mayRecover(service, state, run)) return { kind: "pending", reason };
   const lost = lostNodes(before, state).find((node) => isExplainedByLoss(service, node, before, run.input.now));
   return lost ? { kind: "inconclusive", reason: `${lost} was lost, and ${reason}` } : { kind: "down", reason };
 }
 
 /** Blames the change for a backend of a disturbed proxy that is worse than it was on the same node. */
-function judgeBackends(service: JudgedService, { revision, status }: ClusterState, run: SchedulerRun): ServiceVerdict {
+function judgeBackends(
+  service: JudgedService,
+  { revision, status }: ClusterState,
+  run: SchedulerRun,
+): ServiceVerdict | undefined {
   const lost = service.faults.filter((fault) => {
     if (!("backend" in fault) || !service.disturbed.includes(fault.resource)) return false;
     const attributes = getOwn(status.nodes, fault.node)?.attributes ?? {};
     const old = reportedBackends(revision.configuration, attributes).find(({ id }) => id === backendId(fault));
     return old?.state === "up" || (old?.state === "backup-only" && fault.kind === "empty-backend");
   });
-  if (lost.length === 0) return { kind: "up" };
+  if (lost.length === 0) return undefined;
   const reason = `${service.id} has lost a backend: ${describeFaults(lost)}`;
   return { kind: awaitsConfirmation(service, run) ? "pending" : "down", reason };
 }
@@ -149,13 +178,17 @@ function awaitsConfirmation({ parts }: Service, { model, observation }: Schedule
  * for a drain can take hours, and a restart also has a start.
  */
 export function describeWork(run: SchedulerRun, ids: readonly ResourceId[]): string | undefined {
-  const { configuration } = run.input;
   const work = unfinishedOperations(run).find(
     ({ resource, operation, interval }) =>
       interval === 0 && operation !== "stop" && ids.includes(primitiveId(resource)),
   );
-  if (work) return `${work.operation} of ${work.resource} on ${work.node} has not finished`;
-  const awaited = ids.find((id) => findCheck(configuration, id) && lacksResult(run, id));
+  return work
+    ? `${work.operation} of ${work.resource} on ${work.node} has not finished`
+    : describeAwaitedCheck(run, ids);
+}
+
+function describeAwaitedCheck(run: SchedulerRun, ids: readonly ResourceId[]): string | undefined {
+  const awaited = ids.find((id) => findCheck(run.input.configuration, id) && lacksResult(run, id));
   return awaited && `the check ${awaited} has no result yet`;
 }
 

@@ -15,7 +15,7 @@ import { type ClusterView, currentView } from "../scheduler/current.js";
 import { findServices, type Service } from "../scheduler/services.js";
 import type { ServiceAssessment } from "../services/assessment.js";
 import { checksOf } from "../services/faults.js";
-import type { Consequence } from "./consequence.js";
+import { type Consequence, subjectsOf } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
 import { unmanagedPrimitives } from "./services.js";
 import { managedAddresses, redefinedChecks, redefinedPrimitives } from "./trials.js";
@@ -40,6 +40,11 @@ export interface Watch {
   readonly services: readonly WatchedService[];
   /** How long they must stay up, because a mistake would not show sooner. */
   readonly holdMs: Millis;
+  /**
+   * Whether operations that are due delay a verdict. False if the command waits for the cluster's activity instead, which
+   * also ends for a user from whom ACLs hide constraints.
+   */
+  readonly awaitsOperations: boolean;
 }
 
 /** Returns whether the configurations differ in more than operating state, which is never undone (S13). */
@@ -66,15 +71,13 @@ export function planWatch(
 ): Watch {
   const current = currentView(inputWithSecrets(before, now));
   const next = currentView(inputWithSecrets(after, now));
-  const subjectsOf = (...kinds: readonly Consequence["kind"][]) =>
-    impact.flatMap((each) => ("resource" in each && kinds.includes(each.kind) ? each.resource : []));
-  const ending = subjectsOf("stop", "demote", "unsound");
-  const disturbed = [...redefinedPrimitives(current.settings, next.settings), ...subjectsOf("restart", "move")];
+  const ending = subjectsOf(impact, "stop", "demote", "unsound");
+  const disturbed = [...redefinedPrimitives(current.settings, next.settings), ...subjectsOf(impact, "restart", "move")];
   const unproven = [
     ...disturbed.filter((id) => managedAddresses(next.settings, id).length === 0),
     ...withNewMonitors(current, next),
   ];
-  const touched = [...disturbed, ...unproven, ...subjectsOf("start", "promote", "reload", "stop-instances")];
+  const touched = [...disturbed, ...unproven, ...subjectsOf(impact, "start", "promote", "reload", "stop-instances")];
   const checks = redefinedChecks(current.input.configuration, next.input.configuration);
 
   const continued = servicesThatWereUp(before, current, next).filter((service) => {
@@ -84,7 +87,7 @@ export function planWatch(
     );
     return (hasNewCheck || includesAny(service, touched)) && !includesAny(service, ending);
   });
-  const starting = subjectsOf("start");
+  const starting = subjectsOf(impact, "start");
   const untested = untestedServers(current.input.configuration, next.input.configuration).filter((id) =>
     starting.includes(id),
   );
@@ -101,13 +104,38 @@ export function planWatch(
     ...service,
     disturbed: service.parts.map(({ id }) => id).filter((id) => disturbed.includes(id)),
   }));
-  return { before, services, holdMs: Math.min(MAX_HOLD_MS, Math.max(0, ...holds)) };
+  return { before, services, holdMs: Math.min(MAX_HOLD_MS, Math.max(0, ...holds)), awaitsOperations: true };
+}
+
+/**
+ * Returns the watch for the result of a command, which undoes nothing. It has the services of `planWatch`, and all others
+ * that include one of `ids`, even if they were down.
+ */
+export function planResult(
+  before: ClusterState,
+  after: ClusterState,
+  { ids, impact = [] }: { readonly ids: readonly ResourceId[]; readonly impact?: readonly Consequence[] },
+  now: number,
+): Watch {
+  const planned = planWatch(before, after, impact, now);
+  const next = currentView(inputWithSecrets(after, now));
+  const served = servicesThatWereUp(before, currentView(inputWithSecrets(before, now)), next);
+  const ending = subjectsOf(impact, "stop", "demote");
+  const services = findServices(next).flatMap((service): WatchedService | [] => {
+    const isSame = ({ id }: Service) => id === service.id;
+    const added = { ...service, previous: served.find(isSame)?.previous, disturbed: [] };
+    return planned.services.find(isSame) ?? (includesAny(service, ids) && !includesAny(service, ending) ? added : []);
+  });
+  // A server is often restarted because it was down, and then seems to work for a moment.
+  const restartsServer = subjectsOf(impact, "restart").some((id) => managedAddresses(next.settings, id).length === 0);
+  const holdMs = Math.max(planned.holdMs, restartsServer && services.length > 0 ? SERVER_HOLD_MS : 0);
+  return { before, services, holdMs, awaitsOperations: false };
 }
 
 /** Returns the watch that follows an undo. `state` has the failures that no longer count. */
 export function planRecovery({ services }: Watch, state: ClusterState): Watch {
   const restored = services.flatMap(({ previous }) => (previous ? { ...previous, previous, disturbed: [] } : []));
-  return { before: state, services: restored, holdMs: 0 };
+  return { before: state, services: restored, holdMs: 0, awaitsOperations: true };
 }
 
 /** Returns the names of the new set-ups, and of the running ones that may have other ports or backends after the change. */

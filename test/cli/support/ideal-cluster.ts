@@ -10,9 +10,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { ExitCode } from "../../../src/cli/common/exit-codes.js";
-import { formatOutput, type Output } from "../../../src/cli/common/output.js";
-import { runCrmLine } from "../../../src/cli/crm/main.js";
-import { Session } from "../../../src/cli/operations/session.js";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { withCheckResults } from "../../../src/core/change/check-results.js";
 import { type Primitive, primitivesOf } from "../../../src/core/cib/configuration.js";
@@ -25,6 +22,7 @@ import { mapValues, pick } from "../../../src/core/model/records.js";
 import type { Request, RequestOf, Response } from "../../../src/core/protocol/client-api.js";
 import { clusterState, member, record, stopped } from "../../unit/status/cluster-states.js";
 import { useVirtualTime } from "../../virtual-time.js";
+import { runCrm } from "./run-crm.js";
 
 const DONE: Response = { kind: "done", message: "" };
 
@@ -62,14 +60,7 @@ export class IdealCluster {
 
   /** Returns both output streams of `crm --yes LINE`, and asserts its exit code. */
   async crm(line: string, expectedCode: number = ExitCode.ok): Promise<string> {
-    let output = "";
-    const print = (text: Output) => {
-      output += formatOutput(text);
-    };
-    const isTty = this.answerQuestion !== undefined;
-    const terminal = { isTty, print, printError: print, prompt: async () => this.answerQuestion?.() };
-    const session = new Session(terminal, { yes: !isTty, force: false, no: false, wait: false, colour: false });
-    const exitCode = await runCrmLine(line.split(" "), session);
+    const { exitCode, output } = await runCrm(line, this);
     assert.equal(exitCode, expectedCode, output);
     return output;
   }

@@ -6,6 +6,7 @@
  * to complete the effects of a command.
  */
 
+import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -142,6 +143,25 @@ export class SimulatedCluster {
   setMachineFacts(node: string, facts: MachineFacts): void {
     this.scenario.world.setMachineFacts(node, facts);
     this.settle();
+  }
+
+  /** Returns both output streams of `crm --yes LINE`, which runs in this process, and asserts its exit code. */
+  async crm(line: string, expectedCode = 0): Promise<string> {
+    const { runCrm } = await import("./run-crm.js");
+    process.env.QUORATE_SOCKET = this.socket;
+    const clock = { now: () => this.now, sleep: async (ms: number) => void (await this.sleep(ms)) };
+    // Otherwise each request would set the nodes' clocks back to the real time, and reorder the journal.
+    const offsetMs = START_WALL_MS + (this.scenario.world.machines[0]?.wallOffsetMs ?? 0);
+    const { now } = Date;
+    Date.now = () => Math.round(offsetMs + this.now);
+    const { exitCode, output } = await runCrm(line, { clock }).finally(() => Object.assign(Date, { now }));
+    assert.equal(exitCode, expectedCode, output);
+    return output;
+  }
+
+  /** The virtual time in milliseconds. */
+  get now(): number {
+    return this.scenario.world.now;
   }
 
   /** Runs one step of a scenario (sim/scenario/verbs.ts). */

@@ -1,21 +1,26 @@
+import { includesAny, planResult, type Watch, type WatchedService } from "../../../core/change/watch.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
+import { errorMessage } from "../../../core/model/invariant.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/names.js";
-import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type ClusterView, instanceViews } from "../../../core/scheduler/current.js";
+import { findServices } from "../../../core/scheduler/services.js";
 import { findOutages, type Outage } from "../../../status/incidents/availability.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, commandFailed, Interrupted, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity } from "../../operations/activity.js";
-import { waitUntilQuiet } from "../../operations/changes/wait.js";
+import { waitFor, waitUntilQuiet } from "../../operations/changes/wait.js";
+import { requireServed } from "../../operations/changes/watch.js";
 import { standbyRequest } from "../../operations/node-attributes.js";
 import { requireNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
 
-/** Nodes report the end of an outage a moment after it. A service that stays down is never reported. */
+/** Nodes report the end of an outage a moment after it. */
 const REPORT_TIMEOUT_MS = 10_000;
-const POLL_INTERVAL_MS = 200;
+/** Clients may be waiting for the node's return, so a service gets no more than the default `start_period` of a check. */
+const VERDICT_TIMEOUT_MS = 30_000;
 
 export const DRILL: Command = {
   arguments: "[node]",
@@ -23,7 +28,7 @@ export const DRILL: Command = {
   run: drill,
 };
 
-async function drill({ args, session, line }: Invocation): Promise<number> {
+async function drill({ args, session, line }: Invocation): Promise<void> {
   const state = await session.state();
   const node = args[0] === undefined ? busiestNode(state) : requireNode(state, args[0]);
   const services = servicesOn(clusterView(state), node);
@@ -34,71 +39,58 @@ async function drill({ args, session, line }: Invocation): Promise<number> {
   await session.approve([request], { question, notice: [notice] });
   // Ending the standby is part of what the user has agreed to.
   session.beginCommand({ ...session.options, force: true });
-  const allRunning = await runPhases(session, services, [
-    { description: `putting ${node} in standby`, request },
-    { description: `bringing ${node} back online`, request: { ...CLEAR_STANDBY_REQUEST, node } },
-  ]);
-  return allRunning ? ExitCode.ok : ExitCode.error;
+  // Services on other nodes may depend on those that move.
+  const ids = findServices(clusterView(state)).map(({ id }) => id);
+  const all = planResult(state, state, { ids }, Date.now());
+  const isAtStake = (service: WatchedService) => includesAny(service, services) || service.previous?.state === "up";
+  const watch = { ...all, services: all.services.filter(isAtStake) };
+  const known = [...findOutages(await session.journal()).outages];
+  const report = async (phase: string) => known.push(...(await reportPhase(session, watch, phase, known)));
+
+  const departure = `putting ${node} in standby`;
+  const comeback = `bringing ${node} back online`;
+  const failures: unknown[] = [];
+  const leave = async () => {
+    session.info(departure);
+    await session.request(request);
+    await report(departure);
+  };
+  await session.interruption.catching(leave).catch((error) => failures.push(error));
+  session.info(comeback);
+  await session.request({ kind: "set-status-attributes", node, set: {}, remove: ["standby"] });
+  if (failures[0] instanceof Interrupted) throw commandFailed("the drill was interrupted");
+  await report(comeback).catch((error) => failures.push(error));
+  if (failures.length > 0) throw commandFailed(failures.map(errorMessage).join("\n"));
 }
 
-const CLEAR_STANDBY_REQUEST = { kind: "set-status-attributes", set: {}, remove: ["standby"] } as const;
-
-interface DrillPhase {
-  readonly description: string;
-  readonly request: Request;
-}
-
-/** Runs both phases. The second, which ends the standby, runs even if the first fails. */
-async function runPhases(
+/**
+ * Prints and returns the outages that are not among `known`, once the journal has caught up with the cluster. Throws
+ * CommandError unless all services serve their clients.
+ */
+async function reportPhase(
   session: Session,
-  services: readonly string[],
-  phases: readonly [DrillPhase, DrillPhase],
-): Promise<boolean> {
-  const [enterStandby, leaveStandby] = phases;
-  try {
-    await session.interruption.catching(() => runPhase(session, services, enterStandby));
-  } catch (error) {
-    session.info(leaveStandby.description);
-    await session.request(leaveStandby.request);
-    throw error instanceof Interrupted ? commandFailed("the drill was interrupted") : error;
-  }
-  return runPhase(session, services, leaveStandby);
-}
-
-/** Sends the request and waits until the cluster is idle. Returns whether all services are running again. */
-async function runPhase(
-  session: Session,
-  services: readonly string[],
-  { description, request }: DrillPhase,
-): Promise<boolean> {
-  const earlier = findOutages(await session.journal()).outages;
-  session.info(description);
-  await session.request(request);
+  watch: Watch,
+  phase: string,
+  known: readonly Outage[],
+): Promise<readonly Outage[]> {
   await waitUntilQuiet(session, describeActivity);
-  const view = clusterView(await session.state());
-  const outages = await waitForOutages(session, view, earlier);
-  for (const { service, start, end } of outages)
-    if (end !== undefined) session.print([`${service}: down for ${((end - start) / 1000).toFixed(2)} s`]);
-  const running = view.nodes.flatMap(({ name }) => servicesOn(view, name));
-  const stopped = services.filter((id) => !running.includes(id));
-  const down = new Set([...stopped, ...outages.flatMap(({ service, end }) => (end === undefined ? service : []))]);
-  for (const id of down) session.warn(`${id} is down; for the reason, run: crm why ${id}`);
-  if (outages.length === 0 && down.size === 0) session.print([`No service was interrupted by ${description}.`]);
-  return down.size === 0;
-}
-
-/** Returns the outages that are not among `earlier`, once the journal has caught up with `view`. */
-async function waitForOutages(session: Session, view: ClusterView, earlier: readonly Outage[]): Promise<Outage[]> {
-  const deadline = session.clock.now() + REPORT_TIMEOUT_MS;
-  for (;;) {
+  await requireServed(session, watch, `after ${phase},`, { softTimeoutMs: VERDICT_TIMEOUT_MS });
+  const isNews = ({ service, start }: Outage) =>
+    !known.some((each) => each.service === service && each.start === start);
+  let outages: readonly Outage[] = [];
+  const describeLag = async (state: ClusterState) => {
     const entries = await session.journal();
-    const outages = findOutages(entries).outages.filter(
-      ({ service, start }) => !earlier.some((each) => each.service === service && each.start === start),
-    );
-    const isComplete = !namesStoppedService(entries, view) && outages.every(({ end }) => end !== undefined);
-    if (isComplete || session.clock.now() > deadline) return outages;
-    await session.interruption.race(() => session.clock.sleep(POLL_INTERVAL_MS));
-  }
+    outages = findOutages(entries).outages.filter(isNews);
+    const open = outages.find(({ end }) => end === undefined);
+    if (open) return `the outage of ${open.service} has not ended; for the reason, run: crm why ${open.service}`;
+    return namesStoppedService(entries, clusterView(state)) ? "the nodes have not reported the downtime" : undefined;
+  };
+  await waitFor(session, describeLag, { timeoutMs: REPORT_TIMEOUT_MS });
+  session.print(
+    outages.map(({ service, start, end = start }) => `${service}: down for ${((end - start) / 1000).toFixed(2)} s`),
+  );
+  if (outages.length === 0) session.print([`No service was interrupted by ${phase}.`]);
+  return outages;
 }
 
 /** Returns true if the last report of an online node names a service that no longer runs there. */

@@ -119,7 +119,6 @@ export async function reportOutcome(call: CommandContext): Promise<void> {
   if (session.unreviewedSetups.length > 0)
     await (await import("../setup/review.js")).reviewSetups(call, session.unreviewedSetups);
   if (!session.options.wait || !session.hasChanged) return;
-  await (await import("../../operations/changes/wait.js")).waitUntilIdle(session);
   await (await import("../../operations/changes/result.js")).requireResult(session);
 }
 

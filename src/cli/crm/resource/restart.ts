@@ -1,16 +1,18 @@
 /** `crm resource restart`: requests a restart and reports its progress until it has finished. */
 
+import { planResult } from "../../../core/change/watch.js";
 import type { OperationRecord } from "../../../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed } from "../../common/command-error.js";
 import { describeActivity } from "../../operations/activity.js";
 import { waitUntilQuiet } from "../../operations/changes/wait.js";
+import { requireServed } from "../../operations/changes/watch.js";
 import { primitivesIn } from "../../operations/object-names.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
 
-/** Throws CommandError if the resource is not running in `before`, or does not start again. */
+/** Throws CommandError if the resource is not running in `before`, does not start again, or serves no client afterwards. */
 export async function restartResource(
   id: string,
   before: ClusterState,
@@ -37,6 +39,11 @@ export async function restartResource(
     throw commandFailed(
       `${id} did not start again on ${missing.join(" ")}, so the restart went no further; for the reason, run: crm why ${id}`,
     );
+  const ids = primitivesIn(before, id).map((primitive) => primitive.id);
+  const impact = ids.map((resource) => ({ kind: "restart", resource, nodes }) as const);
+  // Callers of crm_resource expect only that the resource runs.
+  if (!session.options.isTool)
+    await requireServed(session, planResult(before, after, { ids, impact }, Date.now()), `${id} has restarted, but`);
   session.info(`${id} is running on ${nodes.join(" ")}`);
 }
 

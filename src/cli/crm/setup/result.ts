@@ -9,13 +9,14 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import type { Setup } from "../../../formats/setups/options.js";
+import { commandFailed } from "../../common/command-error.js";
 import { proxyFile } from "../../operations/changes/proxy-files.js";
 import type { Session } from "../../operations/session.js";
 import type { Mode } from "./mode.js";
-import { notRunning, requireRunning, type SetupResult } from "./review.js";
+import type { SetupResult } from "./review.js";
 import { section } from "./steps.js";
 
-/** Throws CommandError unless the addresses and the server are active. */
+/** Prints where the set-up runs, and the next steps. Throws CommandError if one of its addresses is disabled. */
 export function reportResult(
   session: Session,
   { state, services, probed }: SetupResult,
@@ -25,8 +26,7 @@ export function reportResult(
 ): void {
   const { vips, server } = plan;
   const disabled = vips.find((vip) => !services.some((service) => includesAny(service, [vip.id])));
-  if (disabled) throw notRunning(disabled.id);
-  requireRunning(services);
+  if (disabled) throw commandFailed(`${disabled.id} is configured, but not running: run \`crm why ${disabled.id}\``);
   const nodes = sortedKeys(state.membership.nodes);
   const proxy = setup.kind === "load-balancer" ? server : undefined;
   const candidates = proxy ? nodesOf(state, proxy) : nodes;
@@ -38,9 +38,10 @@ export function reportResult(
   const standby = candidates.find((node) => node !== holder);
   const isMovable = standby && !setup.prefer && !setup.checks.some((check) => check.passes_on === "one");
   const movable = setup.kind === "service" ? setup.name : vips[0]?.id;
+  const verb = services.some((service) => service.state === "down") ? "holds" : "serves";
   const runs = server ? `, and ${server.agent.type} runs on ${nodesOf(state, server).join(", ")}` : "";
   session.print([
-    `${holder} serves ${vips.flatMap(addressesOf).join(", ")}${runs}.`,
+    `${holder} ${verb} ${vips.flatMap(addressesOf).join(", ")}${runs}.`,
     ...probed,
     "",
     ...section("Next steps:", [

@@ -1,18 +1,19 @@
 /** The last step of a change that adds or alters set-ups: says whether they serve clients. It undoes nothing. */
-import { judgeEachService, unfinishedOperations } from "../../../core/change/verdict.js";
-import { includesAny } from "../../../core/change/watch.js";
+
+import { subjectsOf } from "../../../core/change/consequence.js";
+import { firstVerdict, judgeEachService, unfinishedOperations } from "../../../core/change/verdict.js";
+import { includesAny, planResult, type Watch } from "../../../core/change/watch.js";
 import { listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { currentView } from "../../../core/scheduler/current.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
-import { assessServices, type ServiceAssessment } from "../../../core/services/assessment.js";
+import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { isAbsence } from "../../../core/services/faults.js";
-import { type CommandError, commandFailed } from "../../common/command-error.js";
 import { describeActivity } from "../../operations/activity.js";
 import { readState, waitUntilQuiet } from "../../operations/changes/wait.js";
-import type { CommandContext, Session } from "../../operations/session.js";
+import { requireServed } from "../../operations/changes/watch.js";
+import type { CommandContext } from "../../operations/session.js";
 import { describeTimingChange } from "../../operations/timing.js";
 import { reviewBackends } from "./backends.js";
 import { probeServices } from "./first-probe.js";
@@ -26,12 +27,12 @@ export interface SetupResult {
 
 /**
  * Waits for the set-ups, warns of those that serve nobody, tries their addresses, calls `report`, and shows their backends.
- * Throws CommandError (exit code 1) if one has not started as predicted.
+ * Throws CommandError (exit code 1) if one has not started as predicted. With `report`, all of them must run.
  */
 export function reviewSetups(
   call: CommandContext,
   names: readonly string[],
-  report = async ({ probed }: SetupResult) => call.session.print(probed),
+  report?: (result: SetupResult) => Promise<void>,
 ): Promise<void> {
   const { session } = call;
   return session.interruption.catching(async () => {
@@ -39,15 +40,22 @@ export function reviewSetups(
     const setups = listSetups(committed.revision.configuration).filter(({ name }) => names.includes(name));
     const ids = setups.flatMap(({ resources }) => resources.map(({ id }) => id));
     const addresses = setups.flatMap(({ vips }) => vips.map(({ id }) => id));
-    const state = await waitUntilSettled(session, committed, servicesWith(committed, addresses), ids);
-    const services = servicesWith(state, addresses);
-    const starting = session.impact.flatMap((each) => (each.kind === "start" ? each.resource : []));
-    // An address may be declared before the service that its check tests is installed.
-    const awaitsCheck = ({ faults }: ServiceAssessment) => faults.some(({ kind }) => kind === "check");
-    requireRunning(services.filter((service) => includesAny(service, starting) && !awaitsCheck(service)));
-    for (const { id, nodes, cause, nextStep } of services)
-      if (nodes.length === 0 && cause) session.warn(`${id} is down: ${cause}; ${nextStep}`);
-    await report({ state, services, probed: await probeServices(session, state, services) });
+    const watch = planResult(committed, committed, { ids: addresses }, Date.now());
+    const describeWork = (state: ClusterState) => describeOwnWork(watch, state, ids);
+    await waitUntilQuiet(session, describeWork);
+    const starting = subjectsOf(session.impact, "start");
+    // A proxy may be set up before its servers. A file may also declare an address before the service that its check tests.
+    const mustServe = (service: ServiceAssessment) =>
+      service.faults.some(isAbsence) &&
+      (report !== undefined ||
+        (includesAny(service, starting) && !service.faults.some(({ kind }) => kind === "check")));
+    const { state, services } = await requireServed(session, watch, "the set-up is configured, but", {
+      mustServe,
+      describeWork,
+    });
+    const probed = await probeServices(session, state, services);
+    if (report) await report({ state, services, probed });
+    else session.print(probed);
     await reviewBackends(
       call,
       state,
@@ -57,27 +65,12 @@ export function reviewSetups(
   });
 }
 
-function servicesWith(state: ClusterState, ids: readonly ResourceId[]): ServiceAssessment[] {
-  const view = currentView(inputWithSecrets(state, Date.now()));
-  return assessServices(state, view, { maxSize: 0 }).filter((service) => includesAny(service, ids));
-}
-
-/** Returns the first lasting state in which each service has a verdict. Work on other resources does not delay that. */
-function waitUntilSettled(
-  session: Session,
-  before: ClusterState,
-  services: readonly ServiceAssessment[],
-  ids: readonly ResourceId[],
-) {
-  const watch = {
-    before,
-    services: services.map((each) => ({ ...each, previous: undefined, disturbed: [] })),
-    holdMs: 0,
-  };
-  return waitUntilQuiet(session, (state) => {
-    const pending = judgeEachService(watch, state, Date.now()).find((verdict) => verdict.kind === "pending");
-    return pending?.reason ?? describeOwnActivity(state, ids) ?? describeTimingChange(state);
-  });
+/** Returns what these resources are waiting for. Work on other resources does not delay a set-up. */
+function describeOwnWork(watch: Watch, state: ClusterState, ids: readonly ResourceId[]): string | undefined {
+  if (state.dc === undefined) return describeActivity(state);
+  const verdict = firstVerdict(judgeEachService({ ...watch, awaitsOperations: true }, state, Date.now()), ["pending"]);
+  if (verdict.kind === "pending") return verdict.reason;
+  return describeOwnActivity(state, ids) ?? describeTimingChange(state);
 }
 
 /**
@@ -90,15 +83,4 @@ export function describeOwnActivity(state: ClusterState, ids: readonly ResourceI
   const run = runScheduler(inputWithSecrets(state, Date.now()));
   const subjects = unfinishedOperations(run).map(({ resource }) => primitiveId(resource));
   return subjects.some((id) => ids.includes(id) || !run.settings.resourcesById.has(id)) ? activity : undefined;
-}
-
-/** Throws CommandError (exit code 1) if a part of these services does not run. */
-export function requireRunning(services: readonly ServiceAssessment[]): void {
-  // The address comes first, and needs the later parts.
-  const absence = services.flatMap(({ faults }) => faults).findLast(isAbsence);
-  if (absence) throw notRunning(absence.resource);
-}
-
-export function notRunning(id: ResourceId): CommandError {
-  return commandFailed(`${id} is configured, but not running: run \`crm why ${id}\``);
 }

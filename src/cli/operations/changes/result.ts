@@ -1,18 +1,28 @@
-/** The last step of a change with `--wait`: compares the idle cluster with what the change asked for. */
+/** The last step of a change with `--wait`: has the cluster carried it out, and are the clients served? */
 
 import type { Change } from "../../../core/change/change.js";
-import type { Consequence } from "../../../core/change/consequence.js";
+import { type Consequence, subjectsOf } from "../../../core/change/consequence.js";
+import type { JudgedService } from "../../../core/change/verdict.js";
+import { changesDefinitions, planResult } from "../../../core/change/watch.js";
 import { isStateless } from "../../../core/cib/agent-traits.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { at, groupBy } from "../../../core/model/collections.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { type NodeName, primitiveId } from "../../../core/model/names.js";
 import { INFINITY } from "../../../core/model/score.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { tryView } from "../../../core/scheduler/checked-view.js";
 import { belongsTo } from "../../../core/scheduler/compile/policy.js";
 import { isAttributeSet } from "../../../core/scheduler/observe/nodes.js";
 import type { Observation, ObservedInstance } from "../../../core/scheduler/observe/observation.js";
 import { commandFailed } from "../../common/command-error.js";
+import { describeActivity } from "../activity.js";
 import type { Session } from "../session.js";
+import { waitUntilQuiet } from "./wait.js";
+import { requireServed } from "./watch.js";
+
+const PREFIX = "the change was made, but";
+const ARRIVALS: readonly Consequence["kind"][] = ["start", "restart", "move", "reload", "promote"];
 
 /** The state of one primitive. `active` includes the nodes where it has failed, and `running` does not. */
 interface Outcome {
@@ -22,16 +32,40 @@ interface Outcome {
   readonly promoted: readonly NodeName[];
 }
 
-/** Throws CommandError (exit code 1) if a resource is not as the command asked, or has not started as predicted. */
+/**
+ * Waits until the cluster is idle. Throws CommandError (exit code 1) if a resource is not as the command asked, has not
+ * started as predicted, or belongs to a service that does not serve its clients.
+ */
 export async function requireResult(session: Session): Promise<void> {
-  const view = tryView(inputWithSecrets(await session.liveState(), Date.now()));
+  const after = await waitUntilQuiet(session, describeActivity);
+  requireCarriedOut(session, after);
+  const { before, impact, options } = session;
+  if (!before) return;
+  const ids = subjectsOf(impact, ...ARRIVALS, "stop-instances", "unsound");
+  const watch = unlessThrown(() => planResult(before, after, { ids, impact }, Date.now()));
+  if (!watch) return session.warn("cannot tell whether clients are served: check `crm status`");
+  if (watch.services.length === 0) return;
+
+  const isRedefinition = changesDefinitions(before.revision.configuration, after.revision.configuration);
+  // Automation may define a service before it installs its servers. Work on a standby does not claim to end an outage.
+  const arriving = isRedefinition ? [] : subjectsOf(impact, ...ARRIVALS);
+  const mustServe = ({ previous, parts }: JudgedService) =>
+    (previous !== undefined && previous.state !== "down") || arriving.includes(at(parts, 0).id);
+  // The watch of the change has waited for late failures and judged lost backends, unless the user has accepted those.
+  const holdMs = isRedefinition && (options.force || options.noUndo) ? watch.holdMs : 0;
+  const services = watch.services.map((service) => ({ ...service, disturbed: [] }));
+  await requireServed(session, { ...watch, services, holdMs }, PREFIX, { mustServe });
+}
+
+function requireCarriedOut(session: Session, state: ClusterState): void {
+  const view = tryView(inputWithSecrets(state, Date.now()));
   const problems = [...(view ? outcomes(view.observation) : [])].flatMap(([id, outcome]) => {
     const predicted = session.impact.filter((each) => "resource" in each && each.resource === id);
     const problem = [
       ...session.changes.map((change) => unmetRequest(change, outcome)),
       ...predicted.map((consequence) => unmetPrediction(consequence, outcome)),
     ].find(Boolean);
-    return problem ? `the change was made, but ${id} ${problem}; for the reason, run: crm why ${id}` : [];
+    return problem ? `${PREFIX} ${id} ${problem}; for the reason, run: crm why ${id}` : [];
   });
   if (problems.length > 0) throw commandFailed(problems.join("\n"));
 }
@@ -87,7 +121,7 @@ function unmetRequest(change: Change, { instance, active, running, promoted }: O
 function unmetPrediction(consequence: Consequence, { instance, active, running, promoted }: Outcome) {
   const { orphan, clone } = instance.resource;
   if (orphan) return consequence.kind === "stop" ? `is still active on ${active.join(", ")}` : undefined;
-  if (!["start", "restart", "move", "reload", "promote"].includes(consequence.kind)) return undefined;
+  if (!ARRIVALS.includes(consequence.kind)) return undefined;
   if (running.length === 0) return "is not running";
   if (consequence.kind === "start") {
     const missing = consequence.nodes.filter((node) => !running.includes(node));

@@ -1,7 +1,15 @@
-/** Waits for a lasting verdict on the services of a change, and then tries them through their addresses. */
+/** Waits for a lasting verdict on the services of a command. The watch of a change also tries them through their addresses. */
 import type { ProbePlan } from "../../../core/address-probe/plan.js";
 import { worseReplies } from "../../../core/canary/losses.js";
-import { judgeServices, lostNodes, type ServiceVerdict } from "../../../core/change/verdict.js";
+import {
+  firstVerdict,
+  type JudgedService,
+  type Judgement,
+  judgeEachService,
+  judgeServices,
+  lostNodes,
+  type ServiceVerdict,
+} from "../../../core/change/verdict.js";
 import type { Watch } from "../../../core/change/watch.js";
 import { portGrace, portsToKeep } from "../../../core/change/watched-ports.js";
 import { includesPort, isSamePort, type ProbedPort } from "../../../core/cib/health/probe-results.js";
@@ -12,6 +20,7 @@ import { assessServices } from "../../../core/services/assessment.js";
 import { requestsToRepeat, type Survey } from "../../../core/survey/survey.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { commandFailed, ignoring } from "../../common/command-error.js";
+import { describeActivity } from "../activity.js";
 import { type ProbeRound, probeAll, probeNow, surveyHolder } from "../address-probe.js";
 import type { SessionServices } from "../session-services.js";
 import { waitFor } from "./wait.js";
@@ -48,6 +57,64 @@ export async function findReachedPorts(session: SessionServices, { before, servi
   });
 }
 
+/** Returns a function that takes each verdict in turn. It returns a reason to wait until one kind has lasted long enough. */
+function trackVerdicts({ clock: { now } }: SessionServices, { holdMs }: Watch) {
+  const certainAfterMs: Record<ServiceVerdict["kind"], Millis> = {
+    up: holdMs,
+    failed: 0,
+    down: DOWN_GRACE_MS,
+    inconclusive: DOWN_GRACE_MS,
+    unserved: DOWN_GRACE_MS,
+    pending: Number.POSITIVE_INFINITY,
+  };
+  let streak: { readonly kind: ServiceVerdict["kind"]; readonly since: Millis } | undefined;
+  return (verdict: ServiceVerdict): string | undefined => {
+    if (streak?.kind !== verdict.kind) streak = { kind: verdict.kind, since: now() };
+    if (now() - streak.since >= certainAfterMs[verdict.kind]) return undefined;
+    return verdict.kind === "up" ? "the services are up, but their checks may still fail" : verdict.reason;
+  };
+}
+
+interface ResultOptions {
+  /** Selects the services whose outage fails the command. By default, all do. */
+  readonly mustServe?: (service: JudgedService) => boolean;
+  /** Replaces the activity of the whole cluster as the work that delays a verdict. */
+  readonly describeWork?: (state: ClusterState) => string | undefined;
+  readonly softTimeoutMs?: Millis;
+}
+
+/**
+ * Returns the state and the services once their verdicts have lasted. Throws CommandError (exit code 1) if one that must
+ * serve clients does not, and warns of the others. `prefix` begins each error. Also throws like `waitFor`.
+ */
+export async function requireServed(
+  session: SessionServices,
+  watch: Watch,
+  prefix: string,
+  options: ResultOptions = {},
+) {
+  const { mustServe = () => true, describeWork = describeActivity, softTimeoutMs } = options;
+  const describeDoubt = trackVerdicts(session, watch);
+  let judgements: readonly Judgement[] = [];
+  const judge = (state: ClusterState) => {
+    judgements = judgeEachService(watch, state, Date.now());
+    const verdict = firstVerdict(judgements, ["failed", "pending", "down", "inconclusive", "unserved"]);
+    // The recoveries of a service that keeps failing would never end.
+    const work = verdict.kind === "failed" ? undefined : describeWork(state);
+    return describeDoubt(work ? { kind: "pending", reason: work } : verdict);
+  };
+  const state = await waitFor(session, judge, { announces: true, softTimeoutMs });
+  const errors: string[] = [];
+  for (const { service, verdict } of judgements) {
+    if (verdict.kind === "up") continue;
+    const problem = `${verdict.reason}; ${service.nextStep ?? "check `crm status`"}`;
+    if (mustServe(service)) errors.push(`${prefix} ${problem}`);
+    else session.warnOnce(problem);
+  }
+  if (errors.length > 0) throw commandFailed(errors.join("\n"));
+  return { state, services: judgements.map(({ service }) => service) };
+}
+
 /**
  * Returns what the change has broken, or undefined once all services certainly work. Throws like `waitFor`, and throws
  * CommandError if the loss of a node has taken a service down.
@@ -58,14 +125,7 @@ export async function findOutage(
   reached: readonly ReachedPorts[] = [],
 ): Promise<string | undefined> {
   const { now, sleep } = session.clock;
-  const certainAfterMs: Record<ServiceVerdict["kind"], Millis> = {
-    up: watch.holdMs,
-    failed: 0,
-    down: DOWN_GRACE_MS,
-    inconclusive: DOWN_GRACE_MS,
-    pending: Number.POSITIVE_INFINITY,
-  };
-  let streak: { readonly kind: ServiceVerdict["kind"]; readonly since: Millis } | undefined;
+  const describeDoubt = trackVerdicts(session, watch);
   const failingSince = new Map<ResourceId, Millis>();
   let outage: string | undefined;
 
@@ -82,14 +142,10 @@ export async function findOutage(
   };
   const describeWork = (state: ClusterState) => {
     const verdict = judgeServices(watch, state, Date.now());
-    if (streak?.kind !== verdict.kind) {
-      streak = { kind: verdict.kind, since: now() };
-      failingSince.clear();
-    }
-    const isCertain = now() - streak.since >= certainAfterMs[verdict.kind];
-    if (verdict.kind === "up")
-      return isCertain ? describePorts(state) : "the services are up, but their checks may still fail";
-    if (!isCertain) return verdict.reason;
+    if (verdict.kind !== "up") failingSince.clear();
+    const doubt = describeDoubt(verdict);
+    if (doubt) return doubt;
+    if (verdict.kind === "up") return describePorts(state);
     if (verdict.kind === "inconclusive") throw commandFailed(verdict.reason);
     outage = verdict.reason;
     return undefined;

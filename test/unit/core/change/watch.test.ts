@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Consequence, ServiceChange } from "../../../../src/core/change/consequence.js";
 import { judgeServices, newFailures } from "../../../../src/core/change/verdict.js";
-import { planWatch } from "../../../../src/core/change/watch.js";
+import { planResult, planWatch } from "../../../../src/core/change/watch.js";
 import type { CheckResult } from "../../../../src/core/cib/health/check-results.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
@@ -113,6 +113,11 @@ const HOLDS: readonly (readonly [title: string, Change, holdMs: number])[] = [
 
 for (const [title, change, holdMs] of HOLDS)
   test(`the hold after ${title} is ${holdMs} ms`, () => assert.equal(watchOf(change).holdMs, holdMs));
+
+test("the result of a restart waits for a server that was down before", () => {
+  const { services, holdMs } = planResult(BEFORE, BEFORE, { ids: ["idle"], ...predicted("restart", "idle") }, NOW);
+  assert.deepEqual([services.map(({ id }) => id), holdMs], [["idle"], 5000]);
+});
 
 const EMPTY = { runs: ["port"] };
 const LOST = { runs: [], checks: {}, state: "lost" } as const;
