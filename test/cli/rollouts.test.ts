@@ -14,7 +14,7 @@ test(
     const preview = await push("deaf", "--dry-run");
     assert.match(preview, /vip will be reloaded on lb2, lb3, lb1. A dry run cannot know .* a standby tests them first/);
     assert.doesNotMatch(preview, /no service/);
-    assert.match(await push("deaf"), /^1 .*rolled back: on lb2, .*nothing listens on port 80 .*--no-undo/);
+    assert.match(await push("deaf"), /^69 .*rolled back: on lb2, .*nothing listens on port 80 .*--no-undo/);
     assert.match(await push("deaf", "--no-undo"), /^0 /);
     assert.match(await push("good"), /^0 /);
 

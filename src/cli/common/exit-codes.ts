@@ -69,7 +69,7 @@ export const ExitCode = {
   usage: 64,
   data: 65,
   noInput: 66,
-  /** The change took a service down, and was undone (CRM_EX_UNAVAILABLE). */
+  /** The change took a service down, and was undone, or a rollout was rolled back (CRM_EX_UNAVAILABLE). */
   undone: 69,
   internal: 70,
   cannotCreate: 73,

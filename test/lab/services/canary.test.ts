@@ -88,7 +88,7 @@ await inLab(import.meta.url, () => {
       const stopLoad = startLoad({ machine: client, host: VIP, port: 80, rate: 50, keepAlive: 2, timeoutMs: 30_000 });
       for (const [right, wrong, reason] of MISTAKES) {
         const output = await push(FILE, HAPROXY.replace(right, wrong));
-        assert.match(output, /^exit 1: .*rolled back: on lb2/s);
+        assert.match(output, /^exit 69: .*rolled back: on lb2/s);
         assert.match(output, reason);
       }
       const allowList = "http-request deny unless { src 198.18.0.0/15 }\n  default_backend";

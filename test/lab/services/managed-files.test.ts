@@ -109,7 +109,7 @@ await inLab(import.meta.url, () => {
     // HAProxy accepts this configuration, but cannot bind the address.
     const unusable = join(lab().settings.directory, "unusable.cfg");
     writeFileSync(unusable, `${CONFIGURATION}  bind 198.18.9.9:80\n`);
-    assert.match(await crm(1, "file", "push", CONF, "--from", unusable), /rolled back: on lb2, the reload of proxy/);
+    assert.match(await crm(69, "file", "push", CONF, "--from", unusable), /rolled back: on lb2, the reload of proxy/);
     assert.equal(read(standby, CONF), CONFIGURATION);
     assert.match(await crm(0, "resource", "reload", "proxy"), /lb2, lb1/);
     const load = await stopLoad();

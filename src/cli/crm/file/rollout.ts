@@ -15,30 +15,34 @@ import { clusterState } from "./paths.js";
 
 const MAX_ATTEMPTS = 10;
 
-/** Returns 0 if the rollout was committed, 78 if validation rejected it, and 1 if it was rolled back. */
+/** Returns 0 if the rollout was committed, 78 if validation rejected it, and 69 if it was rolled back. */
 export async function rollOut({ line, session }: Invocation, files: readonly FileUpdate[]): Promise<number> {
   const id = randomUUID().slice(0, 18);
   const paths = files.map(({ path }) => path);
   const skipsCanary = session.options.force || session.options.noUndo === true;
   const request = { kind: "roll-out-files", id, files, skipsCanary, comment: session.options.comment ?? line } as const;
   const before = await clusterState(session);
+  const hasEarlierChange = session.hasChanged;
   await afterOtherRollouts(session, paths, () => session.request(request));
   session.info(`rolling out ${listPaths(paths, " ")}`);
   const state = await followRollout(session, id);
   const result = state.revision.files?.results.find((each) => each.id === id);
-  if (result?.outcome === "committed") {
+  if (!result)
+    throw new RequestError("outcome-unknown", "the result of the rollout is not recorded; run: crm file history");
+  if (result.outcome === "committed") {
     reportCommitted(session, state, paths);
     warnOfServers(session, before, state, reloadedResources(state, request));
     return ExitCode.ok;
   }
-  const isRejected = result?.outcome === "rejected";
+  if (!hasEarlierChange) session.noteUndone();
+  const isRejected = result.outcome === "rejected";
   const outcome = isRejected ? "rejected, nothing was installed" : "rolled back";
-  session.terminal.printError(`ERROR: ${outcome}: ${result?.reason}`);
-  if (result?.hasFailedCanary)
+  session.terminal.printError(`ERROR: ${outcome}: ${result.reason}`);
+  if (result.hasFailedCanary)
     session.info("if that is intended, run the command again with --no-undo (--force implies it)");
   for (const { kind, path, text } of fileProblems(state, Date.now()))
     if (kind === "outdated" && paths.includes(path)) session.warn(text);
-  return isRejected ? ExitCode.invalidConfiguration : ExitCode.error;
+  return isRejected ? ExitCode.invalidConfiguration : ExitCode.undone;
 }
 
 /**

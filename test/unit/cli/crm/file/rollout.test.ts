@@ -22,6 +22,7 @@ async function push(outcome: RolloutResult["outcome"], competingPath?: string): 
     terminal: { printError: print },
     info: print,
     warn: () => undefined,
+    noteUndone: () => undefined,
     async request({ id }: RequestOf<"roll-out-files">) {
       if (competingPath && results.length === 0) {
         results.push({ id: "other", paths: [competingPath], outcome: "committed", reason: "", time: 0 });
@@ -38,7 +39,7 @@ describe("a rollout", () => {
   for (const [outcome, expected] of [
     ["committed", "0 /etc/site.pem: version 2 is active on lb1 lb2 lb3"],
     ["rejected", "78 ERROR: rejected, nothing was installed: the reason"],
-    ["rolled-back", "1 ERROR: rolled back: the reason"],
+    ["rolled-back", "69 ERROR: rolled back: the reason"],
   ] as const)
     test(`reports the outcome ${outcome}`, async () => assert.equal(await push(outcome), expected));
 
