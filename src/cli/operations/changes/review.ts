@@ -40,24 +40,53 @@ interface Review {
   readonly explained: readonly string[];
 }
 
+/**
+ * Who answers for a change. A dry run ends before any question, and says what its mode would refuse.
+ *
+ * | Mode | Selected by | A harm | A consequence that needs consent | A danger |
+ * |---|---|---|---|---|
+ * | `decline` | `--no` | Declines | Declines | Declines |
+ * | `ask` | A terminal | Asks | Asks | Asks |
+ * | `script` | No terminal | Warns | Refuses | Refuses |
+ * | `consented` | `--yes` | Warns | Warns | Refuses |
+ * | `forced`, `tool` | `--force`, or a tool of Pacemaker | Warns | Warns | Warns |
+ */
+type Mode = "decline" | "ask" | "script" | "consented" | "forced" | "tool";
+
+function modeOf({ options, terminal }: SessionServices): Mode {
+  if (options.isTool) return "tool";
+  if (options.no) return "decline";
+  if (options.force) return "forced";
+  if (options.yes) return "consented";
+  return terminal.isTty ? "ask" : "script";
+}
+
+function asks(mode: Mode): boolean {
+  return mode === "ask" || mode === "decline";
+}
+
+function acceptsDanger(mode: Mode): boolean {
+  return mode === "forced" || mode === "tool";
+}
+
 /** Returns the impact if the changes may be made. Otherwise throws CommandError, or CommandEnded after a dry run. */
 export async function review(session: SessionServices, subject: Review): Promise<Impact> {
   const { changes, isLive, confirmation } = subject;
-  const { dryRun, force, yes, no, runChecks } = session.options;
-  if (dryRun) return endDryRun(session, subject);
-  const isDeclined = confirmation !== undefined && (no || !(session.terminal.isTty || yes || force));
+  if (session.options.dryRun) return endDryRun(session, subject);
+  const mode = modeOf(session);
+  const isPreview = mode === "decline" || (mode === "script" && confirmation !== undefined);
   // A prediction is wasted if the question cannot be answered with yes, unless it completes a plan.
-  if (isDeclined && !confirmation.hasShownChanges) await ask(session, confirmation);
+  if (isPreview && confirmation && !confirmation.hasShownChanges) await ask(session, confirmation);
 
-  const isPreview = no || isDeclined;
-  const mayRunCommands = runChecks === true || !(isPreview || isInteractive(session));
+  const mayRunCommands = session.options.runChecks === true || !(isPreview || asks(mode));
   const policy = { ...policyOf(subject), isPreview, mayRunCommands };
   const prediction = isLive ? await predictChange(session, changes, policy) : { impact: [] };
   warnOfUnseenBackends(session, prediction);
   const { results = [], withheld = [] } = prediction.trials ?? {};
   // Even a harmless configuration runs its commands once it is committed, so `--no` always gets a question to decline.
-  const declinesConfiguration = no && isLive && changes.some(({ kind }) => kind === "replace-configuration");
-  const awaitsConsent = declinesConfiguration || (withheld.length > 0 && !mayRunCommands && !force);
+  const declinesConfiguration =
+    mode === "decline" && isLive && changes.some(({ kind }) => kind === "replace-configuration");
+  const awaitsConsent = declinesConfiguration || (withheld.length > 0 && !mayRunCommands);
   const impact = await decide(session, subject, prediction, awaitsConsent);
   if (!awaitsConsent) return impact;
 
@@ -72,12 +101,11 @@ export async function preview(
   session: SessionServices,
   subject: Pick<Review, "changes" | "explained" | "confirmation">,
 ): Promise<void> {
-  const { force, isTool, runChecks } = session.options;
-  const policy = { ...policyOf(subject), isPreview: true, mayRunCommands: runChecks === true };
+  const policy = { ...policyOf(subject), isPreview: true, mayRunCommands: session.options.runChecks === true };
   const prediction = await predictChange(session, subject.changes, policy);
   warnOfUnseenBackends(session, prediction);
   const impact = withoutExplained(prediction.impact, subject);
-  const isRefused = impact.some(({ severity }) => severity === "dangerous") && !force && !isTool;
+  const isRefused = impact.some(({ severity }) => severity === "dangerous") && !acceptsDanger(modeOf(session));
   const findings = impact.filter(({ kind, severity }) => TRIAL_FINDINGS.includes(kind) && severity !== "harmless");
   await printPrediction(session, subject, prediction, findings, true);
   if (isRefused) {
@@ -99,10 +127,6 @@ function policyOf({ explained, confirmation }: Pick<Review, "explained" | "confi
   return { explained, requiresPassingChecks: confirmation?.requiresPassingChecks === true };
 }
 
-function isInteractive({ options: { no, yes, force }, terminal }: SessionServices): boolean {
-  return no || (terminal.isTty && !yes && !force);
-}
-
 function withoutExplained<T extends Consequence | Trial>(
   items: readonly T[],
   { explained }: Pick<Review, "explained">,
@@ -118,7 +142,7 @@ async function decide(
   awaitsConsent: boolean,
 ): Promise<Impact> {
   const { changes, isLive, confirmation } = subject;
-  const { force, yes, no, isTool } = session.options;
+  const mode = modeOf(session);
   const impact = withoutExplained(prediction.impact, subject);
   const known = new Set(subject.reported.map((each) => JSON.stringify(each)));
   const news = impact.filter((each) => !known.has(JSON.stringify(each)));
@@ -130,26 +154,25 @@ async function decide(
 
   const isDetailed = awaitsConsent || confirmation?.hasShownChanges === true || changesSetup(changes, prediction);
   const warnings = impact.filter(({ severity }) => severity !== "harmless");
-  if (!isTool) await printPrediction(session, subject, prediction, warnings, isDetailed);
+  if (mode !== "tool") await printPrediction(session, subject, prediction, warnings, isDetailed);
 
-  const canAsk = isInteractive(session);
   // The plan of a set-up always ends with a question, so a yes does not show that the user wants a broken one.
   const needsForce = news.some(
-    ({ kind, severity }) => severity === "dangerous" && (!canAsk || kind === "broken-setup"),
+    ({ kind, severity }) => severity === "dangerous" && (!asks(mode) || kind === "broken-setup"),
   );
-  if (needsForce && !force && !isTool)
+  if (needsForce && !acceptsDanger(mode))
     throw unsafe(
       [...harms, "nothing was changed; to make the change anyway, run the command again with --force"].join("\n"),
     );
 
   const unconfirmed = describeImpact(news.filter(needsConsent));
-  if (unconfirmed.length > 0 && !canAsk && !yes && !force && !isTool)
+  if (unconfirmed.length > 0 && mode === "script")
     throw unsafe([...unconfirmed, "nothing was changed; to accept this, run the command again with --yes"].join("\n"));
 
-  const asksAboutImpact = canAsk && harms.length > 0;
+  const asksAboutImpact = asks(mode) && harms.length > 0;
   if (confirmation || asksAboutImpact || awaitsConsent) {
     const notice = [...(confirmation?.notice ?? []), ...harms.map((line) => `WARNING: ${line}`)];
-    if (no) for (const line of harms) session.warn(line);
+    if (mode === "decline") for (const line of harms) session.warn(line);
     await ask(session, { question: confirmation?.question ?? "Do you want to make this change", notice });
   }
   if (!asksAboutImpact) for (const line of lines("dangerous", "harmful")) session.warn(line);
