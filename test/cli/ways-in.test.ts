@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
 import { withCheckResults } from "../../src/core/change/check-results.js";
 import { listChecks } from "../../src/core/cib/health/checks.js";
+import { formatVersion } from "../../src/core/cib/revisions/revision.js";
 import { OcfRc } from "../../src/core/model/ocf.js";
 import { member } from "../unit/status/cluster-states.js";
 import { IdealCluster } from "./support/ideal-cluster.js";
@@ -228,10 +229,24 @@ function waysIn({ after, parameter }: Row): string[] {
     "configure apply FILE --dry-run",
     "configure plan FILE",
     "configure load update FILE",
+    "configure; load update FILE; commit",
+    "configure edit",
+    "configure rollback VERSION",
     ...(parameter
       ? [`resource param ${resource} set ${name} ${value}`, `configure set ${resource}.${name} ${value}`]
       : []),
   ];
+}
+
+/** Makes the change and takes it back. Returns the version that had it, and sets an editor that makes it again. */
+async function rehearse(cluster: IdealCluster, { after }: Row): Promise<string> {
+  const { revision, status } = cluster.state;
+  await cluster.crm(`${setupLine(after)} --force`);
+  process.env.VISUAL = `cp ${cluster.writeFile(await cluster.crm("configure show"))}`;
+  const { version } = cluster.state.revision;
+  cluster.commit({ configuration: revision.configuration });
+  cluster.state = { ...cluster.state, status };
+  return formatVersion(version);
 }
 
 for (const [title, row] of Object.entries(ROWS)) {
@@ -240,6 +255,7 @@ for (const [title, row] of Object.entries(ROWS)) {
     test(`${title}: crm ${line}`, async (context) => {
       const cluster = new IdealCluster(context);
       if (row.before) await cluster.crm(setupLine(row.before));
+      const version = /configure (edit|rollback)/.test(line) ? await rehearse(cluster, row) : "";
       row.prepare?.(cluster);
       cluster.requests.length = 0;
       cluster.answerTrial = ({ node, operation }) => {
@@ -252,9 +268,10 @@ for (const [title, row] of Object.entries(ROWS)) {
       const file = cluster.writeFile(fileText(row.after, cluster.state.cluster));
       const exitCode = line.startsWith("setup") ? (row.exitCodeOfSetup ?? row.exitCode) : row.exitCode;
 
-      const output = await cluster.crm(line.replace("FILE", file), exitCode);
+      const output = await cluster.crm(line.replace("FILE", file).replace("VERSION", version), exitCode);
       assert.match(output, row.output);
-      assert.doesNotMatch(output, /\+ (clone|constraint|primitive)/);
+      // A rollback lists every object that it restores.
+      if (!line.includes("rollback")) assert.doesNotMatch(output, /\+ (clone|constraint|primitive)/);
       assert.deepEqual(cluster.trials, [...new Set(cluster.trials)], "each trial runs once");
       if (exitCode !== ok) assert.deepEqual(cluster.state.revision.configuration, original);
     });

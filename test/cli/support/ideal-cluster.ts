@@ -44,6 +44,7 @@ export class IdealCluster {
   readonly duringWait: (() => unknown)[] = [];
   /** Each runs once, when the next configuration arrives. */
   readonly beforeWrite: (() => unknown)[] = [];
+  private readonly history: Revision[] = [];
   private readonly failedResources = new Set<string>();
 
   constructor(private readonly context: TestContext) {
@@ -83,6 +84,7 @@ export class IdealCluster {
   /** Adds a revision that differs from the newest by `changes`. */
   commit(changes: Partial<Revision>): void {
     const { revision } = this.state;
+    this.history.push(revision);
     const version = { ...revision.version, number: revision.version.number + 1 };
     this.state = { ...this.state, revision: { ...revision, ...changes, version } };
   }
@@ -93,6 +95,8 @@ export class IdealCluster {
     switch (request.kind) {
       case "get-state":
         return { kind: "state", state: this.state };
+      case "get-history":
+        return { kind: "history", revisions: [...this.history, this.state.revision] };
       case "check-resource":
         return { kind: "operation", timedOut: false, rc: OcfRc.ok, reason: "", ...this.answerTrial(request) };
       case "cleanup":
