@@ -1,5 +1,5 @@
 /** Prepares a process for a test file: its priority, and an environment that does not depend on the host. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { declareBusyMachine } from "../../lab/cluster/token.js";
@@ -18,6 +18,8 @@ const SESSION_NICENESS = 10;
 /** The variables with which a user configures Quorate's programs. */
 const USER_SETTINGS = /^(CIB_|OCF_|HA_|PCMK_|(VISUAL|EDITOR|PAGER|NO_COLOR|FORCE_COLOR|NOTIFY_SOCKET|JOURNAL_STREAM)$)/;
 
+let hostDirectory: string | undefined;
+
 export async function prepareTestFile(path: string): Promise<void> {
   const { suite, kind } = readTestFile(path);
   // The runner overlaps computations with all other files, which must not be delayed by them.
@@ -26,9 +28,22 @@ export async function prepareTestFile(path: string): Promise<void> {
   else if (kind === "unit" || kind === "integration") setPriority(Math.max(getPriority(), NICENESS_BESIDE_LABS));
   if (/^test\/(unit|cli)\//.test(path)) hideHost();
   if (kind !== "timed") declareBusyMachine();
+  selectViolationLog(path);
+  joinStalledProcesses();
+}
+
+/** Prepares a shared process for its next file: restores the variables, and removes the files of the hidden host. */
+export function resetEnvironment(variables: NodeJS.ProcessEnv, path: string): void {
+  for (const name of Object.keys(process.env)) if (!(name in variables)) delete process.env[name];
+  Object.assign(process.env, variables);
+  selectViolationLog(path);
+  if (hostDirectory)
+    for (const name of readdirSync(hostDirectory)) rmSync(join(hostDirectory, name), { recursive: true });
+}
+
+function selectViolationLog(path: string): void {
   const runDirectory = process.env[RUN_DIRECTORY];
   if (runDirectory !== undefined) process.env[VIOLATION_LOG] = violationLogPath(runDirectory, path);
-  joinStalledProcesses();
 }
 
 /**
@@ -50,9 +65,11 @@ async function giveWayToLabs(): Promise<void> {
 /** Points every search path at the fixtures or at nothing, so that it makes no difference what the host has installed. */
 function hideHost(): void {
   const directory = mkdtempSync(join(tmpdir(), "quorate-host-"));
+  hostDirectory = directory;
   process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
   for (const name of Object.keys(process.env)) if (USER_SETTINGS.test(name)) delete process.env[name];
   Object.assign(process.env, {
+    TZ: "UTC",
     OCF_ROOT: resolve("test/fixtures/ocf"),
     QUORATE_FENCE_DIR: join(directory, "fence-agents"),
     QUORATE_NODE_ROOT: directory,

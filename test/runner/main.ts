@@ -1,15 +1,14 @@
 /** The test runner behind scripts/test.sh: `main.js SUITE [PATH...]`. Exits with 1 unless the run succeeded. */
 import { setMaxListeners } from "node:events";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "node:test";
-import { fileURLToPath } from "node:url";
 import { parseOrExit } from "../../lab/common/command-line.js";
 import { parseOptions } from "./options.js";
 import { Outcome } from "./outcome.js";
 import { Report } from "./report.js";
-import { QUEUE_LIST, queuePath, RUN_DIRECTORY, violationLogPath } from "./run-directory.js";
+import { RUN_DIRECTORY, violationLogPath } from "./run-directory.js";
 import { SAMPLE_ONLY } from "./sample.js";
 import { withStalls } from "./stalls.js";
 import { allowsRerun, compiledPath, type Kind, sharesProcess, type TestFile } from "./suites.js";
@@ -24,7 +23,7 @@ const CORES = availableParallelism();
 const CONCURRENT_LABS = Math.min(CORES + 1, 6);
 /** The remaining files wait for processes and sockets for about half of their time. */
 const CONCURRENT_FILES = Math.min(CORES + 1, 8);
-const SHARED_PROCESS = fileURLToPath(new URL("./shared-process.js", import.meta.url));
+const SHARED_PROCESS = new URL("./shared-process.js", import.meta.url);
 /** The longest pauses of `--stall`, well below the token timeouts of ordinary labs and of timed ones. */
 const MAX_STALL_MS = 1000;
 const MAX_TIMED_STALL_MS = 100;
@@ -58,7 +57,8 @@ function isEnabled(variable: string): boolean {
   return !["", "0", "false"].includes(process.env[variable] ?? "");
 }
 
-async function runProcess(script: string, timeout: number): Promise<Outcome> {
+async function runProcess(script: string, kind: Kind): Promise<Outcome> {
+  const timeout = kind === "computation" ? COMPUTATION_TIMEOUT_MS : FILE_TIMEOUT_MS;
   const { signal } = interruption;
   const outcome = new Outcome((failure) => report.printFailure(failure), isEnabled("CI"));
   if (signal.aborted) return outcome;
@@ -68,14 +68,17 @@ async function runProcess(script: string, timeout: number): Promise<Outcome> {
   return outcome;
 }
 
-async function runFile({ path, kind }: TestFile): Promise<Outcome> {
-  const violationLog = violationLogPath(directory, path);
-  writeFileSync(violationLog, "");
-  const outcome = await runProcess(
-    compiledPath(path),
-    kind === "computation" ? COMPUTATION_TIMEOUT_MS : FILE_TIMEOUT_MS,
-  );
-  outcome.addViolations(path, readFileSync(violationLog, "utf8"));
+async function runFile(file: TestFile): Promise<Outcome> {
+  return withViolations(await runProcess(compiledPath(file.path), file.kind), [file]);
+}
+
+/** Moves the violations of safety that these files have logged to the outcome, and returns that. */
+function withViolations(outcome: Outcome, ended: readonly TestFile[]): Outcome {
+  for (const { path } of ended) {
+    const log = violationLogPath(directory, path);
+    outcome.addViolations(path, readFileSync(log, { encoding: "utf8", flag: "a+" }));
+    rmSync(log);
+  }
   return outcome;
 }
 
@@ -100,16 +103,20 @@ function filesOfKind(...kinds: readonly Kind[]): TestFile[] {
   return files.filter(({ kind }) => kinds.includes(kind));
 }
 
-async function runComputations(): Promise<void> {
-  const separate = filesOfKind("computation").filter((file) => !sharesProcess(file));
-  await runFiles(separate, CORES);
-  const sharing = files.filter(sharesProcess).map(({ path }) => path);
-  const queue = queuePath(directory);
-  mkdirSync(queue);
-  writeFileSync(join(queue, QUEUE_LIST), JSON.stringify(sharing));
-  const processes = sharing.slice(0, CORES).map(() => runProcess(SHARED_PROCESS, COMPUTATION_TIMEOUT_MS));
-  for (const outcome of await Promise.all(processes)) report.add(outcome);
-  rmSync(queue, { recursive: true });
+/** Runs the files that need a process of their own, and then the others in `concurrency` shared processes. */
+async function runPool(selected: readonly TestFile[], concurrency: number): Promise<void> {
+  await runFiles(
+    selected.filter((file) => !sharesProcess(file)),
+    concurrency,
+  );
+  const sharing = selected.filter(sharesProcess);
+  const queue = mkdtempSync(join(directory, "queue-"));
+  // node:test passes no arguments to a process, so they are part of its script.
+  const script = join(queue, "shared-process.mjs");
+  const args = JSON.stringify([queue, sharing.map(({ path }) => path)]);
+  writeFileSync(script, `import { runQueue } from "${SHARED_PROCESS}";\nawait runQueue(...${args});\n`);
+  const processes = sharing.slice(0, concurrency).map(({ kind }) => runProcess(script, kind));
+  for (const outcome of await Promise.all(processes)) report.add(withViolations(outcome, sharing));
 }
 
 /**
@@ -119,8 +126,8 @@ async function runComputations(): Promise<void> {
 async function runUntimedFiles(): Promise<void> {
   await Promise.all([
     runFiles(filesOfKind("lab"), CONCURRENT_LABS),
-    runFiles(filesOfKind("unit", "integration"), CONCURRENT_FILES),
-    runComputations(),
+    runPool(filesOfKind("unit", "integration"), CONCURRENT_FILES),
+    runPool(filesOfKind("computation"), CORES),
   ]);
 }
 

@@ -4,14 +4,6 @@ import { join } from "node:path";
 /** The environment variable with the temporary directory of the run. */
 export const RUN_DIRECTORY = "QUORATE_TEST_RUN";
 
-/** The list of test files in the queue. */
-export const QUEUE_LIST = "files.json";
-
-/** Returns the directory of the queue of shared-process.ts. */
-export function queuePath(runDirectory: string): string {
-  return join(runDirectory, "queue");
-}
-
 /** Returns the log of a test file's safety violations (lab/common/safety.ts). */
 export function violationLogPath(runDirectory: string, testFile: string): string {
   return join(runDirectory, `${encodeURIComponent(testFile)}.violations`);

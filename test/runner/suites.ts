@@ -20,7 +20,7 @@ export type Suite = (typeof SUITES)[number];
 const KINDS = ["computation", "unit", "integration", "lab", "timed"] as const;
 export type Kind = (typeof KINDS)[number];
 
-const FLAGS = ["long", "sampled", "safety"] as const;
+const FLAGS = ["long", "sampled", "safety", "isolated"] as const;
 type Flag = (typeof FLAGS)[number];
 
 export interface TestFile {
@@ -132,8 +132,9 @@ export function isLabTest(path: string): boolean {
  * Returns whether the file runs in shared-process.ts. Most unit tests take less time than loading the modules that they
  * test.
  */
-export function sharesProcess({ path, kind }: TestFile): boolean {
-  return path.startsWith("test/unit/") && kind === "computation";
+export function sharesProcess({ path, suite, kind, flags }: TestFile): boolean {
+  if (!/^test\/(unit|cli)\//.test(path) || flags.includes("isolated")) return false;
+  return kind === "computation" || (kind === "unit" && suite === "fast");
 }
 
 /** Returns whether a stall can explain a failure of the file, which may then run once more. */

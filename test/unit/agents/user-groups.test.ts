@@ -1,3 +1,4 @@
+// Tags: isolated
 /**
  * A program that runs as another user has that user's groups, and none of root's.
  *

@@ -1,3 +1,4 @@
+// Tags: isolated
 /** Tests the real client against the real IPC server, with a fake node behind it. */
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, statSync, writeFileSync } from "node:fs";

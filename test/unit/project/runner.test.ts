@@ -57,6 +57,14 @@ for (const { name, file = "lab/a", code = FAILS_ONCE, runs, ...options } of RERU
   });
 }
 
+test("files that share a process have their own hooks and variables", (context) => {
+  const code = `require("node:test").afterEach(() => record("hook"));
+  test("a", () => { record(process.env.LEFT ?? "fresh"); process.env.LEFT = "stale" })`;
+  // There are more files than processes.
+  const files = Object.fromEntries([..."abcdefghi"].map((name) => [`unit/${name}`, code]));
+  assert.deepEqual(runProject(context, files).events.sort(), [...Array(9).fill("fresh"), ...Array(9).fill("hook")]);
+});
+
 test("timed files run one at a time, after all others", (context) => {
   const slow = (name: string) =>
     `test("a", (_, done) => { record("${name}"); setTimeout(() => { record("${name}"); done() }, 500) })`;

@@ -50,10 +50,13 @@ test("the nightly suite runs every file that draws a sample", () => {
   }
 });
 
-test("files that share a process have no top-level hooks, and do not change the environment", () => {
-  const globalEffect = /^(before|after)(Each)?\(|delete process\.env|process\.env\.\w+ = /m;
+test("files that share a process use only the mocks of a test's context, which end with it", () => {
   for (const { path } of listTestFiles().filter(sharesProcess))
-    assert.doesNotMatch(readFileSync(path, "utf8"), globalEffect, `${path} needs the tag "unit"`);
+    assert.doesNotMatch(
+      readFileSync(path, "utf8"),
+      /^import .*\bmock\b.*"node:test"/m,
+      `${path} needs the tag "isolated"`,
+    );
 });
 
 test("the shards together run each file once", () => {

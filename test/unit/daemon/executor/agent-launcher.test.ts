@@ -1,3 +1,4 @@
+// Tags: isolated
 /** Failures of the agent launcher and of the daemon. See also agent-process.test.ts. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";

@@ -1,3 +1,4 @@
+// Tags: isolated
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { AgentThrottle } from "../../../../src/daemon/executor/throttle.js";

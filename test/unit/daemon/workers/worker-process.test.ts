@@ -1,3 +1,4 @@
+// Tags: isolated
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { type TestContext, test } from "node:test";

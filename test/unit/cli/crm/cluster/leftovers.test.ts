@@ -1,4 +1,4 @@
-// Tags: unit
+// Tags: unit, isolated
 /** The files that `crm cluster join` writes on a machine with an earlier membership. */
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
