@@ -6,8 +6,7 @@ import { publicText } from "../../src/core/model/public-text.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
 import { checkHealth } from "../../src/status/health/problems.js";
 import { buildStatusModel } from "../../src/status/model.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const AS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };
 const WEB = `primitive vip ocf:quorate:vip params ip=198.18.0.80
@@ -15,12 +14,7 @@ primitive proxy ocf:quorate:haproxy op monitor interval=10s
 group web vip proxy`;
 
 async function open(context: TestContext, configuration: string, mapInput?: (input: NodeInput) => NodeInput) {
-  const cluster = await SimulatedCluster.open(configuration, { mapInput });
-  const runner = await CommandRunner.start(cluster.socket);
-  context.after(async () => {
-    await runner.close();
-    await cluster.close();
-  });
+  const { cluster, runner } = await openFixture(configuration, { mapInput }, context);
   const crm = async (line: string) => {
     const { stdout, stderr } = await runner.run("crm", line.split(" "));
     return (stdout + stderr).replace(/\s+/g, " ");

@@ -2,9 +2,8 @@
 /** `crm site ticket add|remove` and `crm site switchover` at one site, against the simulated etcd. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { test } from "node:test";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const CONFIGURATION = `primitive power stonith:fence_sim
 primitive db ocf:test:Dummy
@@ -12,17 +11,7 @@ rsc_ticket db-at-site web: db
 property stonith-timeout=5s no-quorum-policy=freeze
 op_defaults timeout=2s`;
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(CONFIGURATION);
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
+const { cluster, runner } = await openFixture(CONFIGURATION);
 
 async function succeeds(line: string): Promise<string> {
   const { exitCode, stdout, stderr } = await runner.run("crm", line.split(" "));

@@ -3,34 +3,16 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { reviewBackends } from "../../src/cli/crm/setup/backends.js";
 import { Session } from "../../src/cli/operations/session.js";
 import { formatExpectations } from "../../src/core/cib/health/backend-expectations.js";
 import { expectationsOf } from "../../src/core/cib/health/backend-states.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open("property cluster-name=sim");
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
+const { cluster, runner, crm } = await openFixture("property cluster-name=sim");
 
 const stored = () => formatExpectations(expectationsOf(cluster.state.revision.configuration, "lb-proxy"));
-
-async function crm(line: string, exitCode = 0): Promise<string> {
-  const result = await runner.run("crm", line.split(" "));
-  assert.equal(result.exitCode, exitCode, result.stderr);
-  cluster.settle();
-  return result.stdout + result.stderr;
-}
 
 test("a set-up says when it cannot see the backends", async () => {
   const nginx = "setup load-balancer --dry-run --vip 198.18.0.100 --proxy nginx";

@@ -3,28 +3,17 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { haproxyResources } from "../../src/core/cib/health/server-states.js";
 import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const CONFIGURATION = `primitive proxy ocf:quorate:haproxy
 clone proxies proxy
 primitive other ocf:quorate:Dummy
 property stonith-enabled=false`;
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(CONFIGURATION);
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
+const { cluster, runner } = await openFixture(CONFIGURATION);
 
 const stored = () => effectiveValues(haproxyResources(cluster.state.revision.configuration)[0]?.params).server_states;
 

@@ -3,14 +3,13 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { before, test } from "node:test";
 import { isQuery, LEVELS } from "../../src/cli/crm/command-line/command-table.js";
 import { loadLevel } from "../../src/cli/crm/command-line/levels.js";
 import { REQUEST_CLASSES } from "../../src/core/protocol/client-api.js";
-import { CommandRunner } from "./support/command-runner.js";
+import { openFixture } from "./support/cluster-fixture.js";
 import { ROOT } from "./support/commands.js";
 import { PseudoTerminal } from "./support/pseudo-terminal.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
 
 const CONFIGURATION = `primitive power stonith:fence_sim
 primitive db ocf:test:Checked params port=1
@@ -68,8 +67,6 @@ const WITHOUT_EXAMPLE = [
 ];
 
 const isRoot = process.getuid?.() === 0;
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
 
 const run = (line: string) => {
   const [tool = "", ...words] = line.split(" ").map((word) => word.replaceAll("\t", " "));
@@ -97,10 +94,10 @@ function snapshot() {
   return { writes: writes().length, revision, requests: status.oneShotRequests, fencing: status.fencing, files };
 }
 
+const { cluster, runner } = await openFixture(CONFIGURATION);
+
 before(async () => {
-  cluster = await SimulatedCluster.open(CONFIGURATION);
   cluster.stopClock();
-  runner = await CommandRunner.start(cluster.socket);
   mkdirSync(join(runner.folder, "bin"));
   // A dry run may read a remote file, to show how it differs.
   const skipReads = 'case $* in *" cat /"*) exit ;; esac';
@@ -114,10 +111,6 @@ before(async () => {
     );
   const files = { one: "one\n", "more.crm": "primitive more ocf:quorate:Dummy\n" };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(runner.folder, name), text);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
 });
 
 test("a harmless change prints nothing, and asks the cluster nothing extra", async () => {

@@ -1,25 +1,13 @@
 // Tags: full
 /** Changes to a running cluster through `cibadmin` and `crm_diff`. */
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { CommandRunner } from "./support/command-runner.js";
+import { test } from "node:test";
+import { openFixture } from "./support/cluster-fixture.js";
 import { runTool } from "./support/run-tool.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(`
+const { cluster, runner } = await openFixture(`
     primitive power stonith:fence_sim
     primitive db ocf:quorate:Dummy op monitor interval=10s`);
-  runner = await CommandRunner.start(cluster.socket);
-});
-
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
 
 async function expectExit(exitCode: number, tool: string, ...argv: string[]): Promise<string> {
   const result = await runner.run(tool, argv);

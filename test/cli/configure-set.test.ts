@@ -1,15 +1,10 @@
 // Tags: full
 /** `crm configure set` on objects other than the options of a resource. */
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { test } from "node:test";
+import { openFixture } from "./support/cluster-fixture.js";
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(`primitive vip ocf:quorate:vip params ip=198.18.0.100
+const { cluster, runner } = await openFixture(`primitive vip ocf:quorate:vip params ip=198.18.0.100
 rsc_template base ocf:quorate:Dummy op monitor interval=5s
 primitive app @base
 location prefer vip 50: lb1
@@ -20,12 +15,6 @@ order in-turn Mandatory: vip app
 alert mail /bin/true
 tag both: vip app
 property stonith-enabled=false`);
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
 
 const set = (path: string, value: string) => runner.run("crm", ["--force", "configure", "set", path, value]);
 

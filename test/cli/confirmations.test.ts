@@ -5,8 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const CONFIGURATION = `primitive power stonith:fence_sim
 primitive db ocf:test:Dummy
@@ -37,15 +36,12 @@ const QUESTIONS: readonly (readonly [command: string, question: RegExp])[] = [
 
 const QUERIES = ["get-state", "query-device"];
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
 const crm = (line: string) => runner.run("crm", line.split(" "));
+
+const { cluster, runner } = await openFixture(CONFIGURATION);
 
 before(async () => {
   writeFileSync(WITHOUT_RESOURCES, "property stonith-timeout=5s\n");
-  cluster = await SimulatedCluster.open(CONFIGURATION);
-  runner = await CommandRunner.start(cluster.socket);
   for (const line of [
     "cluster etcd set --endpoints https://etcd1:2379",
     "site ticket grant manual",
@@ -56,11 +52,7 @@ before(async () => {
   }
   cluster.runFor(60_000);
 });
-after(async () => {
-  await runner.close();
-  await cluster.close();
-  rmSync(DIRECTORY, { recursive: true });
-});
+after(() => rmSync(DIRECTORY, { recursive: true }));
 
 for (const [command, question] of QUESTIONS) {
   test(`crm ${command.replace(DIRECTORY, "")} changes nothing if its question is declined`, async () => {

@@ -2,28 +2,17 @@
 /** `crm cluster etcd` and the registration of the cluster's name, against the simulated etcd. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { checkHealth } from "../../src/status/health/problems.js";
 import { buildStatusModel } from "../../src/status/model.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const SET = "cluster etcd set --endpoints https://etcd1:2379,https://etcd2:2379/";
 const OWNER_KEY = "/quorate/clusters/sim/owner";
 /** Longer than the interval at which the nodes read the owner key. */
 const CHECK_MS = 12_000;
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open("property stonith-enabled=false");
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
+const { cluster, runner } = await openFixture("property stonith-enabled=false");
 
 async function crm(line: string): Promise<string> {
   const { exitCode, stdout, stderr } = await runner.run("crm", line.split(" "));

@@ -3,27 +3,19 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { before, test } from "node:test";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const skip = process.getuid?.() !== 0 && "needs root";
 const KEY = "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----";
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
+const { cluster, runner } = await openFixture("primitive proxy ocf:test:Dummy\nproperty stonith-enabled=false", {
+  later: ["lb4"],
+});
 
 before(async () => {
-  cluster = await SimulatedCluster.open("primitive proxy ocf:test:Dummy\nproperty stonith-enabled=false", {
-    later: ["lb4"],
-  });
-  runner = await CommandRunner.start(cluster.socket);
   const sources = { one: "one\n", two: "two", key: KEY, empty: "", template: "name {{node}}\nbind {{ip}}\n" };
   for (const [name, text] of Object.entries(sources)) writeFileSync(join(runner.folder, name), text);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
 });
 
 async function crmFile(line: string, expectedCode = 0): Promise<string> {

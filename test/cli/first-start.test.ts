@@ -5,20 +5,14 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const VIP = "primitive vip ocf:quorate:vip params ip=198.18.0.100";
 const OTHER = "primitive other ocf:quorate:vip params ip=198.18.0.101";
 
 async function boot(context: TestContext, nodes: readonly string[], elapsedMs: number) {
-  const cluster = await SimulatedCluster.open(VIP, { isNew: true });
+  const { cluster, runner } = await openFixture(VIP, { isNew: true }, context);
   cluster.stopClock();
-  const runner = await CommandRunner.start(cluster.socket);
-  context.after(async () => {
-    await runner.close();
-    await cluster.close();
-  });
   for (const node of nodes) cluster.step(`boot ${node}`);
   cluster.runFor(elapsedMs);
   const file = join(temporaryDirectory(context), "input.crm");

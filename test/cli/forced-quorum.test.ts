@@ -1,21 +1,10 @@
 /** `crm cluster quorum force`, from the advice in the status to the return of the missing nodes. */
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { ClusterClient } from "../../src/client/cluster-client.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open("primitive vip ocf:quorate:vip params ip=198.18.0.100");
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
+const { cluster, runner } = await openFixture("primitive vip ocf:quorate:vip params ip=198.18.0.100");
 
 const crm = (line: string) => runner.run("crm", line.split(" "));
 

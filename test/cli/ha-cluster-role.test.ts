@@ -6,9 +6,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { test } from "node:test";
+import { openFixture } from "./support/cluster-fixture.js";
 
 /** The role deletes each object that exists, and then defines it. */
 const OBJECTS: readonly (readonly [id: string, definition: string])[] = [
@@ -28,16 +27,7 @@ const OBJECTS: readonly (readonly [id: string, definition: string])[] = [
   ["ord_web", "order ord_web Mandatory: cln_db:promote web:start"],
 ];
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-before(async () => {
-  cluster = await SimulatedCluster.open("property stonith-enabled=false");
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
+const { cluster, runner } = await openFixture("property stonith-enabled=false");
 
 function run(line: string) {
   const [tool = "", ...argv] = line.split(" ");

@@ -3,10 +3,9 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, beforeEach, test } from "node:test";
+import { beforeEach, test } from "node:test";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const AGENT = 'class="ocf" provider="quorate" type="Dummy"';
 const PREFERENCE = '<rsc_location id="prefer" rsc="app" node="lb1" score="70"/>';
@@ -36,19 +35,11 @@ function savedCib({ constraints = "" } = {}): string {
     <status>${states.join("")}</status></cib>`;
 }
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-before(async () => {
-  cluster = await SimulatedCluster.open("property stonith-enabled=false");
-  runner = await CommandRunner.start(cluster.socket);
-});
+const { cluster, runner } = await openFixture("property stonith-enabled=false");
+
 beforeEach(async () => {
   assert.equal((await runner.run("crm", ["--force", "configure", "erase"])).exitCode, 0);
   cluster.settle();
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
 });
 
 async function importCib(cib: string, ...options: readonly string[]) {

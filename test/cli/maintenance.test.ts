@@ -3,9 +3,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { test } from "node:test";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const FILE = `primitive db ocf:quorate:Dummy op monitor interval=1s
 primitive app ocf:quorate:Dummy
@@ -13,24 +12,7 @@ group stack db app meta resource-stickiness=100
 location first stack 10: lb1
 property stonith-enabled=false`;
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(`${FILE}\nprimitive web ocf:quorate:Dummy\nclone webs web`);
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
-
-async function crm(line: string, expectedCode = 0): Promise<string> {
-  const { exitCode, stdout, stderr } = await runner.run("crm", line.split(" "));
-  assert.equal(exitCode, expectedCode, `${line}: ${stderr}`);
-  cluster.settle();
-  return stdout + stderr;
-}
+const { cluster, runner, crm } = await openFixture(`${FILE}\nprimitive web ocf:quorate:Dummy\nclone webs web`);
 
 test("the end of maintenance removes the setting", async () => {
   const original = await crm("configure show");

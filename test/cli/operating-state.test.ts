@@ -3,10 +3,9 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { describeOperatingState } from "../../src/core/cib/operating-state.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const FILE = `primitive a ocf:quorate:Dummy
 primitive b ocf:quorate:Dummy
@@ -14,17 +13,7 @@ group g b
 location prefer a 50: lb1
 property stonith-enabled=false`;
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(FILE);
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
+const { cluster, runner } = await openFixture(FILE);
 
 const state = () => describeOperatingState(cluster.state.revision.configuration);
 

@@ -1,24 +1,13 @@
 // Tags: full
 /** What the commands say about protection, and how it follows the cluster's shape. */
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { test } from "node:test";
+import { openFixture } from "./support/cluster-fixture.js";
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(`primitive vip ocf:quorate:vip params ip=198.18.0.100 meta requires=lease
+const { cluster, runner } = await openFixture(`primitive vip ocf:quorate:vip params ip=198.18.0.100 meta requires=lease
 primitive gateway ocf:quorate:ping params host_list=198.18.0.21
 clone gateways gateway
 primitive db ocf:test:Dummy`);
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
 
 const crm = async (line: string) => (await runner.run("crm", line.split(" "))).stdout;
 

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { chmodSync, writeFileSync } from "node:fs";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { activeNodeNames } from "../../src/core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
@@ -13,8 +13,7 @@ import { buildStatusModel } from "../../src/status/model.js";
 import { failedActions } from "../../src/status/resources/history.js";
 import { renderMetrics } from "../../src/web/metrics.js";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const CONFIGURATION = `primitive vip ocf:test:vip
 primitive proxy ocf:test:Checked
@@ -24,17 +23,7 @@ location never web -inf: lb3
 property stonith-enabled=false readiness-check-interval=24h`;
 const PROBLEM = /lb2 cannot take over web: simulated: not installed \(proxy\)/;
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(CONFIGURATION);
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
+const { cluster, runner } = await openFixture(CONFIGURATION);
 
 const crm = (line: string) => runner.run("crm", line.split(" "));
 const model = () => buildStatusModel(cluster.state, Date.now());

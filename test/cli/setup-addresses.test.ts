@@ -2,7 +2,7 @@
 /** Adding and removing an address of a set-up, against a simulated cluster. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { describeImpact } from "../../src/core/change/consequence.js";
 import { predictImpact } from "../../src/core/change/predict.js";
 import { inputWithSecrets } from "../../src/core/client/scheduler-input.js";
@@ -10,23 +10,13 @@ import { outages } from "../../src/core/scheduler/explain/outages.js";
 import { runScheduler } from "../../src/core/scheduler/pipeline.js";
 import { applySetup, removeSetup } from "../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../src/formats/setups/options.js";
-import { CommandRunner } from "./support/command-runner.js";
+import { openFixture } from "./support/cluster-fixture.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
 const SETUP = parseSetup("service", { vip: ["198.18.0.100"], unit: ["web"], "may-run-twice": ["true"] });
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open("node lb1", {
-    mapConfiguration: (each) => applySetup(each, SETUP).configuration,
-  });
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
+const { cluster, runner } = await openFixture("node lb1", {
+  mapConfiguration: (each) => applySetup(each, SETUP).configuration,
 });
 
 const crm = (line: string) => runner.run("crm", line.split(" "));

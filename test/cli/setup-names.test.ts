@@ -1,26 +1,15 @@
 /** Commands take the name of a set-up, or an address, in place of a resource. */
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { expandResourceName } from "../../src/core/cib/setups/resource-names.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../src/formats/setups/options.js";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const SETUP = parseSetup("load-balancer", { name: ["shop"], vip: ["198.18.0.100", "2001:2::1"], proxy: ["haproxy"] });
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open("primitive other ocf:quorate:vip params ip=198.18.0.200", {
-    mapConfiguration: (configuration) => applySetup(configuration, SETUP).configuration,
-  });
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
+const { cluster, runner } = await openFixture("primitive other ocf:quorate:vip params ip=198.18.0.200", {
+  mapConfiguration: (configuration) => applySetup(configuration, SETUP).configuration,
 });
 
 async function expectOutput(line: string, output: RegExp, exitCode = 0): Promise<void> {

@@ -2,7 +2,7 @@
 /** `crm setup` against a simulated cluster. The tutorials run it with real agents. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { readConfiguration } from "../../sim/scenario/configuration-text.js";
 import { refuseStandby } from "../../src/cli/crm/setup/hosts.js";
 import { describeMode } from "../../src/cli/crm/setup/mode.js";
@@ -14,23 +14,15 @@ import { idleStatus } from "../../src/core/cib/status.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../src/formats/setups/options.js";
 import { clusterState, member } from "../unit/status/cluster-states.js";
+import { openFixture } from "./support/cluster-fixture.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
 const SETUP = "setup load-balancer --proxy haproxy --vip 198.18.0.100";
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(`primitive old-vip ocf:quorate:vip params ip=198.18.0.200 meta requires=lease
+const { cluster, runner } =
+  await openFixture(`primitive old-vip ocf:quorate:vip params ip=198.18.0.200 meta requires=lease
 property two-node-mode=availability`);
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
 
 const crm = (line: string) => runner.run("crm", line.split(" "));
 

@@ -5,9 +5,8 @@
  * in the environment of an agent of `db` on lb1.
  */
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { CommandRunner } from "./support/command-runner.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
+import { test } from "node:test";
+import { openFixture } from "./support/cluster-fixture.js";
 
 const CONFIGURATION = `primitive power stonith:fence_sim
 primitive db ocf:test:Stateful
@@ -168,18 +167,7 @@ const CALLS: Readonly<Record<string, readonly Call[]>> = {
   ],
 };
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
-
-before(async () => {
-  cluster = await SimulatedCluster.open(CONFIGURATION);
-  runner = await CommandRunner.start(cluster.socket);
-});
-
-after(async () => {
-  await runner.close();
-  await cluster.close();
-});
+const { cluster, runner } = await openFixture(CONFIGURATION);
 
 async function call(line: string) {
   const words = (line.match(/'[^']*'|"[^"]*"|\S+/g) ?? []).map((word) => word.replace(/^(['"])(.*)\1$/, "$2"));

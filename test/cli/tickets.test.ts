@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { before, test } from "node:test";
 import { additionalAccess } from "../../src/core/access/required-access.js";
 import { REVOKED_TICKET, type TicketArbitration, type TicketChange } from "../../src/core/cib/tickets.js";
 import { activeNodeNames } from "../../src/core/scheduler/current.js";
@@ -16,39 +16,22 @@ import { buildStatusModel } from "../../src/status/model.js";
 import { buildOverview } from "../../src/status/overview/overview.js";
 import { ticketLines } from "../../src/status/text/status-text.js";
 import { renderMetrics } from "../../src/web/metrics.js";
-import { CommandRunner } from "./support/command-runner.js";
+import { openFixture } from "./support/cluster-fixture.js";
 import { runTool } from "./support/run-tool.js";
-import { SimulatedCluster } from "./support/simulated-cluster.js";
 
 const CONFIGURATION = `primitive db ocf:test:Dummy
 primitive web ocf:test:Dummy
 order web-after-db Mandatory: db web
 property stonith-enabled=false`;
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
+const { cluster, run } = await openFixture(CONFIGURATION);
 
 before(async () => {
-  cluster = await SimulatedCluster.open(CONFIGURATION);
-  runner = await CommandRunner.start(cluster.socket);
   await run("crm configure rsc_ticket db-at-site east: db loss-policy=stop");
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
 });
 
 const model = () => buildStatusModel(cluster.state, Date.now());
 const activeCount = () => model().view.resources.flatMap(activeNodeNames).length;
-
-/** Runs a command until the cluster is idle, and returns its output. */
-async function run(line: string, exitCode = 0): Promise<string> {
-  const [tool = "", ...argv] = line.split(" ");
-  const result = await runner.run(tool, argv);
-  assert.equal(result.exitCode, exitCode, `${line}: ${result.stderr}`);
-  cluster.settle();
-  return result.stdout + result.stderr;
-}
 
 test("a passive site is healthy, and says why its resources are stopped", async () => {
   assert.equal(activeCount(), 0);

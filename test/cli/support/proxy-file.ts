@@ -1,10 +1,8 @@
 /** A simulated cluster whose proxy has a managed file. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { CommandRunner } from "./command-runner.js";
-import { SimulatedCluster } from "./simulated-cluster.js";
+import { openFixture } from "./cluster-fixture.js";
 
 export const WEB = `primitive vip ocf:quorate:vip params ip=198.18.0.80
 primitive proxy ocf:quorate:haproxy op monitor interval=10s
@@ -16,14 +14,8 @@ export const AS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };
 
 /** Returns a cluster that manages /proxy.cfg. `push` returns the exit code and the output in one line. */
 export async function openCluster(context: TestContext, configuration: string) {
-  const cluster = await SimulatedCluster.open(configuration);
-  const runner = await CommandRunner.start(cluster.socket);
-  const directory = mkdtempSync(join(tmpdir(), "rollouts-"));
-  context.after(async () => {
-    await runner.close();
-    await cluster.close();
-    rmSync(directory, { recursive: true });
-  });
+  const { cluster, runner } = await openFixture(configuration, {}, context);
+  const directory = runner.folder;
   const push = async (text: string, ...options: string[]) => {
     const source = join(directory, "new.cfg");
     writeFileSync(source, text);

@@ -48,7 +48,7 @@ interface Client {
   readonly reply: (response: Response) => void;
 }
 
-interface ClusterOptions {
+export interface ClusterOptions {
   /** The node that commands talk to; lb1 by default. */
   readonly localNode?: string;
   /** Machines that are not members yet, and stay powered off. */

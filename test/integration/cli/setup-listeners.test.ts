@@ -1,26 +1,16 @@
 /** `crm setup` records who may receive the password of a check. */
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { findCheck } from "../../../src/core/cib/health/checks.js";
-import { CommandRunner } from "../../cli/support/command-runner.js";
-import { SimulatedCluster } from "../../cli/support/simulated-cluster.js";
+import { openFixture } from "../../cli/support/cluster-fixture.js";
 
-let cluster: SimulatedCluster;
-let runner: CommandRunner;
 let listeningUsers: () => readonly string[];
 
-before(async () => {
-  cluster = await SimulatedCluster.open("primitive fence stonith:fence_sim", {
-    mapInput: (input) =>
-      input.kind === "host-task-finished" && input.task.task === "find-listeners"
-        ? { ...input, result: { kind: "done", message: JSON.stringify(listeningUsers()) } }
-        : input,
-  });
-  runner = await CommandRunner.start(cluster.socket);
-});
-after(async () => {
-  await runner.close();
-  await cluster.close();
+const { cluster, runner } = await openFixture("primitive fence stonith:fence_sim", {
+  mapInput: (input) =>
+    input.kind === "host-task-finished" && input.task.task === "find-listeners"
+      ? { ...input, result: { kind: "done", message: JSON.stringify(listeningUsers()) } }
+      : input,
 });
 
 const crm = (line: string) => runner.run("crm", line.split(" "));
