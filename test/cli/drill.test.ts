@@ -18,10 +18,10 @@ async function openCluster(context: TestContext, configuration: string): Promise
   return cluster;
 }
 
-function loseServers(cluster: SimulatedCluster, ...nodes: readonly string[]): void {
+function setBackend(cluster: SimulatedCluster, name: string, up: 0 | 1, ...nodes: readonly string[]): void {
   for (const node of nodes) {
-    cluster.step(`attribute ${node} servers-up.proxy.app 0`);
-    cluster.step(`attribute ${node} servers-down.proxy.app 1`);
+    cluster.step(`attribute ${node} servers-up.proxy.${name} ${up}`);
+    cluster.step(`attribute ${node} servers-down.proxy.${name} ${1 - up}`);
   }
   cluster.settle();
 }
@@ -40,11 +40,43 @@ test("a drill fails if only the drilled node serves, and brings that node back",
 
 test("a command fails if its service runs without servers, unless it only works on a standby", async (context) => {
   const cluster = await openCluster(context, LOAD_BALANCER);
-  loseServers(cluster, "lb2", "lb3");
+  setBackend(cluster, "app", 0, "lb2", "lb3");
   assert.match(await cluster.crm("node standby lb1 --wait", ExitCode.error), /made, but vip is down: no server is up/);
   assert.match(await cluster.crm("node standby lb3 --wait"), /WARNING: vip is down: no server is up/);
   assert.match(
     await cluster.crm("resource restart vip", ExitCode.error),
     /restarted, but vip is down: no server is up/,
   );
+});
+
+test("a drill only warns of an optional service", async (context) => {
+  const optional = "primitive job ocf:quorate:Dummy meta requires=quorum critical=false";
+  const cluster = await openCluster(context, `${ADDRESS}\n${optional}\nlocation only job rule -inf: #uname ne lb1`);
+  assert.match(await cluster.crm("cluster drill lb1"), /WARNING: job is down/);
+});
+
+test("--wait fails if a move loses one of two backends, but not if that was lost before", async (context) => {
+  const cluster = await openCluster(context, LOAD_BALANCER);
+  setBackend(cluster, "app", 1, "lb1", "lb2", "lb3");
+  setBackend(cluster, "api", 1, "lb1");
+  setBackend(cluster, "api", 0, "lb2", "lb3");
+  assert.match(await cluster.crm("node standby lb1 --wait", ExitCode.error), /vip is degraded: .* backend api on lb2/);
+  await cluster.crm("node standby lb2 --wait");
+});
+
+test("--wait only warns if a drain leaves a backend with its backup server", async (context) => {
+  const cluster = await openCluster(context, LOAD_BALANCER);
+  setBackend(cluster, "app", 1, "lb1", "lb2", "lb3");
+  cluster.duringWait.push(() => {
+    for (const node of ["lb1", "lb2", "lb3"]) cluster.step(`attribute ${node} servers-backup.proxy.app 1`);
+  });
+  const output = await cluster.crm("resource param proxy set server_states app/web=drain --wait");
+  assert.match(output, /WARNING: vip .*only backup servers are up/);
+});
+
+test("a restart does not wait for a quorum that is lost during its watch", async (context) => {
+  const cluster = await openCluster(context, LOAD_BALANCER);
+  // Each poll takes half a second.
+  cluster.duringWait[7] = () => cluster.step("crash lb2 lb3");
+  assert.match(await cluster.crm("resource restart proxy", ExitCode.error), /vip is unknown: lb1 has no quorum/);
 });

@@ -14,8 +14,8 @@ import { currentView, observedView } from "../scheduler/current.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
 import type { Service } from "../scheduler/services.js";
 import { assessServices, type ServiceAssessment } from "../services/assessment.js";
-import { describeFaults } from "../services/fault-texts.js";
-import { checksOf, isAbsence } from "../services/faults.js";
+import { describeFaults, subjectOf } from "../services/fault-texts.js";
+import { checksOf, type Fault, isAbsence } from "../services/faults.js";
 import { locations } from "../services/forecast.js";
 import { includesAny, type Watch, type WatchedService } from "./watch.js";
 
@@ -27,7 +27,10 @@ export type ServiceVerdict =
   | { readonly kind: "failed" | "down"; readonly reason: string }
   /** It is down, but the loss of a node explains that. */
   | { readonly kind: "inconclusive"; readonly reason: string }
-  /** It runs, but serves nobody. That may be older than the change: its address probe fails, or a new proxy has no server. */
+  /**
+   * It runs, but fails clients for a reason that must not undo a change: its address probe fails, a new proxy has no
+   * server, or it has moved to a node that lacks a backend.
+   */
   | { readonly kind: "unserved"; readonly reason: string };
 
 export type JudgedService = WatchedService & ServiceAssessment;
@@ -88,13 +91,25 @@ function judgeService(
 
   const reason = `${service.id} is down: ${service.cause}${advice}`;
   if (service.state === "unknown") return { kind: "pending", reason };
-  if (!isDown) {
-    const otherwise: ServiceVerdict = service.state === "down" ? { kind: "unserved", reason } : { kind: "up" };
-    return judgeBackends(service, before, run) ?? otherwise;
-  }
+  if (!isDown) return judgeBackends(service, before, run) ?? judgeRunning(service, run);
   if (mayRecover(service, state, run)) return { kind: "pending", reason };
   const lost = lostNodes(before, state).find((node) => isExplainedByLoss(service, node, before, run.input.now));
   return lost ? { kind: "inconclusive", reason: `${lost} was lost, and ${reason}` } : { kind: "down", reason };
+}
+
+/** Returns `up` unless the service serves nobody, or has a fault that it did not have on any node before. */
+function judgeRunning(service: JudgedService, run: SchedulerRun): ServiceVerdict {
+  const { id, state, cause, faults, previous } = service;
+  const reason = `${id} is ${state}: ${cause}`;
+  if (state === "down") return { kind: "unserved", reason };
+  const isOld = (fault: Fault) => previous?.faults.some((old) => isNoWorse(fault, old)) ?? true;
+  if (state !== "degraded" || faults.every(isOld)) return { kind: "up" };
+  return { kind: awaitsConfirmation(service, run) ? "pending" : "unserved", reason };
+}
+
+function isNoWorse(fault: Fault, old: Fault): boolean {
+  const isSameSubject = fault.resource === old.resource && subjectOf(fault) === subjectOf(old);
+  return isSameSubject && (fault.kind === old.kind || old.kind === "empty-backend");
 }
 
 /** Blames the change for a backend of a disturbed proxy that is worse than it was on the same node. */

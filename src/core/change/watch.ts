@@ -109,7 +109,7 @@ export function planWatch(
 
 /**
  * Returns the watch for the result of a command, which undoes nothing. It has the services of `planWatch`, and all others
- * that include one of `ids`, even if they were down.
+ * that include one of `ids`, even if they were down. It omits those whose outage the command has announced.
  */
 export function planResult(
   before: ClusterState,
@@ -120,11 +120,12 @@ export function planResult(
   const planned = planWatch(before, after, impact, now);
   const next = currentView(inputWithSecrets(after, now));
   const served = servicesThatWereUp(before, currentView(inputWithSecrets(before, now)), next);
-  const ending = subjectsOf(impact, "stop", "demote");
+  const ending = subjectsOf(impact, "stop", "demote", "empty-backend");
   const services = findServices(next).flatMap((service): WatchedService | [] => {
+    if (includesAny(service, ending)) return [];
     const isSame = ({ id }: Service) => id === service.id;
     const added = { ...service, previous: served.find(isSame)?.previous, disturbed: [] };
-    return planned.services.find(isSame) ?? (includesAny(service, ids) && !includesAny(service, ending) ? added : []);
+    return planned.services.find(isSame) ?? (includesAny(service, ids) ? added : []);
   });
   // A server is often restarted because it was down, and then seems to work for a moment.
   const restartsServer = subjectsOf(impact, "restart").some((id) => managedAddresses(next.settings, id).length === 0);

@@ -65,7 +65,7 @@ async function drill({ args, session, line }: Invocation): Promise<void> {
 
 /**
  * Prints and returns the outages that are not among `known`, once the journal has caught up with the cluster. Throws
- * CommandError unless all services serve their clients.
+ * CommandError unless all services but the optional ones serve their clients.
  */
 async function reportPhase(
   session: Session,
@@ -74,9 +74,13 @@ async function reportPhase(
   known: readonly Outage[],
 ): Promise<readonly Outage[]> {
   await waitUntilQuiet(session, describeActivity);
-  await requireServed(session, watch, `after ${phase},`, { softTimeoutMs: VERDICT_TIMEOUT_MS });
+  const { services } = await requireServed(session, watch, `after ${phase},`, {
+    mustServe: ({ kind }) => kind !== "optional",
+    softTimeoutMs: VERDICT_TIMEOUT_MS,
+  });
+  const down = services.flatMap(({ id, state }) => (state === "down" ? id : []));
   const isNews = ({ service, start }: Outage) =>
-    !known.some((each) => each.service === service && each.start === start);
+    !down.includes(service) && !known.some((each) => each.service === service && each.start === start);
   let outages: readonly Outage[] = [];
   const describeLag = async (state: ClusterState) => {
     const entries = await session.journal();
@@ -89,7 +93,7 @@ async function reportPhase(
   session.print(
     outages.map(({ service, start, end = start }) => `${service}: down for ${((end - start) / 1000).toFixed(2)} s`),
   );
-  if (outages.length === 0) session.print([`No service was interrupted by ${phase}.`]);
+  if (outages.length === 0 && down.length === 0) session.print([`No service was interrupted by ${phase}.`]);
   return outages;
 }
 

@@ -42,9 +42,10 @@ export async function restartResource(
   const ids = primitivesIn(before, id).map((primitive) => primitive.id);
   const impact = ids.map((resource) => ({ kind: "restart", resource, nodes }) as const);
   // Callers of crm_resource expect only that the resource runs.
-  if (!session.options.isTool)
-    await requireServed(session, planResult(before, after, { ids, impact }, Date.now()), `${id} has restarted, but`);
-  session.info(`${id} is running on ${nodes.join(" ")}`);
+  const { state } = session.options.isTool
+    ? { state: after }
+    : await requireServed(session, planResult(before, after, { ids, impact }, Date.now()), `${id} has restarted, but`);
+  session.info(`${id} is running on ${findActiveNodes(id, state, Date.now()).join(" ")}`);
 }
 
 function describePendingRestart(id: string, state: ClusterState): string | undefined {

@@ -47,14 +47,14 @@ export async function requireResult(session: Session): Promise<void> {
   if (watch.services.length === 0) return;
 
   const isRedefinition = changesDefinitions(before.revision.configuration, after.revision.configuration);
-  // Automation may define a service before it installs its servers. Work on a standby does not claim to end an outage.
-  const arriving = isRedefinition ? [] : subjectsOf(impact, ...ARRIVALS);
-  const mustServe = ({ previous, parts }: JudgedService) =>
-    (previous !== undefined && previous.state !== "down") || arriving.includes(at(parts, 0).id);
-  // The watch of the change has waited for late failures and judged lost backends, unless the user has accepted those.
+  // Automation may define a service before it installs the servers.
+  const placed = isRedefinition ? [] : subjectsOf(impact, "start", "move", "promote");
+  // Any other command may be meant to degrade a backend, as a drain is, and does not claim to end an older outage.
+  const mustServe = ({ previous, parts, state }: JudgedService) =>
+    placed.includes(at(parts, 0).id) || (state !== "degraded" && previous !== undefined && previous.state !== "down");
+  // Without these options, the watch of the change has waited for late failures.
   const holdMs = isRedefinition && (options.force || options.noUndo) ? watch.holdMs : 0;
-  const services = watch.services.map((service) => ({ ...service, disturbed: [] }));
-  await requireServed(session, { ...watch, services, holdMs }, PREFIX, { mustServe });
+  await requireServed(session, { ...watch, holdMs }, PREFIX, { mustServe });
 }
 
 function requireCarriedOut(session: Session, state: ClusterState): void {

@@ -97,7 +97,7 @@ export async function requireServed(
   const describeDoubt = trackVerdicts(session, watch);
   let judgements: readonly Judgement[] = [];
   const judge = (state: ClusterState) => {
-    judgements = judgeEachService(watch, state, Date.now());
+    judgements = judgeEachService(watch, state, Date.now()).map(withoutWaitForQuorum);
     const verdict = firstVerdict(judgements, ["failed", "pending", "down", "inconclusive", "unserved"]);
     // The recoveries of a service that keeps failing would never end.
     const work = verdict.kind === "failed" ? undefined : describeWork(state);
@@ -107,12 +107,20 @@ export async function requireServed(
   const errors: string[] = [];
   for (const { service, verdict } of judgements) {
     if (verdict.kind === "up") continue;
-    const problem = `${verdict.reason}; ${service.nextStep ?? "check `crm status`"}`;
+    // The reason for a failure has its own advice.
+    const advice = verdict.kind === "failed" ? undefined : service.nextStep;
+    const problem = `${verdict.reason}; ${advice ?? `see \`crm why ${service.id}\``}`;
     if (mustServe(service)) errors.push(`${prefix} ${problem}`);
     else session.warnOnce(problem);
   }
   if (errors.length > 0) throw commandFailed(errors.join("\n"));
   return { state, services: judgements.map(({ service }) => service) };
+}
+
+/** Gives up on a service that this partition cannot see. Only a command that may have to undo a change waits for that. */
+function withoutWaitForQuorum({ service, verdict }: Judgement): Judgement {
+  const reason = `the state of ${service.id} is unknown: ${service.cause}`;
+  return { service, verdict: service.state === "unknown" ? { kind: "inconclusive", reason } : verdict };
 }
 
 /**
