@@ -1,4 +1,6 @@
 /** Merges the revisions of a pair so that the result is valid, and stops nothing on the node that serves the clients. */
+
+import { isAddressAgent } from "../cib/agent-traits.js";
 import { primitivesOf } from "../cib/configuration.js";
 import {
   type MergedRevision,
@@ -7,11 +9,13 @@ import {
   mergeRevisions,
 } from "../cib/revisions/revision-merge.js";
 import { withSecretValues } from "../cib/secrets/secret-values.js";
+import { addressesIn } from "../cib/setups/setups.js";
 import { limitIssues } from "../cib/validation/limits.js";
 import { isError, validateChange } from "../cib/validation/validate.js";
+import { at } from "../model/collections.js";
 import { unlessThrown } from "../model/invariant.js";
 import { primitiveId, type ResourceId } from "../model/names.js";
-import { sharedResources } from "../scheduler/checked-view.js";
+import { checkedView, sharedResources } from "../scheduler/checked-view.js";
 import type { ScheduleInput } from "../scheduler/input.js";
 import { schedule } from "../scheduler/schedule.js";
 
@@ -41,7 +45,24 @@ function keepsServing(before: ScheduleInput, after: ScheduleInput): boolean {
   const served = sharedResources(before).map(({ id }) => id);
   const stops = plannedStops(after).filter((id) => served.includes(id));
   const expected = stops.length > 0 ? plannedStops(before) : [];
-  return stops.every((id) => expected.includes(id));
+  return stops.every((id) => expected.includes(id)) && keepsAddresses(before, after);
+}
+
+/** Returns whether each running address resource keeps all its addresses. A reload can remove one without a stop. */
+function keepsAddresses(before: ScheduleInput, after: ScheduleInput): boolean {
+  const kept = activeAddresses(after);
+  return activeAddresses(before).every((address) => kept.includes(address));
+}
+
+/** Returns `RESOURCE ADDRESS` for each address of an active resource that both nodes may run. */
+function activeAddresses(input: ScheduleInput): string[] {
+  const { observation, settings } = checkedView(input);
+  return observation.instances
+    .filter(({ resource }) => resource.availability && !resource.orphan && isAddressAgent(resource.agent))
+    .flatMap(({ resource, active }) => {
+      const addresses = active.flatMap(({ node }) => addressesIn(resource.parametersOn(at(settings.nodes, node))));
+      return addresses.map((address) => `${resource.id} ${address}`);
+    });
 }
 
 function plannedStops(input: ScheduleInput): readonly ResourceId[] {
