@@ -1,11 +1,17 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { configurationPaths, findHostProcesses, readCommand } from "../../../src/agents/host-programs.js";
+
+/** Waits for an answer of `cat` or a shell. The event `spawn` can come before the kernel has set the command line. */
+async function waitUntilRunning({ stdin, stdout }: ChildProcessWithoutNullStreams): Promise<void> {
+  stdin.write("echo\n");
+  await once(stdout, "data");
+}
 
 test("the configuration is found in every spelling of its option", () => {
   for (const words of ["-f /a", "-f/a", "--use-file /a", "--use-file=/a"])
@@ -17,7 +23,7 @@ test("the configuration is found in every spelling of its option", () => {
 test("the command of nginx is recovered from its title", async (context) => {
   const child = spawn("cat", [], { argv0: "nginx: master process nginx -g daemon on; master_process on; -c /a" });
   context.after(() => child.kill());
-  await once(child, "spawn");
+  await waitUntilRunning(child);
   assert.deepEqual(readCommand(child.pid ?? 0), ["nginx", "-g", "daemon on; master_process on;", "-c", "/a"]);
 });
 
@@ -27,7 +33,7 @@ test("a process with another name is found by its program, even after an upgrade
   symlinkSync("keepalived", join(folder, "keepalived_vrrp"));
   const child = spawn(join(folder, "keepalived_vrrp"), [], { argv0: "sh" });
   context.after(() => child.kill());
-  await once(child, "spawn");
+  await waitUntilRunning(child);
   rmSync(folder, { recursive: true });
   assert.ok(findHostProcesses("keepalived").includes(child.pid ?? 0));
 });
@@ -39,7 +45,7 @@ test("a program that is installed as a link is found by the link's target", asyn
   symlinkSync("haproxy-3.0", join(folder, "haproxy"));
   const child = spawn(join(folder, "haproxy"));
   context.after(() => child.kill());
-  await once(child, "spawn");
+  await waitUntilRunning(child);
   const isFound = (searchPath: string[]) => findHostProcesses("haproxy", searchPath).includes(child.pid ?? 0);
   assert.deepEqual([isFound([folder]), isFound([])], [true, false]);
 });
