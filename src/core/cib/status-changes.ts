@@ -139,7 +139,13 @@ function withFencing(before: readonly FencingRecord[], record: FencingRecord): r
 /** One change to the status. Changes carry absolute values, so applying one twice is harmless. */
 export type StatusChange =
   | { readonly kind: "operation"; readonly node: NodeName; readonly key: string; readonly record: OperationRecord }
-  | { readonly kind: "clear-operations"; readonly node: NodeName; readonly keys: readonly string[] }
+  | {
+      readonly kind: "clear-operations";
+      readonly node: NodeName;
+      readonly keys: readonly string[];
+      /** An administrator has asked for it, and so vouches that a failed start or stop has left nothing behind. */
+      readonly isRequested?: boolean;
+    }
   | { readonly kind: "attributes"; readonly node: NodeName; readonly set: Values; readonly remove: readonly string[] }
   | { readonly kind: "conditions"; readonly node: NodeName; readonly conditions: NodeConditions }
   | { readonly kind: "node"; readonly node: NodeName; readonly status: NodeStatus }
@@ -178,10 +184,11 @@ export function conditionsChange(
 }
 
 /** Returns the changes that remove these attributes and operation records from a node's status. */
-export function clearingChanges(node: NodeName, { attributes, operations }: RecordsToClear): readonly StatusChange[] {
+export function clearingChanges(node: NodeName, records: RecordsToClear): readonly StatusChange[] {
+  const { attributes, operations: keys, isRequested } = records;
   return [
     ...(attributes.length > 0 ? [{ kind: "attributes" as const, node, set: {}, remove: attributes }] : []),
-    ...(operations.length > 0 ? [{ kind: "clear-operations" as const, node, keys: operations }] : []),
+    ...(keys.length > 0 ? [{ kind: "clear-operations" as const, node, keys, ...(isRequested && { isRequested }) }] : []),
   ];
 }
 
@@ -189,4 +196,5 @@ export function clearingChanges(node: NodeName, { attributes, operations }: Reco
 export interface RecordsToClear {
   readonly attributes: readonly string[];
   readonly operations: readonly string[];
+  readonly isRequested?: boolean;
 }

@@ -21,6 +21,7 @@ import { trackIncomingMigrations } from "./executor/definitions.js";
 import { handleClearedHistory } from "./executor/deleted-resources.js";
 import { runForcedOperation } from "./executor/forced-operations.js";
 import { executeOperation, stopClearedMonitors, withPreviousAddresses } from "./executor/operations.js";
+import { waiveOwedStops } from "./executor/owed-stops.js";
 import { queryDevice } from "./fencer/device-queries.js";
 import {
   isFromFencedDaemon,
@@ -91,6 +92,7 @@ export const SHARED_HANDLERS = {
       onQuorumStatusReceived(context, message, before);
       stopClearedMonitors(context, message.changes);
       handleClearedHistory(context, message.changes);
+      waiveOwedStops(context, message.changes);
       trackIncomingMigrations(context, message.changes);
       acknowledge(context, message, "");
     },

@@ -189,6 +189,8 @@ export type RequestBody =
       readonly node?: NodeName;
       /** Clears only the fail count of this operation, for example `monitor_10000`. */
       readonly operation?: string;
+      /** A command adds it by itself, as an undo does. A resource whose start or stop has failed must still be stopped. */
+      readonly isAutomatic?: boolean;
     }
   /** Clears the operation history and reprobes. */
   | { readonly kind: "refresh"; readonly resource?: ResourceId; readonly node?: NodeName }

@@ -270,7 +270,7 @@ export type NodeEffect =
   /** Replaces the local agent's handover data with data from another node. */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** Sets or removes a resource's entry in `DiskState.activeResources`, before any later operation. Best effort. */
-  | { readonly kind: "record-active"; readonly resource: ResourceId; readonly spec: OperationSpec | undefined }
+  | { readonly kind: "record-active"; readonly resource: ResourceId; readonly spec: ActiveRecord | undefined }
   /** The deleted proxy needs no further operation on this node. Best effort, and repeated by every daemon. */
   | { readonly kind: "release-proxy"; readonly resource: ResourceId; readonly release: ProxyRelease }
   /** Reboots this machine immediately. Any later effects of the step apply only if the reboot fails. */
@@ -399,8 +399,20 @@ export interface DiskState {
    * The resources that earlier daemons have recorded with `record-active` since the machine booted. From the run
    * directory.
    */
-  readonly activeResources?: readonly OperationSpec[];
+  readonly activeResources?: readonly ActiveRecord[];
 }
+
+/** The operation that holds the definition of a resource that may be active. */
+export interface ActiveRecord extends OperationSpec {
+  readonly owedStop?: OwedStopCause;
+}
+
+/**
+ * - `unfinished`: a start has failed, or a start or stop has no result
+ * - `failed`: a stop has failed
+ * - `excused`: likewise, but with a definition that has never run
+ */
+export type OwedStopCause = "unfinished" | "failed" | "excused";
 
 export interface OperationRun extends OperationSpec {
   /** Present if the agent's execution is to be traced. */

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { replaceRunFile } from "../../agents/builtin/agent.js";
-import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
+import type { ActiveRecord } from "../../core/protocol/host-io.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 
@@ -13,7 +13,7 @@ const SUFFIX = ".json";
  * Records that a resource is active, or removes the record if `spec` is undefined. Only the owner may read it, because
  * the parameters may contain secrets.
  */
-export function writeActiveResource(runDirectory: string, resource: ResourceId, spec: OperationSpec | undefined): void {
+export function writeActiveResource(runDirectory: string, resource: ResourceId, spec: ActiveRecord | undefined): void {
   const directory = join(runDirectory, DIRECTORY);
   const file = join(directory, encodeURIComponent(resource) + SUFFIX);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -22,13 +22,13 @@ export function writeActiveResource(runDirectory: string, resource: ResourceId, 
 }
 
 /** Skips a damaged record with a warning. */
-export function readActiveResources(runDirectory: string, warn: (message: string) => void): OperationSpec[] {
+export function readActiveResources(runDirectory: string, warn: (message: string) => void): ActiveRecord[] {
   const directory = join(runDirectory, DIRECTORY);
   const names = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith(SUFFIX)) : [];
   return names.flatMap((name) => {
     const file = join(directory, name);
     try {
-      const spec: OperationSpec | null = JSON.parse(readFileSync(file, "utf8"));
+      const spec: ActiveRecord | null = JSON.parse(readFileSync(file, "utf8"));
       if (typeof spec?.resource !== "string" || !spec.agent || !spec.params) throw new Error("it is incomplete");
       return [spec];
     } catch (error) {

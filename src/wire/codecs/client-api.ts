@@ -92,7 +92,7 @@ const requestBody = union<RequestBody>({
   "read-node-file": { node: text, path: text },
   "store-contents": { chunks: list(chunk) },
   "read-contents": { chunks: list(chunkRef) },
-  cleanup: { resource: optional(text), node: optional(text), operation: optional(text) },
+  cleanup: { resource: optional(text), node: optional(text), operation: optional(text), isAutomatic: optional(flag) },
   refresh: { resource: optional(text), node: optional(text) },
   fence: { node: text, action: optional(fencingAction), tag: optional(text) },
   "force-operation": { resource: text, operation: text, timeoutMs: optional(number), level: optional(text) },

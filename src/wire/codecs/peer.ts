@@ -93,7 +93,7 @@ const memberReport = record<MemberReport>({
 
 const statusChange = union<StatusChange>({
   operation: { node: text, key: text, record: operationRecord },
-  "clear-operations": { node: text, keys: list(text) },
+  "clear-operations": { node: text, keys: list(text), isRequested: optional(flag) },
   attributes: { node: text, set: stringMap, remove: list(text) },
   conditions: { node: text, conditions: nodeConditions },
   node: { node: text, status: nodeStatus },

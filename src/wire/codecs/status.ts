@@ -78,6 +78,7 @@ export const operationRecord: Codec<OperationRecord> = shared(
     notReady: optional(flag),
     isAddressConflict: optional(flag),
     expiredStartPeriodMs: optional(number),
+    owesStop: optional(flag),
     neverStarted: optional(flag),
     blocksOnFailure: optional(flag),
   }),

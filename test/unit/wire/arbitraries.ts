@@ -363,6 +363,7 @@ const operationRecord: fc.Arbitrary<OperationRecord> = fc.record({
   digest: text,
   notReady: fc.boolean(),
   blocksOnFailure: fc.boolean(),
+  owesStop: fc.boolean(),
   neverStarted: fc.boolean(),
   isAddressConflict: fc.boolean(),
   expiredStartPeriodMs: number,
@@ -556,7 +557,7 @@ const requestBody = oneOf<Request>({
   ),
   move: withOptional({ resource: text }, { to: text, from: text }),
   restart: fc.record({ resource: text }),
-  cleanup: withOptional({}, { resource: text, node: text, operation: text }),
+  cleanup: withOptional({}, { resource: text, node: text, operation: text, isAutomatic: fc.boolean() }),
   refresh: withOptional({}, { resource: text, node: text }),
   fence: withOptional({ node: text }, { action: fc.constantFrom("reboot", "off", "on"), tag: text }),
   "change-ticket": withOptional({ ticket: text, ...changes }, { cleanup: fc.boolean() }),
@@ -837,7 +838,7 @@ export const heartbeat: fc.Arbitrary<Heartbeat> = withOptional(
 
 const statusChange = oneOf<StatusChange>({
   operation: fc.record({ node: text, key: text, record: operationRecord }),
-  "clear-operations": fc.record({ node: text, keys: fc.array(text, few) }),
+  "clear-operations": withOptional({ node: text, keys: fc.array(text, few) }, { isRequested: fc.boolean() }),
   attributes: fc.record({ node: text, ...changes }),
   conditions: fc.record({ node: text, conditions }),
   node: fc.record({ node: text, status: nodeStatus }),

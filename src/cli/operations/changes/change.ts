@@ -283,7 +283,7 @@ class WatchedCommit {
     for (let round = 1; ; round++) {
       const state = await readState(this.session);
       for (const { resource, node } of findFailures(state))
-        await this.send({ kind: "cleanup", resource, node }).catch(ignoring());
+        await this.send({ kind: "cleanup", resource, node, isAutomatic: true }).catch(ignoring());
       const outage = await findOutage(this.session, planRecovery(watch, state));
       if (round === RECOVERY_ROUNDS || findFailures(await readState(this.session)).length === 0) return outage;
     }

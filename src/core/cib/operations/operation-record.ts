@@ -41,10 +41,12 @@ export interface OperationRecord {
   /** The monitor failed because the health check did not pass within a start period of this length. */
   readonly expiredStartPeriodMs?: Millis;
   /**
-   * Set on a failed stop after a failed probe, if the node has neither started the resource nor seen it active. The
-   * agent has rejected the parameters, or has worked on no node.
+   * Set on a failed stop that blocks the resource instead of fencing the node, because the definition is probably
+   * mistyped (docs/internals/changes.md, "Failed stops").
    */
   readonly neverStarted?: boolean;
+  /** Set on a probe that has failed because only a stop can show that the resource is gone (node/executor/owed-stops.ts). */
+  readonly owesStop?: boolean;
   /** Set on a stop that ran with `on-fail=block`, which a deletion or an undo may remove from the configuration. */
   readonly blocksOnFailure?: boolean;
   readonly imported?: ImportedOperation;

@@ -41,7 +41,7 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   // A failed probe has no fail count, so it expires by its own timestamp, which must use the DC's clock.
   const stored =
     isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: context.now.wall } : record;
-  const outdated = [...clearOutdatedMonitors(node, status, record), ...endRetries(context.state.status, record)];
+  const outdated = [...clearOutdatedMonitors(node, status, record), ...clearOwedStop(node, status, record), ...endRetries(context.state.status, record)];
   broadcastResult(context, [{ kind: "operation", node, key, record: stored }, ...failures, ...outdated]);
 
   const failed = isFailedOperation(record);
@@ -89,6 +89,13 @@ function clearOutdatedMonitors(
     .filter(([, monitor]) => !isFailedOperation(monitor))
     .map(([key]) => key);
   return keys.length > 0 ? [{ kind: "clear-operations", node, keys }] : [];
+}
+
+/** Returns the change that removes the failed probe with which the node has asked for this stop, if that has succeeded. */
+function clearOwedStop(node: NodeName, status: NodeStatus | undefined, stop: OperationRecord): readonly StatusChange[] {
+  if (stop.operation !== "stop" || isFailedOperation(stop)) return [];
+  const key = operationKey(stop.resource, "monitor", 0);
+  return status?.operations[key]?.owesStop ? [{ kind: "clear-operations", node, keys: [key] }] : [];
 }
 
 /** Returns the id of the running action that has this result, and forgets its call. Undefined if there is none. */

@@ -17,7 +17,7 @@ import { setExecutorState } from "./writer.js";
 
 export const STARTS: readonly string[] = ["start", "migrate_from"];
 /** Operations whose success shows that the resource is active. */
-const PROVES_ACTIVE: readonly string[] = ["start", "migrate_from", "monitor", "promote", "demote", "reload-agent"];
+export const PROVES_ACTIVE: readonly string[] = ["start", "migrate_from", "monitor", "promote", "demote", "reload-agent"];
 /** Operations after which the resource runs with the operation's parameters. */
 const APPLIES_PARAMS: readonly string[] = ["start", "migrate_from", "reload-agent"];
 
@@ -29,7 +29,13 @@ export const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfR
  * while an agent is starting the resource.
  */
 export function recordStart(context: StepContext, spec: OperationSpec): void {
-  if (STARTS.includes(spec.operation)) context.emit({ kind: "record-active", resource: spec.resource, spec });
+  if (STARTS.includes(spec.operation)) recordActive(context, spec.resource, spec);
+}
+
+/** Sets or removes the host's record of a resource. The record of one that owes a stop stays (owed-stops.ts). */
+export function recordActive(context: StepContext, resource: ResourceId, spec: OperationSpec | undefined): void {
+  const owed = getOwn(context.state.executor.owedStops, resource);
+  context.emit({ kind: "record-active", resource, spec: owed ? { ...owed.spec, owedStop: owed.cause } : spec });
 }
 
 /**
@@ -62,7 +68,7 @@ export function setActive(context: StepContext, resource: ResourceId, spec: Oper
     execution: { ...execution, active },
     unreported: { ...unreported, specs },
   });
-  context.emit({ kind: "record-active", resource, spec });
+  recordActive(context, resource, spec);
 }
 
 /** Returns the resources whose addresses a running operation adds. */

@@ -29,6 +29,7 @@ import { recordLocalEvent } from "../journal/replication.js";
 import { trackActiveResource } from "./active-resources.js";
 import { isAddressInMaintenance, reportLostAddress } from "./lost-addresses.js";
 import { startCall, triggerMonitor } from "./operations.js";
+import { trackOwedStop } from "./owed-stops.js";
 import type { Call, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -79,6 +80,7 @@ export function handleRepairResult(context: StepContext, correlationId: number, 
   setExecutorState(context, { execution: { ...execution, calls } });
   // A monitor that ran before the repair may have found the resource stopped. Its lease must not end with that.
   trackActiveResource(context, call.spec, result);
+  trackOwedStop(context, call, result);
   const { description, startedAt } = call.repair;
   const { resource } = call.spec;
   const outcome = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";

@@ -12,6 +12,7 @@ import { isSameAgent, type Values } from "../../cib/configuration.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import { isProbe } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
@@ -20,7 +21,7 @@ import type { OperationResult } from "../../protocol/host-io.js";
 import { computeDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import { ACTIVE_CODES, STARTS } from "./active-resources.js";
-import { findParameters, findPrimitive, operationParameterNames } from "./revision-lookup.js";
+import { findParameters, findPrimitive, operationParameterNames, parametersIn } from "./revision-lookup.js";
 import type { Call, Definition, NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -30,7 +31,7 @@ const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.invalidPara
 const REJECTION_CODES: readonly ExitCode[] = [OcfRc.invalidParameter, OcfRc.notInstalled, OcfRc.notConfigured];
 
 /** Returns whether the agent is missing, or has refused to work with its parameters. */
-function isRejection({ kind, rc }: OperationResult): boolean {
+export function isRejection({ kind, rc }: OperationResult): boolean {
   return kind !== "timed-out" && REJECTION_CODES.includes(rc);
 }
 
@@ -54,8 +55,10 @@ export function setDefinition(context: StepContext, resource: ResourceId, defini
  * Records what the result shows about the resource's definition. Call it with the result of every operation, before
  * `trackActiveResource`.
  */
-export function trackDefinition(context: StepContext, spec: OperationSpec, result: OperationResult): void {
+export function trackDefinition(context: StepContext, { spec, isExcused }: Call, result: OperationResult): void {
   const before = definitionOf(context.state, spec.resource);
+  // What the failed start has left behind may show later, and only a probe with its definition would find it.
+  if (isExcused && hasFailedToStart(before)) return;
   const kind = nextKind(context.state, before, spec, result);
   if (kind) setDefinition(context, spec.resource, { kind, spec });
 }
@@ -107,33 +110,8 @@ function worksOnAnyNode({ status }: NodeState, resource: ResourceId): boolean {
     .some(({ rc }) => ACTIVE_CODES.includes(rc) || rc === OcfRc.notRunning);
 }
 
-function hasFailedToStart(definition: Definition | undefined): boolean {
+export function hasFailedToStart(definition: Definition | undefined): boolean {
   return definition?.kind === "start-rejected" || definition?.kind === "start-failed";
-}
-
-/**
- * Returns whether a probe decides the result of this stop, because it has failed like the start before it. A mistyped
- * parameter fails both, and would get one node after another fenced. A timeout or an explicit `on-fail` leaves the stop
- * failed.
- */
-export function needsProbeAfterStop(state: NodeState, spec: OperationSpec, result: OperationResult): boolean {
-  if (spec.operation !== "stop" || spec.params.CRM_meta_on_fail !== undefined) return false;
-  const hasFailed = isRejection(result) || (result.kind === "exited" && result.rc !== OcfRc.ok);
-  return hasFailed && hasFailedToStart(definitionOf(state, spec.resource));
-}
-
-/**
- * Returns whether the probe after a failed stop shows the resource to be stopped. An agent that rejects every action
- * has started nothing.
- */
-export function provesStop(
-  state: NodeState,
-  resource: ResourceId,
-  stop: OperationResult,
-  probe: OperationResult,
-): boolean {
-  if (probe.kind === "exited" && probe.rc === OcfRc.notRunning) return true;
-  return definitionOf(state, resource)?.kind === "start-rejected" && isRejection(stop) && isRejection(probe);
 }
 
 function mayHaveStarted(definition: Definition | undefined): boolean {
@@ -192,12 +170,22 @@ export function probeStartDefinition(state: NodeState, call: Call): Call {
   const { spec } = call;
   const definition = definitionOf(state, spec.resource);
   if (!isProbe(spec) || !definition || (definition.kind !== "started" && !hasFailedToStart(definition))) return call;
-  const ignored = operationParameterNames(newestRevision(state), spec.resource);
-  const digestOf = ({ params }: OperationSpec) =>
-    computeDigest(filterNames(params, (name) => !isMeta(name) && !ignored.includes(name)));
-  const digest = digestOf(definition.spec);
-  if (digest === digestOf(spec) && isSameAgent(definition.spec.agent, spec.agent)) return call;
+  const digest = definitionDigest(state, definition.spec);
+  if (digest === definitionDigest(state, spec) && isSameAgent(definition.spec.agent, spec.agent)) return call;
   return { ...call, spec: withDefinition(spec, definition.spec), digest, configuredProbe: call };
+}
+
+/** Returns the digest of the operation's parameters, without those that are set for single operations. */
+export function definitionDigest(state: NodeState, { resource, params }: OperationSpec): string {
+  const ignored = operationParameterNames(newestRevision(state), resource);
+  return computeDigest(filterNames(params, (name) => !isMeta(name) && !ignored.includes(name)));
+}
+
+/** Returns whether the revision gives the resource the definition of this operation. Rules are not evaluated. */
+export function isDefinedBy(state: NodeState, revision: Revision, spec: OperationSpec): boolean {
+  const primitive = findPrimitive(revision, spec.resource);
+  const params = primitive && isSameAgent(primitive.agent, spec.agent) && parametersIn(revision, spec.resource);
+  return params ? definitionDigest(state, { ...spec, params }) === definitionDigest(state, spec) : false;
 }
 
 /**

@@ -13,6 +13,7 @@ import { currentQuorum, isInMaintenance, newestRevision } from "../context/queri
 import { setActive } from "./active-resources.js";
 import { setDefinition } from "./definitions.js";
 import { startCall } from "./operations.js";
+import { owedStopOf } from "./owed-stops.js";
 import { findPrimitive } from "./revision-lookup.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -28,6 +29,7 @@ export function probeDeletedResources(context: StepContext): void {
   for (const [resource, spec] of Object.entries(specs)) {
     // A resource that no revision has ever had belongs to a cluster whose state is lost, and must keep running.
     if (isConfigured(revision, resource) || !state.revisions.some((each) => isConfigured(each, resource))) continue;
+    if (isStopExcused(state, resource)) continue;
     setActive(context, resource, spec);
     if (reportedResources(context).has(resource)) continue;
     const probe = { ...spec, operation: "monitor", interval: 0 };
@@ -72,12 +74,16 @@ function forgetDefinitions(context: StepContext): void {
   const recorded = new Set(Object.values(state.status.nodes[self]?.operations ?? {}).map(({ resource }) => resource));
   for (const [resource, { kind }] of Object.entries(state.executor.definitions)) {
     if (recorded.has(resource)) continue;
-    // A probe of the deleted resource would only be rejected again.
-    if (kind === "probe-failed") setActive(context, resource, undefined);
+    // A probe of the deleted resource would only lead to the same failed stop.
+    if (kind === "probe-failed" || isStopExcused(state, resource)) setActive(context, resource, undefined);
     if (isConfigured(newestRevision(state), resource)) continue;
     if (kind === "not-started" || keepsDeletedResource(state, self, resource))
       setDefinition(context, resource, undefined);
   }
+}
+
+function isStopExcused(state: NodeState, resource: ResourceId): boolean {
+  return owedStopOf(state, resource)?.cause === "excused";
 }
 
 function isConfigured(revision: Revision, resource: ResourceId): boolean {

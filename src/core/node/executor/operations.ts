@@ -8,7 +8,7 @@
 import { changesAddresses, PREVIOUS_ADDRESSES, possibleAddresses } from "../../cib/addresses/address-operations.js";
 import { traitsOf } from "../../cib/agent-traits.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
-import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operations/operation-result.js";
+import { isDegraded, isProbe, isRecordedInStatus, migrationEndpoints } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { firstRunDelayMs } from "../../cib/options/first-run.js";
 import { traceForRun } from "../../cib/options/tracing.js";
@@ -28,18 +28,20 @@ import { computeNamedDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
-import { ACTIVE_CODES, recordStart, STARTS, setActive, trackActiveResource } from "./active-resources.js";
+import { ACTIVE_CODES, recordActive, recordStart, STARTS, setActive, trackActiveResource } from "./active-resources.js";
 import {
   definitionOf,
   foundNothing,
-  needsProbeAfterStop,
+  definitionDigest,
+  isDefinedBy,
   probeStartDefinition,
-  provesStop,
   setDefinition,
   trackDefinition,
   withStartDefinition,
 } from "./definitions.js";
 import { withDeletion } from "./deleted-proxies.js";
+import { judgeFailedStop, needsProbeAfterStop } from "./excused-stops.js";
+import { beginOwedStop, owedStopOf, trackOwedStop, withOwedStop } from "./owed-stops.js";
 import { logOperationResult } from "./local-log.js";
 import { endProbeRequest, trackRestoration } from "./lost-addresses.js";
 import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
@@ -186,6 +188,7 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
   const correlationId = addCall(context, call);
   recordStart(context, spec);
   if (STARTS.includes(spec.operation)) setDefinition(context, spec.resource, { kind: "started", spec });
+  beginOwedStop(context, spec);
   const current = withCurrentLease(context, withManagedState(context, withDeletion(context.state, spec)));
   context.emit({
     kind: "run-operation",
@@ -230,22 +233,34 @@ function withTrace(context: StepContext, spec: OperationSpec): OperationRun {
   return trace ? { ...spec, trace: { ...trace, hidden: secretNames(configuration, resource) } } : spec;
 }
 
-export function handleOperationFinished(context: StepContext, correlationId: number, result: OperationResult): void {
+export function handleOperationFinished(context: StepContext, correlationId: number, outcome: OperationResult): void {
   const { [correlationId]: call, ...calls } = context.state.executor.execution.calls;
   if (!call) return;
   setCalls(context, calls);
+  const result = withOwedStop(context.state, call, outcome);
   if (call.configuredProbe && foundNothing(result)) {
-    trackResult(context, call.spec, result);
+    trackResult(context, call, result);
     startCall(context, call.configuredProbe);
   } else if (call.failedStop) {
-    const isStopped = provesStop(context.state, call.spec.resource, call.failedStop, result);
-    completeCall(context, call, isStopped ? { ...call.failedStop, ...NOTHING_TO_STOP } : call.failedStop);
+    completeFailedStop(context, call, call.failedStop, result);
   } else if (needsProbeAfterStop(context.state, call.spec, result)) {
     const probe = { ...call.spec, operation: "monitor", params: { ...call.spec.params, CRM_meta_name: "monitor" } };
     startCall(context, { ...call, failedStop: result }, probe);
   } else {
     completeCall(context, call, result);
   }
+}
+
+function completeFailedStop(context: StepContext, call: Call, stop: OperationResult, probe: OperationResult): void {
+  const { state } = context;
+  const verdict = judgeFailedStop(state, call.spec, stop, probe);
+  if (verdict !== "excused") {
+    completeCall(context, call, verdict === "stopped" ? { ...stop, ...NOTHING_TO_STOP } : stop);
+    return;
+  }
+  // The DC's digest is that of the configured definition, which may have been corrected since the start.
+  const digest = isDefinedBy(state, newestRevision(state), call.spec) ? call.digest : definitionDigest(state, call.spec);
+  completeCall(context, { ...call, digest, isExcused: true }, stop);
 }
 
 /**
@@ -256,18 +271,19 @@ function isRejectedAfterFailedProbe({ state }: StepContext, spec: OperationSpec)
   return spec.operation === "stop" && definitionOf(state, spec.resource)?.kind === "probe-failed";
 }
 
-function trackResult(context: StepContext, spec: OperationSpec, result: OperationResult): void {
-  trackDefinition(context, spec, result);
+function trackResult(context: StepContext, call: Call, result: OperationResult): void {
+  const { spec } = call;
+  trackDefinition(context, call, result);
   trackActiveResource(context, spec, result);
+  trackOwedStop(context, call, result);
   // The next daemon would take the record for that of a started resource.
-  if (isRejectedAfterFailedProbe(context, spec))
-    context.emit({ kind: "record-active", resource: spec.resource, spec: undefined });
+  if (isRejectedAfterFailedProbe(context, spec)) recordActive(context, spec.resource, undefined);
 }
 
 function completeCall(context: StepContext, call: Call, outcome: OperationResult): void {
   const result = trackRestoration(context, call.spec, outcome);
   const restoring = call.spec.interval > 0 && isBeingRestored(context, call.spec.resource);
-  if (!restoring) trackResult(context, call.spec, result);
+  if (!restoring) trackResult(context, call, result);
   if (context.state.fenced) {
     if (!call.isRepeat) logOperationResult(context, call.spec, buildRecord(context, call, result, undefined));
     return;
@@ -328,7 +344,8 @@ function buildRecord(
     digest: call.digest,
     ...restartDigestFields(spec, result),
     ...migrationEndpoints(spec),
-    ...(isRejectedAfterFailedProbe(context, spec) && { neverStarted: true }),
+    ...((call.isExcused || isRejectedAfterFailedProbe(context, spec)) && { neverStarted: true }),
+    ...(isProbe(spec) && result.rc === OcfRc.error && owedStopOf(context.state, spec.resource) && { owesStop: true }),
     ...(spec.operation === "stop" && spec.params.CRM_meta_on_fail === "block" && { blocksOnFailure: true }),
     ...(result.notReady && { notReady: true }),
     ...(result.isAddressConflict && { isAddressConflict: true }),

@@ -22,12 +22,17 @@ export function findPrimitive(revision: Revision, resource: ResourceId): Primiti
   return primitivesById(revision.configuration).get(primitiveId(resource));
 }
 
+/** Returns the parameters of a resource with their secrets, or undefined if the revision lacks the resource. */
+export function parametersIn(revision: Revision, resource: ResourceId): Values | undefined {
+  const configuration = withSecretValues(revision);
+  const primitive = primitivesById(configuration).get(primitiveId(resource));
+  return primitive && primitiveValues(primitive, configuration).params;
+}
+
 /** Returns the parameters, with their secrets, of an operation that has just been dispatched with this digest. */
 export function findParameters({ revisions }: NodeState, resource: ResourceId, digest: string): Values | undefined {
   for (const revision of revisions.slice(-RECENT_REVISIONS).reverse()) {
-    const configuration = withSecretValues(revision);
-    const primitive = primitivesById(configuration).get(primitiveId(resource));
-    const params = primitive && primitiveValues(primitive, configuration).params;
+    const params = parametersIn(revision, resource);
     if (params && computeDigest(params) === digest) return params;
   }
   return undefined;

@@ -7,7 +7,7 @@ import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
-import type { OperationResult } from "../../protocol/host-io.js";
+import type { ActiveRecord, OperationResult, OwedStopCause } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Quorum } from "../quorum/state.js";
@@ -24,6 +24,7 @@ export interface ExecutorSlice {
    */
   readonly unreported: { readonly specs: ExecutionState["active"]; readonly checkedRevision?: Revision };
   readonly definitions: Readonly<Record<ResourceId, Definition>>;
+  readonly owedStops: Readonly<Record<ResourceId, OwedStop>>;
   /** The deleted proxies that this daemon has told the host to release (deleted-proxies.ts). */
   readonly releasedProxies: readonly ResourceId[];
   /** The addresses that the previous daemon held when it ended. */
@@ -46,6 +47,13 @@ export interface Definition {
    * - `probe-failed`: likewise, but the probe has failed. A stop that fails because of the definition leaves it so
    */
   readonly kind: "started" | "start-rejected" | "start-failed" | "stop-failed" | "not-started" | "probe-failed";
+  readonly spec: OperationSpec;
+}
+
+/** A resource may be active until a stop has succeeded, whatever a probe says (owed-stops.ts). */
+export interface OwedStop {
+  readonly cause: OwedStopCause;
+  /** The start or stop that has not succeeded. For an unfinished stop, the operation that holds its definition. */
   readonly spec: OperationSpec;
 }
 
@@ -93,6 +101,8 @@ export interface Call {
   readonly configuredProbe?: Call;
   /** Set while a probe checks whether this stop was needed: the result with which the stop has failed. */
   readonly failedStop?: OperationResult;
+  /** Set once that probe has excused the failure (excused-stops.ts). */
+  readonly isExcused?: true;
   /** Set if the exit of a watched process has triggered this run of a monitor. */
   readonly followsExit?: true;
   /** Set if this is an address repair and not an operation of the DC. `startedAt` is monotonic time. */
@@ -133,12 +143,16 @@ export interface HandoverTransfer {
   readonly offset: number;
 }
 
-export function initialExecutorState(inherited: readonly OperationSpec[] = []): ExecutorSlice {
+export function initialExecutorState(records: readonly ActiveRecord[] = []): ExecutorSlice {
+  const inherited = records.map(({ owedStop: _, ...spec }) => spec);
   return {
     execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
     unreported: { specs: Object.fromEntries(inherited.map((spec) => [spec.resource, spec])) },
     definitions: Object.fromEntries(
       inherited.map((spec) => [spec.resource, { kind: spec.operation === "stop" ? "stop-failed" : "started", spec }]),
+    ),
+    owedStops: Object.fromEntries(
+      records.flatMap(({ owedStop: cause, ...spec }) => (cause ? [[spec.resource, { cause, spec }]] : [])),
     ),
     inheritedAddresses: inherited.filter(({ agent }) => implementsLease(agent)).map(({ resource }) => resource),
     releasedProxies: [],

@@ -116,10 +116,9 @@ export function clearResourceHistory(
   const ids = resource === undefined ? undefined : historyIds(context, resource);
   if (resource !== undefined && ids?.length === 0) return resourceNotFound(resource);
   const nodes = node === undefined ? sortedKeys(context.state.status.nodes) : [node];
-  const operation = request.kind === "cleanup" ? request.operation : undefined;
   const instances = tryView(currentSchedulerInput(context))?.observation.instances ?? [];
   const changes = nodes.flatMap((name) =>
-    historyClearingChanges(context, name, { ids, instances }, request.kind === "refresh", operation),
+    historyClearingChanges(context, name, { ids, instances }, request),
   );
   // As in Pacemaker, only a refresh that names both the resource and the node releases a shutdown lock.
   if (request.kind === "refresh" && ids && node !== undefined)
@@ -143,9 +142,11 @@ function historyClearingChanges(
     ids,
     instances,
   }: { readonly ids: readonly ResourceId[] | undefined; readonly instances: readonly ObservedInstance[] },
-  includeHealthy: boolean,
-  operation: string | undefined,
+  request: RequestOf<"cleanup" | "refresh">,
 ): readonly StatusChange[] {
+  const includeHealthy = request.kind === "refresh";
+  const cleanup = request.kind === "cleanup" ? request : undefined;
+  const isRequested = !cleanup?.isAutomatic;
   const status = context.state.status.nodes[node];
   if (!status) return [];
   const isSelected = (id: ResourceId) => ids === undefined || ids.includes(id);
@@ -165,9 +166,9 @@ function historyClearingChanges(
     .filter(([, record]) => isSelected(record.resource) && isCleared(record.resource))
     .filter(([, record]) => !draining.includes(record.resource) || !isSuccessfulMigration(record))
     .map(([key]) => key);
-  const attributes = failCountAttributes(status.attributes, isSelected, operation);
+  const attributes = failCountAttributes(status.attributes, isSelected, cleanup?.operation);
   return [
-    ...forgettingChanges(context.state.status.nodes, node, { attributes, operations: keys }),
+    ...forgettingChanges(context.state.status.nodes, node, { attributes, operations: keys, isRequested }),
     ...dropRetriedFailures(context.state.status, node, ({ resource }) => isSelected(resource)),
   ];
 }

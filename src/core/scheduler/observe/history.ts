@@ -162,7 +162,8 @@ function applyFailure(state: LocalState, record: OperationHistory, { resource }:
   const onFail = blocksByDefault && operation.meta["on-fail"] === undefined ? "block" : operation.onFail;
   // Quorate rule: a missing agent cannot be ignored, because the node can no longer manage the resource at all.
   const agentMissing = record.status === ExecutionStatus.notInstalled && record.operation !== "stop";
-  const recovery = onFail === "ignore" && agentMissing ? "restart" : onFail;
+  // Quorate rule: a probe that asks for an owed stop is no failure of a monitor, so `on-fail` does not apply to it.
+  const recovery = record.owesStop || (onFail === "ignore" && agentMissing) ? "restart" : onFail;
   if (recovery === "ignore") {
     state.failureIgnored = true;
     // Quorate rule: a failed probe does not show that the resource is stopped, even if the failure is ignored.
