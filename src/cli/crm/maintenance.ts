@@ -40,12 +40,13 @@ async function actionCommand({ args, session }: Invocation): Promise<number> {
 /** Runs the action on each of the other nodes in turn, over SSH. */
 async function runActionOnOtherNodes(resource: string, operation: string, session: Session): Promise<number> {
   const { resolveTargetNodes, forEachNode, runOnNode } = await import("./cluster/ssh.js");
-  const force = session.options.force ? "--force " : "";
+  const { force, yes } = session.options;
+  const consent = `${force ? "--force " : ""}${yes ? "--yes " : ""}`;
   const { others } = await resolveTargetNodes(session, []);
   return forEachNode(session, others, async (remoteNode) => {
     const { code, stdout, stderr } = await runOnNode(
       remoteNode,
-      `quorate ${force}maintenance action ${shellQuote(resource)} ${operation}`,
+      `quorate ${consent}maintenance action ${shellQuote(resource)} ${operation}`,
     );
     session.print(
       [...splitLines(stdout.toString()), ...splitLines(stderr)].map((line) => `${remoteNode.node}: ${line}`),

@@ -1,21 +1,22 @@
 /**
  * Runs an agent operation on the local node, bypassing the scheduler: `crm maintenance action` and `crm_resource
- * --force-start` and its relatives. The daemon executes the agent. Starting or promoting a resource that is already
- * active requires --force.
+ * --force-start` and its relatives. The daemon executes the agent. It leaves the start of an address to the cluster.
+ * Nothing protects any other start or promotion, so that needs consent.
  */
 
 import { implementsLease } from "../../core/cib/agent-traits.js";
-import { formatAgent, type Primitive, primitivesOf } from "../../core/cib/configuration.js";
+import { formatAgent, isCloned, type Primitive } from "../../core/cib/configuration.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
-import { unsafe, usageError } from "../common/command-error.js";
+import { CommandEnded, unsafe, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
 import { definitionOf, requireResource } from "./object-names.js";
 import { findActiveNodes } from "./resource-location.js";
 import type { Session } from "./session.js";
+import { reportDeclined } from "./session-services.js";
 
 const ACTIVATING_OPERATIONS = ["start", "promote"];
 
@@ -33,9 +34,13 @@ export async function runForcedOperation(session: Session, request: ForcedOperat
   const { operation, level } = request;
   const state = await session.state();
   const { id, agent } = requirePrimitive(state, request.resource);
-  if (ACTIVATING_OPERATIONS.includes(operation) && !session.options.force) refuseIfActive(state, id);
-  if (operation === "stop" && implementsLease(agent) && !session.options.force) refuseIfHeldElsewhere(state, id);
   const timeoutMs = parseTimeoutMs(request.timeout);
+  if (implementsLease(agent)) {
+    if (operation === "start") refuseSecondHolder(state, id);
+    if (operation === "stop" && !session.options.force) refuseIfHeldElsewhere(state, id);
+  } else if (ACTIVATING_OPERATIONS.includes(operation)) {
+    await consentToActivation(session, state, id, operation);
+  }
   const { timedOut, rc, reason } = await session.runForcedOperation({
     kind: "force-operation",
     resource: id,
@@ -60,16 +65,41 @@ export function requirePrimitive(state: ClusterState, name: string): Primitive {
   throw usageError(`${id} is a ${resource?.kind}: name one of its primitives`);
 }
 
-/** Throws if the resource is active: on the local node for a clone, on any node otherwise. */
-function refuseIfActive(state: ClusterState, id: string): void {
+/** Says what a start or promotion by hand gives up, and asks. A tool of Pacemaker only warns, as for any change. */
+async function consentToActivation(
+  session: Session,
+  state: ClusterState,
+  id: string,
+  operation: string,
+): Promise<void> {
+  const danger = findDanger(state, id);
+  if (danger && !session.options.force)
+    throw unsafe(`${danger}, so this could create a second instance; use --force to run the operation anyway`);
+  const risk = `the cluster may ${operation} ${id} on another node too, until you run \`crm resource refresh ${id}\``;
+  session.warn(`quorum and fencing do not protect a ${operation} by hand: ${risk}`);
+  if (session.options.isTool || (await session.confirm(`Do you want to ${operation} ${id} on ${state.self}`))) return;
+  throw new CommandEnded(reportDeclined(session));
+}
+
+/** Returns why the resource may be active already, or undefined if it is known to be stopped. */
+function findDanger(state: ClusterState, id: string): string | undefined {
+  const conflicts = findConflicts(state, id);
+  if (conflicts.length > 0) return `${id} is active on ${conflicts.join(" ")} already`;
+  if (!state.quorate) return `${state.self} has no quorum`;
+  const unknown = Object.entries(state.status.nodes).find(([, node]) => ["lost", "unseen"].includes(node.state));
+  return unknown && `${unknown[0]} is offline and has not been fenced`;
+}
+
+/** Returns the nodes on which the resource is active. For a clone, only the local node counts. */
+function findConflicts(state: ClusterState, id: string): readonly string[] {
   const activeNodes = findActiveNodes(id, state, Date.now());
-  const isCloned = state.revision.configuration.resources.some(
-    (topLevel) => topLevel.kind === "clone" && primitivesOf(topLevel).some((primitive) => primitive.id === id),
-  );
-  const conflicts = isCloned ? activeNodes.filter((node) => node === state.self) : activeNodes;
-  if (conflicts.length === 0) return;
-  const problem = `${id} is active on ${conflicts.join(" ")} already, so this could create a second instance`;
-  throw unsafe(`${problem}; use --force to run the operation anyway`);
+  return isCloned(state.revision.configuration, id) ? activeNodes.filter((node) => node === state.self) : activeNodes;
+}
+
+/** Throws if another node has the address. The cluster would not start it here, so --force cannot help. */
+function refuseSecondHolder(state: ClusterState, id: string): void {
+  const others = findConflicts(state, id).filter((node) => node !== state.self);
+  if (others.length > 0) throw unsafe(`${id} is active on ${others.join(" ")} already: stop it there first`);
 }
 
 /** Throws if only other nodes have the address. The stop would succeed, and take nothing down. */

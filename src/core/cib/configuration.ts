@@ -459,3 +459,8 @@ export function parseAgent(text: string): AgentName | undefined {
   if (first === "ocf") return { class: "ocf", provider: third ? second : "heartbeat", type: third ?? second };
   return undefined;
 }
+
+/** Returns whether the primitive belongs to a clone. */
+export function isCloned({ resources }: Configuration, primitive: ResourceId): boolean {
+  return resources.some((each) => each.kind === "clone" && primitivesOf(each).some(({ id }) => id === primitive));
+}

@@ -44,6 +44,8 @@ export type PeerMessage =
       readonly view: ViewId;
       readonly resource: ResourceId;
       readonly isTakenDown: boolean;
+      /** An administrator wants the address started on the sender, which becomes its last holder. */
+      readonly wantsStart?: boolean;
     }
   /** Data that a resource agent passes to the resource's next holder (node/executor/handover-data.ts). */
   | {

@@ -136,7 +136,7 @@ const sentMessage = union<SentMessage>({
   leave: {},
   "notify-revision": { revision },
   "notify-fenced": { incarnation: count },
-  "request-probe": { view: viewId, resource: text, isTakenDown: flag },
+  "request-probe": { view: viewId, resource: text, isTakenDown: flag, wantsStart: optional(flag) },
   "handover-data": { resource: name, text, offset: optional(count), hasMore: optional(flag) },
   conditions: {
     view: viewId,

@@ -881,7 +881,10 @@ export const peerMessage = oneOf<SentMessage>({
   leave: fc.record({}),
   "notify-revision": fc.record({ revision }),
   "notify-fenced": fc.record({ incarnation: count }),
-  "request-probe": fc.record({ view: viewId, resource: text, isTakenDown: fc.boolean() }),
+  "request-probe": withOptional(
+    { view: viewId, resource: text, isTakenDown: fc.boolean() },
+    { wantsStart: fc.boolean() },
+  ),
   "handover-data": withOptional({ resource: name, text }, { offset: count, hasMore: fc.boolean() }),
   conditions: withOptional(
     { view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count },

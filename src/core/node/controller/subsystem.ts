@@ -23,8 +23,8 @@ export const CONTROLLER = {
   },
   messagesToDc: {
     executed: (context, { record }, from) => handleOperationResult(context, from.node, record),
-    "request-probe": (context, { resource, isTakenDown }, { node }) =>
-      handleProbeRequest(context, { resource, node, isTakenDown }),
+    "request-probe": (context, { resource, isTakenDown, wantsStart = false }, { node }) =>
+      handleProbeRequest(context, { resource, node, isTakenDown }, wantsStart),
   },
   continuations: { execute: (context, { calls }) => sendOperations(context, calls) },
   act(context) {

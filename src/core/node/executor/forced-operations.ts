@@ -3,9 +3,12 @@
  *
  * The action gets the same parameters and environment as any other, and queues behind the resource's running
  * operations. Only the client receives the result. The cluster notices any effect at the next monitor or refresh.
- * Only the start or stop of an address in maintenance is reported, because it decides whether the address is restored.
+ * Only the stop of an address in maintenance is reported, because it decides whether the address is restored.
+ *
+ * Never: a forced action adds an address that can have a lease. Its start is left to the DC (requested-starts.ts).
  */
 
+import { implementsLease } from "../../cib/agent-traits.js";
 import { allResources, type Primitive } from "../../cib/configuration.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
@@ -18,13 +21,15 @@ import { newestRevision } from "../context/queries.js";
 import { journalLocalCommand, summariseCommand } from "../journal/dc-events.js";
 import { setActive } from "./active-resources.js";
 import { isAddressInMaintenance, reportManualChange } from "./lost-addresses.js";
-import { withOtherUnits } from "./other-units.js";
+import { runOperation } from "./operations.js";
+import { requestStart } from "./requested-starts.js";
 import type { StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 type ForceRequest = RequestOf<"force-operation">;
 
 const READ_ONLY_OPERATIONS = ["monitor", "validate-all", "meta-data"];
+const ADDRESS_OPERATIONS = [...READ_ONLY_OPERATIONS, "start", "stop"];
 
 export function runForcedOperation(
   context: StepContext,
@@ -41,14 +46,24 @@ export function runForcedOperation(
     context.reply(requestId, { kind: "refused", code: primitive ? "invalid" : "no-such-object", message });
     return;
   }
+  const isAddress = implementsLease(primitive.agent);
+  if (isAddress && !ADDRESS_OPERATIONS.includes(request.operation)) {
+    const message = `only the cluster may run ${request.operation} for the address ${primitive.id}: use one of ${ADDRESS_OPERATIONS.join(", ")}`;
+    context.reply(requestId, { kind: "refused", code: "unsafe", message });
+    return;
+  }
   if (!READ_ONLY_OPERATIONS.includes(request.operation))
     journalLocalCommand(context, author, summariseCommand(request));
+  if (isAddress && request.operation === "start") {
+    requestStart(context, requestId, primitive.id);
+    return;
+  }
   const correlationId = context.allocateCorrelationId();
   const spec = buildOperationSpec(context, primitive, primitiveValues(primitive, configuration).params, request);
   setExecutorState(context, {
     forcedOperations: { ...context.state.executor.forcedOperations, [correlationId]: { requestId, spec } },
   });
-  context.emit({ kind: "run-operation", correlationId, operation: withOtherUnits(context.state, spec) });
+  runOperation(context, correlationId, spec);
 }
 
 function notFoundMessage({ resource }: ForceRequest): string {
@@ -96,7 +111,7 @@ export function handleForcedResult(
 }
 
 function trackAddress(context: StepContext, { resource, operation }: OperationSpec): void {
-  if (!["start", "stop"].includes(operation) || !isAddressInMaintenance(context, resource)) return;
-  if (operation === "stop") setActive(context, resource, undefined);
-  reportManualChange(context, resource, operation === "stop");
+  if (operation !== "stop" || !isAddressInMaintenance(context, resource)) return;
+  setActive(context, resource, undefined);
+  reportManualChange(context, resource, true);
 }

@@ -51,7 +51,7 @@ export function reportLostAddress(context: StepContext, resource: ResourceId, at
   update(context, resource, { lostAt: mono, delayMs, requestAt: Math.min(previous.requestAt, mono + delayMs) });
 }
 
-/** Requests a probe of an address that the administrator has started, stopped, or given to another host. */
+/** Requests a probe of an address that the administrator wants started, has stopped, or has given to another host. */
 export function reportManualChange(context: StepContext, resource: ResourceId, isTakenDown: boolean): void {
   update(context, resource, { isTakenDown, requestAt: context.now.mono });
 }
@@ -99,7 +99,15 @@ export function sendProbeRequests(context: StepContext): void {
     if (requestAt > context.now.mono) continue;
     const isNeeded = isAddressInMaintenance(context, resource);
     update(context, resource, { requestAt: isNeeded ? context.now.mono + RESEND_MS : Infinity });
-    if (isNeeded) context.send([view.node], { kind: "request-probe", view, resource, isTakenDown });
+    if (!isNeeded) continue;
+    const wantsStart = context.state.executor.requestedStarts.some((each) => each.resource === resource);
+    context.send([view.node], {
+      kind: "request-probe",
+      view,
+      resource,
+      isTakenDown,
+      ...(wantsStart && { wantsStart }),
+    });
   }
 }
 

@@ -30,9 +30,9 @@ import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
 import { ACTIVE_CODES, recordActive, recordStart, STARTS, setActive, trackActiveResource } from "./active-resources.js";
 import {
+  definitionDigest,
   definitionOf,
   foundNothing,
-  definitionDigest,
   isDefinedBy,
   probeStartDefinition,
   setDefinition,
@@ -41,11 +41,12 @@ import {
 } from "./definitions.js";
 import { withDeletion } from "./deleted-proxies.js";
 import { judgeFailedStop, needsProbeAfterStop } from "./excused-stops.js";
-import { beginOwedStop, owedStopOf, trackOwedStop, withOwedStop } from "./owed-stops.js";
 import { logOperationResult } from "./local-log.js";
 import { endProbeRequest, trackRestoration } from "./lost-addresses.js";
 import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import { withOtherUnits } from "./other-units.js";
+import { beginOwedStop, owedStopOf, trackOwedStop, withOwedStop } from "./owed-stops.js";
+import { answerRequestedStarts } from "./requested-starts.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -189,12 +190,17 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
   recordStart(context, spec);
   if (STARTS.includes(spec.operation)) setDefinition(context, spec.resource, { kind: "started", spec });
   beginOwedStop(context, spec);
-  const current = withCurrentLease(context, withManagedState(context, withDeletion(context.state, spec)));
-  context.emit({
-    kind: "run-operation",
+  runOperation(
+    context,
     correlationId,
-    operation: withTrace(context, withOtherUnits(context.state, current)),
-  });
+    withTrace(context, withManagedState(context, withDeletion(context.state, spec))),
+  );
+}
+
+/** Passes an operation to the host. Every operation takes this path, so none can add a leased address for good. */
+export function runOperation(context: StepContext, correlationId: number, run: OperationRun): void {
+  const operation = withOtherUnits(context.state, withCurrentLease(context, run));
+  context.emit({ kind: "run-operation", correlationId, operation });
 }
 
 /**
@@ -259,7 +265,9 @@ function completeFailedStop(context: StepContext, call: Call, stop: OperationRes
     return;
   }
   // The DC's digest is that of the configured definition, which may have been corrected since the start.
-  const digest = isDefinedBy(state, newestRevision(state), call.spec) ? call.digest : definitionDigest(state, call.spec);
+  const digest = isDefinedBy(state, newestRevision(state), call.spec)
+    ? call.digest
+    : definitionDigest(state, call.spec);
   completeCall(context, { ...call, digest, isExcused: true }, stop);
 }
 
@@ -282,6 +290,7 @@ function trackResult(context: StepContext, call: Call, result: OperationResult):
 
 function completeCall(context: StepContext, call: Call, outcome: OperationResult): void {
   const result = trackRestoration(context, call.spec, outcome);
+  answerRequestedStarts(context, call.spec, result);
   const restoring = call.spec.interval > 0 && isBeingRestored(context, call.spec.resource);
   if (!restoring) trackResult(context, call, result);
   if (context.state.fenced) {

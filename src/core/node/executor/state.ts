@@ -32,6 +32,7 @@ export interface ExecutorSlice {
   readonly lostAddresses: Readonly<Record<ResourceId, LostAddress>>;
   /** The running forced operations, by correlation ID. */
   readonly forcedOperations: Readonly<Record<number, { readonly requestId: number; readonly spec: OperationSpec }>>;
+  readonly requestedStarts: readonly RequestedStart[];
   readonly handoverData: HandoverData;
   readonly checks: HealthChecks;
 }
@@ -66,6 +67,13 @@ export interface LostAddress {
   readonly delayMs: number;
   /** When to ask the DC for a probe, or Infinity. */
   readonly requestAt: number;
+}
+
+/** A client waits for the start of an address (requested-starts.ts). `giveUpAt` is monotonic time. */
+export interface RequestedStart {
+  readonly requestId: number;
+  readonly resource: ResourceId;
+  readonly giveUpAt: number;
 }
 
 export interface HealthChecks {
@@ -158,6 +166,7 @@ export function initialExecutorState(records: readonly ActiveRecord[] = []): Exe
     releasedProxies: [],
     lostAddresses: {},
     forcedOperations: {},
+    requestedStarts: [],
     handoverData: { own: {}, outgoing: [], nextPartAt: 0, incoming: {} },
     checks: { inputs: [], runs: {}, results: {}, expiredStartPeriods: {} },
   };

@@ -12,6 +12,7 @@ import { handleForcedResult } from "./forced-operations.js";
 import { handoverDeadline, publishHandoverData, receiveHandoverData, sendHandoverParts } from "./handover-data.js";
 import { hastenProbeRequests, probeRequestDeadline, sendProbeRequests } from "./lost-addresses.js";
 import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
+import { expireRequestedStarts, requestedStartDeadline } from "./requested-starts.js";
 import { initialExecutorState, type NodeState, type StepContext } from "./state.js";
 
 const NOT_RUNNING = {
@@ -49,6 +50,7 @@ export const EXECUTOR = {
   finish(context) {
     probeDeletedResources(context);
     releaseDeletedProxies(context);
+    expireRequestedStarts(context);
     sendProbeRequests(context);
     updateChecks(context);
     sendHandoverParts(context);
@@ -57,6 +59,7 @@ export const EXECUTOR = {
     Math.min(
       executionDeadline(state.executor.execution),
       probeRequestDeadline(state),
+      requestedStartDeadline(state),
       handoverDeadline(state.executor.handoverData),
     ),
 } as const satisfies Subsystem<NodeState>;

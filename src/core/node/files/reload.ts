@@ -15,8 +15,7 @@ import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
 import { ACTIVE_CODES } from "../executor/active-resources.js";
-import { CANCELS_MONITORS } from "../executor/operations.js";
-import { withOtherUnits } from "../executor/other-units.js";
+import { CANCELS_MONITORS, runOperation } from "../executor/operations.js";
 import type { NodeState, Reload, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
@@ -72,8 +71,7 @@ type Step = NonNullable<Reload["running"]>["step"];
 function run(context: StepContext, reload: Reload, step: Step, spec: OperationSpec): void {
   const correlationId = context.allocateCorrelationId();
   replaceFirst(context, { ...reload, running: { step, correlationId, spec } });
-  const operation = withOtherUnits(context.state, buildOperation(context.state, step, spec));
-  context.emit({ kind: "run-operation", correlationId, operation });
+  runOperation(context, correlationId, buildOperation(context.state, step, spec));
 }
 
 function buildOperation(state: NodeState, step: Step, spec: OperationSpec): OperationSpec {
