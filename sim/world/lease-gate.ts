@@ -7,6 +7,7 @@
  */
 
 import { GATE_MARGIN_MS } from "../../src/core/lease/timing.js";
+import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { ResourceId } from "../../src/core/model/names.js";
 import type { Clock } from "./clock.js";
@@ -24,11 +25,13 @@ export class LeaseGate {
   /** The addresses whose current deadline was asked for while the gate did not work, or is that of a first lease. */
   readonly #ungated = new Set<ResourceId>();
   #inherited = new Set<ResourceId>();
+  #closedSince: Readonly<Record<ResourceId, Millis>> = {};
 
   constructor(
     private readonly clock: Clock,
     private readonly onOpened: (resource: ResourceId) => void,
     private readonly onClosed: (resource: ResourceId) => void,
+    private readonly onLateRenewals: (closedSince: Readonly<Record<ResourceId, Millis>>) => void,
   ) {}
 
   /** Returns the problem that the host reports to the core, or undefined if the gate works. */
@@ -72,6 +75,7 @@ export class LeaseGate {
     if (this.#condition !== "works") this.#apply(resource, undefined);
     else if (!isExtension || this.delayMs === 0) this.#apply(resource, until);
     else this.#applyLate(resource, until);
+    this.#reportLateRenewals();
   }
 
   /**
@@ -116,12 +120,25 @@ export class LeaseGate {
     if (until === undefined) this.#closesAt.delete(resource);
     else this.#closeAt(resource, until > this.clock.now ? until + GATE_MARGIN_MS : this.clock.now);
     if (!passed && this.passes(resource)) this.onOpened(resource);
+    this.#reportLateRenewals();
+  }
+
+  #reportLateRenewals(): void {
+    const late = [...this.#closesAt].filter(
+      ([resource, closesAt]) => closesAt <= this.clock.now && closesAt < (this.#requested.get(resource) ?? closesAt),
+    );
+    const closedSince = Object.fromEntries(late);
+    if (deepEqual(closedSince, this.#closedSince)) return;
+    this.#closedSince = closedSince;
+    this.onLateRenewals(closedSince);
   }
 
   #closeAt(resource: ResourceId, closesAt: Millis): void {
     this.#closesAt.set(resource, closesAt);
     this.clock.at(closesAt, () => {
-      if (this.#closesAt.get(resource) === closesAt) this.onClosed(resource);
+      if (this.#closesAt.get(resource) !== closesAt) return;
+      this.onClosed(resource);
+      this.#reportLateRenewals();
     });
   }
 }

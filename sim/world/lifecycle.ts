@@ -1,6 +1,7 @@
 /** Machines and daemons going up and down: boots, power cuts, fencing, watchdog resets, exits and restarts. */
 import type { Millis } from "../../src/core/model/duration.js";
-import type { NodeName } from "../../src/core/model/names.js";
+import type { NodeName, ResourceId } from "../../src/core/model/names.js";
+import { mapValues } from "../../src/core/model/records.js";
 import type { NodeEffect, NodeSettings } from "../../src/core/protocol/host-io.js";
 import { longestLeaseMs } from "../checks/documented-rules.js";
 import { Violation } from "../checks/violation.js";
@@ -93,6 +94,12 @@ export class Lifecycle<State> {
   reportGate({ resources }: Machine<State>, daemon: Daemon<State>): void {
     const { problem } = resources.gate;
     this.loop.deliverAfter(0, daemon, { kind: "lease-gate", ...(problem === undefined ? {} : { problem }) });
+  }
+
+  /** `closedAt` has times on the machine's clock. */
+  reportLateRenewals(machine: Machine<State>, closedAt: Readonly<Record<ResourceId, Millis>>): void {
+    const closedSince = mapValues(closedAt, (time) => machine.clocks().mono - (machine.clock.now - time));
+    if (machine.daemon) this.loop.deliverAfter(0, machine.daemon, { kind: "late-renewals", closedSince });
   }
 
   reportCarrier({ noCarrier }: Machine<State>, daemon: Daemon<State>): void {

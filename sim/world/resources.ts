@@ -96,6 +96,8 @@ export interface AgentHooks {
   readonly leaseExpired: (resource: ResourceId, wasActive: boolean) => void;
   /** The lease gate has closed, possibly after a power cut. */
   readonly gateClosed: (resource: ResourceId) => void;
+  /** These addresses are now the ones whose gate is closed despite a renewal. The times are on the machine's clock. */
+  readonly lateRenewals: (closedSince: Readonly<Record<ResourceId, Millis>>) => void;
   /**
    * Moves a running instance to `target`. Returns false if the target has been without power in the last `tookMs`.
    */
@@ -131,7 +133,7 @@ export class Resources {
     const onOpened = (resource: ResourceId) => {
       if (this.#active.has(resource)) hooks.becameActive(resource, "resumed");
     };
-    this.gate = new LeaseGate(clock, onOpened, hooks.gateClosed);
+    this.gate = new LeaseGate(clock, onOpened, hooks.gateClosed, hooks.lateRenewals);
     this.files = new Files(clock);
     this.checks = new HealthChecks(clock);
   }

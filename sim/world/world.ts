@@ -300,6 +300,7 @@ export class World<State> extends WorldState<State> {
       },
       leaseExpired: (resource, wasActive) => this.#leaseExpired(node, resource, wasActive),
       gateClosed: (resource) => this.invariants.leaseExpired(node, resource),
+      lateRenewals: (closedSince) => this.#lifecycle.reportLateRenewals(machine, closedSince),
       migrate: (resource, target, tookMs) => this.#migrate(node, resource, target, this.now - tookMs),
       setAttribute: (name, value, answered) => this.#clients.setAttribute(node, name, value, answered),
     });

@@ -232,7 +232,12 @@ export class Daemon {
     const host = { now: () => clock.now(), warn: (message: string) => this.logger.warn(message) };
     const lifetimes = this.register(new AddressLifetimes(host));
     const report = (problem: string | undefined) => loop.input({ kind: "lease-gate", problem });
-    return { lifetimes, gate: this.register(new LeaseGate({ ...host, report })) };
+    const gate = new LeaseGate({
+      ...host,
+      report,
+      reportLateRenewals: (closedSince) => loop.input({ kind: "late-renewals", closedSince }),
+    });
+    return { lifetimes, gate: this.register(gate) };
   }
 
   /**

@@ -34,6 +34,9 @@ export interface EffectHost {
   readonly fatal: (error: unknown) => void;
 }
 
+/** The core takes their arrival as a measure of time, so they must not wait behind a backlog. */
+const URGENT_INPUTS: readonly NodeInput["kind"][] = ["heartbeat", "time", "late-renewals"];
+
 export class Loop {
   private readonly normalInputs: NodeInput[] = [];
   private readonly urgentInputs: NodeInput[] = [];
@@ -61,11 +64,11 @@ export class Loop {
   }
 
   /**
-   * Queues an input for the core. Inputs are handled in order, except that heartbeats and the timer overtake the
+   * Queues an input for the core. Inputs are handled in order, except that the urgent ones overtake the
    * others. Results wait for the end of this turn.
    */
   input(input: NodeInput): void {
-    (input.kind === "heartbeat" || input.kind === "time" ? this.urgentInputs : this.normalInputs).push(input);
+    (URGENT_INPUTS.includes(input.kind) ? this.urgentInputs : this.normalInputs).push(input);
     if (isBatchable(input)) this.drainSoon();
     else this.drain();
   }

@@ -169,6 +169,7 @@ export function conditionsChange(
   const {
     files,
     installing,
+    slowness,
     backends = {},
     retried = {},
     ...others
@@ -176,6 +177,7 @@ export function conditionsChange(
   const conditions = {
     ...others,
     ...(files && { files }),
+    ...(slowness && { slowness }),
     ...(installing !== undefined && { installing }),
     ...(Object.keys(backends).length > 0 && { backends }),
     ...(Object.keys(retried).length > 0 && { retried }),
@@ -188,7 +190,9 @@ export function clearingChanges(node: NodeName, records: RecordsToClear): readon
   const { attributes, operations: keys, isRequested } = records;
   return [
     ...(attributes.length > 0 ? [{ kind: "attributes" as const, node, set: {}, remove: attributes }] : []),
-    ...(keys.length > 0 ? [{ kind: "clear-operations" as const, node, keys, ...(isRequested && { isRequested }) }] : []),
+    ...(keys.length > 0
+      ? [{ kind: "clear-operations" as const, node, keys, ...(isRequested && { isRequested }) }]
+      : []),
   ];
 }
 

@@ -126,6 +126,11 @@ export type NodeInput =
    */
   | { readonly kind: "lease-gate"; readonly problem?: string }
   /**
+   * The addresses whose gate is closed because a renewal has not reached the kernel, each with the monotonic time of the
+   * closure. It replaces the previous report.
+   */
+  | { readonly kind: "late-renewals"; readonly closedSince: Readonly<Record<ResourceId, Millis>> }
+  /**
    * The agent of a running resource changed its handover data. Delivered before the operation's result. It is urgent
    * unless a monitor wrote it, or the agent did between operations.
    */

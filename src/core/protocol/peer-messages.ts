@@ -72,6 +72,7 @@ export type PeerMessage =
         checks: NodeConditions["checks"];
         alerts?: NonNullable<NodeConditions["alerts"]>;
         probes?: NonNullable<NodeConditions["probes"]>;
+        slowness?: NodeConditions["slowness"];
         round: number;
       }
     >

@@ -68,6 +68,11 @@ export const FAULT_TEXTS = {
         : `${names} ${effect === "warning" ? "has a warning" : "cannot start"}${where}`,
     cure: (where) => `correct the problem${where}`,
   },
+  "slow-holder": {
+    statement: (_names, where) => `addresses have been silent because their leases were renewed too late${where}`,
+    cure: (where) =>
+      `reduce the load or the packet loss${where}, or raise the token timeout with \`crm cluster timing\``,
+  },
   "address-probe": {
     statement: (_names, where) => `the address probe fails${where}`,
     cure: (_where, fault, configuration) => adviseOnProbe(configuration, fault, fault.node),

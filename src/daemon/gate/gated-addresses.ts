@@ -72,6 +72,20 @@ export class GatedAddresses {
     return contents;
   }
 
+  /** Returns the resources that a gate with `applied` silences although they were renewed, each with the time of the closure. */
+  lateRenewals(applied: GateContents, now: Millis): Record<ResourceId, Millis> {
+    this.keys ??= assignKeys(this.placements);
+    const closedSince: Record<ResourceId, Millis> = {};
+    for (const [resource, { openUntil }] of this.leases) {
+      for (const key of this.keys.get(resource) ?? []) {
+        const lease = applied.get(key);
+        const isClosed = lease !== undefined && lease.openUntil <= now && now < lease.guardedUntil;
+        if (isClosed && lease.openUntil < openUntil) closedSince[resource] = lease.openUntil;
+      }
+    }
+    return closedSince;
+  }
+
   /** Returns the time at which a gate that contains `applied` must be updated, or Infinity. */
   nextUpdateAt(applied: GateContents, now: Millis): Millis {
     const wanted = this.wanted(now);

@@ -10,6 +10,7 @@ import { randomInt } from "node:crypto";
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
 import { addsAddress, possibleAddresses } from "../../core/cib/addresses/address-operations.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
@@ -28,20 +29,26 @@ const BACKOFF_MS: readonly Millis[] = [0, 0, 100, 1000, 2000, 5000, 10_000];
 /** The backoff is reset after this long without a failure. */
 const STABLE_MS: Millis = 30_000;
 
-const REMEDY = "the lease gate needs root, and Linux 5.13 or later with nftables";
+const REQUIREMENTS = "the lease gate needs root, and Linux 5.13 or later with nftables";
+const OVERLOAD = "check the load of the machine, and whether another program changes the tables";
 
 export interface LeaseGateHost {
   /** Returns the time on the clock that the deadlines use. */
   readonly now: () => Millis;
   /** Called when the gate is confirmed (without a problem), and whenever the problem changes. */
   readonly report: (problem: string | undefined) => void;
+  /** Called when the set of addresses changes that are silent because a renewal is late. */
+  readonly reportLateRenewals: (closedSince: Readonly<Record<ResourceId, Millis>>) => void;
   readonly warn: (message: string) => void;
 }
 
 export class LeaseGate {
   private readonly gated = new GatedAddresses();
   private applied: GateContents = new Map();
+  private closedSince: Readonly<Record<ResourceId, Millis>> = {};
   private isEnabled = false;
+  /** The kernel has accepted the rules, so a later failure is not for want of a privilege or a feature. */
+  private isSupported = false;
   private session: NftablesSession | undefined;
   /** Resolves when the previous session has ended. */
   private sessionClosed: Promise<unknown> = Promise.resolve();
@@ -68,6 +75,8 @@ export class LeaseGate {
   /** Applies a `lease` effect. */
   setLease(resource: ResourceId, seconds: number | undefined, gateUntil: Millis | undefined): void {
     this.gated.setLease(resource, seconds, gateUntil, this.host.now());
+    // No update is under way that would notice a closure.
+    if (this.status !== "confirmed") this.reportLateRenewals(this.host.now());
     this.schedule();
   }
 
@@ -145,6 +154,7 @@ export class LeaseGate {
     this.session = session;
     const error = await session.run(installCommands(session.id), SETUP_TIMEOUT_MS);
     if (error !== undefined) return this.fail(session, `the kernel refused the rules: ${error}`);
+    this.isSupported = true;
     // An address may be added during an update, and must be covered before the gate is confirmed.
     do await this.update();
     while (
@@ -195,8 +205,18 @@ export class LeaseGate {
     });
     const released = [...this.applied.keys()].filter((address) => !wanted.has(address));
     const refusal = await session.run(updateCommands(session.id, timeouts, released, this.nonce), RESPONSE_TIMEOUT_MS);
+    // The report runs a step of the core, so it must not use up the nonce.
+    this.reportLateRenewals(now);
     if (refusal === undefined) this.applied = wanted;
+    this.reportLateRenewals(this.host.now());
     return refusal;
+  }
+
+  private reportLateRenewals(time: Millis): void {
+    const closedSince = this.gated.lateRenewals(this.applied, time);
+    if (deepEqual(closedSince, this.closedSince)) return;
+    this.closedSince = closedSince;
+    this.host.reportLateRenewals(closedSince);
   }
 
   private async addNonce(session: NftablesSession, nonceMs: Millis): Promise<string | undefined> {
@@ -213,7 +233,7 @@ export class LeaseGate {
     if (this.session !== session) return;
     this.session = undefined;
     this.sessionClosed = session.close();
-    const problem = `${reason} (${REMEDY})`;
+    const problem = `${reason} (${this.isSupported ? OVERLOAD : REQUIREMENTS})`;
     const isNew = typeof this.status === "string" || this.status.problem !== problem;
     this.status = { problem };
     const now = this.host.now();

@@ -10,7 +10,7 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import { memoize } from "../../core/model/records.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { adviseExpectation } from "../../core/services/backend-advice.js";
-import { subjectOf, textOf } from "../../core/services/fault-texts.js";
+import { FAULT_TEXTS, subjectOf, textOf } from "../../core/services/fault-texts.js";
 import type { ClusterFault } from "../../core/services/faults.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import type { StatusModel } from "../model.js";
@@ -48,6 +48,7 @@ const FINDING_KINDS: Readonly<Record<ClusterFault["kind"], Finding["kind"]>> = {
   "backup-only": "server",
   "server-down": "server",
   readiness: "not-ready",
+  "slow-holder": "not-ready",
 };
 
 /**
@@ -134,6 +135,7 @@ function faultReport({ view }: StatusModel, fault: ClusterFault): Report {
     kind === "check" ? `${resource} (${findCheck(configuration, resource)?.description})` : subjectOf(fault);
   const time = kind === "not-ready" ? undefined : fault.since;
   const report = { kind, resource, node, time, fault, statement: textOf(fault).statement(subject, "", fault) };
+  if (fault.kind === "slow-holder") return { ...report, reason: FAULT_TEXTS[fault.kind].cure("") };
   if (!("backend" in fault)) return { ...report, reason: describeResult(fault) };
   // The advice is given once for each backend.
   const isLast =

@@ -20,6 +20,7 @@ import type { Mismatch } from "../../core/protocol/client-api.js";
 import { describeMissingVotes, isKeptApart } from "../../core/quorum/missing-votes.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
+import { FAULT_TEXTS } from "../../core/services/fault-texts.js";
 import { alertWarnings } from "../cluster/alerts.js";
 import { clockSkews } from "../cluster/clocks.js";
 import { etcdProblems } from "../cluster/etcd.js";
@@ -41,6 +42,7 @@ import { keyRotationWarnings } from "../text/key-rotation.js";
 import { pluralize } from "../text/lines.js";
 import { timingCommand } from "../text/stall-lines.js";
 import { assessmentOf, describeRedundancy } from "./assessment.js";
+import { listFaults } from "./faults.js";
 import { failureAdvice } from "./findings.js";
 import {
   about,
@@ -204,6 +206,7 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
       "files",
       managedFileProblems(model).filter(({ critical }) => !critical),
     ),
+    ...about("token timeout", slowHolderWarnings(model)),
     ...about(
       "token timeout",
       state.stalls.map(({ node, lateMs, tokenMs, suggestedTokenMs }) =>
@@ -391,4 +394,11 @@ function healthySummary({ state, view }: StatusModel): string {
     `${pluralize(view.resources.flatMap(instanceViews).length, "resource instance")} configured`,
     ...missingTickets(state).map(({ name }) => `passive for ticket ${name}`),
   ].join(", ");
+}
+
+function slowHolderWarnings({ view }: StatusModel) {
+  const { statement, cure } = FAULT_TEXTS["slow-holder"];
+  return listFaults(view, "slow-holder").map(({ node }) =>
+    advise(nodeProblem(`slow node: ${node} (${statement("", "")})`, node), cure(` on ${node}`)),
+  );
 }

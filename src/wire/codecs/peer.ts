@@ -59,6 +59,7 @@ import {
   probeResults,
   quorumStatus,
   readinessProblems,
+  slowness,
   ticketStatus,
 } from "./status.js";
 
@@ -145,6 +146,7 @@ const sentMessage = union<SentMessage>({
     checks: checkResults,
     alerts: alertFailures,
     probes: probeResults,
+    slowness,
     round: count,
   },
   "try-ports": { view: viewId, round: count, ports: list(record<ServicePort>({ ...probedPortFields, service: text })) },

@@ -4,13 +4,14 @@ import * as enums from "#enums";
 import type { AddressHolder } from "../../core/cib/addresses/address-holders.js";
 import { BACKEND_TRENDS } from "../../core/cib/health/backend-attributes.js";
 import type { CheckEvidence, CheckResult } from "../../core/cib/health/check-results.js";
-import type {
-  AlertFailure,
-  FileReport,
-  MachineFacts,
-  NodeConditions,
-  RolloutVerdict,
-  SbdDaemon,
+import {
+  type AlertFailure,
+  type FileReport,
+  type MachineFacts,
+  type NodeConditions,
+  type RolloutVerdict,
+  type SbdDaemon,
+  SLOWNESSES,
 } from "../../core/cib/health/conditions.js";
 import {
   PROBE_CAUSES,
@@ -133,6 +134,8 @@ export const machineFacts = record<MachineFacts>({
   ),
 });
 
+export const slowness = optional(enumeration(enums.Slowness, SLOWNESSES));
+
 export const alertFailures = optionalItems(list(record<AlertFailure>({ alert: text, reason: text })));
 
 export const probedPortFields = { address: text, port: count, method: enumeration(enums.ProbeMethod, PROBE_METHODS) };
@@ -166,6 +169,7 @@ export const nodeConditions = record<NodeConditions>({
   machine: optional(machineFacts),
   alerts: alertFailures,
   probes: probeResults,
+  slowness,
 });
 
 export const nodeStatus: Codec<NodeStatus> = record<Live<NodeStatus>>({

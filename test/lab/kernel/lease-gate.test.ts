@@ -47,7 +47,12 @@ await inLab(import.meta.url, () => {
 
     function createGate(): void {
       reports = [];
-      gate = new LeaseGate({ now: () => now(), report: (problem) => reports.push(problem), warn: () => undefined });
+      gate = new LeaseGate({
+        now: () => now(),
+        report: (problem) => reports.push(problem),
+        reportLateRenewals: () => undefined,
+        warn: () => undefined,
+      });
       gate.setEnabled(true);
     }
 

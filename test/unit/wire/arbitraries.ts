@@ -415,6 +415,7 @@ const probeFailures = fc.array(
   ),
   { maxLength: 2 },
 );
+const slowness = fc.constantFrom("stalled", "lapsing");
 const probes = dictionary(fc.record({ ports: probedPorts, isProbed: fc.boolean(), failures: probeFailures }));
 const portAttempt = fc.record({
   ...probedPort,
@@ -432,6 +433,7 @@ const conditions: fc.Arbitrary<NodeConditions> = withOptional(
     machine: machineFacts,
     alerts,
     probes,
+    slowness,
     backends: dictionary(fc.constantFrom("up", "down", "changing")),
   },
 );
@@ -888,7 +890,7 @@ export const peerMessage = oneOf<SentMessage>({
   "handover-data": withOptional({ resource: name, text }, { offset: count, hasMore: fc.boolean() }),
   conditions: withOptional(
     { view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count },
-    { alerts, probes },
+    { alerts, probes, slowness },
   ),
   "try-ports": fc.record({
     view: viewId,

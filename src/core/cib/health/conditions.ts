@@ -34,7 +34,13 @@ export interface NodeConditions {
   readonly machine?: MachineFacts;
   /** The alerts whose agents fail on the node. */
   readonly alerts?: readonly AlertFailure[];
+  /** Only in a cluster with leases (lease/lapses.ts). */
+  readonly slowness?: Slowness | undefined;
 }
+
+/** `stalled`: the daemon has just stalled. `lapsing`: its leases have lapsed repeatedly although it had quorum. */
+export const SLOWNESSES = ["stalled", "lapsing"] as const;
+export type Slowness = (typeof SLOWNESSES)[number];
 
 export interface AlertFailure {
   /** The id of the alert. Empty in the public view. */

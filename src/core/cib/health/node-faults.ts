@@ -14,7 +14,7 @@ import { type Backend, backendId, expectationOf, requiredBackends } from "./back
 import { checksAffecting, findCheck, isNeededBy, listChecks } from "./checks.js";
 import type { NodeConditions } from "./conditions.js";
 import { isUnreachable, type ProbeFailure } from "./probe-results.js";
-import { type ReadinessProblem, readinessProblem, resourcesWithProblems } from "./readiness.js";
+import { type ReadinessProblem, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "./readiness.js";
 import { serversIn } from "./server-attributes.js";
 
 interface FaultBase {
@@ -43,6 +43,8 @@ export type NodeFault = FaultBase &
     /** It is only reported, and never acted on: a firewall may treat a node differently from a client. */
     | ({ readonly kind: "address-probe"; readonly service: ResourceId } & ProbeFailure)
     | { readonly kind: "readiness"; readonly reason: string; readonly state: ReadinessProblem["state"] }
+    /** The node's leases keep lapsing. `resource` is `WHOLE_NODE`. */
+    | { readonly kind: "slow-holder" }
   );
 
 /** A fault of a backend, or of one of its servers. */
@@ -53,6 +55,8 @@ export interface NodeFacts {
   readonly attributes: Values;
   readonly conditions?: NodeConditions | undefined;
 }
+
+const SLOW_HOLDER: NodeFault = { kind: "slow-holder", resource: WHOLE_NODE, effect: "warning" };
 
 const cache = new WeakMap<NodeFacts, { readonly configuration: Configuration; readonly faults: NodeFault[] }>();
 
@@ -66,6 +70,7 @@ export function nodeFaults(configuration: Configuration, node: NodeFacts): reado
     ...serverFaults(configuration, node),
     ...readinessFaults(node),
     ...probeFaults(node),
+    ...(node.conditions?.slowness === "lapsing" ? [SLOW_HOLDER] : []),
   ];
   cache.set(node, { configuration, faults });
   return faults;
@@ -103,6 +108,10 @@ export function servesNobody(configuration: Configuration, node: NodeFacts, reso
 /** Returns whether the proxy has no server for any client. */
 export function lacksAllServers(configuration: Configuration, node: NodeFacts, proxy: ResourceId): boolean {
   return faultsOfKind(configuration, node, "empty-backend", proxy).some(({ effect }) => effect === "serves-nobody");
+}
+
+export function isSlowHolder(configuration: Configuration, node: NodeFacts): boolean {
+  return faultsOfKind(configuration, node, "slow-holder", WHOLE_NODE).length > 0;
 }
 
 /** A backend by which nodes are compared. */

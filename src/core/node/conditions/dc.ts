@@ -1,9 +1,12 @@
 /** The DC stores the conditions that a member reports. */
 
+import type { Slowness } from "../../cib/health/conditions.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
+import { cause } from "../../model/trace.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
+import { requestRevalidation } from "../controller/revalidation.js";
 import { finishRound, storeReadiness } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { storeCheckResults } from "./check-results.js";
@@ -12,7 +15,7 @@ import type { StepContext } from "./state.js";
 export function storeConditions(
   context: StepContext,
   node: NodeName,
-  { problems, addresses, checks, alerts = [], probes = {}, round }: MessageOf<"conditions">,
+  { problems, addresses, checks, alerts = [], probes = {}, slowness, round }: MessageOf<"conditions">,
 ): void {
   const status = context.state.status.nodes[node];
   if (context.dc.phase === "gathering" || !status) return;
@@ -22,5 +25,17 @@ export function storeConditions(
     changeStatus(context, [conditionsChange(context.state.status, node, { alerts })], { kind: "nothing" });
   if (!deepEqual(status.conditions?.probes ?? {}, probes))
     changeStatus(context, [conditionsChange(context.state.status, node, { probes })], { kind: "nothing" });
+  storeSlowness(context, node, slowness);
   finishRound(context, node, round);
+}
+
+function storeSlowness(context: StepContext, node: NodeName, slowness: Slowness | undefined): void {
+  const { status } = context.state;
+  if (status.nodes[node]?.conditions?.slowness === slowness) return;
+  changeStatus(context, [conditionsChange(status, node, { slowness })], { kind: "nothing" });
+  // A stall affects the placement only beside a node whose leases lapse.
+  const reports = [slowness, ...Object.values(status.nodes).map(({ conditions }) => conditions?.slowness)];
+  if (context.dc.phase !== "ready" || !reports.includes("lapsing")) return;
+  const text = slowness ? `${node} is slow` : `${node} is no longer slow`;
+  requestRevalidation(context, cause("slowness", [node, slowness], text));
 }

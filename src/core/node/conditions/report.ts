@@ -33,10 +33,12 @@ export function reportConditions(context: StepContext): void {
   const storedAlerts = stored.alerts ?? [];
   const alerts = ownAlertFailures(state, storedAlerts);
   const probes = state.prober.results;
+  const { slowness } = state.leases;
   const isSame =
     sent?.problems === problems &&
     sent.addresses === addresses &&
     sent.probes === probes &&
+    sent.slowness === slowness &&
     deepEqual(sent.checks, checks) &&
     deepEqual(sent.alerts, alerts);
   const isSent = isSame && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
@@ -47,6 +49,7 @@ export function reportConditions(context: StepContext): void {
       deepEqual(stored.readiness, problems) &&
       deepEqual(stored.addresses, addresses) &&
       deepEqual(stored.probes ?? {}, probes) &&
+      stored.slowness === slowness &&
       deepEqual(storedAlerts, alerts);
     if (!isSuperseding && isStored && showsCheckResults(status, checks)) {
       if (sent) setConditionsState(context, { sent: undefined });
@@ -54,7 +57,7 @@ export function reportConditions(context: StepContext): void {
     }
     if (isSent) return;
   }
-  setConditionsState(context, { sent: { problems, addresses, checks, alerts, probes, view, at: now.mono } });
+  setConditionsState(context, { sent: { problems, addresses, checks, alerts, probes, slowness, view, at: now.mono } });
   context.send([view.node], {
     kind: "conditions",
     view,
@@ -63,6 +66,7 @@ export function reportConditions(context: StepContext): void {
     checks,
     ...(alerts.length > 0 && { alerts }),
     ...(Object.keys(probes).length > 0 && { probes }),
+    ...(slowness && { slowness }),
     round: round ?? 0,
   });
 }

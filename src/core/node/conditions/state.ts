@@ -24,6 +24,7 @@ export interface ConditionsSlice {
         readonly checks: NodeConditions["checks"];
         readonly alerts: NodeConditions["alerts"];
         readonly probes: NodeConditions["probes"];
+        readonly slowness: NodeConditions["slowness"];
         readonly view: ViewId;
         readonly at: number;
       }

@@ -27,7 +27,7 @@ import type { ScheduleInput } from "../../scheduler/input.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import { trackActiveResource } from "./active-resources.js";
-import { isAddressInMaintenance, reportLostAddress } from "./lost-addresses.js";
+import { isAddressInMaintenance, reportLostAddress, withTakeoverReason } from "./lost-addresses.js";
 import { startCall, triggerMonitor } from "./operations.js";
 import { trackOwedStop } from "./owed-stops.js";
 import type { Call, StepContext } from "./state.js";
@@ -84,7 +84,8 @@ export function handleRepairResult(context: StepContext, correlationId: number, 
   const { description, startedAt } = call.repair;
   const { resource } = call.spec;
   const outcome = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";
-  const error = outcome === "repaired" ? "" : result.exitReason || `exit code ${result.rc}`;
+  const { exitReason } = withTakeoverReason(context, resource, result);
+  const error = outcome === "repaired" ? "" : exitReason || `exit code ${result.rc}`;
   recordLocalEvent(context, {
     kind: "repair",
     resource,

@@ -7,6 +7,7 @@
 import type { AddressHolder } from "../../cib/addresses/address-holders.js";
 import { implementsLease } from "../../cib/agent-traits.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
+import { addressState, isLease } from "../../lease/state.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
@@ -78,6 +79,13 @@ export function trackRestoration(context: StepContext, spec: OperationSpec, resu
   if (operation !== "start" || !isAddressInMaintenance(context, resource)) return result;
   reportLostAddress(context, resource, result);
   return { ...result, notReady: true };
+}
+
+/** Returns the result with another reason if a start has met the node that took the address over after its lease. */
+export function withTakeoverReason({ state, now }: StepContext, resource: ResourceId, result: OperationResult) {
+  const address = addressState(state.leases.holder, resource);
+  if (!result.isAddressConflict || !address || (isLease(address) && address.endsAt > now.mono)) return result;
+  return { ...result, exitReason: "the lease has ended, and another node has probably taken the address over" };
 }
 
 /** Shortens the delays, because an interface may have returned. */

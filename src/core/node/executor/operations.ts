@@ -42,7 +42,7 @@ import {
 import { withDeletion } from "./deleted-proxies.js";
 import { judgeFailedStop, needsProbeAfterStop } from "./excused-stops.js";
 import { logOperationResult } from "./local-log.js";
-import { endProbeRequest, trackRestoration } from "./lost-addresses.js";
+import { endProbeRequest, trackRestoration, withTakeoverReason } from "./lost-addresses.js";
 import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import { withOtherUnits } from "./other-units.js";
 import { beginOwedStop, owedStopOf, trackOwedStop, withOwedStop } from "./owed-stops.js";
@@ -289,7 +289,7 @@ function trackResult(context: StepContext, call: Call, result: OperationResult):
 }
 
 function completeCall(context: StepContext, call: Call, outcome: OperationResult): void {
-  const result = trackRestoration(context, call.spec, outcome);
+  const result = trackRestoration(context, call.spec, withTakeoverReason(context, call.spec.resource, outcome));
   answerRequestedStarts(context, call.spec, result);
   const restoring = call.spec.interval > 0 && isBeingRestored(context, call.spec.resource);
   if (!restoring) trackResult(context, call, result);

@@ -36,6 +36,7 @@ import { repairAddress } from "../executor/address-repair.js";
 import { forgetResources } from "../executor/operations.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import { holderEnvironment } from "./environment.js";
+import { trackLapses } from "./lapses.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setLeasesState, setLeasesStateUntracked } from "./writer.js";
 
@@ -64,6 +65,7 @@ export function handleGateReport(context: StepContext, problem: string | undefin
 
 /** Handles the removal of an address from its interface. `description` names the address and the interface. */
 export function handleAddressLost(context: StepContext, resource: ResourceId, description: string): void {
+  trackLapses(context);
   driveHolder(context, { kind: "address-removed", resource });
   if (addressState(context.state.leases.holder, resource)?.kind === "expired") return;
   const fields = { resource, cause: storedText(description) };

@@ -1,9 +1,13 @@
 /** State of the address leases and the membership lease. */
 
+import type { Slowness } from "../../cib/health/conditions.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import { type AckState, NO_ACKS } from "../../lease/acks.js";
+import { type LapseState, NO_LAPSES } from "../../lease/lapses.js";
 import { type HolderState, INITIAL_HOLDER } from "../../lease/state.js";
 import type { ClaimEnds } from "../../lease/takeover.js";
+import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
 import type { DiskState } from "../../protocol/host-io.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -19,6 +23,14 @@ export interface LeasesSlice {
   /** The revision from which `holder` has its leased resources. */
   readonly revision: Revision | undefined;
   readonly acks: AckState;
+  /** The host's last report of late renewals: since when the gate of each address has been closed. Monotonic. */
+  readonly closedSince: Readonly<Record<ResourceId, Millis>>;
+  /** The leased addresses that clients can reach (lapses.ts). */
+  readonly answering: readonly ResourceId[];
+  /** The addresses that have stopped answering without an operation, with the monotonic time. */
+  readonly silentSince: Readonly<Record<ResourceId, Millis>>;
+  readonly lapses: LapseState;
+  readonly slowness: Slowness | undefined;
   /** The record on disk that lets this node acknowledge extended claims (extension.ts). */
   readonly extensionRecord: "absent" | "writing" | "stored" | "failed";
   /** This daemon shuts down for a restart, and leaves an address to the next one. */
@@ -36,6 +48,11 @@ export function initialLeasesState({
   return {
     holder: INITIAL_HOLDER,
     revision: undefined,
+    closedSince: {},
+    answering: [],
+    silentSince: {},
+    lapses: NO_LAPSES,
+    slowness: undefined,
     acks: { ...NO_ACKS, mayHaveForgottenExtension: isLeaseExtensionPossible || storageHealth !== "intact" },
     extensionRecord: isLeaseExtensionPossible ? "stored" : "absent",
     extendsDuringShutdown: false,

@@ -4,6 +4,7 @@ import { holderDeadline } from "../../lease/holder.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleAddressLost, handleGateReport, updateLeases, usesLeases } from "./addresses.js";
 import { handleExtensionRecorded, updateExtensionRecord } from "./extension.js";
+import { handleLateRenewals, trackLapses } from "./lapses.js";
 import { trackAbsences } from "./membership-lease.js";
 import { INITIAL_LEASES_DC_STATE, initialLeasesState, type NodeState } from "./state.js";
 import { leaseExpiryDeadline, updateLeaseStatus } from "./takeover.js";
@@ -15,12 +16,14 @@ export const LEASES = {
   initialDcState: () => INITIAL_LEASES_DC_STATE,
   inputs: {
     "lease-gate": (context, { problem }) => handleGateReport(context, problem),
+    "late-renewals": (context, { closedSince }) => handleLateRenewals(context, closedSince),
     "address-removed": (context, { resource, description }) => handleAddressLost(context, resource, description),
   },
   writes: {
     "lease-extension": (context, _, error) => handleExtensionRecorded(context, error),
     "lease-extension-cleared"() {},
   },
+  prepare: trackLapses,
   reconcile(context) {
     updateExtensionRecord(context);
     trackAbsences(context);

@@ -15,10 +15,10 @@ import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import { MAX_MIGRATION_PAUSE_MS, type ServingEnd, type ServingPeriod } from "../../journal/event.js";
 import { describeServingEnd } from "../../journal/serving-text.js";
-import { addressState, heldLeases, isLease } from "../../lease/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
 import { resourcesNamed } from "../../scheduler/compile/context.js";
 import { primitivesIn } from "../../scheduler/resolve/settings.js";
 import { findServices, type Service, type ServicePart } from "../../scheduler/services.js";
@@ -48,10 +48,8 @@ export function updatePeriods(context: StepContext): void {
   const before = state.serving;
   const revision = newestRevision(state);
   const ownStatus = state.status.nodes[self];
-  const answering = heldLeases(state.leases.holder).flatMap(([id, { endsAt }]) => (endsAt > now.mono ? id : []));
-  const hasSameLeases =
-    answering.length === before.answering.length && answering.every((id, index) => id === before.answering[index]);
-  if (revision === before.revision && ownStatus === before.ownStatus && hasSameLeases) return;
+  const { answering } = state.leases;
+  if (revision === before.revision && ownStatus === before.ownStatus && answering === before.answering) return;
   const isSameConfiguration = revision.configuration === before.revision?.configuration;
   const services = isSameConfiguration ? before.services : (measuredServices(context) ?? before.services);
   setServingState(context, { revision, ownStatus, answering, services });
@@ -211,8 +209,8 @@ function partState(
     return { kind: "down", end: { ...estimateFailureTime(context, record), reason: "failed", resource: id } };
   if (record && !showsRunning(record, mustBePromoted)) return down(keptConnections(record) ? "migrated" : "stopped");
   if (state.leases.holder.leased.includes(id) && !state.serving.answering.includes(id)) {
-    const lease = addressState(state.leases.holder, id);
-    return down("lease-ended", now.wall - (isLease(lease) ? now.mono - lease.endsAt : 0));
+    const silentSince = getOwn(state.leases.silentSince, id) ?? now.mono;
+    return down("lease-ended", now.wall - (now.mono - silentSince));
   }
   if (lacksAllServers(newestRevision(state).configuration, ownStatus, id)) return down("no-server");
   return { kind: record ? "up" : "unknown" };

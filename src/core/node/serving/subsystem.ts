@@ -14,7 +14,6 @@ export const SERVING = {
     "address-removed": noteSignalledFault,
     "address-lost-carrier": noteSignalledFault,
   },
-  // This runs before a lapsed lease is resumed or expired, after which its end is no longer known.
   prepare(context) {
     updatePeriods(context);
     reportPeriods(context);

@@ -17,6 +17,7 @@ import { compileOrders } from "./orders.js";
 import { preferNode, totalOn } from "./preference.js";
 import { withReadiness } from "./readiness.js";
 import { findServedAddresses, withReplicaPenalties } from "./served-addresses.js";
+import { withSlowHolders } from "./slow-holders.js";
 import { withSoundness } from "./soundness.js";
 import type { Source } from "./source.js";
 import { compileTickets, withTicketFencing } from "./tickets.js";
@@ -55,7 +56,8 @@ export function compile(
   ];
   const balanced = withRebalancing(context, policies);
   const checked = withTwoNodeRules(context, withReadiness(context, balanced, relations));
-  const penalized = withReplicaPenalties(context, checked, { served, relations, orders });
+  const dependencies = { served, relations, orders };
+  const penalized = withReplicaPenalties(context, withSlowHolders(context, checked, dependencies), dependencies);
   const steered = withSoundness(context, penalized.instances, served);
   const { instances, recheckAt } = withAwaitedScores(context, steered, orders);
   const expiries = [penalized.recheckAt, recheckAt].filter((time) => time !== undefined);

@@ -45,7 +45,7 @@ function isAddress({ kind, resource }: ObservedInstance): boolean {
   return kind === "primitive" && implementsLease(resource.agent);
 }
 
-interface Dependencies {
+export interface Dependencies {
   readonly served: readonly ServedAddress[];
   readonly relations: readonly Relation<Source>[];
   readonly orders: readonly InstanceOrder[];
@@ -148,7 +148,7 @@ function hasMandatoryPreference({ preferences }: CompiledInstance, node: number)
  * Returns the address and the instances that must move with it. Undefined if the move would interrupt a service that a
  * restart in place leaves alone, such as a database.
  */
-function findCompanions(
+export function findCompanions(
   instances: readonly CompiledInstance[],
   address: ObservedInstance,
   { relations, orders }: Dependencies,

@@ -34,6 +34,8 @@ export type Source =
   | ({ readonly kind: "replica" } & ReplicaProblem)
   /** The check or the proxy `id` suggests that the node would not serve the clients of the address. */
   | { readonly kind: "unsound"; readonly id: ResourceId; readonly problem: Unsoundness }
+  /** The node's leases keep lapsing, or it has stalled while those of another node do. */
+  | { readonly kind: "slow" }
   /** `symmetric-cluster` is false and no location constraint enables the node. */
   | { readonly kind: "opt-in" }
   /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */

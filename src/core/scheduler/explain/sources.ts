@@ -142,6 +142,8 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       return describeReplica(context, subject, source);
     case "unsound":
       return describeUnsoundness(context, subject.node, source);
+    case "slow":
+      return { text: publicText`${node} has recently been too slow to renew a lease reliably` };
     case "opt-in": {
       const id = topLevelId(context, instance);
       const text = publicText`symmetric-cluster is false and no location constraint allows ${name} on ${node}`;

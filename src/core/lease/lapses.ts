@@ -1,0 +1,73 @@
+/**
+ * Decides whether a node is too slow to hold leased addresses. A daemon can be too slow to renew its lease, and still
+ * fast enough to stay a member. See docs/internals/safety.md, "A slow holder". All times are monotonic.
+ */
+import type { Slowness } from "../cib/health/conditions.js";
+import type { Millis } from "../model/duration.js";
+
+/** Two lapses within this time are a fault, and a stall counts for this long. */
+const WINDOW_MS: Millis = 60_000;
+/** A single lapse is a fault after so many token timeouts. A node that is cut off loses its quorum sooner. */
+const LONG_LAPSE_TOKENS = 2;
+/** The fault ends after this long without a lapse or a stall. A node without an address can show only the latter. */
+const HOLD_DOWN_MS: Millis = 300_000;
+
+export interface LapseState {
+  /** The newest lapse since the node last lacked quorum. The addresses of a node lapse together, and count once. */
+  readonly last:
+    | { readonly kind: "none" }
+    | { readonly kind: "ongoing"; readonly since: Millis }
+    | { readonly kind: "ended"; readonly at: Millis }
+    /** The loss of quorum explains the ongoing lapse. */
+    | { readonly kind: "explained" };
+  /** The end of the fault, which may be in the past. */
+  readonly lapsingUntil: Millis;
+}
+
+export const NO_LAPSES: LapseState = { last: { kind: "none" }, lapsingUntil: Number.NEGATIVE_INFINITY };
+
+export interface LapseFacts {
+  readonly now: Millis;
+  readonly tokenMs: Millis;
+  /** Since when an address that should answer has been silent. Undefined if none is. */
+  readonly silentSince: Millis | undefined;
+  /** `unknown` during a view change. */
+  readonly quorum: "present" | "lost" | "unknown";
+  /** The time of the daemon's last stall, or -Infinity. */
+  readonly stalledAt: Millis;
+}
+
+/** Returns the state after an observation, or `state` itself if nothing has changed. */
+export function observeLapses(state: LapseState, facts: LapseFacts): LapseState {
+  const last = nextLapse(state.last, facts);
+  let { lapsingUntil } = state;
+  const isLapsing = lapsingUntil > facts.now;
+  if (isLapsing) lapsingUntil = Math.max(lapsingUntil, facts.stalledAt + HOLD_DOWN_MS);
+  if (last.kind === "ongoing") {
+    const isLong = facts.quorum === "present" && facts.now - last.since >= LONG_LAPSE_TOKENS * facts.tokenMs;
+    if (isLapsing || isLong || repeats(state.last, last.since))
+      lapsingUntil = Math.max(lapsingUntil, last.since + HOLD_DOWN_MS);
+  }
+  return last === state.last && lapsingUntil === state.lapsingUntil ? state : { last, lapsingUntil };
+}
+
+function nextLapse(last: LapseState["last"], { now, silentSince, quorum }: LapseFacts): LapseState["last"] {
+  if (silentSince === undefined) {
+    if (quorum === "lost" || last.kind === "explained") return NO_LAPSES.last;
+    return last.kind === "ongoing" ? { kind: "ended", at: now } : last;
+  }
+  if (last.kind === "explained") return last;
+  if (quorum === "lost") return { kind: "explained" };
+  return last.kind === "ongoing" ? last : { kind: "ongoing", since: silentSince };
+}
+
+/** Returns whether a lapse soon follows another. One that began earlier is the same, which the gate has yet to end. */
+function repeats(previous: LapseState["last"], since: Millis): boolean {
+  return previous.kind === "ended" && since > previous.at && since - previous.at <= WINDOW_MS;
+}
+
+/** Returns what the node reports about its speed, or undefined if it has shown no sign of slowness. */
+export function slownessOf({ lapsingUntil }: LapseState, { now, stalledAt }: LapseFacts): Slowness | undefined {
+  if (lapsingUntil > now) return "lapsing";
+  return now - stalledAt < WINDOW_MS ? "stalled" : undefined;
+}
