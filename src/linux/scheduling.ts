@@ -16,16 +16,20 @@ const setScheduler = systemCall<[thread: number, policy: number, priority: Int32
  * later get the normal policy. Throws EPERM without CAP_SYS_NICE, or in a control group without real-time bandwidth.
  */
 export function setRealtimePolicy(priority: number): void {
-  for (const thread of readdirSync("/proc/self/task"))
-    setScheduler(Number(thread), SCHED_RR | SCHED_RESET_ON_FORK, Int32Array.of(priority));
+  for (const thread of ownThreads()) setScheduler(thread, SCHED_RR | SCHED_RESET_ON_FORK, Int32Array.of(priority));
 }
 
 /**
- * Lowers the nice value of the calling thread to `nice`, if it has the default. Threads and processes that it creates
- * get the default. Throws without CAP_SYS_NICE.
+ * Lowers the nice value of a thread to `nice`, if it has the default. `thread` is an id, or 0 for the caller. Threads
+ * and processes that it creates get the default. Throws without CAP_SYS_NICE.
  */
-export function raiseThreadPriority(nice: number): void {
-  if (getPriority() !== 0) return;
-  setScheduler(0, SCHED_OTHER | SCHED_RESET_ON_FORK, Int32Array.of(0));
-  setPriority(nice);
+export function raiseThreadPriority(nice: number, thread = 0): void {
+  if (getPriority(thread) !== 0) return;
+  setScheduler(thread, SCHED_OTHER | SCHED_RESET_ON_FORK, Int32Array.of(0));
+  setPriority(thread, nice);
+}
+
+/** Returns the ids of this process's threads. */
+export function ownThreads(): number[] {
+  return readdirSync("/proc/self/task").map(Number);
 }

@@ -91,6 +91,7 @@ await inLab(import.meta.url, () => {
     // A daemon that was started with another priority keeps it.
     const inherited = niceValue(/ipc-worker/);
     assert.equal(niceValue(/executor-worker/), inherited === 0 ? -10 : inherited);
+    assert.equal(niceValue(/quorated\.js/), inherited === 0 ? -15 : inherited, "the main process goes first");
     assert.equal(niceValue(/^\S+ \S*web-server\.js /), inherited);
   });
 
