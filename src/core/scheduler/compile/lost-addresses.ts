@@ -12,6 +12,7 @@ import type { PrimitiveSettings, Settings } from "../resolve/settings.js";
 import type { CompileContext } from "./context.js";
 import { recordsOn } from "./history.js";
 import type { CompiledInstance } from "./instances.js";
+import { waitsForFenceDevice } from "./policy.js";
 import { termsOn } from "./preference.js";
 import type { Source } from "./source.js";
 
@@ -49,7 +50,7 @@ export function withRestoration(context: CompileContext, instance: CompiledInsta
   if (node.presence !== "online" || (observed.resource.managed && !node.maintenance)) return instance;
   if (!observed.active.every((activity) => activity.node === node.index && mayBeMissing(activity))) return instance;
   if (holder.isTakenDown) return { ...instance, fixed };
-  if (!mayRunOn(instance, node)) return instance;
+  if (!mayRunOn(instance, node) || waitsForFenceDevice(context, observed)) return instance;
   const startBlocked = instance.startBlocked ?? (awaitsProbe(context, observed, node.index) ? UNMANAGED : undefined);
   return { ...instance, fixed, startBlocked, restoreOn: node.index };
 }

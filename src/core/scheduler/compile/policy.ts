@@ -43,7 +43,10 @@ export function findFixedReason(context: CompileContext, instance: ObservedInsta
  * deleted resource is stopped wherever leases or availability mode are possible, because it may have been the last
  * address.
  */
-function waitsForFenceDevice({ input, settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
+export function waitsForFenceDevice(
+  { input, settings }: CompileContext,
+  { kind, resource }: ObservedInstance,
+): boolean {
   if (!settings.options["stonith-enabled"] || settings.hasFenceDevice) return false;
   if (kind === "orphan") return input.leases === undefined && !input.twoNode;
   return needsFencing(resource) || !(settings.runsWithoutDevice || isStateless(resource.agent));
