@@ -1,8 +1,8 @@
 /**
  * The faults that can be injected into a world, as plain data. The fault plan decides their timing.
  *
- * An agent may report a stopped resource as running, or a healthy one as failed. No agent reports a running resource as
- * stopped, because no cluster can defend against that.
+ * An agent may report a stopped resource as running, or a healthy one as failed. No agent reports a resource as stopped
+ * after a successful start while it runs, because no cluster can defend against that.
  */
 
 import type { Millis } from "../../src/core/model/duration.js";

@@ -12,6 +12,7 @@ import { drawCheck, drawHealthChanges, drawLastingFault } from "./health-checks.
 import { maintenanceCheck } from "./maintenance.js";
 import type { FuzzOptions } from "./options.js";
 import { drawCheckedSetup, drawFailOpenSetups, drawSetups } from "./setups.js";
+import { drawSidePath } from "./side-paths.js";
 import { drawFocus, drawTimeline, type TimedStep } from "./timeline.js";
 
 export interface TestCase {
@@ -52,6 +53,7 @@ const PULLED_CABLE_SHARE = 0.3;
 const PLACEMENT_SHARE = 0.04;
 const RETURNING_SHARE = 0.03;
 const REMOVED_SHARE = 0.02;
+const SIDE_PATH_SHARE = 0.06;
 const HEALTH_CHECK_SHARE = 0.12;
 
 export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCase {
@@ -68,6 +70,10 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
   if (nodeCount > 1 && cables.chance(nodeCount === 2 ? CABLES_SHARE.pair : CABLES_SHARE.larger))
     return cablesCheck(random, nodeCount, seed);
   if (new Random(seed, "edits share").chance(EDITS_SHARE)) return editsDuringOperations(random, nodeCount, seed);
+  if (nodeCount > 1 && new Random(seed, "side path share").chance(SIDE_PATH_SHARE)) {
+    const drawn = drawSidePath(random, nodeCount);
+    return { cluster: clusterStep(drawn.machines, seed), ...drawn };
+  }
   const draws: readonly Weighted<Draw>[] = [
     [40, randomEvents],
     [2, checkOnly("service-recovery")],

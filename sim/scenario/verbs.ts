@@ -87,6 +87,7 @@
  *   check maintenance                         begin a maintenance, drop the address, and require its return
  *   check placement                           fail checks or backends on some nodes and on all, and follow the address
  *   check cables                              pull a cable or fail a switch, and judge the service while that lasts
+ *   check slow-holder                         let the leases of one node or of all lapse, and follow the address
  *   check assessment                          compare the status with what clients see, before and after a loss
  *   check partial-failure|service-recovery|sound-majority|resumed-node|availability|returning-nodes|removed-nodes
  *                                             in a new cluster: inject faults drawn from the seed; see checks/
@@ -138,6 +139,7 @@ import { checkRemovedNodes } from "../checks/removed-nodes.js";
 import { checkResumedNode } from "../checks/resumed-node.js";
 import { checkReturningNodes } from "../checks/returning-nodes.js";
 import { checkServiceRecovery } from "../checks/service-recovery.js";
+import { checkSlowHolder } from "../checks/slow-holder.js";
 import { checkSoundMajority } from "../checks/sound-majority.js";
 import { parseFaultStep } from "../faults/fault-step.js";
 import { directedPairs } from "../faults/injector.js";
@@ -229,6 +231,7 @@ const CHECKS = {
   availability: checkAvailability,
   placement: checkPlacement,
   cables: checkCables,
+  "slow-holder": checkSlowHolder,
   assessment: <State>(world: World<State>) => checkAssessment(world),
 };
 

@@ -82,7 +82,9 @@ export class Clients<State> {
       if (!world.machine(offNode).powered) world.invariants.knownEmpty(offNode);
     const id = this.#nextId++;
     this.#noteReleased(request);
-    if (request.kind === "force-operation") daemon.forcedOperations.add(`${request.operation} ${request.resource}`);
+    // The start of an address is the DC's, so it needs a pending record like any other.
+    if (request.kind === "force-operation" && request.operation !== "start")
+      daemon.forcedOperations.add(`${request.operation} ${request.resource}`);
     daemon.requests.set(id, (result) => {
       this.#noteReleased(request);
       onResult(result);

@@ -8,6 +8,7 @@
  *
  * Agents of type `Reloadable` and `vip` reload. Agents of type `Stateful` set a promotion score through their daemon, and
  * exit when the daemon has answered. With `score=monitor`, a start sets none.
+ * Agents of type `Recovering` report what a failed start has left running as stopped, like a database that cannot answer yet.
  * Agents of type `vip` and `Checked` have a `ready` action; the others only have `validate-all`.
  *
  * A migrating resource runs on the target from the end of `migrate_to`, like a virtual machine. A leased address
@@ -114,6 +115,8 @@ export class Resources {
   readonly recorded = new Map<ResourceId, OperationSpec>();
   readonly #active = new Map<ResourceId, Activity>();
   readonly #promoted = new Set<ResourceId>();
+  /** The active instances that their agent reports as stopped. */
+  readonly #recovering = new Set<ResourceId>();
   readonly #jobs = new Map<ResourceId, Job[]>();
   readonly #preconditions = new Map<ResourceId, Precondition>();
   readonly #notifications: string[] = [];
@@ -414,13 +417,14 @@ export class Resources {
       return OcfRc.error;
     }
     this.#setActivity(spec.resource, "started");
+    this.#recovering.delete(spec.resource);
     this.lease(spec.resource, isLeased(spec) ? 1 : Number.POSITIVE_INFINITY);
     if (!isLeased(spec)) this.gate.releaseInherited(spec.resource);
     return OcfRc.ok;
   }
 
   #monitor(resource: ResourceId): ExitCode {
-    if (!this.#active.has(resource)) return OcfRc.notRunning;
+    if (!this.#active.has(resource) || this.#recovering.has(resource)) return OcfRc.notRunning;
     return this.#promoted.has(resource) ? OcfRc.promoted : OcfRc.ok;
   }
 
@@ -457,6 +461,7 @@ export class Resources {
     if (leavesRunning && !isLeased(spec)) this.gate.releaseInherited(resource);
     if (leavesRunning) this.receive(resource);
     else this.#active.delete(resource);
+    if (leavesRunning && spec.agent.type === "Recovering") this.#recovering.add(resource);
   }
 
   #failStop(resource: ResourceId): void {
