@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { replaceRunFile } from "../../agents/builtin/agent.js";
-import type { ActiveRecord } from "../../core/protocol/host-io.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
+import type { ActiveRecord } from "../../core/protocol/host-io.js";
 
 const DIRECTORY = "active";
 const SUFFIX = ".json";

@@ -41,7 +41,11 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   // A failed probe has no fail count, so it expires by its own timestamp, which must use the DC's clock.
   const stored =
     isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: context.now.wall } : record;
-  const outdated = [...clearOutdatedMonitors(node, status, record), ...clearOwedStop(node, status, record), ...endRetries(context.state.status, record)];
+  const outdated = [
+    ...clearOutdatedMonitors(node, status, record),
+    ...clearOwedStop(node, status, record),
+    ...endRetries(context.state.status, record),
+  ];
   broadcastResult(context, [{ kind: "operation", node, key, record: stored }, ...failures, ...outdated]);
 
   const failed = isFailedOperation(record);

@@ -17,7 +17,14 @@ import { setExecutorState } from "./writer.js";
 
 export const STARTS: readonly string[] = ["start", "migrate_from"];
 /** Operations whose success shows that the resource is active. */
-export const PROVES_ACTIVE: readonly string[] = ["start", "migrate_from", "monitor", "promote", "demote", "reload-agent"];
+export const PROVES_ACTIVE: readonly string[] = [
+  "start",
+  "migrate_from",
+  "monitor",
+  "promote",
+  "demote",
+  "reload-agent",
+];
 /** Operations after which the resource runs with the operation's parameters. */
 const APPLIES_PARAMS: readonly string[] = ["start", "migrate_from", "reload-agent"];
 

@@ -8,7 +8,7 @@ import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { currentQuorum } from "../context/queries.js";
 import { resourcesBeingAdded } from "../executor/active-resources.js";
-import type { StepContext } from "./state.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setLeasesState } from "./writer.js";
 
 export function handleLateRenewals(context: StepContext, closedSince: Readonly<Record<ResourceId, Millis>>): void {
@@ -33,6 +33,8 @@ function updateAnswering(context: StepContext): void {
   const answering: ResourceId[] = [];
   const silentSince: Record<ResourceId, Millis> = {};
   for (const [resource, address] of Object.entries(leases.holder.addresses)) {
+    // The node has left a released address to the DC of a new view, so it is no longer meant to answer.
+    if (address.kind === "released") continue;
     const known = getOwn(leases.silentSince, resource);
     const since = findSilence(context, resource, address);
     // A new lease does not help until the agent has added the address.
@@ -54,18 +56,20 @@ function findSilence({ state, now }: StepContext, resource: ResourceId, address:
 }
 
 function lapseFacts({ state, now }: StepContext): LapseFacts {
-  const { silentSince, holder } = state.leases;
-  // A released address was given up in a new view, so it no longer should answer.
-  const times = Object.entries(silentSince).flatMap(([id, since]) =>
-    holder.addresses[id]?.kind === "released" ? [] : since,
-  );
-  const quorum = currentQuorum(state);
-  const knownQuorum = quorum?.quorate ? "present" : "lost";
+  const times = Object.values(state.leases.silentSince);
   return {
     now: now.mono,
     tokenMs: state.timing.tokenMs,
     silentSince: times.length > 0 ? Math.min(...times) : undefined,
-    quorum: quorum ? knownQuorum : "unknown",
+    quorum: quorumDuringLapse(state),
     stalledAt: state.peers.stalls.own.at(-1)?.at ?? Number.NEGATIVE_INFINITY,
   };
+}
+
+function quorumDuringLapse(state: NodeState): LapseFacts["quorum"] {
+  // A node that was frozen sees no view without quorum. It only learns that the others have had one without it.
+  if ((state.status.quorum?.view.epoch ?? 0) < state.leases.acks.missedEpoch) return "lost";
+  const quorum = currentQuorum(state);
+  if (!quorum) return "unknown";
+  return quorum.quorate ? "present" : "lost";
 }

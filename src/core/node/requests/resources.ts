@@ -117,9 +117,7 @@ export function clearResourceHistory(
   if (resource !== undefined && ids?.length === 0) return resourceNotFound(resource);
   const nodes = node === undefined ? sortedKeys(context.state.status.nodes) : [node];
   const instances = tryView(currentSchedulerInput(context))?.observation.instances ?? [];
-  const changes = nodes.flatMap((name) =>
-    historyClearingChanges(context, name, { ids, instances }, request),
-  );
+  const changes = nodes.flatMap((name) => historyClearingChanges(context, name, { ids, instances }, request));
   // As in Pacemaker, only a refresh that names both the resource and the node releases a shutdown lock.
   if (request.kind === "refresh" && ids && node !== undefined)
     changes.push(...releaseLocks(context.state.status, node, ids));
