@@ -10,6 +10,7 @@ const VIP = primitive("vip", "ocf:quorate:vip");
 
 async function crm(line: string, { isTakenDown }: { readonly isTakenDown: boolean }) {
   const { configuration } = stateOf(`property maintenance-mode=true
+    primitive db ocf:heartbeat:Dummy
     primitive vip ocf:quorate:vip params ip=198.18.0.100`).revision;
   const lb2 = member(isTakenDown ? stopped(VIP) : [record(VIP, "start")]);
   const state = clusterState({
@@ -24,6 +25,16 @@ async function crm(line: string, { isTakenDown }: { readonly isTakenDown: boolea
 test("a stop on the wrong node is refused, and names the holder", async () => {
   const { stderr } = await crm("maintenance action vip stop", { isTakenDown: false });
   assert.match(stderr, /vip is active on lb2, not on lb1: run this command there/);
+});
+
+test("--force starts no second holder", async () => {
+  const { stderr } = await crm("--force maintenance action vip start", { isTakenDown: false });
+  assert.match(stderr, /vip is active on lb2 already: stop it there first/);
+});
+
+test("the start of a resource without a lease says what it gives up, and needs consent", async () => {
+  const { stderr } = await crm("maintenance action db start", { isTakenDown: false });
+  assert.match(stderr, /fencing do not protect a start by hand.*confirmation required/s);
 });
 
 test("crm why says that the address was taken down, and how to bring it back", async () => {

@@ -34,6 +34,7 @@ await inLab(import.meta.url, () => {
     let client: Machine;
     let gate: LeaseGate;
     let reports: (string | undefined)[];
+    let lateRenewals: string[][];
     let now: () => number;
 
     const isConfirmed = () => reports.length > 0 && reports.at(-1) === undefined;
@@ -47,10 +48,11 @@ await inLab(import.meta.url, () => {
 
     function createGate(): void {
       reports = [];
+      lateRenewals = [];
       gate = new LeaseGate({
         now: () => now(),
         report: (problem) => reports.push(problem),
-        reportLateRenewals: () => undefined,
+        reportLateRenewals: (closedSince) => lateRenewals.push(Object.keys(closedSince)),
         warn: () => undefined,
       });
       gate.setEnabled(true);
@@ -104,6 +106,14 @@ await inLab(import.meta.url, () => {
       await assertSilent();
       await gate.around(operation("migrate_to"), async () => SUCCESS);
       await untilOpen();
+    });
+
+    test("a renewal that reaches the kernel after the deadline is reported, and so is the end of the lapse", async () => {
+      await start(100);
+      assert.deepEqual(lateRenewals, []);
+      await delay(110);
+      await start(LONG_MS);
+      assert.deepEqual(lateRenewals, [["vip"], []]);
     });
 
     test("gratuitous ARP, which bypasses the packet filter, is held back while the gate is closed", async (context) => {

@@ -51,6 +51,11 @@ function startExecutor(activeResources: readonly OperationSpec[] = [], lines = [
         });
       return lastRun().operation;
     },
+    /** Returns the records that the next daemon finds. */
+    recorded() {
+      const last = context.effects.findLast((effect) => effect.kind === "record-active")?.spec;
+      return last ? [last] : [];
+    },
     record: (operation: string) =>
       context.state.status.nodes.lb1?.operations[operationKey("db", operation, 0)] ?? assert.fail("no record"),
   };
@@ -113,17 +118,33 @@ test("a rejected stop succeeds only after a failed start, and if a probe finds n
   assert.equal(stopResult(notConfigured, notRunning, { CRM_meta_on_fail: "fence" }), notConfigured);
 });
 
-test("a start and stop that fail with a generic error count as stopped only if a probe says so", () => {
+test("no probe turns a stop with a generic error into a success", () => {
   const { ok, error, notInstalled, notRunning } = OcfRc;
-  const stopResult = (startRc: number, probeRc: number) => {
-    const { run, record } = startExecutor();
-    run(spec("start", OLD), startRc);
-    run(spec("stop", OLD), error, probeRc);
-    return record("stop").rc;
+  for (const startRc of [ok, error, notInstalled]) {
+    for (const probeRc of [ok, error, notInstalled, notRunning]) {
+      const { run, record } = startExecutor();
+      run(spec("start", OLD), startRc);
+      run(spec("stop", OLD), error, probeRc);
+      assert.equal(record("stop").rc, error);
+      assert.equal(record("stop").neverStarted, undefined, "without a journal, the definition may have run");
+    }
+  }
+});
+
+test("a new daemon trusts no empty probe after a start or stop that has not succeeded", () => {
+  const { ok, error, notInstalled, notRunning } = OcfRc;
+  const probeAfter = (start: number[], stop?: number[]) => {
+    const previous = startExecutor();
+    previous.run(spec("start", OLD), ...start);
+    if (stop) previous.run(spec("stop", OLD), ...stop);
+    const { run, record } = startExecutor(previous.recorded());
+    run(spec("monitor", OLD), notRunning);
+    return record("monitor").rc;
   };
-  assert.equal(stopResult(error, notRunning), ok);
-  for (const probeRc of [ok, error, notInstalled]) assert.equal(stopResult(error, probeRc), error);
-  assert.equal(stopResult(ok, notRunning), error);
+  for (const start of [[], [error]]) assert.equal(probeAfter(start), error);
+  for (const stop of [[], [error]]) assert.equal(probeAfter([ok], stop), error);
+  for (const start of [[ok], [notInstalled]]) assert.equal(probeAfter(start), notRunning);
+  assert.equal(probeAfter([error], [ok]), notRunning);
 });
 
 test("a rejected stop after a failed probe is exempt from fencing only if the node has not started the resource", () => {
