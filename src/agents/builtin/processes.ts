@@ -88,8 +88,14 @@ function readStartIfTrusted(path: string): string {
 export function listChildren(pid: number): number[] {
   if (!existsSync(`/proc/${pid}/task/${pid}/children`))
     return listPids().filter((each) => readProcess(each)?.parent === pid);
-  const threads = unlessGone(() => readdirSync(`/proc/${pid}/task`)) ?? [];
-  return threads.flatMap((thread) => readProcessFile(pid, `task/${thread}/children`).match(/\d+/g) ?? []).map(Number);
+  return listThreads(pid)
+    .flatMap((thread) => readProcessFile(pid, `task/${thread}/children`).match(/\d+/g) ?? [])
+    .map(Number);
+}
+
+/** Returns the ids of the threads of a process, or none if it is gone. */
+export function listThreads(pid: number): number[] {
+  return unlessGone(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [];
 }
 
 /**

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
-import { type AddressInfo, connect } from "node:net";
+import { type AddressInfo, connect, type NetConnectOpts, type Socket } from "node:net";
 import { test } from "node:test";
 import { createServer as createTlsServer } from "node:tls";
 import { makeCertificate } from "../../unit/daemon/files/certificate.js";
@@ -175,6 +175,18 @@ await inLab(import.meta.url, () => {
     );
   });
 
+  proxyTest(haproxy, "full stats sockets only degrade the proxy, and do not hide that it hangs", async (subject) => {
+    await subject.run("start", { backend_wait: "0" });
+    await expectDegradedWhileFull(subject, { path: `${subject.directory}/stats.sock` }, 12, {}, /stats maxconn/);
+  });
+
+  proxyTest(nginx, "a connection limit only degrades the server, and does not hide that it hangs", async (subject) => {
+    subject.configure("own");
+    await subject.run("start", { backend_wait: "0" });
+    const target = { host: "127.0.0.1", port: subject.port };
+    await expectDegradedWhileFull(subject, target, 80, { url: subject.url }, /limits on connections/);
+  });
+
   proxyTest(haproxy, "start does not wait if no server has a health check", async (subject) => {
     subject.useBackend("");
     const { stderr } = await subject.run("start", { backend_wait: "20" });
@@ -192,6 +204,32 @@ function proxyTest(kind: ServerKind, title: string, body: (subject: ProxyUnderTe
       await subject.dispose();
     }
   });
+}
+
+/** Holds `count` unfinished requests. The monitor must give the warning, and must fail once the workers are suspended. */
+async function expectDegradedWhileFull(
+  subject: ProxyUnderTest,
+  target: NetConnectOpts,
+  count: number,
+  params: Params,
+  warning: RegExp,
+): Promise<void> {
+  const sockets: Socket[] = [];
+  try {
+    // One at a time, because nginx makes room by closing connections that have sent nothing yet.
+    while (sockets.length < count) {
+      const socket = connect(target).on("error", () => undefined);
+      sockets.push(socket);
+      await new Promise((resolve) => socket.write("GET /", resolve));
+    }
+    const { rc, reason } = await subject.run("monitor", params);
+    assert.equal(rc, DEGRADED, reason);
+    assert.match(reason, warning);
+    await signalAndWait(listChildPids(subject.watchedPid()), "SIGSTOP");
+    assert.equal((await subject.run("monitor", params)).rc, 1);
+  } finally {
+    for (const socket of sockets) socket.destroy();
+  }
 }
 
 /** The HTTP status of the proxy's response; undefined if the request fails. */

@@ -13,11 +13,12 @@ import { parseServerStates } from "../../../core/cib/health/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
 import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
-import type { ServerProcess } from "../processes.js";
+import { listThreads, type ServerProcess } from "../processes.js";
 import { runProgram, SAFE_FILE } from "../programs.js";
 import { requireCopy, writeCopy } from "./configuration.js";
-import { makeDirectory, replaceWorkers, startDaemon } from "./control.js";
+import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HAPROXY_DESCRIPTION } from "./descriptions.js";
+import { areEventLoopsRunning } from "./event-loops.js";
 import { fromPath, SourceReader, statFile, toPath } from "./files.js";
 import { listPaths, listStatements } from "./haproxy-configuration.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
@@ -260,6 +261,12 @@ export class Haproxy implements ServerKind {
     return workers.slice(0, -1);
   }
 
+  listEventLoops({ main }: Inspection): number[] {
+    return listWorkers(main)
+      .slice(-1)
+      .flatMap(({ pid }) => listThreads(pid));
+  }
+
   async check(inspection: Inspection): Promise<ServerHealth> {
     const { call, level, configuration } = inspection;
     const socket = this.statsSocket(inspection, configuration);
@@ -267,7 +274,9 @@ export class Haproxy implements ServerKind {
     const statistics =
       socket && level >= RESPONSE_CHECK_LEVEL ? await checkSocket(inspection, socket, this.traffic) : NOT_ASKED;
     const isResponsive = statistics.kind === "answered";
-    if (call.action === "monitor") {
+    // The master could not reach the worker either, and unanswered requests would use up its own connections.
+    if (statistics.kind === "timeout") await publish(inspection, this.outages, statistics);
+    else if (call.action === "monitor") {
       const { table, hasChanged } = await monitorStates(inspection);
       this.watchReloads(inspection);
       const current = hasChanged && isResponsive ? await readServers(call, socket) : statistics;
@@ -404,6 +413,13 @@ async function checkSocket(inspection: Inspection, socket: string, traffic: Traf
   if (statistics.kind === "too-large") {
     warnings.push(
       `the backends are not monitored: ${socket} sends more than ${MAX_SOCKET_REPLY_MIB} MiB of statistics`,
+    );
+    return statistics;
+  }
+  // All stats sockets share one limit, even the read-only ones and the master's connection to the worker.
+  if (statistics.kind === "timeout" && (await areEventLoopsRunning(inspection))) {
+    warnings.push(
+      `the backends are not monitored: ${socket} does not respond; close idle connections to HAProxy's stats sockets, or raise 'stats maxconn'`,
     );
     return statistics;
   }

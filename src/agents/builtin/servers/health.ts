@@ -1,11 +1,14 @@
 /** Checks that a running server answers: in its own way, and at the URL in its parameters. */
 import { failure } from "../agent.js";
+import { areEventLoopsRunning } from "./event-loops.js";
 import { type NoReply, requestUrl } from "./requests.js";
 import type { Inspection, ServerHealth } from "./server.js";
 
 /** The values of OCF_CHECK_LEVEL from which a server must respond, and must respond without an error. */
 export const RESPONSE_CHECK_LEVEL = 10;
 export const FULL_CHECK_LEVEL = 20;
+
+const TOO_MANY_REQUESTS = 429;
 
 const URL_PROBLEMS: Readonly<Record<NoReply, string>> = {
   refused: "does not accept connections",
@@ -35,9 +38,17 @@ async function checkUrl(inspection: Inspection, url: string, health: ServerHealt
   if (typeof response === "number" && (response < 400 || level < FULL_CHECK_LEVEL)) return;
   if (response === "untrusted") return void warnings.push(`${main.name} is working, but ${url} ${UNTRUSTED}`);
   const problem = typeof response === "number" ? `returned status ${response}` : URL_PROBLEMS[response];
-  if (!(await areBackendsAtFault(inspection, response, health)))
-    throw failure(`${main.name} (pid ${main.pid}) is running, but ${url} ${problem}`);
-  warnings.push(`${main.name} is working, but ${url} ${problem}: check the backends`);
+  if (await areBackendsAtFault(inspection, response, health))
+    warnings.push(`${main.name} is working, but ${url} ${problem}: check the backends`);
+  else if (await mayBeAtLimit(inspection, response))
+    warnings.push(`${main.name} is working, but ${url} ${problem}: check its limits on connections and requests`);
+  else throw failure(`${main.name} (pid ${main.pid}) is running, but ${url} ${problem}`);
+}
+
+/** Resolves with whether other clients can have caused the response. At its limit, HAProxy waits and nginx disconnects. */
+async function mayBeAtLimit(inspection: Inspection, response: number | NoReply): Promise<boolean> {
+  if (response === "timeout" || response === "invalid") return areEventLoopsRunning(inspection);
+  return response === TOO_MANY_REQUESTS;
 }
 
 async function areBackendsAtFault(

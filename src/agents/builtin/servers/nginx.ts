@@ -130,6 +130,11 @@ export const NGINX: ServerKind = {
 
   selectOldWorkers: (workers) => workers.filter(isDraining),
 
+  listEventLoops: ({ main }) =>
+    listWorkers(findSuccessor(main) ?? main)
+      .filter((worker) => !isDraining(worker))
+      .map(({ pid }) => pid),
+
   findSuccessor,
 
   /**

@@ -166,6 +166,8 @@ export interface ServerKind {
 
   /** Selects the workers that are draining. `workers` are sorted oldest first. */
   selectOldWorkers?(workers: readonly ServerProcess[]): readonly ServerProcess[];
+  /** Returns the ids of the threads that serve new connections, if each of them runs an event loop. */
+  listEventLoops?(inspection: Inspection): number[];
   /** Returns the child that has taken over from `main` in an upgrade of the binary. `main` stays for its connections. */
   findSuccessor?(main: ServerProcess): ServerProcess | undefined;
   /** Returns the latest load, for a server whose workers come and go without one. */

@@ -112,6 +112,7 @@ test("an error status fails a server only at level 20, and never if its backends
     [10, 500, false, "healthy"],
     [20, 399, false, "healthy"],
     [20, 400, false, "failed"],
+    [20, 429, false, "degraded"],
     [20, 500, true, "degraded"],
     [20, 502, false, "degraded"],
     [20, 503, false, "degraded"],

@@ -40,7 +40,7 @@ export function nodeDrains({
   return drains;
 }
 
-/** Who polls the handovers. `timer` runs the next check. */
+/** Records which process polls the handovers. `timer` runs the next check. */
 type Supervision =
   | { readonly kind: "idle" }
   /** Nobody polls, and the next check decides who will. */
