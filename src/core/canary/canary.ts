@@ -11,7 +11,15 @@ import type { NodeFacts } from "../cib/health/node-faults.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import type { Millis } from "../model/duration.js";
 import { type Endpoint, requestsToRepeat, type Survey, type SurveyRequest } from "../survey/survey.js";
-import { findLosses, includesLoss, type Loss, repliesSince, type Sample } from "./losses.js";
+import {
+  findLosses,
+  includesLoss,
+  type Loss,
+  mayBeDueToClients,
+  repliesSince,
+  type Sample,
+  silentProxies,
+} from "./losses.js";
 import type { CanaryPlan } from "./plan.js";
 
 export const SAMPLE_INTERVAL_MS: Millis = 300;
@@ -58,6 +66,8 @@ export interface Canary {
   readonly plan: CanaryPlan;
   /** The files are a version that the cluster has had before, as with `crm file rollback` or `restore`. */
   readonly isRollback: boolean;
+  /** Losses that clients can cause count too. False for certificates, whose renewal no client may prevent. */
+  readonly testsTraffic: boolean;
   /** Counts from 1. */
   readonly attempt: number;
   readonly phase: CanaryPhase;
@@ -109,8 +119,12 @@ function withCounters<Phase extends Comparison>(phase: Phase, { sample }: Observ
   return hasEndedRequests(phase) ? { countedFrom: sample.frontends, ...phase } : phase;
 }
 
-function compare({ baseline, countedFrom }: Comparison, sample: Sample): Loss[] {
-  return findLosses(baseline, { ...sample, frontends: countedFrom ? repliesSince(countedFrom, sample.frontends) : [] });
+function compare({ baseline, countedFrom }: Comparison, sample: Sample, testsTraffic: boolean): Loss[] {
+  const losses = findLosses(baseline, {
+    ...sample,
+    frontends: countedFrom ? repliesSince(countedFrom, sample.frontends) : [],
+  });
+  return losses.filter((loss) => testsTraffic || !mayBeDueToClients(loss, sample));
 }
 
 function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }: Observation): CanaryPhase {
@@ -127,16 +141,17 @@ function includesEndpoint(endpoints: readonly Endpoint[], wanted: Endpoint): boo
 }
 
 function judgeNewFiles(
-  { plan, attempt }: Canary,
+  { plan, attempt, testsTraffic }: Canary,
   phase: Extract<CanaryPhase, { kind: "new-files" }>,
   observation: Observation,
 ): CanaryPhase {
   const { sample, elapsedMs } = observation;
   const { baseline } = phase;
-  const losses = compare(phase, sample);
+  const losses = compare(phase, sample, testsTraffic);
   if (losses.length === 0) {
     const sound = phase.sound + 1;
-    const isCertain = sound >= SAMPLES && elapsedMs >= holdMs(plan, observation) && !hasUntestedBackend(sample);
+    const knowsBackends = !hasUntestedBackend(sample) && silentProxies(baseline, sample).length === 0;
+    const isCertain = sound >= SAMPLES && elapsedMs >= holdMs(plan, observation) && knowsBackends;
     if (!isCertain && elapsedMs < MAX_PHASE_MS) return { ...phase, sound };
     return observation.isHolder ? { kind: "passed" } : { kind: "passed", standbyBaseline: baseline };
   }
@@ -148,12 +163,12 @@ function judgeNewFiles(
 
 /** Waits for the recovery even if the verdict is clear, so that the next rollout does not take the damage for its baseline. */
 function judgeOldFiles(
-  { plan, attempt }: Canary,
+  { plan, attempt, testsTraffic }: Canary,
   phase: Extract<CanaryPhase, { kind: "old-files" }>,
   observation: Observation,
 ): CanaryPhase {
   const { sample, elapsedMs } = observation;
-  const losses = compare(phase, sample);
+  const losses = compare(phase, sample, testsTraffic);
   const isReproduced = phase.isReproduced || losses.some((loss) => !loss.lags && includesLoss(phase.suspects, loss));
   const sound = losses.length > 0 || hasUntestedBackend(sample) ? 0 : phase.sound + 1;
   const limitMs = hasUntestedBackend(sample) ? MAX_PHASE_MS : RECOVERY_MS + holdMs(plan, observation);

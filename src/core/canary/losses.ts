@@ -8,7 +8,7 @@ import type { Configuration } from "../cib/configuration.js";
 import { backendId, expectationOf, reportedBackends } from "../cib/health/backend-states.js";
 import { formatClientPort } from "../cib/health/client-ports.js";
 import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
-import { isSamePort } from "../cib/health/probe-results.js";
+import { isSamePort, type ProbeFailure } from "../cib/health/probe-results.js";
 import { groupBy } from "../model/collections.js";
 import { FAULT_TEXTS } from "../services/fault-texts.js";
 import {
@@ -29,6 +29,13 @@ const ERROR_LIMITS = [
   { count: "rejected", maxRise: 0.2, outcome: "get a 4xx status" },
   { count: "denied", maxRise: 0.8, outcome: "are denied" },
 ] as const;
+
+/** The findings of the address probe that come from the connections and requests of real clients. */
+const PROBED_TRAFFIC: Partial<Record<ProbeFailure["cause"], Loss["kind"]>> = {
+  limit: "limit",
+  "not-accepting": "limit",
+  "server-errors": "traffic",
+};
 
 export interface Loss {
   readonly kind: "backend" | "listener" | "reply" | "limit" | "traffic" | "check" | "address-probe";
@@ -61,7 +68,7 @@ export function takeSample(plan: CanaryPlan, survey: Survey, configuration: Conf
     }
     if (kind === "address-probe" && plan.services.includes(fault.service) && fault.cause !== "duplicate") {
       const subject = [resource, fault.address, fault.port, fault.backendName].join();
-      return { kind, subject, reason: fault.reason, lags: true };
+      return { kind: PROBED_TRAFFIC[fault.cause] ?? kind, subject, reason: fault.reason, lags: true };
     }
     return [];
   });
@@ -84,6 +91,27 @@ export function findLosses(before: Sample, after: Sample): Loss[] {
   ];
 }
 
+/** Returns whether clients can have caused a loss in this sample. At a connection limit, the node's own requests fail too. */
+export function mayBeDueToClients({ kind }: Loss, { limits, faults }: Sample): boolean {
+  switch (kind) {
+    case "traffic":
+    case "limit":
+      return true;
+    case "reply":
+    case "check":
+    case "address-probe":
+      return limits.length > 0 || faults.some((fault) => fault.kind === "limit");
+    case "backend":
+    case "listener":
+      return false;
+  }
+}
+
+/** Returns the proxies that no longer report their backends. That is no loss, because any reader can fill a stats socket. */
+export function silentProxies(before: Survey, after: Survey): Survey["reporting"] {
+  return before.reporting.filter((resource) => !after.reporting.includes(resource));
+}
+
 function lostListeners(before: Sample, after: Sample): Loss[] {
   return before.listeners
     .filter((listener) => !after.listeners.some((each) => isSamePort(each, listener)))
@@ -102,6 +130,7 @@ function lostListeners(before: Sample, after: Sample): Loss[] {
 function lostBackends(before: Sample, after: Sample): Loss[] {
   return [...groupBy(before.backends, ({ resource }) => resource)].flatMap(([resource, earlier]): Loss[] => {
     const later = after.backends.filter((each) => each.resource === resource);
+    if (later.length === 0 && silentProxies(before, after).includes(resource)) return [];
     const lags = !after.reporting.includes(resource);
     const earlierStates = new Map(earlier.map(({ backend, state }) => [backend, state]));
     const laterNames = new Set(later.map(({ backend }) => backend));

@@ -70,6 +70,8 @@ export interface FileTaskResult {
   readonly chunks?: readonly Chunk[];
   /** Hashes. */
   readonly stored?: readonly string[];
+  /** For `validate`: the paths of the files that hold only certificates or their keys. */
+  readonly certificates?: readonly string[];
   /** For `inspect`: the stored record. A record that is missing or damaged is empty. */
   readonly record?: Values;
   /** For `inspect`: by path, how the disk differs, such as "the content differs". Omits the files that match. */

@@ -7,7 +7,7 @@ import { OBSCURED } from "../../core/cib/secrets/passwords.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { ContentTask, FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
-import { containsPrivateKey, contentHash, toNodeFile } from "../../formats/managed-files/content.js";
+import { containsPrivateKey, contentHash, isCertificateFile, toNodeFile } from "../../formats/managed-files/content.js";
 import { renderTemplate } from "../../formats/managed-files/template.js";
 import { oneLine } from "../executor/exit-reason.js";
 import { syncDirectory } from "../store/durable-file.js";
@@ -70,8 +70,8 @@ export class FileTasks {
         return file ? { file: toNodeFile(file.content) } : {};
       }
       if (task.kind === "inspect") return await this.inspect(task.files);
-      if (task.kind === "validate") await this.validate(task);
-      else if (task.kind === "write") await this.write(task);
+      if (task.kind === "validate") return await this.validate(task);
+      if (task.kind === "write") await this.write(task);
       else {
         const result = this.contentTasks.then(() => this.runContentTask(task));
         this.contentTasks = result.catch(() => undefined);
@@ -135,13 +135,14 @@ export class FileTasks {
     return mode === file.mode ? undefined : `the mode is ${mode.toString(8)}, not ${file.mode.toString(8)}`;
   }
 
-  private async validate({ files, operations }: Extract<FileTask, { kind: "validate" }>): Promise<void> {
+  private async validate({ files, operations }: Extract<FileTask, { kind: "validate" }>): Promise<FileTaskResult> {
     const candidates = await this.toLocalFiles(files);
     const secrets = candidates.filter((_, index) => files[index]?.secret);
     const exposed = candidates.find((file) => !secrets.includes(file) && containsPrivateKey(file.content));
     if (exposed) throw new Error(`${exposed.path} contains a private key, so it must be registered as secret`);
     for (const { path } of files) await this.read(path);
-    if (operations.length === 0) return;
+    const certificates = candidates.filter(({ content }) => isCertificateFile(content)).map(({ path }) => path);
+    if (operations.length === 0) return { certificates };
     await withCandidates(candidates, { workDirectory: this.workDirectory, reserved: this.reserved }, async (inView) => {
       for (const operation of operations) {
         const reason = await this.host.validate(operation, inView);
@@ -154,6 +155,7 @@ export class FileTasks {
         throw new Error(`${operation.resource}: ${masked}`);
       }
     });
+    return { certificates };
   }
 
   private async toLocalFiles(files: readonly ManagedFile[]): Promise<LocalFile[]> {

@@ -7,6 +7,9 @@ import type { NodeFile } from "../../core/protocol/file-tasks.js";
 
 const PRIVATE_KEY_HEADER = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----/;
 const CERTIFICATE_BLOCK = /-----BEGIN (TRUSTED |X509 )?CERTIFICATE-----[^-]*-----END \1CERTIFICATE-----/g;
+const PEM_END = /^-----END [A-Z0-9 ]*(CERTIFICATE|PRIVATE KEY|PARAMETERS|CRL)-----/;
+/** Leaves room for comments after the last block. */
+const PEM_TAIL_BYTES = 4096;
 const DER_SEQUENCE = 0x30;
 
 /** Returns the SHA-256 hash of the content, in hexadecimal. */
@@ -38,6 +41,15 @@ export function toNodeFile(content: Buffer): NodeFile {
 export function containsPrivateKey(content: Buffer): boolean {
   if (PRIVATE_KEY_HEADER.test(content.toString("latin1"))) return true;
   return content[0] === DER_SEQUENCE && (["pkcs8", "pkcs1", "sec1"] as const).some((type) => isDerKey(content, type));
+}
+
+/**
+ * Returns whether the content is a file of certificates, keys, key parameters or revocation lists in PEM. Explanatory text
+ * may precede each block (RFC 7468, section 5.2), so the last line tells it from a configuration that embeds a block.
+ */
+export function isCertificateFile(content: Buffer): boolean {
+  const lines = content.subarray(-PEM_TAIL_BYTES).toString("latin1").split("\n");
+  return PEM_END.test(lines.findLast((line) => line.trim() !== "" && !line.startsWith("#")) ?? "");
 }
 
 function isDerKey(key: Buffer, type: "pkcs8" | "pkcs1" | "sec1"): boolean {

@@ -43,7 +43,14 @@ function beginTest(context: StepContext, { files, skipsCanary }: Rollout): Canar
   const cluster = { configuration: view.input.configuration, status: state.status, services: findServices(view) };
   const plan = planCanary(cluster, self, resources);
   const isRollback = files.some(({ restores }) => restores !== undefined);
-  return plan && { plan, isRollback, attempt: 1, phase: { kind: "baseline" } };
+  const testsTraffic = !changesOnlyCertificates(state, files);
+  return plan && { plan, isRollback, testsTraffic, attempt: 1, phase: { kind: "baseline" } };
+}
+
+/** Returns whether there are certificates among the candidates, and this node has all the other candidates already. */
+function changesOnlyCertificates({ files: { certificates, drift } }: NodeState, candidates: Rollout["files"]): boolean {
+  const others = candidates.filter(({ path }) => !certificates.includes(path));
+  return certificates.length > 0 && others.every(({ path, restores, version }) => restores === version && !drift[path]);
 }
 
 /** Resumes the test of a standby that has got the address, because only now do clients try its files. */

@@ -176,6 +176,7 @@ export function handleFileTaskResult(context: StepContext, correlationId: number
   // A write may have found a damaged content, or made a copy of a secret file.
   if (job.kind === "write") sweepSoon(context);
   if (job.kind === "validate") {
+    setFilesState(context, { certificates: result.certificates ?? [] });
     setVerdict(context, { id: job.rollout, state: error === undefined ? "valid" : "invalid", reason: error ?? "" });
   } else if (job.kind === "inspect" && error !== undefined) {
     const retryAt = mono + RETRY_MS;

@@ -41,6 +41,8 @@ export interface FilesSlice {
     | { readonly error: string; readonly resource: ResourceId; readonly specs: readonly OperationSpec[] }
     | undefined;
   readonly verdict: RolloutVerdict | undefined;
+  /** The paths of the certificates and keys among the candidates that were last validated. */
+  readonly certificates: readonly string[];
   readonly canary: CanaryRun | undefined;
   /** When the files of the rollout in progress were written, in milliseconds since 1970. */
   readonly installedAt: number | undefined;
@@ -198,6 +200,7 @@ export const INITIAL_FILES_STATE: FilesSlice = {
   failure: undefined,
   staleResource: undefined,
   verdict: undefined,
+  certificates: [],
   canary: undefined,
   installedAt: undefined,
   report: undefined,

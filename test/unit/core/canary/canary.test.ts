@@ -56,7 +56,14 @@ type World = (moment: { isNew: boolean; ageMs: number; clockMs: number }) => Par
 
 /** Returns `passed`, or the kind of the first loss. */
 function run(world: World, settings: Partial<Canary> = {}, isHolder = false): string | undefined {
-  let canary: Canary = { plan: PLAN, isRollback: false, attempt: 1, phase: { kind: "baseline" }, ...settings };
+  let canary: Canary = {
+    plan: PLAN,
+    isRollback: false,
+    testsTraffic: true,
+    attempt: 1,
+    phase: { kind: "baseline" },
+    ...settings,
+  };
   let reloadedAt = -Infinity;
   let phaseAt = 0;
   for (let clockMs = 0; clockMs < 600_000; clockMs += SAMPLE_INTERVAL_MS) {
@@ -102,6 +109,41 @@ for (const [name, before, after, outcome] of EDITS)
       run(({ isNew }) => (isNew ? after : before)),
       outcome,
     ));
+
+test("clients cannot fail a certificate, but the node's own observations can", () => {
+  const outcomes = (world: World) =>
+    [true, false].map((testsTraffic) => run((moment) => moment.isNew && world(moment), { testsTraffic }, true));
+  for (const count of ["rejected", "denied", "failed"])
+    assert.deepEqual(
+      outcomes(({ ageMs }) => traffic(ageMs, { [count]: 1 })),
+      ["traffic", "passed"],
+    );
+  const full = { limits: [{ resource: "proxy", section: "global", limit: 9 }], ...reply("failed"), ...FAILING_CHECK };
+  assert.deepEqual(
+    outcomes(() => full),
+    ["limit", "passed"],
+  );
+  assert.deepEqual(
+    outcomes(() => reply("broken")),
+    ["reply", "reply"],
+  );
+  assert.deepEqual(
+    outcomes(() => APP_DOWN),
+    ["backend", "backend"],
+  );
+});
+
+test("a proxy without statistics has lost nothing, but the test waits for them", () => {
+  const silent = { reporting: [], backends: [], frontends: [] };
+  assert.equal(
+    run(({ isNew }) => isNew && silent),
+    "passed",
+  );
+  assert.equal(
+    run(({ isNew, ageMs }) => isNew && (ageMs < 20_000 ? silent : APP_DOWN)),
+    "backend",
+  );
+});
 
 test("a rollback may drop a port, unless the address probe expects it", () => {
   assert.equal(

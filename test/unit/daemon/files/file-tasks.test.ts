@@ -17,7 +17,7 @@ import { CHUNK_BYTES, chunksOf } from "../../../../src/core/protocol/content-chu
 import type { FileTask, FileTaskResult } from "../../../../src/core/protocol/file-tasks.js";
 import { FileTasks } from "../../../../src/daemon/files/file-tasks.js";
 import { validationOperation } from "../../../../src/daemon/files/validator.js";
-import { chunkOf, toFileData } from "../../../../src/formats/managed-files/content.js";
+import { chunkOf, isCertificateFile, toFileData } from "../../../../src/formats/managed-files/content.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 import { managedFile } from "./local-file.js";
 
@@ -200,9 +200,16 @@ test("a private key is accepted only in a secret file", async (context) => {
     await upload(content);
     const file = { ...managedFile(at("key"), ""), ...toFileData(content) };
     const validate = (secret: boolean) => tasks.run({ kind: "validate", files: [{ ...file, secret }], operations: [] });
-    assert.deepEqual(await validate(true), {});
+    assert.deepEqual(await validate(true), { certificates: content === pem ? [file.path] : [] });
     assert.match((await validate(false)).error ?? "", /must be registered as secret/);
   }
+});
+
+test("a chain with comments is a certificate file, and a configuration that embeds one is not", () => {
+  const block = "-----BEGIN CERTIFICATE-----\r\nAAAA\r\n-----END CERTIFICATE-----";
+  assert.ok(isCertificateFile(Buffer.from(`subject=CN = shop\n${block}\n${block}\r\n# renewed\n\n`)));
+  for (const text of ["", `http {\nssl_certificate "data:${block}";\n}\n`, `ca: |\n${block.replace(/^/gm, "  ")}`])
+    assert.ok(!isCertificateFile(Buffer.from(text)), text);
 });
 
 test("the unit of a known server is validated by our agent, and other units are not validated", () => {
