@@ -1,6 +1,7 @@
 /** The parts of an impact, and how they are shown. */
 
 import { groupBy } from "../model/collections.js";
+import { formatDuration, type Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { describeProtection, type Protection } from "../scheduler/protection.js";
 
@@ -13,6 +14,13 @@ const CANARY_TEXTS = {
   holder: "no standby can test them first, so a mistake fails requests until it is rolled back",
   none: "they will stay even if they lose a listener, a backend or a check",
 };
+
+/** What a move does to the open sessions. */
+export interface SessionOutcome {
+  readonly keepsSessions: boolean;
+  /** A proxy closes them before the drain would end, because of this directive in its configuration. */
+  readonly stopLimit?: { readonly proxy: ResourceId; readonly directive: string; readonly limitMs: Millis };
+}
 
 /** `resource` is a primitive. For a promotable one, `move` and `restart` are about the promoted instance. */
 export type Consequence =
@@ -30,13 +38,12 @@ export type Consequence =
       /** The resource is a deleted proxy, whose systemd unit outlasts it on the nodes where the cluster adopted it. */
       readonly releasesUnit?: boolean;
     }
-  | {
+  | (SessionOutcome & {
       readonly kind: "move";
       readonly resource: ResourceId;
       readonly from: readonly NodeName[];
       readonly to: readonly NodeName[];
-      readonly keepsSessions: boolean;
-    }
+    })
   /** A service goes on without some of its addresses. */
   | {
       readonly kind: "drop-address";
@@ -151,8 +158,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `${subject} will ${outcome} on ${nodes}, and no node will take over${consequence.reason ? `: ${consequence.reason}` : ""}`;
     }
     case "move": {
-      const { from, to, keepsSessions } = consequence;
-      return `${subject} will move from ${from.join(", ")} to ${to.join(", ")}; sessions will ${keepsSessions ? "survive" : "end"}`;
+      const { from, to } = consequence;
+      return `${subject} will move from ${from.join(", ")} to ${to.join(", ")}; ${describeSessions(consequence)}`;
     }
     case "drop-address":
       return `${consequence.addresses.join(", ")} will be removed from ${nodes}, and no longer be served`;
@@ -199,4 +206,9 @@ function describe(consequence: Consequence, subject: string): string {
     case "overwrite-file":
       return `${consequence.path} on ${consequence.node} will be overwritten, but it ${consequence.difference}`;
   }
+}
+
+function describeSessions({ keepsSessions, stopLimit }: SessionOutcome): string {
+  if (!stopLimit) return `sessions will ${keepsSessions ? "survive" : "end"}`;
+  return `sessions will end after ${formatDuration(stopLimit.limitMs)} (${stopLimit.directive} of ${stopLimit.proxy})`;
 }

@@ -1,17 +1,20 @@
 /** Reads from a forecast which services start, stop, restart or move. */
 
 import { isAddressAgent, isHelperAgent, isRoutedAddress, traitsOf, waitsForDrain } from "../cib/agent-traits.js";
+import { DEFAULT_DRAIN_TIMEOUT_MS } from "../handover/settings.js";
+import { stopLimitOf } from "../handover/stop-limit.js";
 import { at, groupBy } from "../model/collections.js";
 import { parseDuration } from "../model/duration.js";
 import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../model/names.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { summarize } from "../scheduler/explain/summary.js";
 import type { ResourceAction } from "../scheduler/graph.js";
+import type { ScheduleInput } from "../scheduler/input.js";
 import { protectionOf } from "../scheduler/protection.js";
 import { directDependencies } from "../scheduler/readiness-plan.js";
 import { isHelper } from "../scheduler/services.js";
 import { type Forecast, type Location, locations, NOWHERE } from "../services/forecast.js";
-import type { Consequence, ServiceChange } from "./consequence.js";
+import type { Consequence, ServiceChange, SessionOutcome } from "./consequence.js";
 
 const LEASE_ENDS =
   "a leased address ends with its daemon, even if it is not managed; move it first, or use `crm cluster restart`";
@@ -44,7 +47,7 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
       if (abandoned.length > 0 && !abandoned.some(isLeased))
         return abandoned.map((node) => ({ kind: "abandon", resource: id, node }) as const);
       const changes = primitiveChanges(id, from, after.get(id) ?? NOWHERE, own, () =>
-        keepsSessions(id, from.serving, operations, future),
+        predictSessions(id, from.serving, operations, future),
       );
       return changes.map((each) =>
         each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS, endsLease: true } : each,
@@ -86,7 +89,7 @@ function primitiveChanges(
   from: Location,
   to: Location,
   operations: readonly ResourceAction[],
-  survives: () => boolean,
+  sessions: () => SessionOutcome,
 ): Consequence[] {
   const on = (kind: ServiceChange, nodes: readonly NodeName[]) => (nodes.length > 0 ? [{ kind, resource, nodes }] : []);
   const without = (nodes: readonly NodeName[], others: readonly NodeName[]) =>
@@ -102,33 +105,51 @@ function primitiveChanges(
   const undisturbed = without(from.serving, nodesOf(operations, "stop", "demote", "migrate_to"));
   if (undisturbed.some((node) => to.serving.includes(node))) return instanceChanges;
   if (without(to.serving, from.serving).length === 0) return on("restart", from.serving);
-  return [{ kind: "move", resource, from: from.serving, to: to.serving, keepsSessions: survives() }];
+  return [{ kind: "move", resource, from: from.serving, to: to.serving, ...sessions() }];
 }
 
 /**
- * Returns whether the resource keeps its sessions when it moves. Sessions survive a live migration. For an address, the
+ * Returns what happens to the sessions of a resource that moves. Sessions survive a live migration. For an address, the
  * source must also drain them (docs/internals/handover.md), which a server prevents if it stops there at once. A
  * helper, such as a check, has no sessions.
  */
-function keepsSessions(
+function predictSessions(
   id: ResourceId,
   sources: readonly NodeName[],
   operations: ReadonlyMap<ResourceId, readonly ResourceAction[]>,
   { runs, failures }: Forecast,
-): boolean {
+): SessionOutcome {
   const own = operations.get(id) ?? [];
   const migration = own.find(({ operation }) => operation === "migrate_to");
-  if (!migration || nodesOf(own, "start").length > 0 || failures.some(({ resource }) => resource === id)) return false;
-  if (!isAddressAgent(migration.agent)) return true;
-  if (isRoutedAddress(migration.agent) || parseDuration(migration.params.drain_timeout ?? "") === 0) return false;
+  if (!migration || nodesOf(own, "start").length > 0 || failures.some(({ resource }) => resource === id))
+    return { keepsSessions: false };
+  if (!isAddressAgent(migration.agent)) return { keepsSessions: true };
+  const drainMs = parseDuration(migration.params.drain_timeout ?? "") ?? DEFAULT_DRAIN_TIMEOUT_MS;
+  if (isRoutedAddress(migration.agent) || drainMs === 0) return { keepsSessions: false };
   const related = [...directDependencies(at(runs, 0).model)].flatMap(([dependent, primaries]) => {
     if (dependent.id === id) return primaries;
     return primaries.includes(id) ? dependent.id : [];
   });
-  return related
+  const stops = related
     .flatMap((other) => operations.get(other) ?? [])
-    .filter(({ operation, node }) => operation === "stop" && sources.includes(node))
-    .every(({ agent }) => isAddressAgent(agent) || isHelperAgent(agent) || waitsForDrain(agent));
+    .filter(({ operation, node }) => operation === "stop" && sources.includes(node));
+  if (!stops.every(({ agent }) => isAddressAgent(agent) || isHelperAgent(agent) || waitsForDrain(agent)))
+    return { keepsSessions: false };
+  const stopLimit = shortestStopLimit(stops, at(runs, 0).input.status);
+  return { keepsSessions: true, ...(stopLimit && stopLimit.limitMs < drainMs && { stopLimit }) };
+}
+
+function shortestStopLimit(
+  stops: readonly ResourceAction[],
+  { nodes }: ScheduleInput["status"],
+): SessionOutcome["stopLimit"] {
+  const limits = stops.flatMap(({ resource, agent, node }) => {
+    const proxy = primitiveId(resource);
+    const directive = traitsOf(agent).stopLimitDirective;
+    const limitMs = stopLimitOf(nodes[node]?.attributes ?? {}, proxy);
+    return directive && limitMs !== undefined ? { proxy, directive, limitMs } : [];
+  });
+  return limits.sort((a, b) => a.limitMs - b.limitMs)[0];
 }
 
 /** Adds the scheduler's first reason to each stop and demotion, and marks those of resources that this change deletes. */

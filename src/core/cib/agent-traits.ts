@@ -37,6 +37,8 @@ interface AgentTraits {
    * `drain_timeout`. `waits`: the stop waits for those connections.
    */
   readonly drain?: "holds" | "waits";
+  /** The directive with which the proxy limits its own graceful stop (core/handover/stop-limit.ts). */
+  readonly stopLimitDirective?: string;
   /**
    * A reload adds and removes single addresses. The metadata does not call `ip` reloadable, because the agent must be told
    * the previous value, which Pacemaker would not do.
@@ -77,10 +79,13 @@ const OWN_ADDRESS: AgentTraits = { ...ADDRESS, requires: "lease", hasDefaultMoni
 export const AGENT_TRAITS: ReadonlyMap<string, AgentTraits> = new Map<string, AgentTraits>([
   ["ocf:quorate:vip", { ...OWN_ADDRESS, drain: "holds", reloadsAddresses: true, detectsConflicts: true }],
   ["ocf:quorate:routed-vip", { ...OWN_ADDRESS, isRouted: true }],
-  ["ocf:quorate:haproxy", { ...OWN_HTTP_PROXY, watchesMainProcess: true, servers: "controlled" }],
-  ["ocf:quorate:httpd", { ...OWN_HTTP_PROXY, watchesMainProcess: true }],
+  [
+    "ocf:quorate:haproxy",
+    { ...OWN_HTTP_PROXY, watchesMainProcess: true, servers: "controlled", stopLimitDirective: "hard-stop-after" },
+  ],
+  ["ocf:quorate:httpd", { ...OWN_HTTP_PROXY, watchesMainProcess: true, stopLimitDirective: "GracefulShutdownTimeout" }],
   // nginx replaces its main process during an upgrade of its binary.
-  ["ocf:quorate:nginx", OWN_HTTP_PROXY],
+  ["ocf:quorate:nginx", { ...OWN_HTTP_PROXY, stopLimitDirective: "worker_shutdown_timeout" }],
   ["ocf:quorate:lvs", { ...OWN_PROXY, watchesMainProcess: true, servers: "reported" }],
   ["ocf:quorate:check", { ...OBSERVER, requires: "quorum" }],
   ["ocf:quorate:ping", { ...OBSERVER, requires: "quorum" }],
@@ -151,6 +156,17 @@ export function isStateless(agent: AgentName): boolean {
 
 export function waitsForDrain(agent: AgentName): boolean {
   return traitsOf(agent).drain === "waits";
+}
+
+/** Returns whether the operation is the stop of a proxy, which can last as long as a drain. */
+export function isDrainingStop({
+  operation,
+  agent,
+}: {
+  readonly operation: string;
+  readonly agent: AgentName;
+}): boolean {
+  return operation === "stop" && waitsForDrain(agent);
 }
 
 /**

@@ -1,8 +1,15 @@
 /** The connections that nodes still serve after an address has moved away (docs/internals/handover.md). */
+
+import { isDrainingStop } from "../../core/cib/agent-traits.js";
+import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../core/handover/settings.js";
+import { stopLimitOf } from "../../core/handover/stop-limit.js";
 import { at, sum } from "../../core/model/collections.js";
-import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
+import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../../core/model/names.js";
+import { memoize } from "../../core/model/records.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { tryView } from "../../core/scheduler/checked-view.js";
+import { findServices } from "../../core/scheduler/services.js";
 import { listNames } from "../../core/services/faults.js";
 import { groupRepetitions } from "../repetitions.js";
 import { formatDate } from "../text/date.js";
@@ -15,18 +22,45 @@ export interface Drain {
   readonly deadline: number;
 }
 
-export function listDrains({ status }: ClusterState): Drain[] {
+export function listDrains(state: ClusterState): Drain[] {
+  const { status } = state;
   return sortedKeys(status.nodes).flatMap((node) => {
     const attributes = status.nodes[node]?.state === "member" ? status.nodes[node].attributes : {};
     return sortedKeys(attributes).flatMap((name) => {
       if (!name.startsWith(HELD_CONNECTIONS_ATTRIBUTE)) return [];
       const address = name.slice(HELD_CONNECTIONS_ATTRIBUTE.length);
       const connections = Number(attributes[name]);
-      const deadline = 1000 * Number(attributes[DRAIN_DEADLINE_ATTRIBUTE + address]);
+      const deadline = Math.min(
+        1000 * Number(attributes[DRAIN_DEADLINE_ATTRIBUTE + address]),
+        proxyDeadline(state, node, address),
+      );
       return connections > 0 && deadline > 0 ? [{ node, address, connections, deadline }] : [];
     });
   });
 }
+
+/**
+ * Returns when the stopping proxies of the address will have closed their connections by themselves, in milliseconds
+ * since the epoch. Infinity unless each of them has a limit.
+ */
+function proxyDeadline(state: ClusterState, node: NodeName, address: ResourceId): number {
+  const { operations = {}, attributes = {} } = state.status.nodes[node] ?? {};
+  const deadlines = Object.values(operations)
+    .filter((record) => record.outcome === "pending" && isDrainingStop(record))
+    .filter(({ resource }) => shareService(state, [address, primitiveId(resource)]))
+    .map(({ resource, lastRcChange }) => lastRcChange + (stopLimitOf(attributes, primitiveId(resource)) ?? Infinity));
+  return deadlines.length > 0 ? Math.max(...deadlines) : Infinity;
+}
+
+function shareService(state: ClusterState, ids: readonly ResourceId[]): boolean {
+  return servicesOf(state).some(({ parts }) => ids.every((id) => parts.some((part) => part.id === id)));
+}
+
+const servicesOf = memoize((state: ClusterState) => {
+  const input = inputWithoutSecrets(state, state.revision.time);
+  const view = tryView(input);
+  return view ? findServices({ ...view, input }) : [];
+});
 
 export function describeDrain({ node, address, connections, deadline }: Drain): string {
   const counted = connections === 1 ? "1 connection" : `${connections} connections`;

@@ -7,6 +7,7 @@ const SECTIONS =
 /** A line up to its comment. */
 const CODE = /^(?:[^#"'\\\r]+|\\.|"(?:\\.|[^"\\])*"|'[^']*')*/;
 const MAX_TEMPLATE_SERVERS = 100_000;
+const UNIT_MS: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 export interface Statement {
   /** Without quotes. */
@@ -139,4 +140,10 @@ export function withOverrides(text: string, overrides: ServerOverrides): string 
     if (changedLines.has(lineIndex)) lines[lineIndex]?.push(code + added);
   }
   return lines.flat().join("\n");
+}
+
+/** Returns the value that follows a keyword, as a count or in milliseconds, or undefined if it has none. */
+export function numericOption(options: readonly string[], name: string): number | undefined {
+  const [, number, unit = "ms"] = /^(\d+)([a-z]+)?$/.exec(options[options.lastIndexOf(name) + 1] ?? "") ?? [];
+  return number === undefined ? undefined : Number(number) * (UNIT_MS[unit] ?? 1);
 }

@@ -4,14 +4,13 @@
  */
 import type { EstimatedTime } from "../../../core/cib/health/backend-attributes.js";
 import type { Millis } from "../../../core/model/duration.js";
-import { listServers } from "./haproxy-configuration.js";
+import { listServers, numericOption } from "./haproxy-configuration.js";
 import { isUp, type ServerStatistics } from "./haproxy-replies.js";
 import type { CheckIntervals } from "./server-attributes.js";
 
 /** The defaults of `inter` and `fall` (HAProxy Configuration Manual, "Server and default-server options"). */
 const DEFAULT_INTERVAL_MS: Millis = 2000;
 const DEFAULT_FALL = 3;
-const UNIT_MS: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 /** HAProxy counts the time since a change in whole seconds. */
 const ROUNDING_MS: Millis = 500;
 
@@ -79,10 +78,4 @@ function readCheckIntervals(configuration: string): CheckIntervals {
     intervals.set(backend, Math.max(intervals.get(backend) ?? 0, ...own));
   }
   return intervals;
-}
-
-/** Returns the value of a server option as a count or in milliseconds, or undefined if it has none. */
-function numericOption(options: readonly string[], name: string): number | undefined {
-  const [, number, unit = "ms"] = /^(\d+)([a-z]+)?$/.exec(options[options.lastIndexOf(name) + 1] ?? "") ?? [];
-  return number === undefined ? undefined : Number(number) * (UNIT_MS[unit] ?? 1);
 }

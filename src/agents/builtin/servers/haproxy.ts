@@ -20,7 +20,7 @@ import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./contr
 import { HAPROXY_DESCRIPTION } from "./descriptions.js";
 import { areEventLoopsRunning } from "./event-loops.js";
 import { fromPath, SourceReader, statFile, toPath } from "./files.js";
-import { listPaths, listStatements } from "./haproxy-configuration.js";
+import { listPaths, listStatements, numericOption } from "./haproxy-configuration.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
 import { ReloadWatch } from "./haproxy-reloads.js";
 import {
@@ -59,7 +59,7 @@ import {
   unitTestCommand,
   unlessFailed,
 } from "./server.js";
-import { countAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
+import { countAttributes, publishProxyAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 4: servers), and all servers. */
@@ -190,6 +190,11 @@ export class Haproxy implements ServerKind {
 
   delaysStop(text: string): boolean {
     return listStatements(text, /^grace$/).length > 0;
+  }
+
+  stopLimitMs(text: string): Millis | undefined {
+    const [statement = ""] = text.match(/^[ \t]*hard-stop-after[ \t].*/gm)?.slice(-1) ?? [];
+    return numericOption(statement.split(/[\s"'#]+/), "hard-stop-after");
   }
 
   async launch(server: Server, { file, text }: Configuration): Promise<void> {
@@ -469,7 +474,7 @@ async function publish(
   const fits =
     Object.keys(attributes).length <= MAX_ATTRIBUTES && JSON.stringify(attributes).length <= MAX_ATTRIBUTES_LENGTH;
   if (!fits) warnings.push("the backends are not monitored: HAProxy reports too many of them");
-  call.publishAttributes(fits ? attributes : {});
+  publishProxyAttributes(inspection, fits ? attributes : {});
 }
 
 /** Returns the statistics without a stats socket. The table of servers does not say which are backups. */

@@ -17,6 +17,7 @@ import { onDisk, statFile, toPath } from "./files.js";
 import { parseListener } from "./ports.js";
 import { checkCreatable } from "./readiness.js";
 import { errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
+import { publishProxyAttributes } from "./server-attributes.js";
 
 /** Debian's, and Red Hat's. */
 const DEFAULT_FILES = ["/etc/apache2/apache2.conf", "/etc/httpd/conf/httpd.conf"] as const;
@@ -108,6 +109,16 @@ export const HTTPD: ServerKind = {
   loadsUnknownFiles: (text) => /^[ \t]*<?Perl/im.test(text) || UNRESOLVED_PATH.test(text),
 
   hasBackends: (text) => /^[ \t]*(ProxyPass|JkMount|SetHandler.*proxy:|RewriteRule.*[[,]P[\],])/im.test(text),
+
+  stopLimitMs(text) {
+    const [, seconds] = splitWords(text.match(/^[ \t]*GracefulShutdownTimeout[ \t].*/gim)?.at(-1) ?? "");
+    return 1000 * Number(seconds) || undefined;
+  },
+
+  async check(inspection) {
+    publishProxyAttributes(inspection);
+    return { isResponsive: false, hasServed: async () => true };
+  },
 
   async launch(server, { file }) {
     const { call, settings } = server;

@@ -5,6 +5,7 @@
  * copy, from which it is removed, or if the configuration has none.
  */
 import { dirname, isAbsolute } from "node:path";
+import { sum } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { userOf } from "../../../linux/programs.js";
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
@@ -18,6 +19,7 @@ import { advisory, fromPath, readText, toPath } from "./files.js";
 import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
 import { type Configuration, errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
+import { publishProxyAttributes } from "./server-attributes.js";
 
 /** Another user may write the text, so the patterns in this file must take linear time. */
 const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]([^;{}]+);/;
@@ -31,6 +33,8 @@ const WITH_FULL_PATH = ["/bin/sh", "-c", 'exec "$(command -v -- "$0")" "$@"'];
 const IN_FOREGROUND = "it contains 'daemon off;': remove that line, because nginx must run in the background";
 /** The time for the master to replace a worker that has crashed. */
 const RESPAWN_MS: Millis = 1000;
+/** The units of a time such as `1m 30s`. A limit with a larger unit is too long to matter. */
+const UNIT_MS: Readonly<Record<string, Millis>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 export const NGINX: ServerKind = {
   description: NGINX_DESCRIPTION,
@@ -110,6 +114,16 @@ export const NGINX: ServerKind = {
 
   hasBackends: (text) => directives("[a-z]*_pass", text).length > 0,
 
+  stopLimitMs(text) {
+    // Every monitor asks, and most configurations need not be parsed for the answer.
+    if (!text.includes("worker_shutdown_timeout")) return undefined;
+    const parts = directives("worker_shutdown_timeout", text)
+      .flat()
+      .join(" ")
+      .matchAll(/(\d+)([a-z]*)/gi);
+    return sum([...parts].map(([, count, unit]) => Number(count) * Number(UNIT_MS[unit || "s"]))) || undefined;
+  },
+
   async launch(server, configuration) {
     const { call } = server;
     if (mainDirective("daemon", configuration.text) === "off") throw failure(IN_FOREGROUND);
@@ -141,13 +155,15 @@ export const NGINX: ServerKind = {
    * Returns the health of nginx, and throws if it is shutting down. A master that has been told to quit lives as long
    * as its longest connection.
    */
-  async check({ call, main }) {
+  async check(inspection) {
+    const { call, main } = inspection;
     const acceptsConnections = () => {
       const workers = listWorkers(main);
       return workers.length === 0 || !workers.every(isDraining);
     };
     if (!(await waitUntil(call, RESPAWN_MS, acceptsConnections)))
       throw failure(`nginx (pid ${main.pid}) is shutting down, and accepts no connections`);
+    publishProxyAttributes(inspection);
     return { isResponsive: false, hasServed: async () => true };
   },
 };

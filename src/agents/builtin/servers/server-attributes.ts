@@ -1,13 +1,15 @@
-/** The node attributes in which a proxy reports the servers of its backends. */
+/** The node attributes in which a proxy reports the servers of its backends, and the limit of its stop. */
 
 import {
   type BackendCounts,
   backendAttributes,
   checkIntervalAttribute,
 } from "../../../core/cib/health/backend-attributes.js";
+import { stopLimitAttribute } from "../../../core/handover/stop-limit.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { AgentCall } from "../agent.js";
+import type { Inspection } from "./server.js";
 
 export interface ServerState {
   readonly backend: string;
@@ -27,6 +29,14 @@ export type CheckIntervals = ReadonlyMap<string, Millis>;
 /** Returns the id of the resource, without the number of a clone instance. */
 export function resourceOf({ instance }: AgentCall): string {
   return instance.replace(/:.*/, "");
+}
+
+/** Replaces the node attributes of a running proxy with the limit of its stop and the attributes of its backends. */
+export function publishProxyAttributes(
+  { call, kind, configuration }: Inspection,
+  backends: Record<string, string> = {},
+): void {
+  call.publishAttributes({ ...backends, ...stopLimitAttribute(resourceOf(call), kind.stopLimitMs?.(configuration)) });
 }
 
 /** Returns the counts of a backend whose servers have these categories. */

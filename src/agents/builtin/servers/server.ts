@@ -152,6 +152,8 @@ export interface ServerKind {
   hasBackends?(text: string): boolean;
   /** Returns whether the configuration asks the server to keep accepting connections after the stop signal. */
   delaysStop?(text: string): boolean;
+  /** Returns the time after the stop signal at which the server closes its connections, or undefined if it never does. */
+  stopLimitMs?(text: string): number | undefined;
 
   /** Starts the server directly, with `startDaemon`. */
   launch(server: Server, configuration: Configuration): Promise<void>;

@@ -2,6 +2,7 @@
 /** What the nginx and httpd agents read from a configuration and from the server's output. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Haproxy } from "../../../../../src/agents/builtin/servers/haproxy.js";
 import { HTTPD } from "../../../../../src/agents/builtin/servers/httpd.js";
 import { NGINX } from "../../../../../src/agents/builtin/servers/nginx.js";
 import { describeServer, errorIn, type ServerKind } from "../../../../../src/agents/builtin/servers/server.js";
@@ -73,4 +74,17 @@ test("the error is found among a server's warnings", async () => {
 test("nginx must run in the background", async () => {
   const problem = await NGINX.test(await serverOf(NGINX), { file: "", text: "user www;\n daemon off;" }, false);
   assert.match(problem ?? "", /must run in the background/);
+});
+
+test("the limit of a graceful stop is read in each server's units", () => {
+  const cases = [
+    [new Haproxy(), "global\n hard-stop-after 1h\n hard-stop-after '2m' # 3s", 120_000],
+    [new Haproxy(), "hard-stop-after 500", 500],
+    [new Haproxy(), "# hard-stop-after 5s", undefined],
+    [NGINX, "user www; worker_shutdown_timeout '1m 30';", 90_000],
+    [NGINX, "worker_shutdown_timeout 0; # worker_shutdown_timeout 5s;", undefined],
+    [HTTPD, " gracefulshutdowntimeout 7", 7000],
+    [HTTPD, "GracefulShutdownTimeout 0", undefined],
+  ] as const;
+  for (const [kind, text, limitMs] of cases) assert.equal(kind.stopLimitMs?.(text), limitMs, text);
 });
