@@ -1,5 +1,6 @@
 /** Describes what the cluster is working on. */
 
+import { unfinishedOperations } from "../../core/change/verdict.js";
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { isProbe } from "../../core/cib/operations/operation-result.js";
 import { describeSchedulerError } from "../../core/cib/status.js";
@@ -10,6 +11,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { tryView } from "../../core/scheduler/checked-view.js";
 import { runScheduler } from "../../core/scheduler/pipeline.js";
 import { describeRequest } from "../../status/text/request-lines.js";
+import { awaitedDrains } from "./drain-progress.js";
 
 /** Describes the work in flight as far as this node knows. Returns undefined if the cluster is idle. */
 export function describeActivity(state: ClusterState): string | undefined {
@@ -20,6 +22,15 @@ export function describeActivity(state: ClusterState): string | undefined {
   const fencing = state.status.fencing.find((record) => record.state === "pending");
   if (fencing) return `${fencing.action} of ${fencing.target}`;
   return state.activity || pendingOperation(state) || (state.dc === state.self ? undefined : dueProbe(state));
+}
+
+/** Returns the result of `describeActivity`, or undefined if only stops on nodes that drain connections remain. */
+export function describeActivityExceptDrains(state: ClusterState): string | undefined {
+  const draining = awaitedDrains(state).map(({ node }) => node);
+  if (draining.length === 0 || state.dc === undefined) return describeActivity(state);
+  const operations = unlessThrown(() => unfinishedOperations(runScheduler(inputWithoutSecrets(state, Date.now()))));
+  const onlyDrains = operations?.every(({ operation, node }) => operation === "stop" && draining.includes(node));
+  return onlyDrains ? undefined : describeActivity(state);
 }
 
 /**

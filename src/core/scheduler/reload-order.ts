@@ -10,7 +10,7 @@ import { resolve } from "./resolve/resolve.js";
 
 interface ReloadStep {
   readonly node: NodeName;
-  /** One of the resources may be active on the node. */
+  /** One of the resources may be active on the node, and is not stopping. */
   readonly isActive: boolean;
 }
 
@@ -33,7 +33,9 @@ export function standbysFirst(
   const steps = nodes.map((node) => {
     const index = settings.nodesByName.get(node)?.index;
     const local = observation.instances.flatMap(({ resource, active }) =>
-      active.filter((each) => each.node === index && tied.has(resource.id)).map(({ role }) => ({ resource, role })),
+      active
+        .filter((each) => each.node === index && each.pending !== "stop" && tied.has(resource.id))
+        .map(({ role }) => ({ resource, role })),
     );
     const isActive = local.some(({ resource }) => resources.includes(resource.id));
     const serving = local.filter(({ resource, role }) => !resource.clone || role === "Promoted");

@@ -5,7 +5,7 @@ import type { OperationRecord } from "../../../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed } from "../../common/command-error.js";
-import { describeActivity } from "../../operations/activity.js";
+import { describeActivityExceptDrains } from "../../operations/activity.js";
 import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireServed } from "../../operations/changes/watch.js";
 import { primitivesIn } from "../../operations/object-names.js";
@@ -28,7 +28,7 @@ export async function restartResource(
     session,
     (state) => {
       for (const step of progress.newSteps(state)) session.info(step);
-      return describePendingRestart(id, state) ?? describeActivity(state);
+      return describePendingRestart(id, state) ?? describeActivityExceptDrains(state);
     },
     timeoutMs,
   );
@@ -44,7 +44,9 @@ export async function restartResource(
   // Callers of crm_resource expect only that the resource runs.
   const { state } = session.options.isTool
     ? { state: after }
-    : await requireServed(session, planResult(before, after, { ids, impact }, Date.now()), `${id} has restarted, but`);
+    : await requireServed(session, planResult(before, after, { ids, impact }, Date.now()), `${id} has restarted, but`, {
+        describeWork: describeActivityExceptDrains,
+      });
   session.info(`${id} is running on ${findActiveNodes(id, state, Date.now()).join(" ")}`);
 }
 

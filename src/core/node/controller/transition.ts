@@ -47,11 +47,11 @@ import { abortIfOnlyDelayed, backoffDeadline, retryDelayMs } from "./backoff.js"
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { endFailedDrains } from "./failed-drains.js";
 import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
-import { abortIfOnlyFencing, unfinishedRequests, waitsOnlyForFencing } from "./pending-fencing.js";
 import { abortIfScoreIsMissing } from "./promotion-scores.js";
 import { publishRetries } from "./retries.js";
 import { cancelRevalidation, handleRevalidationResult, mayStartOutdated, startRevalidation } from "./revalidation.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
+import { abortIfOnlySlowActions, unfinishedRequests, waitsOnlyForSlowActions } from "./slow-actions.js";
 import { pruneStartDelays, startDelayDeadline } from "./start-delay.js";
 import type { DcState, SchedulerRequest, StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
@@ -67,7 +67,7 @@ export function advanceTransition(context: StepContext): void {
     const transition = context.dc.controller.transition;
     if (transition && !canFinish(context, transition)) {
       if (dispatchReadyActions(context, transition)) continue;
-      if (!abortIfOnlyDelayed(context, transition) && !abortIfOnlyFencing(context, transition)) return;
+      if (!abortIfOnlyDelayed(context, transition) && !abortIfOnlySlowActions(context, transition)) return;
     } else if (transition) {
       finishTransition(context, transition);
     } else if (
@@ -244,7 +244,7 @@ function startTransition(context: StepContext, plan: TransitionPlan, run: Schedu
     return !clearOneShotRequests(context, plan);
   }
   const transition = executePlan(context, plan, run);
-  return waitsOnlyForFencing(context, transition) && !clearOneShotRequests(context, plan);
+  return waitsOnlyForSlowActions(context, transition) && !clearOneShotRequests(context, plan);
 }
 
 function executePlan(context: StepContext, plan: TransitionPlan, run: SchedulerRequest): Transition {

@@ -5,6 +5,7 @@
  * Never: an instance that is stopped or stopping is reloaded. Some agents would start it.
  */
 
+import { isDrainingStop } from "../../cib/agent-traits.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { actingView } from "../../membership/membership.js";
@@ -35,18 +36,25 @@ export function advanceReloads(context: StepContext): Reload | undefined {
   return reload;
 }
 
-/** Returns the parameters of the primitive's instances that may be active here. */
+/**
+ * Returns the parameters of the primitive's instances that may be active here. A proxy that is stopping does not count: it
+ * accepts no clients, and reads its files at its next start.
+ */
 export function activeInstances(
   { executor: { execution } }: NodeState,
   resource: ResourceId,
 ): readonly OperationSpec[] {
-  return Object.values(execution.active).filter((spec) => primitiveId(spec.resource) === resource);
+  const isStopping = (instance: ResourceId) =>
+    Object.values(execution.calls).some(({ spec }) => spec.resource === instance && isDrainingStop(spec));
+  return Object.values(execution.active).filter(
+    (spec) => primitiveId(spec.resource) === resource && !isStopping(spec.resource),
+  );
 }
 
 /** Returns whether an operation is running whose result can change which instances are active. */
 function isBusy({ executor: { execution } }: NodeState, resource: ResourceId): boolean {
   return Object.values(execution.calls).some(
-    ({ spec }) => spec.interval === 0 && primitiveId(spec.resource) === resource,
+    ({ spec }) => spec.interval === 0 && primitiveId(spec.resource) === resource && !isDrainingStop(spec),
   );
 }
 
@@ -58,7 +66,9 @@ function startNextInstance(context: StepContext, reload: Reload): boolean {
   }
   // After a restart of the daemon, the resource may be running although the DC has not probed it yet.
   const records = Object.values(context.state.status.nodes[context.self]?.operations ?? {});
-  const isProbed = records.some((each) => primitiveId(each.resource) === reload.resource && each.outcome !== "pending");
+  const isProbed = records.some(
+    (each) => primitiveId(each.resource) === reload.resource && (each.outcome !== "pending" || isDrainingStop(each)),
+  );
   if (isProbed || reload.done.length > 0) return false;
   // A resource in maintenance keeps running while the daemon is stopped, so probe it before the reload is skipped.
   const target = getOwn(computePlan(context, "eventually").targets, reload.resource);

@@ -30,6 +30,7 @@ import { standbysFirst } from "../../scheduler/reload-order.js";
 import { findServices } from "../../scheduler/services.js";
 import { findChangeObstacle, proposeRevision } from "../config/commit.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
+import { waitsOnlyForDrains } from "../controller/slow-actions.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./state.js";
@@ -148,9 +149,10 @@ function awaitsHolder(context: StepContext, { files, skipsCanary }: Rollout): bo
     .some(({ resource, active }) => isAddressAgent(resource.agent) && !active.some(isOnMember));
 }
 
-function isSettled({ dc, state }: StepContext): boolean {
+function isSettled(context: StepContext): boolean {
+  const { dc, state } = context;
   const isIdle =
-    !dc.controller.transition &&
+    (!dc.controller.transition || waitsOnlyForDrains(context, dc.controller.transition)) &&
     dc.controller.rescheduleReason === undefined &&
     dc.controller.schedulerRun === undefined;
   // A standby that restarts its daemon during the rollout has yet to test the files, and the holder must not overtake it.

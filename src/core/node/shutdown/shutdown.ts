@@ -6,6 +6,7 @@
  * If a stop fails while the whole partition shuts down, the node exits without leaving, and so stays unclean.
  */
 
+import { isDrainingStop } from "../../cib/agent-traits.js";
 import {
   pendingMigrationsTo,
   reprobeChanges,
@@ -160,6 +161,10 @@ function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {
  * first.
  */
 function isDrained(context: StepContext, node: NodeName): boolean {
+  const records = Object.values(context.state.status.nodes[node]?.operations ?? {});
+  const pending = records.filter(({ outcome }) => outcome === "pending");
+  // The cluster counts as idle during this stop, which is no reason for a warning.
+  if (pending.some(isDrainingStop)) return false;
   const view = tryView(currentSchedulerInput(context));
   if (!view) return false;
   const activeInstances = [...activeInstancesOn(view, node), ...awaitingCleanupOn(view, node)].filter(
@@ -174,8 +179,7 @@ function isDrained(context: StepContext, node: NodeName): boolean {
       `cannot shut down ${node}: ${ids} may still be active there`,
     );
   }
-  const records = Object.values(context.state.status.nodes[node]?.operations ?? {});
-  return activeInstances.length === 0 && !records.some(({ outcome }) => outcome === "pending");
+  return activeInstances.length === 0 && pending.length === 0;
 }
 
 /**

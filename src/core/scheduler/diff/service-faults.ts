@@ -62,6 +62,7 @@ export interface Drain {
 /**
  * Returns the drains that must end: the service has failed on the draining node, or its recovery on the new holder
  * rules them out. A recovery waits for the stops that wait for a drain, and a third node does not know the connections.
+ * A drain that has lost its path must not keep a proxy from stopping either.
  */
 export function failedDrains(model: Model, { steps }: Plan): Drain[] {
   return model.observation.instances.flatMap((instance) => {
@@ -83,21 +84,21 @@ export function failedDrains(model: Model, { steps }: Plan): Drain[] {
       .filter(({ attributes }) => attributes[HELD_CONNECTIONS_ATTRIBUTE + resource.id] !== undefined)
       .filter(
         ({ index: node }) =>
-          hasFailed(node) || (isRecovering && obstructs(node)) || delaysTakeover(model, instance, node),
+          hasFailed(node) ||
+          (isRecovering && obstructs(node)) ||
+          (hasLostHolder(model, instance) && stopsSoundProxy(model, steps, node)),
       )
       .map(({ name }) => ({ resource: resource.id, node: name }));
   });
 }
 
 /**
- * Returns whether the address has lost its holder, and the node could take over but for a proxy whose stop waits for the
- * drain. Nothing forwards the connections any more, so they cannot finish.
+ * Returns whether the address is known to have lost its holder. Nothing forwards the connections of its drains any more,
+ * so they can only finish if the address returns to a server that still runs.
  */
-function delaysTakeover({ input, observation, served }: Model, address: ObservedInstance, node: number): boolean {
-  const hasHolder = address.active.some((activity) => !at(observation.nodes, activity.node).unclean);
-  if (hasHolder || address.migration || !input.quorate || !at(observation.nodes, node).available) return false;
-  const servers = served.flatMap((each) => (each.address === address ? each.servers : []));
-  return servers.some((server) => activityOn(server, node)?.pending === "stop");
+function hasLostHolder({ input, observation }: Model, { active, migration, unprobed }: ObservedInstance): boolean {
+  if (migration || unprobed.length > 0 || !input.quorate) return false;
+  return active.every(({ node }) => at(observation.nodes, node).unclean);
 }
 
 /**

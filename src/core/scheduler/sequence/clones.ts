@@ -1,4 +1,6 @@
 /** The order of steps within a clone, and its notifications (Pacemaker Administration, "Clone Notifications"). */
+
+import { waitsForDrain } from "../../cib/agent-traits.js";
 import type { Values } from "../../cib/configuration.js";
 import { at, groupBy } from "../../model/collections.js";
 import type { CloneScope, Model } from "../compile/model.js";
@@ -14,15 +16,25 @@ const PHASES = ["demote", "stop", "start", "promote"] as const;
 
 export function orderClonePhases(transition: TransitionBuilder): void {
   const { model, graph, steps } = transition;
-  for (const { replicas, ordered } of model.clones) {
+  for (const { replicas, ordered, promotable } of model.clones) {
+    const phased = replicas.filter((replica) => ordered || promotable || !isLeavingProxy(transition, replica));
     const lists = PHASES.flatMap((phase) => {
-      const byReplica = replicas.map((replica) => transition.vertices(findSteps(steps, replica, phase)));
+      const byReplica = phased.map((replica) => transition.vertices(findSteps(steps, replica, phase)));
       // See `ordered` in Pacemaker Explained, "Clone Options".
       if (!ordered) return [byReplica.flat()];
       return isActivation(phase) ? byReplica : byReplica.reverse();
     });
     graph.preferChain(lists);
   }
+}
+
+/**
+ * Returns whether the replica has a proxy that stops and does not start again. Quorate rule: the other replicas do not
+ * wait for that stop, which can last as long as a drain. `clone-max` and notifications have orderings of their own.
+ */
+function isLeavingProxy({ model, steps }: TransitionBuilder, replica: readonly number[]): boolean {
+  const proxies = replica.filter((index) => waitsForDrain(instanceAt(model, index).resource.agent));
+  return findSteps(steps, proxies, "stop").length > 0 && findSteps(steps, replica, "start").length === 0;
 }
 
 /**

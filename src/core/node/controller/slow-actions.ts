@@ -1,0 +1,90 @@
+/**
+ * Keeps slow actions from holding up a cluster with leases, where most work does not depend on them. They are fencing,
+ * and the stop of a proxy that waits for a drain.
+ *
+ * A transition lasts as long as its slowest action. So it is aborted when it has done everything else, and a graph in
+ * which everything waits for slow actions counts as idle for shutdowns and for requests that it does not affect.
+ */
+
+import { isDrainingStop } from "../../cib/agent-traits.js";
+import type { OneShotRequest } from "../../cib/status.js";
+import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
+import { cause } from "../../model/trace.js";
+import { tryView } from "../../scheduler/checked-view.js";
+import { belongsTo } from "../../scheduler/compile/policy.js";
+import type { Action, TransitionGraph } from "../../scheduler/graph.js";
+import {
+  actionEnded,
+  actionStarted,
+  anyReady,
+  readyActions,
+  runningActions,
+  type Transition,
+} from "../../transition/transition.js";
+import { usesLeases } from "../leases/addresses.js";
+import { abortTransition } from "./abort.js";
+import { isInFlight } from "./in-flight-actions.js";
+import { currentSchedulerInput } from "./scheduler-input.js";
+import type { StepContext } from "./state.js";
+
+/**
+ * Aborts a transition that has made progress and now only waits for slow actions, and returns whether it did. Call it when
+ * no action can start.
+ */
+export function abortIfOnlySlowActions(context: StepContext, transition: Transition): boolean {
+  if (transition.aborted !== undefined || !usesLeases(context.state)) return false;
+  const running = runningActions(transition);
+  if (running.length === 0 || running.some((action) => action.kind !== "fence" && !isDraining(context, action)))
+    return false;
+  const { graph, progress } = transition;
+  // Notifications leave the status as it is, so the next graph would repeat them.
+  const progressed = graph.actions.some(
+    (action) => action.kind === "resource" && action.operation !== "notify" && progress.stateOf(action.id) === "done",
+  );
+  if (!progressed && context.dc.controller.lastInFlightResult === undefined) return false;
+  const reason = running.some(({ kind }) => kind === "fence")
+    ? cause("only-fencing-left", [], "the remaining actions wait for fencing")
+    : cause("only-drains-left", [], "the remaining actions wait for a drain");
+  abortTransition(context, reason);
+  return true;
+}
+
+/** Returns whether a transition that has not begun can do nothing before a node has been fenced or a drain has ended. */
+export function waitsOnlyForSlowActions(context: StepContext, transition: Transition): boolean {
+  if (!usesLeases(context.state)) return false;
+  for (let current = transition; ; ) {
+    const ready = readyActions(current).filter((action) =>
+      action.kind === "fence" ? action.action === "on" : !isDraining(context, action),
+    );
+    if (ready.length === 0) return true;
+    if (ready.some(({ kind }) => kind !== "pseudo")) return false;
+    for (const { id } of ready) current = actionEnded(actionStarted(current, id), id, true);
+  }
+}
+
+/** Returns whether a running transition can do nothing before a drain has ended. */
+export function waitsOnlyForDrains(context: StepContext, transition: Transition): boolean {
+  const running = runningActions(transition);
+  return running.length > 0 && running.every((action) => isDraining(context, action)) && !anyReady(transition);
+}
+
+/** Returns whether the action is the stop of a proxy that has begun, on a node that reports a drain. */
+function isDraining(context: StepContext, action: Action): boolean {
+  if (action.kind !== "resource" || !isDrainingStop(action) || !isInFlight(context, action)) return false;
+  const names = Object.keys(context.state.status.nodes[action.node]?.attributes ?? {});
+  return names.some((name) => name.startsWith(HELD_CONNECTIONS_ATTRIBUTE));
+}
+
+/** Returns the requests that the graph may still have to carry out. */
+export function unfinishedRequests(context: StepContext, { actions }: TransitionGraph): readonly OneShotRequest[] {
+  const requests = context.state.status.oneShotRequests;
+  if (actions.length === 0 || requests.length === 0) return [];
+  const instances = tryView(currentSchedulerInput(context))?.observation.instances;
+  if (!instances) return requests;
+  const changing = new Set(actions.flatMap((action) => (action.kind === "resource" ? [action.resource] : [])));
+  return requests.filter(
+    (request) =>
+      request.kind === "fence" ||
+      instances.some((instance) => belongsTo(instance, request.resource) && changing.has(instance.historyId)),
+  );
+}
