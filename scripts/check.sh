@@ -7,6 +7,7 @@ scripts/setup.sh --check
 npm run --silent compile
 npx --no-install tsc -p src/web/dashboard
 npx --no-install biome ci --colors=off --reporter=summary .
+node scripts/check-advice.js
 npm run --silent check:imports
 npm run --silent check:unused
 node dist/scripts/reference/main.js --check

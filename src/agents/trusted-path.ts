@@ -9,6 +9,7 @@ import { lstat, readlink } from "node:fs/promises";
 import { join } from "node:path";
 import type { Name } from "../core/model/names.js";
 import { type PublicText, publicText } from "../core/model/public-text.js";
+import { shellQuote } from "../core/model/shell.js";
 import { ignoreCodes } from "../linux/errors.js";
 import { isRoot } from "../linux/programs.js";
 
@@ -106,8 +107,9 @@ export function findUntrustedComponent(path: string): string | undefined {
 export function describeUntrusted({ path, stats }: Entry): PublicText {
   const problem = publicText`users other than root can write to ${path}`;
   if (isSharedDirectory(stats)) return publicText`${problem}: use a directory that is not shared with other users`;
-  if (stats.isSymbolicLink()) return publicText`${problem}: check the link's target, then run: chown -h root ${path}`;
-  return publicText`${problem}: check its content, then run: chown root ${path} && chmod go-w ${path}`;
+  if (stats.isSymbolicLink())
+    return publicText`${problem}: check the link's target, then run: chown -h root ${shellQuote(path)}`;
+  return publicText`${problem}: check its content, then run: chown root ${shellQuote(path)} && chmod go-w ${shellQuote(path)}`;
 }
 
 /** Rejects with `describeUntrusted`, or with the file system's error. */

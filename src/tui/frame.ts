@@ -2,6 +2,8 @@
  * Lays out one frame of the live screen: the header, the tables or a page, and the key bar. A frame has exactly the
  * size of the terminal, and all its text is sanitized.
  */
+
+import { shellLine } from "../core/model/shell.js";
 import { headerLines } from "./header.js";
 import type { LiveModel, Page } from "./model.js";
 import { pageContent } from "./pages.js";
@@ -67,11 +69,11 @@ function footerLines(model: LiveModel): Line[] {
     case "choose":
       return [
         fit([span(" ACTIONS", "columns")], columns, "columns"),
-        ...mode.actions.map((command, index) => [span(` ${index + 1}`, "key"), span(`  crm ${command.join(" ")}`)]),
+        ...mode.actions.map((command, index) => [span(` ${index + 1}`, "key"), span(`  crm ${shellLine(command)}`)]),
         [span(` Press 1 to ${mode.actions.length} to choose; any other key cancels`, "heading")],
       ];
     case "confirm":
-      return [[span(` crm ${mode.action.join(" ")} (y/n)? `, "badge-warning")]];
+      return [[span(` crm ${shellLine(mode.action)} (y/n)? `, "badge-warning")]];
     case "filter":
       return [[span(" /", "key"), span(`${model.filter}_`, "heading")]];
     default:

@@ -2,6 +2,7 @@
  * Key handling of the live screen. Pure: a key that acts on the cluster returns a `crm` command for screen.ts to run.
  */
 import { getOwn } from "../core/model/records.js";
+import { shellLine } from "../core/model/shell.js";
 import {
   type DisplayOptions,
   type FencingHistoryLevel,
@@ -40,7 +41,7 @@ export function pressKey(previous: LiveModel, key: string, now: number): KeyResu
     case "confirm": {
       const { action } = model.mode;
       if (key !== "y") return { model: { ...model, mode: BROWSE, notice: "cancelled" } };
-      const page: Page = { kind: "output", id: `crm ${action.join(" ")}`, top: 0, output: ["Running..."] };
+      const page: Page = { kind: "output", id: `crm ${shellLine(action)}`, top: 0, output: ["Running..."] };
       return { model: { ...model, mode: BROWSE, page }, crm: ["--yes", ...action] };
     }
     default:
@@ -106,7 +107,7 @@ function showDetails(model: LiveModel): KeyResult {
   if (item.target.kind !== "resource") return { model: { ...model, page } };
   const { service, resource } = item.target;
   const crm = ["why", service ?? resource.id];
-  return { model: { ...model, page: { ...page, output: [`Running crm ${crm.join(" ")}...`] } }, crm };
+  return { model: { ...model, page: { ...page, output: [`Running crm ${shellLine(crm)}...`] } }, crm };
 }
 
 /** Acts only on what the screen shows: the selected row, or the subject of a details page. */

@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8";
 import { parentPort } from "node:worker_threads";
 import { isLarge } from "../core/cib/configuration.js";
 import { inputWithSecrets } from "../core/client/scheduler-input.js";
-import { shellLine } from "../core/model/shell.js";
+import { shellLine, shellQuote } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { explainChecks, explainPlacement } from "../core/scheduler/explain/explain.js";
 import { outages } from "../core/scheduler/explain/outages.js";
@@ -64,14 +64,14 @@ function explain(input: ScheduleInput, resource: string) {
       points: points.map(({ text, command }) => ({ text, command })),
     }),
   );
-  return { resource, command: `crm why ${resource}`, paragraphs };
+  return { resource, command: `crm why ${shellQuote(resource)}`, paragraphs };
 }
 
 function simulateFailure(input: ScheduleInput, state: ClusterState, node: string) {
   const run = runScheduler(applyNodeEvents(input, state, { fail: [node] }));
   return {
     node,
-    command: `crm simulate --fail ${node}`,
+    command: `crm simulate --fail ${shellQuote(node)}`,
     changes: summarize(run).map(({ change, subject, from, to }) => ({ change, subject, from, to })),
     outages: outages(run),
     steps: summarize(run).map(formatChange),

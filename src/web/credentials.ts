@@ -2,6 +2,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext } from "node:tls";
+import { shellQuote } from "../core/model/shell.js";
 
 const RELOAD_MS = 2000;
 const MIN_TOKEN_LENGTH = 16;
@@ -14,11 +15,12 @@ export interface KeyPair {
 /** Throws if the file is unreadable, open to all users, or holds a token that could be guessed. */
 export function readToken(file: string): string {
   const token = readFileSync(file, "utf8").trim();
-  if (statSync(file).mode & 0o006) throw new Error(`all users have access to ${file}: run \`chmod o= ${file}\``);
+  if (statSync(file).mode & 0o006)
+    throw new Error(`all users have access to ${file}: run \`chmod o= ${shellQuote(file)}\``);
   if (token.length < MIN_TOKEN_LENGTH || !/^[!-~]+$/.test(token)) {
     throw new Error(
       `${file} must contain one access token of at least ${MIN_TOKEN_LENGTH} ASCII characters without spaces: ` +
-        `run \`openssl rand -hex 32 >${file}\``,
+        `run \`openssl rand -hex 32 >${shellQuote(file)}\``,
     );
   }
   return token;

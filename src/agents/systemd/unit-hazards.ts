@@ -1,4 +1,6 @@
 /** Finds the ways in which a service could run on a node where the cluster has not started it. */
+
+import { shellQuote } from "../../core/model/shell.js";
 import { isInstanceOf, isUmbrella, type Unit, type UnitGraph, type UnitParts } from "./unit-parts.js";
 import { isDown } from "./units.js";
 
@@ -19,7 +21,7 @@ export function findActivePart(graph: UnitGraph, { parts }: UnitParts): Unit | u
 export async function whyUnstoppable(graph: UnitGraph, service: UnitParts): Promise<string | undefined> {
   const { main, parts, essential, followers } = service;
   if (main.state.relations.refusesManualStop)
-    return `${main.name} has RefuseManualStop=yes, so the cluster could not stop it: set that to no with 'systemctl edit ${main.name}'`;
+    return `${main.name} has RefuseManualStop=yes, so the cluster could not stop it: set that to no with 'systemctl edit ${shellQuote(main.name)}'`;
   const propagated = [main, ...parts, ...followers].flatMap(({ state }) => state.relations.stops);
   const refusing = parts.find(
     ({ name, state: { relations } }) =>

@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { formatVersion } from "../../core/cib/revisions/revision.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { alreadyExists, CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -107,7 +108,7 @@ async function commit(call: Invocation): Promise<void> {
     const reason = `${shadow.name} is based on version ${formatVersion(version)}, but the live configuration is now ${formatVersion(liveVersion)}`;
     throw new CommandError(
       ExitCode.outdated,
-      `${reason}; review \`crm cib diff ${shadow.name}\`, then add --force to overwrite the newer changes`,
+      `${reason}; review \`crm cib diff ${shellQuote(shadow.name)}\`, then add --force to overwrite the newer changes`,
     );
   }
   await session.requestLive({ kind: "replace-configuration", configuration, base: liveVersion, comment: line });

@@ -1,4 +1,6 @@
 /** Tells the user why a command waits while a node drains its connections or shuts down. */
+
+import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { buildStatusModel } from "../../status/model.js";
@@ -26,7 +28,7 @@ export function drainReporter(session: Pick<SessionServices, "info">): (state: C
     const [first, ...others] = drains.map(({ address }) => address).filter((address) => !advised.has(address));
     if (!first) return;
     const subject = others.length > 0 ? "RESOURCE" : first;
-    session.info(`to close them sooner, run: crm resource param ${subject} set drain_timeout SECONDS`);
+    session.info(`to close them sooner, run: crm resource param ${shellQuote(subject)} set drain_timeout SECONDS`);
     for (const { address } of drains) advised.add(address);
   };
 }
@@ -46,7 +48,7 @@ export async function followShutdown(session: Pick<SessionServices, "info" | "wa
         reported.add(id);
         session.warn(
           `the shutdown waits for ${id}, which is blocked here after a failure: ` +
-            `repair it, and run \`crm resource cleanup ${id} ${state.self}\``,
+            `repair it, and run \`crm resource cleanup ${shellQuote(id)} ${shellQuote(state.self)}\``,
         );
       }
     }

@@ -5,6 +5,7 @@
  * starts a shell with that variable, or with --batch prints how to set it.
  */
 import { spawnSync } from "node:child_process";
+import { shellQuote } from "../../core/model/shell.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -84,7 +85,7 @@ function textOutput(lines: readonly string[]): CommandOutput {
 
 function activateShadow(name: string, options: ParsedOptions, { terminal }: Session): number {
   if (options.has("batch") || !terminal.isTty) {
-    terminal.print(`To use the shadow CIB ${name}, run: export CIB_shadow=${name}`);
+    terminal.print(`To use the shadow CIB ${name}, run: export CIB_shadow=${shellQuote(name)}`);
     return ExitCode.ok;
   }
   terminal.print(`This shell uses the shadow CIB ${name}. Type exit to leave it.`);

@@ -9,6 +9,7 @@ import { deepEqual } from "../model/deep-equal.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { describeExitCode } from "../model/ocf.js";
 import { getOwn, memoize } from "../model/records.js";
+import { shellQuote } from "../model/shell.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { currentView, observedView } from "../scheduler/current.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
@@ -258,7 +259,8 @@ export function newFailures(before: ClusterState, after: ClusterState): Failure[
       if (!isFailedOperation(record) || deepEqual(record, getOwn(earlier?.operations, key))) return [];
       const resource = primitiveId(record.resource);
       const reason = record.exitReason || describeExitCode(record.rc);
-      const log = record.agent.class === "systemd" ? `: read 'journalctl -u ${record.agent.type}' there` : "";
+      const log =
+        record.agent.class === "systemd" ? `: read 'journalctl -u ${shellQuote(record.agent.type)}' there` : "";
       const mayBeDueToLoss = lost.includes(node) || (lost.length > 0 && record.operation.startsWith("migrate_"));
       return { resource, node, description: `${resource} has failed on ${node} (${reason})${log}`, mayBeDueToLoss };
     });

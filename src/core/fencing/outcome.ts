@@ -10,6 +10,7 @@ import type { FencingRecord } from "../cib/status.js";
 import { formatDuration } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { mapValues } from "../model/records.js";
+import { shellQuote } from "../model/shell.js";
 import type { Now } from "../model/step.js";
 import { type Cause, cause, joinCauses } from "../model/trace.js";
 import { fenceDevices } from "./device.js";
@@ -88,10 +89,10 @@ export function failAttempt(context: FencerContext, attempt: FencingAttempt, cau
   const maxAttempts = clusterProperty(env.configuration, "stonith-max-attempts");
   const backoffMs =
     count >= maxAttempts ? EXHAUSTED_BACKOFF_MS : Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** (count - 1));
-  const retryHint = `retrying in ${backoffMs / 1000} s, or run \`crm node fence ${target}\` to retry now`;
+  const retryHint = `retrying in ${backoffMs / 1000} s, or run \`crm node fence ${shellQuote(target)}\` to retry now`;
   const verb = attempt.request.action === "on" ? "unfenced" : "fenced";
   const fields = { action: attempt.request.action, target, attempt: count, retry: formatDuration(backoffMs), cause };
-  const progress = `attempt ${count}; retrying after ${formatDuration(backoffMs)}, or run \`crm node fence ${target}\``;
+  const progress = `attempt ${count}; retrying after ${formatDuration(backoffMs)}, or run \`crm node fence ${shellQuote(target)}\``;
   const retryState = { ...state.retryState, [key]: { count, notBefore: now.mono + backoffMs } };
   context.state = { ...withoutAttempt(state, target), retryState };
   context.effects.push({ kind: "record", record: fencingRecord(attempt, "failed", reason, progress, now) });

@@ -16,6 +16,7 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
+import { shellQuote } from "../model/shell.js";
 import { applyMembershipEdits, type MembershipEdit } from "../quorum/membership-edits.js";
 import { allowsTwoNode } from "../quorum/membership-validation.js";
 
@@ -34,7 +35,7 @@ export function admitNode(membership: MembershipConfig, { node, addresses }: Joi
   const existing = getOwn(membership.nodes, node);
   if (!existing) return { kind: "new", edits: [...disableTwoNode(membership), { kind: "add-node", node, addresses }] };
   if (existing.addresses.join() === addresses.join()) return { kind: "known" };
-  const message = `${node} is already a cluster node, at ${existing.addresses.join(", ")}: change this machine's host name, or remove that node with: crm cluster remove ${node}`;
+  const message = `${node} is already a cluster node, at ${existing.addresses.join(", ")}: change this machine's host name, or remove that node with: crm cluster remove ${shellQuote(node)}`;
   return { kind: "refused", code: "already-exists", message };
 }
 

@@ -30,6 +30,7 @@ import { deepEqual } from "../model/deep-equal.js";
 import type { Name, NodeName } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn, memoize } from "../model/records.js";
+import { shellLine, shellQuote } from "../model/shell.js";
 
 /** The parts of quorate.yaml that describe the whole cluster. */
 interface ClusterFile {
@@ -112,13 +113,13 @@ function adviceFor(age: FileAge | "undone", path: Name): PublicText {
     case "undone":
       return publicText`because its change was undone; correct the file, or what made it fail, before you apply it again`;
     case "newer":
-      return publicText`and is newer than the applied file; run \`crm configure apply ${path}\` there`;
+      return publicText`and is newer than the applied file; run \`crm configure apply ${shellQuote(path)}\` there`;
     case "older":
       return publicText`and is older than the applied file; replace it with that file`;
     case "same":
       return publicText`because a command changed the cluster after the file was applied; update the file`;
     case "unknown":
-      return publicText`and may be out of date; \`crm configure apply ${path} --dry-run\` there shows the differences`;
+      return publicText`and may be out of date; \`crm configure apply ${shellQuote(path)} --dry-run\` there shows the differences`;
   }
 }
 
@@ -148,22 +149,24 @@ function membershipRemedy(current: MembershipConfig, wanted: MembershipConfig): 
 function nodeCommand(node: NodeName, current: MembershipConfig, wanted: MembershipConfig): Name | undefined {
   const before = getOwn(current.nodes, node);
   const after = getOwn(wanted.nodes, node);
-  if (!after) return `crm cluster remove ${node}`;
-  if (!before) return `crm cluster add ${node} ${after.addresses.join(",")} ${after.id}`;
-  if (after.addresses.length < before.addresses.length) return `crm corosync link remove ${after.addresses.length}`;
+  if (!after) return `crm cluster remove ${shellQuote(node)}`;
+  if (!before)
+    return `crm cluster add ${shellQuote(node)} ${shellQuote(after.addresses.join(","))} ${shellQuote(after.id)}`;
+  if (after.addresses.length < before.addresses.length)
+    return `crm corosync link remove ${shellQuote(after.addresses.length)}`;
   const link = after.addresses.findIndex((address, index) => address !== before.addresses[index]);
   if (link === before.addresses.length) return "crm corosync link add NODE=ADDRESS...";
   const path = `nodelist.node.${nodesById(current).indexOf(node)}.ring${link}_addr`;
-  if (link >= 0) return `crm corosync set ${path} ${after.addresses[link]}`;
-  return after.votes === before.votes ? undefined : `crm node votes ${node} ${after.votes}`;
+  if (link >= 0) return `crm corosync set ${shellQuote(path)} ${shellQuote(after.addresses[link] ?? "ADDRESS")}`;
+  return after.votes === before.votes ? undefined : `crm node votes ${shellQuote(node)} ${shellQuote(after.votes)}`;
 }
 
 function quorumCommand(current: MembershipConfig, wanted: MembershipConfig): Name | undefined {
   const before = quorumValues(current.quorum);
   const after = quorumValues(wanted.quorum);
   const set = Object.entries(after).filter(([name, value]) => before[name] !== value);
-  const assignments = set.map(([name, value]) => `${name}=${value.replaceAll(" ", "\\ ")}`);
-  if (set.length > 0) return `crm cluster quorum set ${assignments.join(" ")}`;
+  const assignments = set.map(([name, value]) => `${name}=${value}`);
+  if (set.length > 0) return `crm cluster quorum set ${shellLine(assignments)}`;
   const unset = Object.keys(before).filter((name) => after[name] === undefined);
-  return unset.length > 0 ? `crm cluster quorum unset ${unset.join(" ")}` : undefined;
+  return unset.length > 0 ? `crm cluster quorum unset ${shellLine(unset)}` : undefined;
 }

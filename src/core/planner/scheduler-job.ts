@@ -8,6 +8,7 @@ import type { MergedRevision, MergeSides } from "../cib/revisions/revision-merge
 import type { OneShotRequest } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
+import { shellLine } from "../model/shell.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
 import { activeNodeNames, currentView } from "../scheduler/current.js";
 import { placementReasons } from "../scheduler/explain/explain.js";
@@ -79,7 +80,7 @@ function checkMove(input: ScheduleInput, move: OneShotMove): Refusal | undefined
     const reason =
       verificationError(run) ??
       (placementReasons(explainedRun, id, move.to).join("; ") || "no other node scores higher");
-    const details = ["crm why", id, ...(move.to === undefined ? [] : [move.to])].join(" ");
+    const details = shellLine(["crm", "why", id, ...(move.to === undefined ? [] : [move.to])]);
     return { code: "unsafe", message: `${id} cannot ${goal} now: ${reason}. For remedies, run: ${details}` };
   }
   const nodesAfterNextRun = activeNodes(applyGraph(movedInput, runScheduler(movedInput).graph).input, id);

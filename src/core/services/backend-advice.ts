@@ -10,6 +10,7 @@ import { effectiveValues } from "../cib/options/attribute-sets.js";
 import { listSetups, type StoredSetup } from "../cib/setups/setups.js";
 import { at, groupBy } from "../model/collections.js";
 import type { ResourceId } from "../model/names.js";
+import { shellLine, shellQuote } from "../model/shell.js";
 
 /** For each kind of fault, the expectation that ends the alarm, and the case in which that is right. */
 export const EXPLANATIONS = {
@@ -25,11 +26,11 @@ export function adviseExpectation(configuration: Configuration, faults: readonly
   const { expectation, condition } = EXPLANATIONS[isDeclared ? "empty-backend" : kind];
   const alike = faults.filter((each) => each.kind === kind && each.resource === resource);
   const backends = [...new Set(alike.map((each) => each.backend))].join();
-  const selection = reportingProxies(configuration).length > 1 ? ` --resource ${resource}` : "";
+  const selection = reportingProxies(configuration).length > 1 ? ["--resource", resource] : [];
   // Otherwise the command would only hide an outage.
   const proviso =
     effect === "serves-nobody" ? "only if the proxy serves its clients without any server" : `if ${condition}`;
-  return `${proviso}, run \`crm backend expect ${backends} ${expectation}${selection}\``;
+  return `${proviso}, run \`crm backend expect ${shellLine([backends, expectation, ...selection])}\``;
 }
 
 /**
@@ -70,7 +71,7 @@ export function describeUnseenBackends(before: Configuration, after: Configurati
     .map(
       ({ kind, name, server }) =>
         `Quorate cannot see the backends of ${server?.agent.type}, so ${name} counts as healthy even if they are down. ` +
-        `If it has backends, check a URL that reaches them: crm setup ${kind} --name ${name} --check http://127.0.0.1/`,
+        `If it has backends, check a URL that reaches them: crm setup ${shellQuote(kind)} --name ${shellQuote(name)} --check http://127.0.0.1/`,
     );
 }
 

@@ -7,6 +7,7 @@ import { WHOLE_NODE } from "../cib/health/readiness.js";
 import { setupOf } from "../cib/setups/setups.js";
 import { at } from "../model/collections.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
+import { shellQuote } from "../model/shell.js";
 import { adviseExpectation } from "./backend-advice.js";
 import { type ClusterFault, type Fault, listNames } from "./faults.js";
 
@@ -111,7 +112,7 @@ export function describeFaults(faults: readonly Fault[], label?: (id: ResourceId
 /** Returns the cure of the first fault, the command that shows more, and the setting that ends a false alarm. */
 export function adviseOnFaults(configuration: Configuration, faults: readonly AnyFault[]): string {
   const first = at(faults, 0);
-  const why = `\`crm why ${first.resource}\``;
+  const why = `\`crm why ${shellQuote(first.resource)}\``;
   const cure = textOf(first).cure?.("", first, configuration);
   if (cure === undefined) return `${why} says what to do`;
   if (first.kind === "address-probe") return cure;
@@ -128,13 +129,13 @@ export function adviseOnProbe(
   const command = (ports: string) => `\`${portCommand(configuration, resource, ports)}\``;
   switch (cause) {
     case "duplicate":
-      return `remove the address from that host; if it is a router with proxy ARP, run \`crm resource param ${resource} set conflict_wait 0\``;
+      return `remove the address from that host; if it is a router with proxy ARP, run \`crm resource param ${shellQuote(resource)} set conflict_wait 0\``;
     case "limit":
       return `raise maxconn, or find the clients that hold the connections with \`ss -tn\` on ${holder}`;
     case "not-accepting":
       return `the server on ${holder} hangs, or has reached its connection limit: restart it, or raise the limit`;
     case "server-errors":
-      return `read the logs of its servers, which still pass their checks; if the errors are intended, run \`crm backend expect ${backendName} optional --resource ${resource}\``;
+      return `read the logs of its servers, which still pass their checks; if the errors are intended, run \`crm backend expect ${shellQuote(backendName ?? "BACKEND")} optional --resource ${shellQuote(resource)}\``;
     case "no-listener":
       return `make the server on ${holder} listen on that address; if clients use other ports, run ${command("PORT")}`;
     case "blocked":
@@ -148,8 +149,8 @@ export function adviseOnProbe(
 export function portCommand(configuration: Configuration, resource: ResourceId, ports: string): string {
   const setup = findOwner(configuration, resource);
   return setup
-    ? `crm setup ${setup.kind} --name ${setup.name} --port ${ports}`
-    : `crm resource meta ${resource} set ${CLIENT_PORTS} ${ports}`;
+    ? `crm setup ${shellQuote(setup.kind)} --name ${shellQuote(setup.name)} --port ${shellQuote(ports)}`
+    : `crm resource meta ${shellQuote(resource)} set ${shellQuote(CLIENT_PORTS)} ${shellQuote(ports)}`;
 }
 
 function findOwner(configuration: Configuration, id: ResourceId) {

@@ -1,6 +1,7 @@
 /** Requests to the arbitration of a ticket from outside: switchovers, and changes that need a longer guarantee. */
 import type { Millis } from "../model/duration.js";
 import type { Refusal } from "../model/refusal.js";
+import { shellQuote } from "../model/shell.js";
 import { findObstacle, switchoverTarget } from "./arbitration.js";
 import { combineGuarantees, covers, findSite, type Guarantee, isAvailable } from "./records.js";
 import type { Arbitration, Site } from "./state.js";
@@ -69,6 +70,6 @@ export function requestSwitchover(
 export function describeLostHolder(ticket: string, holder: string, blocked: string, to: string): string {
   return (
     `${holder} is offline and may still run its resources (${blocked}); ` +
-    `once it is certainly down, run at ${to}: crm --force site switchover ${ticket} ${to}`
+    `once it is certainly down, run at ${to}: crm --force site switchover ${shellQuote(ticket)} ${shellQuote(to)}`
   );
 }

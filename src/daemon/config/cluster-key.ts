@@ -9,6 +9,7 @@ import { readFile, stat } from "node:fs/promises";
 import { describeUntrusted, examinePath } from "../../agents/trusted-path.js";
 import type { Keyring } from "../../core/cib/membership/credentials.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { KeyFileContent, KeyFileFault } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { replaceFile } from "../store/durable-file.js";
@@ -105,7 +106,7 @@ export type KeyResult =
  */
 export async function readClusterKey(
   path: string,
-  hint = `copy it from another node, or create one for a new cluster with: (umask 077; openssl rand -hex 32 >${path})`,
+  hint = `copy it from another node, or create one for a new cluster with: (umask 077; openssl rand -hex 32 >${shellQuote(path)})`,
   accessHint = "run the command as root",
 ): Promise<KeyResult> {
   try {
@@ -133,7 +134,7 @@ function validateKeyFile(path: string, file: Stats, text: string, hint: string):
     return {
       ok: false,
       fault: "exposed",
-      reason: `the key file ${path} is accessible to other users (mode ${octal(file.mode)}); run: chmod 600 ${path}`,
+      reason: `the key file ${path} is accessible to other users (mode ${octal(file.mode)}); run: chmod 600 ${shellQuote(path)}`,
     };
   if (!/^[0-9a-fA-F]*$/.test(digits))
     return {

@@ -8,6 +8,7 @@ import { containsPassword } from "../../core/cib/secrets/secret-values.js";
 import type { Name } from "../../core/model/names.js";
 import { type PublicText, publicText } from "../../core/model/public-text.js";
 import { memoize } from "../../core/model/records.js";
+import { shellQuote } from "../../core/model/shell.js";
 
 /**
  * Returns whether the configuration contains a password. The permissions are checked after every revision, but a large
@@ -46,6 +47,6 @@ export async function describeExposedPassword(
     return (stats.mode & others & needed) !== 0;
   });
   return isReadable
-    ? publicText`has a password that other users can read; run \`chmod 600 ${path}\`, and change the password`
+    ? publicText`has a password that other users can read; run \`chmod 600 ${shellQuote(path)}\`, and change the password`
     : undefined;
 }

@@ -12,6 +12,7 @@ import type { CheckResult } from "../../core/cib/health/check-results.js";
 import { type CheckTarget, checkedPort } from "../../core/cib/health/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { Excerpt } from "../../core/protocol/diagnosis.js";
 import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { findSocketOwner, socketsOf, unitOf } from "../../linux/programs.js";
@@ -137,7 +138,8 @@ function describeListener(local: LocalPort): string {
   const owner = pid === undefined ? undefined : readProcess(pid);
   if (!owner) return `a process of uid ${uid} listens on ${addresses.join(", ")}`;
   const who = `${owner.name} (pid ${pid}, ${listeningUnit(local) ?? `uid ${uid}`})`;
-  if (owner.isSuspended) return `${who} listens, but is suspended by a signal: resume it with 'kill -CONT ${pid}'`;
+  if (owner.isSuspended)
+    return `${who} listens, but is suspended by a signal: resume it with 'kill -CONT ${shellQuote(owner.pid)}'`;
   return `${who} listens on ${addresses.join(", ")}`;
 }
 

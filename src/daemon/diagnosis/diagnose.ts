@@ -5,6 +5,7 @@ import { SAFE_FILE } from "../../agents/builtin/programs.js";
 import { unitName } from "../../agents/systemd/unit-name.js";
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { checkAgentType } from "../../core/cib/health/check-settings.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js";
 import { lastUnit } from "../survey/state-files.js";
 import { type CheckedPrograms, listenerExcerpts } from "./checked-programs.js";
@@ -71,7 +72,7 @@ async function agentExcerpts(subject: DiagnosisSubject, directory: string): Prom
 
 async function processExcerpt(resource: string, logfile: string | undefined): Promise<Excerpt> {
   if (logfile && logfile !== "/dev/null") return logExcerpt(logfile);
-  const command = `crm resource param ${resource} set logfile /var/log/${resource}.log`;
+  const command = `crm resource param ${shellQuote(resource)} set logfile /var/log/${shellQuote(resource)}.log`;
   return { source: `the output of ${resource}`, lines: ["it is discarded, because logfile is not set"], command };
 }
 

@@ -3,6 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import type { Millis } from "../../core/model/duration.js";
+import { shellLine, shellQuote } from "../../core/model/shell.js";
 import type { Excerpt } from "../../core/protocol/diagnosis.js";
 import { ERROR_WORDS, excerptOf, MAX_LINES, quoteLine, readOutput } from "./quoting.js";
 import { findMissingPrerequisites, readUnitProperties } from "./unit-properties.js";
@@ -143,7 +144,7 @@ export async function journalExcerpt(source: string, matches: readonly string[],
   // The next run may log so much that the failure would be out of view.
   const until = failedAt === undefined ? [] : [`--until=@${Math.ceil(failedAt / 1000)}`];
   const entries = readJournal([...until, ...matches]).then((all) => selectIncident(all, failedAt));
-  const excerpt = await excerptOf(source, `journalctl -e ${matches.join(" ")}`, entries.then(formatEntries));
+  const excerpt = await excerptOf(source, `journalctl -e ${shellLine(matches)}`, entries.then(formatEntries));
   return { ...excerpt, keyLines: selectKeyEntries(await entries.catch(() => [])).map(formatEntry) };
 }
 
@@ -178,7 +179,7 @@ export async function unitExcerpts(type: string, failedAt?: number): Promise<Exc
   const lines = journal.lines.length > 0 ? journal.lines : ["no entries since the machine has booted"];
   return [
     { ...journal, source, lines },
-    { source: `the settings of ${unit}`, lines: missing, command: `systemctl cat ${unit}` },
+    { source: `the settings of ${unit}`, lines: missing, command: `systemctl cat ${shellQuote(unit)}` },
     ...dependencies,
   ];
 }

@@ -36,6 +36,7 @@ import { describeTimeouts, longestTimeouts } from "../../core/cib/operations/uni
 import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { getOwn } from "../../core/model/records.js";
+import { shellLine, shellQuote } from "../../core/model/shell.js";
 import { processStartTime } from "../../linux/process-start-time.js";
 
 /** With thousands of units, `systemctl daemon-reexec` takes seconds. */
@@ -101,9 +102,10 @@ export class SystemdExecutor {
         "ready",
         `unit ${unit} not found${isProposed ? ": install it, or correct its name" : ""}`,
       );
-    if (load === "masked") return exited(OcfRc.notInstalled, `${unit} is masked: run 'systemctl unmask ${unit}'`);
+    if (load === "masked")
+      return exited(OcfRc.notInstalled, `${unit} is masked: run 'systemctl unmask ${shellQuote(unit)}'`);
     if (load !== "loaded")
-      return exited(OcfRc.error, `${unit} cannot be loaded (${load}): see 'systemctl status ${unit}'`);
+      return exited(OcfRc.error, `${unit} cannot be loaded (${load}): see 'systemctl status ${shellQuote(unit)}'`);
     const refusal = await whyUnstoppable(graph, service);
     if (refusal) return exited(OcfRc.error, refusal);
     const activator = await describeActivator(graph, service);
@@ -111,7 +113,8 @@ export class SystemdExecutor {
     const bootUnit = await findBootUnit(graph, service);
     const running = RUNNING.includes(active) ? service.main : findActivePart(graph, service);
     if (running && (isProposed || params.CRM_meta_standby === "true")) {
-      const command = `systemctl ${running === bootUnit ? "disable --now" : "stop"} ${running.name}`;
+      const verb = running === bootUnit ? ["disable", "--now"] : ["stop"];
+      const command = shellLine(["systemctl", ...verb, running.name]);
       return exited(objection, `${running.name} is running outside the cluster's control: run '${command}'`);
     }
     if (bootUnit) return exited(objection, describeBootUnit(bootUnit, service));
@@ -155,7 +158,7 @@ export class SystemdExecutor {
       if (!finished) return stillPending(name, state);
       if (isDown(state) && !(await this.mayBeDown(state, operation === "start", limit.deadline))) {
         const reason = `${await this.describe(name, state, limit.deadline)}, and is a part of ${main.name}`;
-        return exited(OcfRc.error, `${reason}: see 'journalctl -u ${name}'`);
+        return exited(OcfRc.error, `${reason}: see 'journalctl -u ${shellQuote(name)}'`);
       }
       pids.push(...partPids);
       activatedAt = Math.max(activatedAt, state.activatedAt);
@@ -238,7 +241,10 @@ export class SystemdExecutor {
       return exited(OcfRc.error, `${await this.describe(unit, outcome.state, limit.deadline)} after reload`);
     const running = await this.runningResult("reload", unit, outcome.state, limit, params);
     if (formatJobResult(outcome) === "") return running;
-    return { ...exited(OcfRc.error, `${unit} failed to reload: see 'journalctl -u ${unit}'`), pids: running.pids };
+    return {
+      ...exited(OcfRc.error, `${unit} failed to reload: see 'journalctl -u ${shellQuote(unit)}'`),
+      pids: running.pids,
+    };
   }
 
   /** Adds the drop-ins. The unit can run without them, so a full or read-only /run must not prevent the start. */
@@ -317,13 +323,13 @@ async function describeActivator(graph: UnitGraph, service: UnitParts): Promise<
   const { main, parts } = service;
   const upholder = await findUpholder(graph, service);
   if (upholder)
-    return `${upholder.name} would start ${main.name} again, so a stop would fail: remove its Upholds=, or run 'systemctl stop ${upholder.name}'`;
+    return `${upholder.name} would start ${main.name} again, so a stop would fail: remove its Upholds=, or run 'systemctl stop ${shellQuote(upholder.name)}'`;
   const file = await findBusActivation([main, ...parts].flatMap(({ state }) => state.relations.names));
   return file && `any user can start ${main.name} through D-Bus, outside the cluster's control: move ${file} away`;
 }
 
 function describeBootUnit(unit: Unit, { main, parts }: UnitParts): string {
-  const remedy = `run 'systemctl disable ${unit.name}'`;
+  const remedy = `run 'systemctl disable ${shellQuote(unit.name)}'`;
   if (unit === main || parts.includes(unit))
     return `${unit.name} is enabled, so it starts at boot outside the cluster's control: ${remedy}`;
   return `${unit.name} is enabled, and starts ${main.name} outside the cluster's control: ${remedy}, or remove that dependency`;

@@ -8,6 +8,7 @@
 import type { EventEmitter } from "node:events";
 import { type AddressInfo, isIPv6 } from "node:net";
 import { canonicalAddress } from "../../core/model/ip-address.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { Message } from "../../linux/netlink/message.js";
 import { addTable, setFilterChain } from "../../linux/netlink/nftables.js";
 import { hasAddress, hasLocalDestination, rewritePort } from "../../linux/netlink/nftables-rules.js";
@@ -52,7 +53,7 @@ export async function takePort<Socket extends EventEmitter & { address(): unknow
       const { port: spare } = socket.address() as AddressInfo;
       const problem = await redirect(endpoint, spare, socket);
       if (problem === undefined) {
-        const advice = `find the process with \`ss -anp sport = ${endpoint.port}\``;
+        const advice = `find the process with \`ss -anp sport = ${shellQuote(endpoint.port)}\``;
         logger.warn({ ...endpoint }, `${taken}, so its traffic is redirected to port ${spare}; ${advice}`);
         return socket;
       }

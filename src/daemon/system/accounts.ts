@@ -4,6 +4,7 @@
  */
 import { execFile } from "node:child_process";
 import type { Millis } from "../../core/model/duration.js";
+import { shellQuote } from "../../core/model/shell.js";
 
 /** The account for work that needs no root. The package creates it. */
 export const CLUSTER_USER = "hacluster";
@@ -59,7 +60,9 @@ function getent(database: string, key: string): Promise<Entry> {
       else if (error.code === NOT_FOUND) resolve(undefined);
       else
         reject(
-          new Error(`\`getent ${database} ${key}\` failed (${error.code ?? "timeout"}): check /etc/nsswitch.conf`),
+          new Error(
+            `\`getent ${shellQuote(database)} ${shellQuote(key)}\` failed (${error.code ?? "timeout"}): check /etc/nsswitch.conf`,
+          ),
         );
     });
   });

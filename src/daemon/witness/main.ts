@@ -2,6 +2,7 @@
 import { stat } from "node:fs/promises";
 import { Command } from "commander";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { formatProblem } from "../../formats/common/problem.js";
 import { parseWitnessYaml, type WitnessConfig } from "../../formats/node-config/witness-yaml.js";
 import { initgroups, seteuid, setgid, setuid } from "../../linux/credentials.js";
@@ -106,7 +107,7 @@ async function readKeys(config: WitnessConfig, file: string): Promise<ReadonlyMa
       key: await readClusterKey(
         keyFile,
         hint,
-        `if the program runs as the right user, run: chown ${process.geteuid?.()} ${keyFile}`,
+        `if the program runs as the right user, run: chown ${shellQuote(process.geteuid?.() ?? "USER")} ${shellQuote(keyFile)}`,
       ),
     })),
   );

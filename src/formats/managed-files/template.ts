@@ -4,6 +4,7 @@
  */
 import type { Values } from "../../core/cib/configuration.js";
 import { getOwn } from "../../core/model/records.js";
+import { shellQuote } from "../../core/model/shell.js";
 
 const PLACEHOLDER = /\{\{ *([A-Za-z_][\w-]*) *\}\}/g;
 
@@ -17,7 +18,7 @@ export function renderTemplate(path: string, template: Buffer, values: Values): 
   const rendered = template.toString("latin1").replace(PLACEHOLDER, (_placeholder, name: string) => {
     const value = getOwn(values, name);
     if (value !== undefined) return Buffer.from(value).toString("latin1");
-    const remedy = `on another node, run: crm file add ${path} --set ${values.node}:${name}=VALUE`;
+    const remedy = `on another node, run: crm file add ${shellQuote(path)} --set ${shellQuote(values.node ?? "NODE")}:${shellQuote(name)}=VALUE`;
     throw new Error(`{{${name}}} in ${path} has no value for ${values.node}; ${remedy}`);
   });
   return Buffer.from(rendered, "latin1");

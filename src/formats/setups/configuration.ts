@@ -22,6 +22,7 @@ import { addressesOf, findSetup, preferenceId, type StoredSetup, setupOf } from 
 import { describeMissingStrict } from "../../core/cib/validation/strict-checks.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { memoize } from "../../core/model/records.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { buildObjects, type SetupObjects, versionOf, vipId } from "./objects.js";
 import type { Setup } from "./options.js";
 import { readSetup } from "./stored.js";
@@ -77,7 +78,7 @@ export function removeSetup(current: Configuration, name: string): Configuration
   const vipIds = [vipId(name, 4), vipId(name, 6)];
   const detached = allResources(current).find((resource) => vipIds.includes(resource.id) && !setupOf(resource));
   if (detached) {
-    const cure = `crm resource meta ${detached.id} set ${SETUP_META} ${formatSetupOwner(stored)}`;
+    const cure = `crm resource meta ${shellQuote(detached.id)} set ${shellQuote(SETUP_META)} ${shellQuote(formatSetupOwner(stored))}`;
     throw new SetupConflict(
       `${detached.id} is not part of ${name}, and would keep running alone: run \`${cure}\` first`,
     );
@@ -171,7 +172,8 @@ function refuseForeignResources(
   wanted: readonly Resource[],
 ): void {
   const otherKind = existing.map((resource) => setupOf(resource)?.kind).find((kind) => kind !== setup.kind);
-  if (otherKind) throw new SetupConflict(`${setup.name} was created by crm setup ${otherKind}: choose another name`);
+  if (otherKind)
+    throw new SetupConflict(`${setup.name} was created by crm setup ${shellQuote(otherKind)}: choose another name`);
   const all = allResources(current);
   const parents = parentIds(all);
   const wantedParents = parentIds(wanted);

@@ -1,5 +1,6 @@
 /** The alerts that do not work (core/alerts/failures.ts). */
 import { at, groupBy } from "../../core/model/collections.js";
+import { shellLine } from "../../core/model/shell.js";
 import type { StatusModel } from "../model.js";
 
 /**
@@ -17,7 +18,7 @@ export function alertWarnings({ state, view }: StatusModel) {
     return {
       critical: false,
       text: `failing alert${alert && `: ${alert}`} on ${nodes}`,
-      advice: `${at(reports, 0).reason}; after the repair, run \`crm alert test${alert && ` ${alert}`}\``,
+      advice: `${at(reports, 0).reason}; after the repair, run \`crm alert ${shellLine(alert ? ["test", alert] : ["test"])}\``,
     };
   });
 }

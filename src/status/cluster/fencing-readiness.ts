@@ -17,6 +17,7 @@ import { lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { groupBy } from "../../core/model/collections.js";
 import { formatRoundedDuration } from "../../core/model/duration.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 import {
   allowsFailover,
@@ -158,6 +159,6 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
   };
 }
 
-function testHint([node]: readonly NodeName[]): string {
-  return ` (run: crm fence test ${node})`;
+function testHint([node = "NODE"]: readonly NodeName[]): string {
+  return ` (run: crm fence test ${shellQuote(node)})`;
 }

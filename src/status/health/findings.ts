@@ -8,6 +8,7 @@ import { at, groupBy } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { memoize } from "../../core/model/records.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { adviseExpectation } from "../../core/services/backend-advice.js";
 import { FAULT_TEXTS, subjectOf, textOf } from "../../core/services/fault-texts.js";
@@ -77,7 +78,7 @@ export function failureAdvice(model: StatusModel, instances: readonly ResourceId
   const ids = instances.map(primitiveId);
   const failure = listFailures(model).find(({ resource }) => ids.includes(resource));
   if (!failure) return undefined;
-  const nextStep = describeWithheldRetry(model, failure.resource) ?? `run \`crm why ${failure.resource}\``;
+  const nextStep = describeWithheldRetry(model, failure.resource) ?? `run \`crm why ${shellQuote(failure.resource)}\``;
   return `${failure.text}; ${nextStep}`;
 }
 
@@ -151,7 +152,7 @@ function disabledServerReports(model: StatusModel): Report[] {
       const name = serverName(server);
       const statement = `server ${name} is ${state === "drain" ? "drained" : "disabled"}`;
       const reason = server.override.state
-        ? `to end that, run \`crm backend enable ${name}\``
+        ? `to end that, run \`crm backend enable ${shellQuote(name)}\``
         : "that was set in the proxy itself";
       return { kind: "server", resource: server.resource, node, statement, reason };
     }),

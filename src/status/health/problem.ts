@@ -1,5 +1,6 @@
 import { at } from "../../core/model/collections.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { groupRepetitions, likewise } from "../repetitions.js";
 import type { Subject } from "../text/lines.js";
 
@@ -69,7 +70,7 @@ export function about(topic: Topic, problems: readonly HealthProblem[]): HealthP
 }
 
 export function withExplainAdvice(problem: HealthProblem): HealthProblem {
-  return advise(problem, `\`crm why ${primitiveId(problem.subject?.id ?? "")}\` says what to do`);
+  return advise(problem, `\`crm why ${shellQuote(primitiveId(problem.subject?.id ?? ""))}\` says what to do`);
 }
 
 export function clusterWarning(text: string): HealthProblem {

@@ -16,6 +16,7 @@ import { currentFencing } from "../../core/fencing/summary.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import { printable } from "../../core/model/printable.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { Mismatch } from "../../core/protocol/client-api.js";
 import { describeMissingVotes, isKeptApart } from "../../core/quorum/missing-votes.js";
 import { instanceViews } from "../../core/scheduler/current.js";
@@ -118,7 +119,7 @@ function criticalProblems(model: StatusModel, resourceProblems: readonly HealthP
           ? nodeProblem(`unclean node: ${name}`, name, true)
           : advise(
               nodeProblem(`unclean node: ${name}`, name, true),
-              `if fencing does not succeed, power it off and run \`crm node clearstate ${name}\``,
+              `if fencing does not succeed, power it off and run \`crm node clearstate ${shellQuote(name)}\``,
             ),
       ),
     ),
@@ -265,11 +266,11 @@ function describeBans(model: StatusModel, bans: readonly FailureBan[]): HealthPr
     ? advise(
         resourceWarning("address conflict", resource, nodes),
         "remove the address from the other host that answers for it; the cluster tries again by itself. " +
-          `If that is a router with proxy ARP, run \`crm resource param ${primitiveId(resource)} set conflict_wait 0\``,
+          `If that is a router with proxy ARP, run \`crm resource param ${shellQuote(primitiveId(resource))} set conflict_wait 0\``,
       )
     : advise(
         resourceWarning("banned resource", resource, nodes),
-        failureAdvice(model, [resource]) ?? `it has failed there; run \`crm why ${primitiveId(resource)}\``,
+        failureAdvice(model, [resource]) ?? `it has failed there; run \`crm why ${shellQuote(primitiveId(resource))}\``,
       );
 }
 
@@ -323,7 +324,7 @@ function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>)
     ...cliConstraints.map(({ resource, node, score }) =>
       advise(
         resourceWarning(score < 0 ? "ban constraint" : "pinned resource", resource, `${node}`),
-        `to end that, run \`crm resource clear ${resource}\``,
+        `to end that, run \`crm resource clear ${shellQuote(resource)}\``,
       ),
     ),
   ];

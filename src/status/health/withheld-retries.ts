@@ -1,6 +1,7 @@
 /** Explains the bans that are not retried because of core/cib/promotion-guard.ts. */
 import { guardedClones } from "../../core/cib/promotion-guard.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { StatusModel } from "../model.js";
 import { failureBans } from "../resources/history.js";
 
@@ -22,7 +23,7 @@ export function describeWithheldRetry(model: StatusModel, resource: ResourceId):
   const [condition, node] = others.length > 0 ? ["For the node that", "NODE"] : [`If ${ban.node}`, ban.node];
   return (
     `${resource} is not retried, because that could promote an instance of ${clone} that has missed writes. ` +
-    `${condition} has the newest data, run \`crm resource cleanup ${resource} ${node}\` after the repair. ` +
-    `To accept that risk from now on, run \`crm resource meta ${clone} set failure-retry-promote true\``
+    `${condition} has the newest data, run \`crm resource cleanup ${shellQuote(resource)} ${shellQuote(node)}\` after the repair. ` +
+    `To accept that risk from now on, run \`crm resource meta ${shellQuote(clone)} set failure-retry-promote true\``
   );
 }

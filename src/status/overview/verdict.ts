@@ -3,6 +3,7 @@
 import { isEmptyVersion } from "../../core/cib/revisions/history.js";
 import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { groupBy } from "../../core/model/collections.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { fullText } from "../../core/scheduler/explain/context.js";
 import { explainState } from "../../core/scheduler/explain/explain.js";
 import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
@@ -107,7 +108,7 @@ export function stopExplainer({ state, now }: StatusModel): Explainer {
       const points = explainState(run, resource).find(({ staysStopped }) => staysStopped)?.points;
       const point = points?.find(({ command }) => command !== undefined) ?? points?.[0];
       const command = point?.needsRepair ? undefined : point?.command;
-      return point && `${fullText(point)}: run \`${command ?? `crm why ${resource}`}\``;
+      return point && `${fullText(point)}: run \`${command ?? `crm why ${shellQuote(resource)}`}\``;
     } catch {
       return undefined;
     }

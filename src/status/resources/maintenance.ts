@@ -2,6 +2,7 @@
 
 import { at } from "../../core/model/collections.js";
 import type { ResourceId } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { primitivesIn, type ResourceSettings } from "../../core/scheduler/resolve/settings.js";
 import type { StatusModel } from "../model.js";
 import { groupRepetitions, likewise } from "../repetitions.js";
@@ -21,8 +22,8 @@ export function maintenanceNotes({ view: { settings } }: StatusModel, ids?: read
     const { id, maintenance } = at(group, 0);
     const others = group.slice(1).map((each) => each.id);
     const note = maintenance
-      ? `${id} is in maintenance, so it is not recovered; to end that, run \`crm resource maintenance ${id} off\``
-      : `${id} is unmanaged, so it is not recovered; to end that, run \`crm resource manage ${id}\``;
+      ? `${id} is in maintenance, so it is not recovered; to end that, run \`crm resource maintenance ${shellQuote(id)} off\``
+      : `${id} is unmanaged, so it is not recovered; to end that, run \`crm resource manage ${shellQuote(id)}\``;
     return likewise(note, others);
   });
 }

@@ -1,5 +1,6 @@
 /** The resources that the protection model keeps waiting, and the options that undermine it. */
 import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 import { hasLeftCleanly } from "../../core/scheduler/input.js";
 
@@ -25,7 +26,7 @@ export function resourcesLeftRunning({ input, observation }: ClusterView): LeftR
 export function describeLeftRunning({ node, resources }: LeftRunning): string {
   return (
     `left running on ${node} and not recovered elsewhere: ${resources.join(" ")}; run crm cluster start there, ` +
-    `or if it is powered off, confirm with: crm node clearstate ${node}`
+    `or if it is powered off, confirm with: crm node clearstate ${shellQuote(node)}`
   );
 }
 

@@ -7,6 +7,7 @@ import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord, RestartGrace } from "../../core/cib/status.js";
 import { currentFencing } from "../../core/fencing/summary.js";
 import { compareNames, type NodeName, sortedKeys } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { NodeView } from "../../core/scheduler/current.js";
 import { userAttributes } from "../cluster/attributes.js";
 import { hasArmedWatchdog } from "../cluster/membership.js";
@@ -132,7 +133,7 @@ function pendingText(record: FencingRecord, now: number): string {
 }
 
 function confirmHint(node: NodeName): string {
-  return `if the node is powered off, confirm with: crm node clearstate ${node}`;
+  return `if the node is powered off, confirm with: crm node clearstate ${shellQuote(node)}`;
 }
 
 function byTime(a: FencingRecord, b: FencingRecord): number {

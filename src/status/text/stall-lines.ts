@@ -1,5 +1,6 @@
 /** Warnings about daemon stalls. A node that stalls for longer than the token timeout is declared lost. */
 import { formatDuration, type Millis } from "../../core/model/duration.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { MAX_TOKEN_MS } from "../../core/model/timing.js";
 import type { StallReport } from "../../core/protocol/client-api.js";
 import type { StatusModel } from "../model.js";
@@ -21,5 +22,5 @@ export function describeStall(stall: Omit<StallReport, "time">, timeSuffix = "")
 }
 
 export function timingCommand(suggestedTokenMs: Millis): string {
-  return `crm cluster timing ${formatDuration(Math.min(suggestedTokenMs, MAX_TOKEN_MS))}`;
+  return `crm cluster timing ${shellQuote(formatDuration(Math.min(suggestedTokenMs, MAX_TOKEN_MS)))}`;
 }

@@ -4,6 +4,7 @@ import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
 import { listPaths } from "../../core/cib/files/managed-files.js";
 import { groupBy } from "../../core/model/collections.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { summarizeProtection } from "../../core/scheduler/protection-summary.js";
 import { ticketWarnings } from "../cluster/ticket-warnings.js";
 import { describeArbitration, type TicketView, ticketViews } from "../cluster/tickets.js";
@@ -178,7 +179,7 @@ function cliConstraintText(constraint: LocationConstraint): string {
   const { resource, node, score } = constraint;
   const until = expiryTime(constraint);
   const untilText = until === undefined ? "" : ` until ${formatDate(until)}`;
-  const hint = `to remove: crm resource clear ${resource}`;
+  const hint = `to remove: crm resource clear ${shellQuote(resource)}`;
   return `${resource} is ${score < 0 ? "banned from" : "pinned to"} ${node}${untilText} (${hint})`;
 }
 

@@ -159,6 +159,14 @@ test("an include that another user can change refuses a new proxy, and only degr
   assert.match(await check(false), /^degraded: .*chmod go-w/);
 });
 
+test("the advised repair quotes a path", async (context) => {
+  const path = join(temporaryDirectory(context), "a b$(id)");
+  mkdirSync(path);
+  chmodSync(path, 0o777);
+  const [message = ""] = await describeExposures([{ owner: "web", path }]);
+  assert.equal(message.split("run: ")[1], `chown root '${path}' && chmod go-w '${path}'`);
+});
+
 test("only a trusted pid file can replace a server that is still running", async (context) => {
   const { safe } = makeDirectories(context);
   const pidfile = `${safe}/file`;

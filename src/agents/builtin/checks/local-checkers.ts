@@ -7,6 +7,7 @@ import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { Name } from "../../../core/model/names.js";
 import { publicText } from "../../../core/model/public-text.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { programsOf } from "../../../core/model/shell-programs.js";
 import { NetworkMonitor } from "../../../linux/netlink/network-monitor.js";
 import { watchExit } from "../../../linux/process.js";
@@ -210,7 +211,7 @@ export function commandChecker({ command, user, isSecure }: Target<"command">, c
       if (found.kind === "missing") return misconfigured(NO_SUCH_USER, `user ${found.name} does not exist`);
       const otherUser = found.kind === "other" ? found.user : undefined;
       const unsafe = isSecure && !otherUser?.uid ? await findUnprotected(caller, command) : undefined;
-      if (unsafe) return misconfigured(UNPROTECTED, `check 'namei -l ${unsafe}'`);
+      if (unsafe) return misconfigured(UNPROTECTED, `check 'namei -l ${shellQuote(unsafe)}'`);
       // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
       const shell = ["sh", "-c", 'exec 2>&1; eval "$QUORATE_COMMAND"'];
       const environment = { QUORATE_COMMAND: command, LC_ALL: context.environment.LC_ALL };

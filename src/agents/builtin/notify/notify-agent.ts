@@ -10,6 +10,7 @@ import { ALERT_USER } from "../../../core/cib/alert-users.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { User } from "../../as-user.js";
 import { findDefaultUser } from "../../default-user.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent, waitUntil } from "../agent.js";
@@ -87,7 +88,7 @@ async function startCommand(call: AgentCall, event: string, args: readonly strin
   const unsafe = user?.uid ? undefined : await findUnprotected(call, command);
   if (unsafe)
     throw new Error(
-      `${unsafe} would run as root, but is missing, or another user can replace it: check 'namei -l ${unsafe}'`,
+      `${unsafe} would run as root, but is missing, or another user can replace it: check 'namei -l ${shellQuote(unsafe)}'`,
     );
   // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
   const shell = ["sh", "-c", 'eval "$NOTIFY_COMMAND"', "notify", ...args];

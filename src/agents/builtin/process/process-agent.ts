@@ -9,6 +9,7 @@ import { constants } from "node:os";
 import { basename, dirname } from "node:path";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { removeFile, replaceFile } from "../../safe-path.js";
 import {
   type AgentCall,
@@ -197,7 +198,7 @@ async function shell(call: AgentCall, settings: Settings, command: string) {
  */
 async function requireTrustedEnvfile(call: AgentCall, { envfile }: Settings): Promise<void> {
   if (!envfile || (await safeFile(call, "trusted", envfile)).rc === 0) return;
-  const problem = `${envfile} would run as root, but is missing, or another user can change it: check 'namei -l ${envfile}', or set user`;
+  const problem = `${envfile} would run as root, but is missing, or another user can change it: check 'namei -l ${shellQuote(envfile)}', or set user`;
   if (call.action === "monitor") throw new AgentFailure(OcfRc.degraded, `the check is not run: ${problem}`);
   throw notInstalled(`parameter envfile: ${problem}`);
 }

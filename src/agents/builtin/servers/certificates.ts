@@ -1,6 +1,7 @@
 /** Warns about the certificates of a server before they expire. A renewed file helps only once the server has loaded it. */
 import { join } from "node:path";
 import { unlessThrown } from "../../../core/model/invariant.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { AgentCall } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
 import { managedFiles } from "./configuration.js";
@@ -41,7 +42,7 @@ export async function checkCertificates(
   const [stored] = certificates;
   const loaded = main && (await recallLoaded(server, main, certificates));
   const served = loaded?.kind === "known" ? loaded.first : undefined;
-  const cure = `run 'crm resource reload ${resourceOf(call)}'`;
+  const cure = `run 'crm resource reload ${shellQuote(resourceOf(call))}'`;
   if (served && expiresSoon(served) && served.expiresAt < (stored?.expiresAt ?? Infinity))
     return `${name} still serves the old certificate ${served.file}, which ${describeExpiry(served)}: ${cure}`;
   if (stored && expiresSoon(stored)) return `certificate ${stored.file} ${describeExpiry(stored)}: renew it`;

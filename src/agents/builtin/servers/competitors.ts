@@ -3,6 +3,7 @@
  * package is installed. Reads systemd's files instead of asking it, which would block whenever systemd is busy.
  */
 import { existsSync, lstatSync, readdirSync, statSync } from "node:fs";
+import { shellQuote } from "../../../core/model/shell.js";
 
 const UNITS = "/etc/systemd/system";
 
@@ -13,7 +14,7 @@ export function checkUnit(name: string): string | undefined {
   const isEnabled = isWantedUnit(unit);
   const states = [isEnabled && "enabled", isLink(`/run/systemd/units/invocation:${unit}`) && "active"].filter(Boolean);
   if (states.length === 0) return undefined;
-  return `${unit} is ${states.join(" and ")}, but the cluster manages this service: run 'systemctl disable --now ${unit}'`;
+  return `${unit} is ${states.join(" and ")}, but the cluster manages this service: run 'systemctl disable --now ${shellQuote(unit)}'`;
 }
 
 /** Returns whether systemd starts the unit at boot. */

@@ -12,6 +12,7 @@
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
+import { shellQuote } from "../../../core/model/shell.js";
 import { findExposure } from "../../path-audit.js";
 import { isSystemdRunning } from "../../systemd/unit-name.js";
 import { type AgentCall, AgentFailure, failure, isShortage, replaceRunFile } from "../agent.js";
@@ -258,7 +259,7 @@ export class ConfigurationWatch {
     if (!current) return undefined;
     // A reload would let the other user run code as root at will.
     if (current.exposedPath && server.unit)
-      return `the configuration has changed, and another user can edit ${current.exposedPath}: check it, then run 'systemctl reload ${server.unit.name}'`;
+      return `the configuration has changed, and another user can edit ${current.exposedPath}: check it, then run 'systemctl reload ${shellQuote(server.unit.name)}'`;
     const problem =
       findRejection(call, current.text) ?? (await problemOf(handleChange(server, runner, current, active)));
     return problem && `${problem}; still using the last good configuration`;

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import type { Millis } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ProxyRelease } from "../../../core/protocol/host-io.js";
 import { TimeLimit } from "../../systemd/time-limit.js";
 import { removeDropIns } from "../../systemd/unit-drop-in.js";
@@ -93,7 +94,7 @@ async function resetUnit(name: string, shouldRun: boolean): Promise<void> {
     if (removeDropIns(name)) await systemd.reloadIfNeeded(name, deadline);
     if (!shouldRun) return;
     const { result = "done" } = await systemd.startOnce(name, TimeLimit.until(deadline));
-    if (result !== "done") throw new Error(`${name} failed to start: see 'journalctl -u ${name}'`);
+    if (result !== "done") throw new Error(`${name} failed to start: see 'journalctl -u ${shellQuote(name)}'`);
   } finally {
     systemd.close();
   }

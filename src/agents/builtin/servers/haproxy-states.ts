@@ -11,6 +11,7 @@
 import { existsSync } from "node:fs";
 import { parseServerStates } from "../../../core/cib/health/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { optionValues } from "../../host-programs.js";
 import { type AgentCall, waitUntil } from "../agent.js";
 import { configuredSettings, listPaths, listServers, withOverrides } from "./haproxy-configuration.js";
@@ -80,7 +81,7 @@ export async function enforceStates(server: Server, configuration: string): Prom
       problem: `add 'stats socket /run/haproxy.sock level admin' to ${server.settings.conf}`,
     };
   if (!table) {
-    const advice = `if this persists, run 'crm resource restart ${resourceOf(call)}'`;
+    const advice = `if this persists, run 'crm resource restart ${shellQuote(resourceOf(call))}'`;
     return { table, hasChanged, problem: `HAProxy's ${socket.kind} socket does not respond: ${advice}` };
   }
   const [refused] = hasChanged ? planCommands(server, configuration, table) : [];

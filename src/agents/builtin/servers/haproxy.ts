@@ -11,6 +11,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import { serverChangeAttribute } from "../../../core/cib/health/backend-attributes.js";
 import { parseServerStates } from "../../../core/cib/health/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
 import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
 import { listThreads, type ServerProcess } from "../processes.js";
@@ -185,7 +186,7 @@ export class Haproxy implements ServerKind {
     for (const path of [settings.pidfile, ...listUnixSockets(text)]) await checkCreatable(call, path);
     const root = listPaths(text, "chroot", false).at(-1);
     if (root && !(await statFile(call, root))?.isDirectory())
-      throw failure(`${settings.conf}: the chroot ${root} does not exist: run 'mkdir -p ${root}'`);
+      throw failure(`${settings.conf}: the chroot ${root} does not exist: run 'mkdir -p ${shellQuote(root)}'`);
   }
 
   delaysStop(text: string): boolean {
@@ -430,7 +431,9 @@ async function checkSocket(inspection: Inspection, socket: string, traffic: Traf
   }
   // Another HAProxy with the same configuration replaces the socket file, and a reload does not restore it.
   if (statistics.kind === "refused" && (await waitUntil(call, CONFIRM_SERVING_MS, () => isServing(inspection)))) {
-    warnings.push(`the stats socket ${socket} was removed or replaced: run 'crm resource restart ${resourceOf(call)}'`);
+    warnings.push(
+      `the stats socket ${socket} was removed or replaced: run 'crm resource restart ${shellQuote(resourceOf(call))}'`,
+    );
     return statistics;
   }
   throw failure(`haproxy (pid ${main.pid}) is running, but its stats socket ${socket} did not respond within 1 s`);

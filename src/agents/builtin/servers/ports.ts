@@ -7,6 +7,7 @@
 import { isIP } from "node:net";
 import { basename } from "node:path";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { listTcpSockets, type TcpSocket } from "../../../linux/netlink/tcp-sockets.js";
 import { executableOf, findSocketOwner, isRoot, socketsOf, unitOf } from "../../../linux/programs.js";
 import { readProcess, type ServerProcess } from "../processes.js";
@@ -151,6 +152,8 @@ function describeOwner(server: Server, owner: ServerProcess | undefined): string
   if (resource) return `the cluster's resource ${resource}: ${SHARED_SERVER_ADVICE}`;
   const unit = unitOf(owner.pid);
   const remedy =
-    unit && !PARENT_UNITS.includes(unit) ? `run 'systemctl disable --now ${unit}'` : `stop it with 'kill ${owner.pid}'`;
+    unit && !PARENT_UNITS.includes(unit)
+      ? `run 'systemctl disable --now ${shellQuote(unit)}'`
+      : `stop it with 'kill ${shellQuote(owner.pid)}'`;
   return `${owner.name.replace(/[^\w.-]/g, "?")} (pid ${owner.pid}): ${remedy}`;
 }

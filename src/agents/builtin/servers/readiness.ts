@@ -2,6 +2,7 @@
 import { constants } from "node:fs";
 import { dirname } from "node:path";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { readSetting } from "../../../linux/sysctl.js";
 import { describeExposures, findExposure } from "../../path-audit.js";
 import { isSystemdRunning } from "../../systemd/unit-name.js";
@@ -70,7 +71,7 @@ async function explainStart(server: Server, runner: ServerRunner): Promise<void>
   const { call, kind, unit, warnings } = server;
   const notes = listFoundUnits(call)
     .filter(({ name }) => name !== unit?.name && isWantedUnit(name))
-    .map(({ name }) => `${name} is stopped but stays enabled: run 'systemctl disable ${name}' afterwards`);
+    .map(({ name }) => `${name} is stopped but stays enabled: run 'systemctl disable ${shellQuote(name)}' afterwards`);
   const isUnchanged = call.loadState("process") !== undefined && notes.length === 0;
   if (kind.units && isSystemdRunning() && !isUnchanged) notes.unshift(await describeStart(server, runner));
   // The result has room for one text.
@@ -110,7 +111,7 @@ export function checkStartAtBoot({ call, kind, settings, name, unit }: Server): 
   if (!unit || runsEverywhere || !call.isInCluster) return undefined;
   const enabled = [unit.name, unit.name.replace(/\.service$/, ".socket")].find(isWantedUnit);
   if (!enabled) return undefined;
-  return `${enabled} starts at boot, but the resource runs on only one node: clone it, or run 'systemctl disable ${enabled}'`;
+  return `${enabled} starts at boot, but the resource runs on only one node: clone it, or run 'systemctl disable ${shellQuote(enabled)}'`;
 }
 
 /** Warns if another user can change a part of the configuration. Once the resource exists, the node reports the main file. */
@@ -173,5 +174,5 @@ function checkListeners(
 
 /** Returns the command that turns on a kernel setting permanently. */
 export function enableSetting(name: string): string {
-  return `echo ${name}=1 >>/etc/sysctl.d/90-quorate.conf; sysctl -p /etc/sysctl.d/90-quorate.conf`;
+  return `echo ${shellQuote(name)}=1 >>/etc/sysctl.d/90-quorate.conf; sysctl -p /etc/sysctl.d/90-quorate.conf`;
 }

@@ -5,6 +5,7 @@
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { ServiceStop, type StopResult } from "../../systemd/service-stop.js";
 import { BusFailure } from "../../systemd/systemd-bus.js";
 import { TimeLimit } from "../../systemd/time-limit.js";
@@ -131,13 +132,14 @@ export class UnitRunner implements ServerRunner {
       await startEnabledTriggers(this.systemd, service, limit);
       return this.systemd.startOnce(name, limit);
     });
-    if (!finished) throw failure(`${name} is still starting: see 'journalctl -u ${name}', or raise the start timeout`);
+    if (!finished)
+      throw failure(`${name} is still starting: see 'journalctl -u ${shellQuote(name)}', or raise the start timeout`);
     // The unit may generate its configuration.
     const current = await readConfiguration(server);
     if (!(await this.findMain(server))) {
       const cause =
         (await findInvalidity(server, current, false)) ?? (await findPortConflict(server, current.text ?? ""));
-      throw failure(`${name} failed to start: ${cause ?? `see 'journalctl -u ${name}'`}`);
+      throw failure(`${name} failed to start: ${cause ?? `see 'journalctl -u ${shellQuote(name)}'`}`);
     }
     setActiveCopy(call, current.text);
     return current.text ?? "";
@@ -156,7 +158,7 @@ export class UnitRunner implements ServerRunner {
       oldWorkers.length === 0 || listChildren(parent.pid).some((pid) => !oldWorkers.includes(pid));
     const limitMs = Math.min(RELOAD_MS, call.remainingMs / 2);
     if (!isRequested || !(await waitUntil(call, limitMs, hasReloaded)))
-      throw failure(`${name} failed to reload: see 'journalctl -u ${name}'`);
+      throw failure(`${name} failed to reload: see 'journalctl -u ${shellQuote(name)}'`);
   }
 
   /**
@@ -229,7 +231,7 @@ export class UnitRunner implements ServerRunner {
   private requireClone(call: AgentCall, problem: string): void {
     const { name } = this.unit;
     if (!isClone(call) && !findOtherOwner(call, name))
-      throw failure(`${name} ${problem}: see 'systemctl status ${name}'`);
+      throw failure(`${name} ${problem}: see 'systemctl status ${shellQuote(name)}'`);
   }
 
   /** Returns whether the request has succeeded. The server gets the signal from the agent if its unit cannot send it. */

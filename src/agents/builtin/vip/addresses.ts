@@ -7,6 +7,7 @@ import { LOOPBACK_PROBLEM } from "../../../core/cib/addresses/address-agents.js"
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { AF_INET, AF_INET6, familyOf, hostPrefix, isInNetwork } from "../../../linux/inet.js";
 import type { SystemError } from "../../../linux/libc.js";
 import { probeNeighbours } from "../../../linux/neighbour.js";
@@ -54,7 +55,9 @@ export function assign(network: Network, settings: VipSettings, addresses = sett
 /** Returns why clients cannot reach an address on its interface, or undefined if they can. */
 export function linkProblem({ address, link: { name, state } }: Assignment): string | undefined {
   if (state === "no-carrier") return `${address} is on ${name}, which has no carrier: check its cable and switch port`;
-  return state === "down" ? `${address} is on ${name}, which is down: run 'ip link set dev ${name} up'` : undefined;
+  return state === "down"
+    ? `${address} is on ${name}, which is down: run 'ip link set dev ${shellQuote(name)} up'`
+    : undefined;
 }
 
 /** Fails unless each address is on `nic` alone, and that interface works. Without `nic`, any one interface is right. */

@@ -2,6 +2,7 @@
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { hasCapability } from "../../../linux/capabilities.js";
 import { AF_INET, addressBytes, familyOf } from "../../../linux/inet.js";
 import { readSetting } from "../../../linux/sysctl.js";
@@ -58,7 +59,9 @@ function failOnFirst(problems: readonly (string | undefined)[]): void {
 function checkInterface(wanted: Assignment): void {
   const { name, state } = wanted.link;
   if (state === "down")
-    throw new AgentFailure(OcfRc.error, `${name} is down: run 'ip link set dev ${name} up'`, { lacksInterface: true });
+    throw new AgentFailure(OcfRc.error, `${name} is down: run 'ip link set dev ${shellQuote(name)} up'`, {
+      lacksInterface: true,
+    });
   failOnFirst([
     state === "no-carrier" ? `${name} has no carrier: check its cable and switch port` : ipv6Problem(wanted),
   ]);
@@ -74,7 +77,7 @@ function ipv6Problem({ address, link: { name } }: Assignment): string | undefine
   const disabled = readSetting(setting);
   if (disabled === undefined)
     return `${name} has no IPv6: check that its MTU is at least 1280, and that the kernel has IPv6 enabled`;
-  return disabled === 0 ? undefined : `IPv6 is disabled on ${name}: run 'sysctl ${setting}=0'`;
+  return disabled === 0 ? undefined : `IPv6 is disabled on ${name}: run 'sysctl ${shellQuote(setting)}=0'`;
 }
 
 /**

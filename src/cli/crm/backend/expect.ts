@@ -10,6 +10,7 @@ import {
 } from "../../../core/cib/health/backend-expectations.js";
 import { type Backend, expectationOf, expectationsOf } from "../../../core/cib/health/backend-states.js";
 import { groupBy } from "../../../core/model/collections.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { PendingChanges } from "../../operations/pending-changes.js";
@@ -58,7 +59,7 @@ export function warnOfUnknownBackends(session: Session, { revision }: ClusterSta
   for (const [proxy, backends] of groupBy(reported, ({ resource }) => resource)) {
     for (const name of expectationsOf(revision.configuration, proxy).keys()) {
       if (backends.some(({ backend }) => backend === name)) continue;
-      const command = `crm backend expect ${name} all --resource ${proxy}`;
+      const command = `crm backend expect ${shellQuote(name)} all --resource ${shellQuote(proxy)}`;
       session.warn(`${proxy} reports no backend ${name}; to forget its expectation, run: ${command}`);
     }
   }
@@ -103,7 +104,9 @@ function withExpectation(
       [],
     );
     if (edited.kind === "refused")
-      throw commandFailed(`cannot set ${BACKEND_EXPECT} of ${resource}: use \`crm configure edit ${resource}\``);
+      throw commandFailed(
+        `cannot set ${BACKEND_EXPECT} of ${resource}: use \`crm configure edit ${shellQuote(resource)}\``,
+      );
     return edited.configuration;
   };
   const others = new Map(expectationsOf(configuration, resource));

@@ -18,6 +18,7 @@ import { mapParams } from "../../../core/cib/secrets/passwords.js";
 import { fenceDevices } from "../../../core/fencing/device.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { getOwn, mapValues } from "../../../core/model/records.js";
+import { shellLine, shellQuote } from "../../../core/model/shell.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../../core/quorum/membership-edits.js";
 import { clusterName } from "../../../status/cluster/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
@@ -95,7 +96,7 @@ export function planRestore(backup: Backup, target: MembershipConfig, options: R
     ...devices.map(
       (id) =>
         `the fence device ${id} is disabled, because it may control an old machine; ` +
-        `correct its parameters, then run: crm resource start ${id}`,
+        `correct its parameters, then run: crm resource start ${shellQuote(id)}`,
     ),
     ...membership.warnings,
     ...(options.stopped
@@ -164,12 +165,12 @@ function planMembership(
   });
   const skip = (warning: string) => ({ edits: [], warnings: [warning] });
   if (witness && !target.quorum.witness) {
-    const [need, device] = isEtcdWitness(witness)
+    const [need, ...device] = isEtcdWitness(witness)
       ? ["etcd", "--etcd"]
-      : ["the key of this cluster", `--qnetd-hostname ${address} --qdevice-port ${port}`];
+      : ["the key of this cluster", "--qnetd-hostname", address, "--qdevice-port", port];
     return skip(
       `the witness needs ${need}, and leased addresses may not start or fail over without it; to add it, run: ` +
-        `crm cluster init qdevice ${device} --qdevice-algo ${witness.algorithm} --qdevice-tie-breaker ${set.witness_tie_breaker}`,
+        `crm cluster init qdevice ${shellLine(device)} --qdevice-algo ${shellQuote(witness.algorithm)} --qdevice-tie-breaker ${shellQuote(set.witness_tie_breaker ?? "lowest")}`,
     );
   }
   const edits: MembershipEdit[] = [

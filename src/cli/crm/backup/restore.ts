@@ -24,6 +24,7 @@ import { referencedSecrets } from "../../../core/cib/secrets/secret-values.js";
 import { isError, validateConfiguration } from "../../../core/cib/validation/validate.js";
 import { DEFAULT_TOKEN_TTL_MS, quorumForSize } from "../../../core/joining/admission.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
@@ -272,7 +273,7 @@ function machineWarnings(
     ...Object.keys(revision.membership.tickets ?? {}).map(
       (ticket) =>
         !state.membership.tickets?.[ticket] &&
-        `ticket ${ticket} was automatic; to restore that, run: crm site ticket add ${ticket}`,
+        `ticket ${ticket} was automatic; to restore that, run: crm site ticket add ${shellQuote(ticket)}`,
     ),
   ].filter((warning) => typeof warning === "string");
 }

@@ -10,6 +10,7 @@ import { promisify } from "node:util";
 import { describeUntrusted, examinePathSync } from "../../../agents/trusted-path.js";
 import type { Change } from "../../../core/change/change.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { describeMissingVotes } from "../../../core/quorum/missing-votes.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import { clusterName } from "../../../status/cluster/cluster-name.js";
@@ -177,7 +178,7 @@ function checkKeyFile(path: string): string {
   if (!file) return `${path} is missing, so quorated cannot restart; copy it from another node`;
   const { untrusted } = examinePathSync(path);
   if (untrusted) return describeUntrusted(untrusted);
-  return file.mode & 0o077 ? `${path} is accessible to other users; run: chmod 600 ${path}` : "";
+  return file.mode & 0o077 ? `${path} is accessible to other users; run: chmod 600 ${shellQuote(path)}` : "";
 }
 
 async function isClockSynchronized(): Promise<boolean | undefined> {

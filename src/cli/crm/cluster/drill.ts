@@ -2,6 +2,7 @@ import { includesAny, planResult, type Watch, type WatchedService } from "../../
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { errorMessage } from "../../../core/model/invariant.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type ClusterView, instanceViews } from "../../../core/scheduler/current.js";
 import { findServices } from "../../../core/scheduler/services.js";
@@ -86,7 +87,8 @@ async function reportPhase(
     const entries = await session.journal();
     outages = findOutages(entries).outages.filter(isNews);
     const open = outages.find(({ end }) => end === undefined);
-    if (open) return `the outage of ${open.service} has not ended; for the reason, run: crm why ${open.service}`;
+    if (open)
+      return `the outage of ${open.service} has not ended; for the reason, run: crm why ${shellQuote(open.service)}`;
     return namesStoppedService(entries, clusterView(state)) ? "the nodes have not reported the downtime" : undefined;
   };
   await waitFor(session, describeLag, { timeoutMs: REPORT_TIMEOUT_MS });

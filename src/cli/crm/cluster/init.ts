@@ -12,6 +12,7 @@ import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
 import { alreadyExists, notSupported, usageError } from "../../common/command-error.js";
@@ -155,10 +156,10 @@ function describeSbdSetup(device: string): string {
   return [
     "run the command without it, let the other nodes join, and then set up SBD:",
     "1. on every node, install sbd and the agent fence_sbd, and do not set `watchdog` in quorate.yaml",
-    `2. on one node, overwrite the start of the disk: sbd -d ${device} -1 10 -4 20 create`,
+    `2. on one node, overwrite the start of the disk: sbd -d ${shellQuote(device)} -1 10 -4 20 create`,
     `3. on every node, set SBD_DEVICE=${device} in /etc/default/sbd`,
     "4. on one node at a time: crm cluster restart",
-    `5. crm configure primitive fence-sbd stonith:fence_sbd params devices=${device}`,
+    `5. crm configure primitive fence-sbd stonith:fence_sbd params devices=${shellQuote(device)}`,
     "6. crm configure property stonith-timeout=60s",
     "7. crm fence test NODE",
   ].join("\n");
@@ -235,10 +236,9 @@ function configurationStep(session: Session, name: string, adminIp: string | und
     description: `write the initial configuration: ${properties}, rsc_defaults ${defaults}${virtualIp}`,
     isDone: async () => {
       if (!(await isDaemonReachable()) || (await waitUntilMember(session)).revision.time === 0) return false;
-      const command = `crm configure primitive admin-ip ocf:quorate:vip params ip=${adminIp}`;
-      if (adminIp !== undefined)
-        throw alreadyExists(`the cluster is already configured; to add the address, run: ${command}`);
-      return true;
+      if (adminIp === undefined) return true;
+      const command = `crm configure primitive admin-ip ocf:quorate:vip params ip=${shellQuote(adminIp)}`;
+      throw alreadyExists(`the cluster is already configured; to add the address, run: ${command}`);
     },
     run: async () => {
       const { revision } = await waitUntilMember(session);

@@ -74,7 +74,7 @@ async function copy({ args, session }: Invocation): Promise<number> {
   }
   const mode = (statSync(file).mode & 0o7777).toString(8);
   // Staged in a new private directory, where no other user can plant a link.
-  const installCommand = `cat >new && chmod ${mode} new && mv -fT new ${shellQuote(file)}`;
+  const installCommand = `cat >new && chmod ${shellQuote(mode)} new && mv -fT new ${shellQuote(file)}`;
   const shellCommand = `d=$(mktemp -d ${shellQuote(`${file}.XXXXXX`)}) && trap 'rm -rf "$d"' EXIT && cd "$d" && ${installCommand}`;
   const { self, others } = await resolveTargetNodes(session, nodeNames);
   const reference = {
@@ -112,7 +112,7 @@ function readRemoteCopies(nodes: readonly RemoteNode[], file: string): Promise<N
 async function checkCopy(file: string, { revision }: ClusterState, session: Session): Promise<void> {
   // The copies would count as drift, and no resource would be reloaded.
   if (findFile(revision.files?.current ?? [], file))
-    throw unsafe(`${file} is a managed file; to distribute it, run: crm file push ${file}`);
+    throw unsafe(`${file} is a managed file; to distribute it, run: crm file push ${shellQuote(file)}`);
   for (const resource of allResources(revision.configuration)) {
     if (resource.kind !== "primitive" || resource.agent.class !== "ocf") continue;
     const { params } = primitiveValues(resource, revision.configuration);

@@ -10,6 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { ClusterClient, describeStartupWait } from "../../../client/cluster-client.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -48,7 +49,7 @@ export function localService(): Service {
 const SYSTEMD_SERVICE: Service = {
   description: `as ${UNIT}`,
   canEnable: true,
-  log: `journalctl -u ${UNIT}`,
+  log: `journalctl -u ${shellQuote(UNIT)}`,
   start: async (onWaiting) => {
     await systemctl("start");
     await waitForDaemon(STARTUP_TIMEOUT_MS, SYSTEMD_SERVICE.log, onWaiting);

@@ -10,6 +10,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Readable } from "node:stream";
 import type { NodeName } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { CommandError, errorLines, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
@@ -96,7 +97,7 @@ export async function runProcess(program: string, args: readonly string[], input
   const child = spawn(program, args);
   child.stdin.on("error", () => undefined).end(input);
   const closed = once(child, "close").catch((error: NodeJS.ErrnoException) => {
-    const advice = `; to install it, run: apt-get install ${program === "ssh" ? "openssh-client" : program}`;
+    const advice = `; to install it, run: apt-get install ${shellQuote(program === "ssh" ? "openssh-client" : program)}`;
     throw new CommandError(
       ExitCode.noInput,
       `cannot run ${program}${error.code === "ENOENT" ? advice : `: ${error.message}`}`,

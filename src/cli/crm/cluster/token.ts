@@ -2,6 +2,7 @@
 import { keyId, parseJoinToken } from "../../../client/join-client.js";
 import { DEFAULT_TOKEN_TTL_MS } from "../../../core/joining/admission.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { formatDate } from "../../../status/text/date.js";
 import { commandFailed, usageError } from "../../common/command-error.js";
 import { withProgramName } from "../../common/terminal.js";
@@ -45,7 +46,7 @@ export async function createToken(session: Session, maxUses: number, ttlMs = DEF
     change: { kind: "create-token", id, secret: Buffer.from(secret).toString("hex"), ttlMs, maxUses },
     comment: `create join token ${id} (uses: ${maxUses}, lifetime: ${formatDuration(ttlMs)})`,
   });
-  session.print([withProgramName(`crm cluster join ${encodedToken}`)]);
+  session.print([withProgramName(`crm cluster join ${shellQuote(encodedToken)}`)]);
 }
 
 async function listTokens(session: Session): Promise<void> {

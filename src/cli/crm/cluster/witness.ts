@@ -10,6 +10,7 @@ import { execFile } from "node:child_process";
 import { lookup } from "node:dns/promises";
 import { promisify } from "node:util";
 import { ETCD_WITNESS } from "../../../core/cib/membership/membership-config.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED } from "../../common/installation.js";
@@ -70,8 +71,8 @@ function witnessSetupCommands(cluster: string, key: string): readonly string[] {
   const file = `/etc/quorate/witness/${cluster}.key`;
   return [
     "umask 022; mkdir -p /etc/quorate/witness; set -C",
-    `(umask 077; echo ${key} > ${file})`,
-    `chown quorate-witness ${file}`,
+    `(umask 077; echo ${shellQuote(key)} > ${shellQuote(file)})`,
+    `chown quorate-witness ${shellQuote(file)}`,
     `echo 'clusters: [{ name: ${cluster}, key: ${file} }]' > /etc/quorate/witness.yaml`,
     "systemctl enable --now quorate-witness",
   ];

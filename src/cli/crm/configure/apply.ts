@@ -155,6 +155,6 @@ export function requireBase({ revision }: ClusterState, base: unknown, file: str
   const reason = `the configuration changed from version ${base} to ${version}`;
   throw new CommandError(
     ExitCode.outdated,
-    `${reason}; to preview the change again, run: crm configure apply ${file} --dry-run`,
+    `${reason}; to preview the change again, run: crm configure apply ${shellQuote(file)} --dry-run`,
   );
 }

@@ -4,6 +4,7 @@ import { allResources, type Configuration, type Group, type Primitive } from "..
 import { mapResources } from "../../../core/cib/editing/map-resources.js";
 import { at } from "../../../core/model/collections.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { requireResource } from "../../operations/object-names.js";
@@ -52,7 +53,9 @@ function memberIndex(group: Group, members: readonly Primitive[], neighbour: str
 function withoutMember(configuration: Configuration, group: Group, id: string): Configuration {
   const memberPosition = memberIndex(group, group.members, id);
   if (group.members.length === 1)
-    throw usageError(`${id} is the only member of ${group.id}; run \`crm configure delete ${group.id}\` instead`);
+    throw usageError(
+      `${id} is the only member of ${group.id}; run \`crm configure delete ${shellQuote(group.id)}\` instead`,
+    );
   const remaining = withMembers(configuration, group.id, group.members.toSpliced(memberPosition, 1));
   return { ...remaining, resources: [...remaining.resources, at(group.members, memberPosition)] };
 }

@@ -6,6 +6,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { alreadyExists, notSupported } from "../../common/command-error.js";
@@ -34,7 +35,7 @@ export async function define(keyword: string, call: Invocation): Promise<number>
   const id = definedIds(statementText(keyword, call)).find((each) => objectIds(before).includes(each));
   const wouldOverwrite = id !== undefined && !isDeepStrictEqual(configuration, before);
   if (wouldOverwrite && !call.session.options.force) {
-    const advice = `change it with \`crm configure edit ${id}\` or \`crm configure set\`, or add --force to replace it`;
+    const advice = `change it with \`crm configure edit ${shellQuote(id)}\` or \`crm configure set\`, or add --force to replace it`;
     throw alreadyExists(`${id} already exists; ${advice}`);
   }
   return stageChange(call, state, configuration, warnings);

@@ -7,7 +7,7 @@ import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revisions/revision.js";
 import { listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
-import { shellQuote } from "../../../core/model/shell.js";
+import { shellLine, shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { CommandEnded, invalidConfiguration, usageError } from "../../common/command-error.js";
@@ -81,10 +81,12 @@ export async function plan(call: Invocation): Promise<number> {
   }
   if (isLive) await preview(session, { changes: stepsTo(state, after), explained: [], confirmation: undefined });
   else session.print(describeSimulation(session, state, before, after));
-  const alias = options.as === undefined ? "" : ` --as ${shellQuote(String(options.as))}`;
-  const flags = `--base ${version}${alias}${options.prune ? " --prune" : ""}${options.resetState ? " --reset-state" : ""}`;
+  const alias = options.as === undefined ? [] : ["--as", String(options.as)];
+  const flags = ["--base", version, ...alias];
+  if (options.prune) flags.push("--prune");
+  if (options.resetState) flags.push("--reset-state");
   if (file !== undefined && file !== "-" && !state.status.imported)
-    session.print([`To apply these changes, run: crm configure apply ${file} ${flags}`]);
+    session.print([`To apply these changes, run: crm configure apply ${shellQuote(file)} ${shellLine(flags)}`]);
   return changes.length > 0 && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
 }
 

@@ -6,6 +6,7 @@ import { removeObjects, sectionIds } from "../../../core/cib/editing/removal.js"
 import { renameObject } from "../../../core/cib/editing/renaming.js";
 import { expandResourceName } from "../../../core/cib/setups/resource-names.js";
 import { findSetup } from "../../../core/cib/setups/setups.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { alreadyExists, unsafe, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -49,9 +50,9 @@ export function planRemoval(ids: readonly string[], state: ClusterState, force: 
 function checkDeletion(id: string, knownIds: readonly string[], { membership, revision }: ClusterState): void {
   if (knownIds.includes(id)) return;
   if (Object.hasOwn(membership.nodes, id))
-    throw usageError(`${id} is a node; to remove it, run: crm node delete ${id}`);
+    throw usageError(`${id} is a node; to remove it, run: crm node delete ${shellQuote(id)}`);
   if (findSetup(revision.configuration, id))
-    throw usageError(`${id} is a set-up; to remove it, run: crm setup remove ${id}`);
+    throw usageError(`${id} is a set-up; to remove it, run: crm setup remove ${shellQuote(id)}`);
   // The resource may have other addresses too.
   const [owner] = expandResourceName(revision.configuration, id, "address");
   if (owner !== id) throw usageError(`${id} is an address of ${owner}; to delete that resource, specify its id`);

@@ -10,6 +10,7 @@ import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { describeOperatingState } from "../../../core/cib/operating-state.js";
 import { findRevision, isEmptyVersion } from "../../../core/cib/revisions/history.js";
 import { formatVersion, type Revision, versionKey } from "../../../core/cib/revisions/revision.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { formatDate } from "../../../status/text/date.js";
 import { noSuchObject, unsafe, usageError } from "../../common/command-error.js";
 import { formatChanges } from "../../operations/change-lines.js";
@@ -67,7 +68,7 @@ function announceLastChange(session: Session, history: readonly Revision[], curr
     ];
     if (change)
       lines.push(
-        `to return to the configuration before ${describeChange(change)}, run: crm configure rollback ${versionKey(change.before.version)}`,
+        `to return to the configuration before ${describeChange(change)}, run: crm configure rollback ${shellQuote(versionKey(change.before.version))}`,
       );
     throw unsafe(lines.join("\n"));
   }

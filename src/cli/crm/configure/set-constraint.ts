@@ -4,6 +4,7 @@ import type { Constraint, LocationRuleConstraint } from "../../../core/cib/confi
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { parseRole } from "../../../core/model/role.js";
 import { parseScore } from "../../../core/model/score.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { DISCOVERY_MODES, ORDER_ACTIONS, ORDER_KINDS } from "../../../formats/common/choices.js";
 import { usageError } from "../../common/command-error.js";
 
@@ -71,7 +72,7 @@ export function withConstraintValue(constraint: Constraint, name: string, text: 
   if (!definition) {
     const names = Object.keys(FIELDS[kind]).join(", ");
     throw usageError(
-      `cannot set ${name} of the constraint ${id}: set one of ${names}, or run: crm configure edit ${id}`,
+      `cannot set ${name} of the constraint ${id}: set one of ${names}, or run: crm configure edit ${shellQuote(id)}`,
     );
   }
   const [field, { parse, expected }] = definition;
@@ -90,7 +91,9 @@ function withRuleValue(constraint: LocationRuleConstraint, field: string, value:
   const { id, rules } = constraint;
   const [rule] = rules;
   if (!rule || rules.length > 1)
-    throw usageError(`${id} has ${rules.length} rules, each with its own ${field}; run: crm configure edit ${id}`);
+    throw usageError(
+      `${id} has ${rules.length} rules, each with its own ${field}; run: crm configure edit ${shellQuote(id)}`,
+    );
   const { scoreAttribute: _, ...withoutAttribute } = rule;
   return { ...constraint, rules: [{ ...(field === "score" ? withoutAttribute : rule), [field]: value }] };
 }

@@ -27,6 +27,7 @@ import { formatPath } from "../../../core/cib/path.js";
 import { resolveConstraintNames, resourceNames } from "../../../core/cib/setups/resource-names.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { withSpelling } from "../../../formats/common/spelling.js";
 import { type CommandError, noSuchObject, usageError } from "../../common/command-error.js";
@@ -90,7 +91,9 @@ function withValue(state: ClusterState, path: string, value: string): Configurat
   const keyword = OPTION_SETS[id];
   if (keyword) return applyOptionChanges(configuration, keyword, changes);
   if (nodes.includes(id)) return applyOrThrow(configuration, { kind: "node-attribute", node: id, ...changes }, nodes);
-  throw usageError(`${id} is a tag, role or user, which has a list but no named values; run: crm configure edit ${id}`);
+  throw usageError(
+    `${id} is a tag, role or user, which has a list but no named values; run: crm configure edit ${shellQuote(id)}`,
+  );
 }
 
 /**
@@ -109,7 +112,7 @@ function unknownPath(configuration: Configuration, path: string, knownIds: reado
   if (!owner) return unknownObject(id, knownIds);
   const name = owner.path.at(-1) ?? "";
   const advice = knownIds.includes(name)
-    ? `set ${name}.NAME, or run: crm configure edit ${name}`
+    ? `set ${name}.NAME, or run: crm configure edit ${shellQuote(name)}`
     : "run: crm configure edit";
   return usageError(`${id} is a part of ${formatPath(owner.path)}, and cannot be set by its own id; ${advice}`);
 }

@@ -15,6 +15,7 @@ import {
 } from "../../../core/cib/files/managed-files.js";
 import { deepEqual } from "../../../core/model/deep-equal.js";
 import { pick } from "../../../core/model/records.js";
+import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { containsPrivateKey } from "../../../formats/managed-files/content.js";
 import { fileProblems } from "../../../status/resources/files.js";
@@ -100,7 +101,7 @@ async function reportEdits(
   edits: readonly (Buffer | undefined)[],
 ): Promise<void> {
   if (isDeepStrictEqual(await readLocalFiles(updates), edits)) {
-    const restore = `crm file restore ${updates.map(({ path }) => path).join(" ")}`;
+    const restore = `crm file restore ${shellLine(updates.map(({ path }) => path))}`;
     session.warn(
       `your edit is still on ${state.self}, where a reload would load it: correct it and push again, or run: ${restore}`,
     );

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { findFile, type ManagedFile } from "../../../core/cib/files/managed-files.js";
-import { shellQuote } from "../../../core/model/shell.js";
+import { shellLine, shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
@@ -27,7 +27,9 @@ export function requireFile(state: ClusterState, name: string): ManagedFile {
   const path = resolve(name);
   const file = findFile(managedFiles(state), path);
   if (file) return file;
-  throw noSuchObject(`${path} is not a managed file; to manage it, run: crm file add ${path} --resource RSC`);
+  throw noSuchObject(
+    `${path} is not a managed file; to manage it, run: crm file add ${shellQuote(path)} --resource RSC`,
+  );
 }
 
 /** Returns the named files, or all of them. */
@@ -37,5 +39,5 @@ export function selectFiles(state: ClusterState, names: readonly string[]): read
 
 /** Returns the command that brings back the previous versions of the files. */
 export function rollbackCommand(files: readonly ManagedFile[]): string {
-  return `crm file rollback ${files.map(({ path }) => shellQuote(path)).join(" ")}`;
+  return `crm file rollback ${shellLine(files.map(({ path }) => path))}`;
 }

@@ -8,7 +8,7 @@ import {
   valuesOn,
 } from "../../../core/cib/files/managed-files.js";
 import { sortedKeys } from "../../../core/model/names.js";
-import { shellQuote } from "../../../core/model/shell.js";
+import { shellLine, shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { placeholdersIn, renderTemplate, restorePlaceholders } from "../../../formats/managed-files/template.js";
 import { CommandError, usageError } from "../../common/command-error.js";
@@ -62,7 +62,8 @@ export function checkValues(
   for (const name of names) {
     const lacking = nodes.filter((node) => !Object.hasOwn(valuesOn(template, node), name));
     if (lacking.length === 0) continue;
-    const remedy = `crm file add ${shellQuote(path)} ${lacking.map((node) => `--set ${node}:${name}=VALUE`).join(" ")}`;
+    const options = lacking.flatMap((node) => ["--set", `${node}:${name}=VALUE`]);
+    const remedy = `crm file add ${shellQuote(path)} ${shellLine(options)}`;
     const problem = `{{${name}}} in ${path} has no value for ${lacking.join(", ")}; use: ${remedy}`;
     if (!lacking.every((node) => current && missingValues(current, node).includes(name)))
       throw new CommandError(ExitCode.data, problem);
@@ -91,10 +92,9 @@ export async function templateOfEdit(
     edited,
   );
   if (typeof restored !== "number") return restored;
-  const path = shellQuote(file.path);
   throw new CommandError(
     ExitCode.data,
     `${file.path} is a template, and its line ${restored}, which has a per-node value, was changed, copied or removed on ${self}; ` +
-      `edit the template instead: crm file show ${path} >COPY, and then: crm --force file push ${path} --from COPY`,
+      `edit the template instead: crm file show ${shellQuote(file.path)} >COPY, and then: crm --force file push ${shellQuote(file.path)} --from COPY`,
   );
 }

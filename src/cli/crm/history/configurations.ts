@@ -9,6 +9,7 @@ import { findRevision, isEmptyVersion } from "../../../core/cib/revisions/histor
 import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
 import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { escapeText } from "../../../formats/xml/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { formatChanges } from "../../operations/change-lines.js";
@@ -115,5 +116,5 @@ export async function saveAsShadow(reference: string, { args, session }: Invocat
   await session.approveLocal(`create the shadow CIB ${name}`);
   await new ShadowCib(name, session).create(revision.configuration, live);
   const ageNote = compareVersions(revision.version, live.revision.version) < 0 ? " from an earlier revision" : "";
-  session.info(`${name} shadow CIB created${ageNote}; to use it, run: crm -c ${name}`);
+  session.info(`${name} shadow CIB created${ageNote}; to use it, run: crm -c ${shellQuote(name)}`);
 }

@@ -5,6 +5,7 @@ import { listChecks } from "../../../core/cib/health/checks.js";
 import { memberNames } from "../../../core/membership/view.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { getOwn } from "../../../core/model/records.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { primitivesIn, requireNode, requireResource } from "../../operations/object-names.js";
@@ -39,7 +40,7 @@ export async function checkCommand({ args, session }: Invocation): Promise<numbe
     const lines = results.map(({ node, attempt: { hasPassed, reason, output } }) => {
       return `  ${node}: ${hasPassed ? "passing" : "failing"}: ${reason}${output ? `: ${output}` : ""}`;
     });
-    const none = `  no node has a result; to run it anyway: crm resource check ${check.id} NODE`;
+    const none = `  no node has a result; to run it anyway: crm resource check ${shellQuote(check.id)} NODE`;
     session.print([`${check.id} (${check.description})`, ...(lines.length > 0 ? lines : [none])]);
   }
   return isSound ? ExitCode.ok : ExitCode.error;

@@ -7,6 +7,7 @@ import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import { defined } from "../../../formats/common/defined.js";
@@ -368,7 +369,7 @@ function locationEdit(
 
 function reportConstraint(message: string, { resource, until }: LocationEdit, session: Session): void {
   session.info(until === undefined ? message : `${message}, until ${until}`);
-  session.info(`Use \`crm resource clear ${resource}\` to remove this constraint`);
+  session.info(`Use \`crm resource clear ${shellQuote(resource)}\` to remove this constraint`);
 }
 
 async function clear({ args, options, session, line }: Invocation): Promise<void> {

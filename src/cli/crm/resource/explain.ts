@@ -4,6 +4,7 @@
  * The command runs the scheduler on the local node's copy of the cluster state.
  */
 
+import { shellQuote } from "../../../core/model/shell.js";
 import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { requireNode, requireResourceOrHistory } from "../../operations/object-names.js";
 import type { Command, Invocation } from "../command.js";
@@ -37,7 +38,9 @@ async function whyCommand({ args, options, session }: Invocation): Promise<void>
   const state = await session.state();
   const { explainAllServices, explainService } = await import("./why.js");
   const format = (answer: Answer, name: string) =>
-    options.full === true ? answerLines(answer, FULL_DETAIL) : fitToScreen(answer, `crm why ${name} --full`);
+    options.full === true
+      ? answerLines(answer, FULL_DETAIL)
+      : fitToScreen(answer, `crm why ${shellQuote(name)} --full`);
   if (args[0] === undefined) return explainAllServices(session, state, format);
   const resource = requireResourceOrHistory(state, args[0], "service");
   const answer = await explainService(session, state, resource, args[1] && requireNode(state, args[1]));

@@ -3,6 +3,7 @@
 import { planResult } from "../../../core/change/watch.js";
 import type { OperationRecord } from "../../../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed } from "../../common/command-error.js";
 import { describeActivityExceptDrains } from "../../operations/activity.js";
@@ -21,7 +22,7 @@ export async function restartResource(
 ): Promise<void> {
   const previousNodes = findActiveNodes(id, before, Date.now());
   if (previousNodes.length === 0)
-    throw commandFailed(`${id} is not running; to start it, run: crm resource start ${id}`);
+    throw commandFailed(`${id} is not running; to start it, run: crm resource start ${shellQuote(id)}`);
   session.info(await session.request({ kind: "restart", resource: id }));
   const progress = new RestartProgress(id, before);
   const after = await waitUntilQuiet(
@@ -33,11 +34,12 @@ export async function restartResource(
     timeoutMs,
   );
   const nodes = findActiveNodes(id, after, Date.now());
-  if (nodes.length === 0) throw commandFailed(`${id} did not start again; for the reason, run: crm why ${id}`);
+  if (nodes.length === 0)
+    throw commandFailed(`${id} did not start again; for the reason, run: crm why ${shellQuote(id)}`);
   const missing = previousNodes.filter((node) => !nodes.includes(node));
   if (nodes.length < previousNodes.length)
     throw commandFailed(
-      `${id} did not start again on ${missing.join(" ")}, so the restart went no further; for the reason, run: crm why ${id}`,
+      `${id} did not start again on ${missing.join(" ")}, so the restart went no further; for the reason, run: crm why ${shellQuote(id)}`,
     );
   const ids = primitivesIn(before, id).map((primitive) => primitive.id);
   const impact = ids.map((resource) => ({ kind: "restart", resource, nodes }) as const);

@@ -6,6 +6,7 @@
 import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
 import { lookUpSecret, SECRET_CHANGES, secretNames } from "../../../core/cib/secrets/secret-values.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { exactValue } from "../../common/output.js";
@@ -40,7 +41,7 @@ export async function secretCommand({ args, session }: Invocation): Promise<void
 function readSecret({ revision }: ClusterState, resource: string, name: string): string {
   if (!secretNames(revision.configuration, resource).includes(name)) {
     throw noSuchObject(
-      `parameter ${name} of ${resource} is not a secret; to show it, run: crm resource param ${resource} show ${name}`,
+      `parameter ${name} of ${resource} is not a secret; to show it, run: crm resource param ${shellQuote(resource)} show ${shellQuote(name)}`,
     );
   }
   const value = lookUpSecret(revision.secrets, resource, name);

@@ -4,6 +4,7 @@ import { findCheck } from "../../../core/cib/health/checks.js";
 import { setupOf } from "../../../core/cib/setups/setups.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { definitionOf } from "../../operations/object-names.js";
 
@@ -27,7 +28,7 @@ export function adviseOnStartPeriod(state: ClusterState, resource: ResourceId): 
       : `\`check-start-period: ${longer}\` under the resource's \`meta\``;
   return (
     `The check of ${resource} did not pass within its start period of ${formatDuration(expiredMs)}.${growth} ` +
-    `If it needs longer, run \`crm resource meta ${resource} set check-start-period ${longer}\`. ` +
+    `If it needs longer, run \`crm resource meta ${shellQuote(resource)} set check-start-period ${shellQuote(longer)}\`. ` +
     `In a configuration file, write ${inFile}.`
   );
 }

@@ -6,6 +6,7 @@ import { differingObjects } from "../../../core/cib/objects.js";
 import { type Revision, versionKey } from "../../../core/cib/revisions/revision.js";
 import { formatRoundedDuration, type Millis } from "../../../core/model/duration.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import type { Incident } from "../../../status/incidents/incident.js";
 import type { IncidentScope } from "../../../status/incidents/scope.js";
@@ -78,7 +79,7 @@ export function hasWorkedAfter(
 
 function adviseRevert(suspect: Suspect, current: Revision): string {
   if (suspect.kind === "files") return `To revert that: ${rollbackCommand(suspect.files)}`;
-  const command = `crm configure rollback ${versionKey(suspect.before.version)}`;
+  const command = `crm configure rollback ${shellQuote(versionKey(suspect.before.version))}`;
   const isCurrent = differingObjects(suspect.after.configuration, current.configuration).length === 0;
   if (isCurrent) return `To revert that: ${command}`;
   // Without a version, the rollback keeps a standby or a ban that was set since.

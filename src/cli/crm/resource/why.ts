@@ -8,6 +8,7 @@ import { addressesOf, setupOf } from "../../../core/cib/setups/setups.js";
 import { groupBy } from "../../../core/model/collections.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import {
   explainChecks,
@@ -291,7 +292,7 @@ function advise(model: StatusModel, { kind, resource, nodes, fault }: Finding): 
   // A disabled server and a degraded monitor are no faults, but have the same cures.
   const similar = FAULT_TEXTS[kind === "server" ? "server-down" : "readiness"];
   const cure = (fault && textOf(fault).cure?.(where, fault, configuration)) ?? similar.cure(where);
-  const ending = kind === "check" ? `; to test it now: crm resource check ${resource}` : ".";
+  const ending = kind === "check" ? `; to test it now: crm resource check ${shellQuote(resource)}` : ".";
   return `${toSentence(cure)} The cluster notices that by itself${ending}`;
 }
 
@@ -306,5 +307,5 @@ function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
   const withheld = describeWithheldRetry(model, resource);
   if (withheld) return withheld;
   const purpose = bans.length > 0 ? "try again at once" : "clear the failure";
-  return `Repair what made ${resource} fail. Then, to ${purpose}: crm resource cleanup ${resource}`;
+  return `Repair what made ${resource} fail. Then, to ${purpose}: crm resource cleanup ${shellQuote(resource)}`;
 }

@@ -2,7 +2,7 @@
 import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
-import { shellLine } from "../../../core/model/shell.js";
+import { shellLine, shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { HOST_QUERIES, HostProgram, HostReport } from "../../../core/protocol/host-tasks.js";
 import { currentView } from "../../../core/scheduler/current.js";
@@ -31,7 +31,7 @@ export function refuseMaintenance(state: ClusterState): void {
   if (clusterProperty(state.revision.configuration, "maintenance-mode"))
     throw refusal("the cluster is in maintenance mode: run `crm configure property maintenance-mode=false` first");
   const node = nodeViews(state).find(({ maintenance, online }) => maintenance && online)?.name;
-  if (node) throw refusal(`${node} is in maintenance: run \`crm node ready ${node}\` first`);
+  if (node) throw refusal(`${node} is in maintenance: run \`crm node ready ${shellQuote(node)}\` first`);
 }
 
 /**
@@ -40,7 +40,10 @@ export function refuseMaintenance(state: ClusterState): void {
  */
 export function refuseStandby(state: ClusterState, nodes: readonly NodeName[]): void {
   const node = nodeViews(state).find(({ name, standby }) => standby && nodes.includes(name))?.name;
-  if (node) throw refusal(`${node} is in standby, so it cannot run the proxy: run \`crm node online ${node}\` first`);
+  if (node)
+    throw refusal(
+      `${node} is in standby, so it cannot run the proxy: run \`crm node online ${shellQuote(node)}\` first`,
+    );
 }
 
 function nodeViews(state: ClusterState) {

@@ -3,6 +3,7 @@
 import type { Configuration, Primitive } from "../../../core/cib/configuration.js";
 import { inputWithoutSecrets } from "../../../core/client/scheduler-input.js";
 import { sortedKeys } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { describeProtection, type ProtectionScope, protectionOf } from "../../../core/scheduler/protection.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
@@ -117,7 +118,7 @@ export function describeMode(
         ...(pauseRisk ? [`NOT GUARANTEED: ${pauseRisk}.`] : []),
       ],
       advice: [
-        `Test the fence devices: crm fence test ${nodes[0]}`,
+        `Test the fence devices: crm fence test ${shellQuote(nodes[0] ?? "NODE")}`,
         `To fail over without waiting for them, add a witness on a third machine: ${ADD_WITNESS}`,
       ],
     };

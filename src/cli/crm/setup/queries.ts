@@ -3,6 +3,7 @@ import { EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { differingObjects } from "../../../core/cib/objects.js";
 import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
 import { addressesOf, listSetups, type StoredSetup } from "../../../core/cib/setups/setups.js";
+import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { applySetup } from "../../../formats/setups/configuration.js";
 import { parseSetup, SetupOptionError } from "../../../formats/setups/options.js";
@@ -45,7 +46,7 @@ function describeOmissions({ revision }: ClusterState, setup: StoredSetup): stri
     const differing = differingObjects(revision.configuration, configuration).map((path) => path.at(-1));
     const ids = setup.resources.map(({ id }) => id).filter((id) => differing.includes(id));
     if (ids.length === 0) return undefined;
-    return `${setup.name} has edits that its entry cannot express: see \`crm configure show ${ids.join(" ")}\``;
+    return `${setup.name} has edits that its entry cannot express: see \`crm configure show ${shellLine(ids)}\``;
   } catch (error) {
     if (!(error instanceof SetupOptionError)) throw error;
     return `${setup.name} has been edited, so its entry is not valid: ${error.option} ${error.message}`;

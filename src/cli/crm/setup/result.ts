@@ -5,6 +5,7 @@ import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { addressesOf } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
@@ -26,13 +27,16 @@ export function reportResult(
 ): void {
   const { vips, server } = plan;
   const disabled = vips.find((vip) => !services.some((service) => includesAny(service, [vip.id])));
-  if (disabled) throw commandFailed(`${disabled.id} is configured, but not running: run \`crm why ${disabled.id}\``);
+  if (disabled)
+    throw commandFailed(`${disabled.id} is configured, but not running: run \`crm why ${shellQuote(disabled.id)}\``);
   const nodes = sortedKeys(state.membership.nodes);
   const proxy = setup.kind === "load-balancer" ? server : undefined;
   const candidates = proxy ? nodesOf(state, proxy) : nodes;
   const withoutProxy = nodes.filter((node) => !candidates.includes(node));
   if (proxy && withoutProxy.length > 0)
-    session.warn(`${proxy.agent.type} is not running on ${withoutProxy.join(", ")}: run \`crm why ${proxy.id}\``);
+    session.warn(
+      `${proxy.agent.type} is not running on ${withoutProxy.join(", ")}: run \`crm why ${shellQuote(proxy.id)}\``,
+    );
   if (proxy) warnIfDegraded(session, state, proxy);
   const [holder] = vips.flatMap((vip) => nodesOf(state, vip));
   const standby = candidates.find((node) => node !== holder);
@@ -47,10 +51,12 @@ export function reportResult(
     ...section("Next steps:", [
       ...mode.advice,
       "Watch the cluster: crm_mon",
-      ...(isMovable ? [`Try a planned move: crm resource move ${movable} ${standby}`] : []),
+      ...(isMovable && movable
+        ? [`Try a planned move: crm resource move ${shellQuote(movable)} ${shellQuote(standby)}`]
+        : []),
       ...(standby && suitsFastTiming(state) ? ["Fail over faster: crm cluster timing fast"] : []),
       ...(proxy ? fileAdvice(state, proxy) : []),
-      `Remove it again: crm setup remove ${setup.name}`,
+      `Remove it again: crm setup remove ${shellQuote(setup.name)}`,
     ]).slice(0, -1),
   ]);
 }
@@ -79,9 +85,9 @@ export function suitsFastTiming({ revision, status }: ClusterState): boolean {
 
 function fileAdvice({ revision }: ClusterState, proxy: Primitive): string[] {
   const conf = proxyFile(proxy);
-  const add = `Keep the proxy's configuration the same on all nodes: crm file add ${conf} --resource ${proxy.id}`;
+  const add = `Keep the proxy's configuration the same on all nodes: crm file add ${shellQuote(conf)} --resource ${shellQuote(proxy.id)}`;
   const isManaged = revision.files?.current.some(({ path }) => path === conf);
-  return [...(isManaged ? [] : [add]), `Roll out an edited configuration: crm file push ${conf}`];
+  return [...(isManaged ? [] : [add]), `Roll out an edited configuration: crm file push ${shellQuote(conf)}`];
 }
 
 function nodesOf(state: ClusterState, resource: Primitive): NodeName[] {

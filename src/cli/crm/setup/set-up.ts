@@ -6,6 +6,7 @@ import { changeOptions } from "../../../core/cib/options/changes.js";
 import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
+import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import { problemText } from "../../../formats/common/problem.js";
@@ -104,10 +105,10 @@ function refuseUnmanaged(state: ClusterState, ids: readonly string[]): void {
   const { primitives } = resolve(inputWithSecrets(state, Date.now()));
   const resource = primitives.find(({ id, managed }) => ids.includes(id) && !managed);
   if (!resource) return;
-  const [problem, command] = resource.maintenance
-    ? ["in maintenance", `maintenance ${resource.originOf("maintenance")} off`]
-    : ["unmanaged", `manage ${resource.originOf("is-managed")}`];
-  throw unsafe(`${resource.id} is ${problem}: run \`crm resource ${command}\` first; nothing was changed`);
+  const [problem, ...command] = resource.maintenance
+    ? ["in maintenance", "maintenance", resource.originOf("maintenance") ?? resource.id, "off"]
+    : ["unmanaged", "manage", resource.originOf("is-managed") ?? resource.id];
+  throw unsafe(`${resource.id} is ${problem}: run \`crm resource ${shellLine(command)}\` first; nothing was changed`);
 }
 
 function planSetup(current: Configuration, setup: Setup, timing: string | undefined): SetupPlan {

@@ -15,6 +15,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import { errorMessage } from "../../../core/model/invariant.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../../core/model/names.js";
 import { INFINITY } from "../../../core/model/score.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { HOST_CHANGES } from "../../../core/protocol/host-tasks.js";
 import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
@@ -144,7 +145,9 @@ export class Steps {
       if (drain && !reported.has(drain.node + drain.address)) {
         reported.add(drain.node + drain.address);
         this.session.info(describeDrain(drain));
-        this.session.info(`to close them sooner, run: crm resource param ${drain.address} set drain_timeout SECONDS`);
+        this.session.info(
+          `to close them sooner, run: crm resource param ${shellQuote(drain.address)} set drain_timeout SECONDS`,
+        );
       }
       return drain && describeDrain(drain);
     });

@@ -14,6 +14,7 @@ import { join } from "node:path";
 import { removeFile, replaceFile } from "../../../agents/safe-path.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { hasNodeStates } from "../../../formats/cib-xml/status.js";
 import { element, type XmlElement } from "../../../formats/xml/element.js";
@@ -69,7 +70,11 @@ export class ShadowCib extends CibFile {
   }
 
   protected override async notFound(): Promise<CommandError> {
-    const hint = suggestName(this.name, await shadowNames(), `; to create it, run: crm cib new ${this.name}`);
+    const hint = suggestName(
+      this.name,
+      await shadowNames(),
+      `; to create it, run: crm cib new ${shellQuote(this.name)}`,
+    );
     return noSuchObject(`shadow CIB ${this.name} does not exist${hint}`);
   }
 

@@ -28,6 +28,7 @@ import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { mapValues } from "../../../core/model/records.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import {
   type ClusterState,
   confirmationRequest,
@@ -195,7 +196,7 @@ class WatchedCommit {
   }
 
   async confirmOrUndo(watch: Watch, reached: readonly ReachedPorts[]): Promise<void> {
-    const rollback = `crm configure rollback ${formatVersion(watch.before.revision.version)}`;
+    const rollback = `crm configure rollback ${shellQuote(formatVersion(watch.before.revision.version))}`;
     const outage = await findOutage(this.session, watch, reached).catch((error: unknown) => {
       const { exitCode, message } = asCommandError(error);
       throw new ChangeStands(

@@ -10,6 +10,7 @@ import { at, groupBy } from "../../../core/model/collections.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { type NodeName, primitiveId } from "../../../core/model/names.js";
 import { INFINITY } from "../../../core/model/score.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { tryView } from "../../../core/scheduler/checked-view.js";
 import { belongsTo } from "../../../core/scheduler/compile/policy.js";
@@ -65,7 +66,7 @@ function requireCarriedOut(session: Session, state: ClusterState): void {
       ...session.changes.map((change) => unmetRequest(change, outcome)),
       ...predicted.map((consequence) => unmetPrediction(consequence, outcome)),
     ].find(Boolean);
-    return problem ? `${PREFIX} ${id} ${problem}; for the reason, run: crm why ${id}` : [];
+    return problem ? `${PREFIX} ${id} ${problem}; for the reason, run: crm why ${shellQuote(id)}` : [];
   });
   if (problems.length > 0) throw commandFailed(problems.join("\n"));
 }

@@ -4,6 +4,7 @@
  * Never: a command runs as root because no user is named.
  */
 
+import { shellQuote } from "../../model/shell.js";
 import type { Configuration, Values } from "../configuration.js";
 import { type CheckOwner, checkMetaName } from "./check-settings.js";
 import { type ConfiguredCheck, findCheck, listChecks } from "./checks.js";
@@ -83,7 +84,7 @@ function findUserChange(
     return { kind: "removed", message };
   }
   if (!isChanged || !params.user || (areCommands && !namesRoot(user))) return undefined;
-  const removal = `crm resource ${owner === "resource" ? "meta" : "param"} ${id} delete ${option}`;
+  const removal = `crm resource ${shellQuote(owner === "resource" ? "meta" : "param")} ${shellQuote(id)} delete ${shellQuote(option)}`;
   const cure = `name the user in the file, or run \`${removal}\``;
   return { kind: "misplaced", message: `${id} would keep ${option}=${user} from the check that it replaces: ${cure}` };
 }

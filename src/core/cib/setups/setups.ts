@@ -7,6 +7,7 @@
 import { groupBy } from "../../model/collections.js";
 import { canonicalAddress } from "../../model/ip-address.js";
 import { memoize } from "../../model/records.js";
+import { shellQuote } from "../../model/shell.js";
 import { isAddressAgent } from "../agent-traits.js";
 import {
   allResources,
@@ -45,7 +46,7 @@ export function setupOf({ meta }: Resource): SetupOwner | undefined {
 export function withSetupOwner<R extends Resource>(resource: R, owner: SetupOwner): R {
   const set = { [SETUP_META]: formatSetupOwner(owner) };
   return {
-    description: `created by crm setup ${owner.kind}`,
+    description: `created by crm setup ${shellQuote(owner.kind)}`,
     ...resource,
     meta: changeOptions(resource.meta, { set, remove: [] }),
   };

@@ -1,5 +1,6 @@
 /** Checks that the cluster can provide what each resource `requires`: a lease or fencing. */
 
+import { shellQuote } from "../../model/shell.js";
 import { defaultRequires } from "../agent-defaults.js";
 import { implementsLease, isAddressAgent, isRoutedAddress, leaseAgents } from "../agent-traits.js";
 import {
@@ -107,14 +108,15 @@ export function alternativeToDevice(
   configuration: Configuration,
   { id, agent }: { readonly id: string; readonly agent: AgentName },
 ): string {
-  if (implementsLease(agent)) return `or protect ${id} with a lease: crm resource meta ${id} set requires lease`;
+  if (implementsLease(agent))
+    return `or protect ${id} with a lease: crm resource meta ${shellQuote(id)} set requires lease`;
   if (isAddressAgent(agent))
-    return `or change the agent of ${id} to ocf:quorate:vip, which a lease protects: crm configure edit ${id}`;
+    return `or change the agent of ${id} to ocf:quorate:vip, which a lease protects: crm configure edit ${shellQuote(id)}`;
   const setup = setupContaining(configuration, id);
   const command =
     setup?.kind === "service" && setup.server?.id === id
-      ? `crm setup service --name ${setup.name} --may-run-twice (in a file, may-run-twice: true)`
-      : `crm resource meta ${id} set requires quorum`;
+      ? `crm setup service --name ${shellQuote(setup.name)} --may-run-twice (in a file, may-run-twice: true)`
+      : `crm resource meta ${shellQuote(id)} set requires quorum`;
   return `or, if ${id} may run on two nodes at once: ${command}`;
 }
 

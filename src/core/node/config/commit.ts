@@ -37,6 +37,7 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { pick } from "../../model/records.js";
 import type { Refusal } from "../../model/refusal.js";
+import { shellLine, shellQuote } from "../../model/shell.js";
 import { steadyTiming, type Timing } from "../../model/timing.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
@@ -196,7 +197,7 @@ function findQuorumObstacle(context: StepContext): string | undefined {
   const { nodes } = context.state.status;
   const unconfirmedNode = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
   if (unconfirmedNode === undefined) return undefined;
-  const hint = needsHint ? ` (if the other node is off, run: crm node clearstate ${unconfirmedNode})` : "";
+  const hint = needsHint ? ` (if the other node is off, run: crm node clearstate ${shellQuote(unconfirmedNode)})` : "";
   return `${unconfirmedNode} is not confirmed down yet${hint}`;
 }
 
@@ -428,7 +429,7 @@ function adviseOnStandby(current: Configuration, failed: Configuration): string 
     parseBoolean(effectiveValues(nodes[node]?.attributes).standby ?? "") === true;
   const nodes = sortedKeys(failed.nodes).filter((node) => isInStandby(failed, node) && !isInStandby(current, node));
   if (nodes.length === 0) return "";
-  return `; for a standby that needs no disk space and lasts until the node restarts, run: crm node standby ${nodes.join(" ")} reboot`;
+  return `; for a standby that needs no disk space and lasts until the node restarts, run: crm node standby ${shellLine(nodes)} reboot`;
 }
 
 /** Replies once every member has stored the rollback revision, or has failed to. `error` caused the rollback. */

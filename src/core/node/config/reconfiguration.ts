@@ -57,6 +57,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { Refusal } from "../../model/refusal.js";
+import { shellQuote } from "../../model/shell.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { adaptMembership } from "../../quorum/adaptation.js";
@@ -245,7 +246,7 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
   for (const node of removed) {
     if (isMember(context, node)) return `${node} is a member of the cluster: stop its daemon first`;
     if (!force && !isKnownDown(context, node) && !isCoveredByLeases(context, node))
-      return `${node} may still be running resources: fence it (crm node fence ${node}), confirm that it is down (crm node clearstate ${node}), or use crm --force`;
+      return `${node} may still be running resources: fence it (crm node fence ${shellQuote(node)}), confirm that it is down (crm node clearstate ${shellQuote(node)}), or use crm --force`;
     const references = nodeReferences(configuration, node);
     if (!force && references.length > 0 && !isJoining(context, node))
       return `${node} is still referenced by ${references.join(", ")}: delete these first, or use crm --force to remove them too`;

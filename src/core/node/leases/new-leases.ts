@@ -2,6 +2,7 @@
 
 import type { Configuration } from "../../cib/configuration.js";
 import { primitiveId, sortedKeys } from "../../model/names.js";
+import { shellQuote } from "../../model/shell.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { compile } from "../../scheduler/compile/compile.js";
 import type { ClusterView } from "../../scheduler/current.js";
@@ -31,7 +32,7 @@ export function newLeaseError(input: ScheduleInput, configuration: Configuration
     if (holder === undefined) continue;
     return (
       `cannot set requires=lease on ${resource.id}: ${holder} is offline and may hold it without a lease; ` +
-      `wait until it is fenced or rejoins, or confirm that it is off with \`crm node clearstate ${holder}\``
+      `wait until it is fenced or rejoins, or confirm that it is off with \`crm node clearstate ${shellQuote(holder)}\``
     );
   }
   return undefined;

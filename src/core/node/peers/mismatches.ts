@@ -18,6 +18,7 @@ import { formatDuration, type Millis } from "../../model/duration.js";
 import { type Name, type NodeName, sortedKeys } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";
 import { getOwn } from "../../model/records.js";
+import { shellQuote } from "../../model/shell.js";
 import type { Mismatch } from "../../protocol/client-api.js";
 import type { HeartbeatDirection, HeartbeatHint, KeyFileContent } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
@@ -192,7 +193,7 @@ function describeHint(state: NodeState, node: NodeName, hint: HeartbeatHint): Pu
     }
     case "address": {
       const path = publicText`nodelist.node.${nodesById(state.membershipConfig).indexOf(node)}.ring${hint.link}_addr`;
-      const remedy = publicText`if it has moved, run \`crm --force corosync set ${path} ${hint.address}\``;
+      const remedy = publicText`if it has moved, run \`crm --force corosync set ${shellQuote(path)} ${shellQuote(hint.address)}\``;
       return publicText`${node} sends heartbeats from ${hint.address}, which is not its configured address; ${remedy}`;
     }
   }

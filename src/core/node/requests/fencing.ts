@@ -6,6 +6,7 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import type { Refusal } from "../../model/refusal.js";
+import { shellQuote } from "../../model/shell.js";
 import { cause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { tryView } from "../../scheduler/checked-view.js";
@@ -52,7 +53,7 @@ function findFencingObstacle(context: StepContext, node: NodeName): string | und
   const view = tryView(currentSchedulerInput(context));
   const fencing = view && nodeFencing(view, node);
   if (fencing?.kind === "nothing" && fencing.cause !== "startup-fencing-disabled")
-    return `${describeGap(fencing.cause)}; if the node is off, run \`crm node clearstate ${node}\``;
+    return `${describeGap(fencing.cause)}; if the node is off, run \`crm node clearstate ${shellQuote(node)}\``;
   return Object.keys(context.state.nodeIds).length === 1
     ? "it is the only node, and a node never fences itself"
     : undefined;

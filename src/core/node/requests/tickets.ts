@@ -15,6 +15,7 @@ import {
 import { ticketChangeError } from "../../cib/validation/tickets.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";
+import { shellQuote } from "../../model/shell.js";
 import type { RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle } from "../config/commit.js";
 import { setTicket } from "../controller/tickets.js";
@@ -56,6 +57,6 @@ function isRevocationOnly(before: TicketStatus | undefined, change: TicketChange
 function automaticTicketError({ state }: StepContext, change: TicketChange): string | undefined {
   if (!findTicket(state.membershipConfig.tickets, change.ticket) || !changesGrant(change)) return undefined;
   const { ticket } = change;
-  const advice = `move it with \`crm site switchover ${ticket} SITE\`, or stop its resources with \`crm site ticket standby ${ticket}\``;
+  const advice = `move it with \`crm site switchover ${shellQuote(ticket)} SITE\`, or stop its resources with \`crm site ticket standby ${shellQuote(ticket)}\``;
   return `ticket ${ticket} is granted and revoked automatically: ${advice}`;
 }

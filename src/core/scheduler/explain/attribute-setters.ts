@@ -5,6 +5,7 @@ import { formatRoundedDuration } from "../../model/duration.js";
 import type { Name } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { getOwn } from "../../model/records.js";
+import { shellQuote } from "../../model/shell.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import type { ExplainContext, ExplanationPoint } from "./context.js";
 
@@ -85,7 +86,7 @@ export function describeSetter(
   if (!setter.clone)
     return {
       text: publicText`${text}, because it is not a clone`,
-      command: `crm configure clone ${setter.id}-clone ${setter.id}`,
+      command: `crm configure clone ${shellQuote(setter.id)}-clone ${shellQuote(setter.id)}`,
     };
   return { text, next: { instance, node, points: () => whyNotThere(instance) } };
 }

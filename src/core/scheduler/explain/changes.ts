@@ -4,6 +4,7 @@ import { at } from "../../model/collections.js";
 import type { Name } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";
 import { getOwn } from "../../model/records.js";
+import { shellQuote } from "../../model/shell.js";
 import { causeCode } from "../../model/trace.js";
 import type { InstanceOrder } from "../compile/model.js";
 import { effectiveMultipleActive } from "../compile/policy.js";
@@ -269,7 +270,7 @@ function describeWait(
 
 function describeUnfenced({ model }: ExplainContext, name: Name, node: Name): ExplanationPoint {
   const text = publicText`${name} may be active on ${node}, which is unclean and cannot be fenced`;
-  const command = `crm node clearstate ${node}  # only after making sure that ${node} is powered off`;
+  const command = `crm node clearstate ${shellQuote(node)}  # only after making sure that ${node} is powered off`;
   if (!model.settings.options["stonith-enabled"])
     return { text: publicText`${text} (stonith-enabled is false)`, command };
   if (!model.input.quorate) return { text: publicText`${text} without quorum`, command };

@@ -3,6 +3,7 @@ import { clientFaults } from "../../cib/health/node-faults.js";
 import { at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
+import { shellQuote } from "../../model/shell.js";
 import { summarizeProtection } from "../protection-summary.js";
 import type { Reason } from "../reason.js";
 import { primitivesIn } from "../resolve/settings.js";
@@ -121,7 +122,7 @@ function explainAbsence(context: ExplainContext, resource: ResourceId, node: num
   const name = context.nodeName(node);
   const candidate = { instance, node, promoted: false };
   const { kind } = evaluateCandidate(context, candidate);
-  const command = `crm resource move ${topLevelId(context, instance)} ${name}`;
+  const command = `crm resource move ${shellQuote(topLevelId(context, instance))} ${shellQuote(name)}`;
   const movable = (kind === "tie" || kind === "lower-score") && !context.observed(instance).resource.clone;
   const preference =
     movable && wouldServe(context, instance, node)

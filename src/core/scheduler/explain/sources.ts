@@ -12,6 +12,7 @@ import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import { getOwn } from "../../model/records.js";
 import { formatScore, INFINITY } from "../../model/score.js";
+import { shellLine, shellQuote } from "../../model/shell.js";
 import { causeCode } from "../../model/trace.js";
 import { findHolder } from "../compile/lost-addresses.js";
 import type { ReplicaProblem, Source, Term, Unavailability } from "../compile/source.js";
@@ -42,13 +43,13 @@ export function sourceId(source: Source): string | undefined {
 export function removalCommand(context: ExplainContext, source: Source): string | undefined {
   const constraint = context.constraint(source);
   if (constraint?.kind === "location" && isCliConstraint(constraint))
-    return `crm resource clear ${constraint.resource}`;
+    return `crm resource clear ${shellQuote(constraint.resource)}`;
   const setup = constraint && setupOfConstraint(context.model.input.configuration, constraint);
   if (setup)
     return constraint.id === setup.preference?.id
-      ? `crm setup ${setup.kind} --name ${setup.name} --unset prefer`
+      ? `crm setup ${shellQuote(setup.kind)} --name ${shellQuote(setup.name)} --unset prefer`
       : undefined;
-  return source.kind === "constraint" ? `crm configure delete ${source.id}` : undefined;
+  return source.kind === "constraint" ? `crm configure delete ${shellQuote(source.id)}` : undefined;
 }
 
 /**
@@ -147,7 +148,10 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
     case "opt-in": {
       const id = topLevelId(context, instance);
       const text = publicText`symmetric-cluster is false and no location constraint allows ${name} on ${node}`;
-      return { text, command: `crm configure location ${id}-on-${node} ${id} 0: ${node}` };
+      return {
+        text,
+        command: `crm configure location ${shellQuote(id)}-on-${shellQuote(node)} ${shellQuote(id)} 0: ${node}`,
+      };
     }
     case "exclusive-discovery":
       return {
@@ -188,7 +192,7 @@ function describeReplica(context: ExplainContext, subject: Assignment, problem: 
   return {
     code,
     text: publicText`${server} failed on ${node} recently, so ${address} avoids that node for another ${remaining}`,
-    command: `crm resource cleanup ${server} ${node}`,
+    command: `crm resource cleanup ${shellQuote(server)} ${shellQuote(node)}`,
     needsRepair: true,
   };
 }
@@ -237,12 +241,12 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
       const holder = context.nodeName(source.node);
       return {
         text: publicText`${name} was left running when the daemon on ${holder} stopped, and waits for it to return`,
-        command: `crm cluster start  # on ${holder}; or, after making sure that it is powered off: crm node clearstate ${holder}`,
+        command: `crm cluster start  # on ${holder}; or, after making sure that it is powered off: crm node clearstate ${shellQuote(holder)}`,
       };
     }
     case "shutdown-lock": {
       const holder = context.nodeName(source.node);
-      const command = `crm resource refresh ${resource.id} ${holder}`;
+      const command = `crm resource refresh ${shellQuote(resource.id)} ${shellQuote(holder)}`;
       return { text: publicText`${name} is locked to ${holder}, which was shut down cleanly (shutdown-lock)`, command };
     }
     case "immovable": {
@@ -297,7 +301,7 @@ export function describeNode(context: ExplainContext, node: number, state: Unava
     return {
       code: causeCode("standby-on-fail", name, failed),
       text,
-      command: `crm resource cleanup ${failed} ${name}`,
+      command: `crm resource cleanup ${shellQuote(failed)} ${shellQuote(name)}`,
       needsRepair: true,
     };
   }
@@ -307,7 +311,7 @@ export function describeNode(context: ExplainContext, node: number, state: Unava
   return {
     code: causeCode(state, name),
     text: publicText`${name} ${description}`,
-    command: command && `${command} ${name}`,
+    command: command && `${command} ${shellQuote(name)}`,
   };
 }
 
@@ -341,8 +345,8 @@ function describeFailCount(
     text: publicText`${text}${retry || expiry}`,
     needsRepair: !isConflict,
     command: isConflict
-      ? `crm resource param ${resource.id} set conflict_wait 0  # only if that is a router with proxy ARP`
-      : `crm resource cleanup ${resource.id} ${node}`,
+      ? `crm resource param ${shellQuote(resource.id)} set conflict_wait 0  # only if that is a router with proxy ARP`
+      : `crm resource cleanup ${shellQuote(resource.id)} ${shellQuote(node)}`,
   };
 }
 
@@ -366,7 +370,7 @@ const FAILURE_EFFECTS: Readonly<Record<string, PublicText>> = {
 export function describeFailure(context: ExplainContext, instance: number, node: number): ExplanationPoint {
   const { resource, active, bans } = context.observed(context.counterpart(instance, node));
   const name = context.nodeName(node);
-  const command = `crm resource cleanup ${resource.id} ${name}`;
+  const command = `crm resource cleanup ${shellQuote(resource.id)} ${shellQuote(name)}`;
   const failure = active.find((each) => each.node === node)?.failure;
   const [ban] = bans.flatMap((each) => (each.node === node && "record" in each ? [each] : []));
   const record = ban?.record ?? failure?.record;
@@ -427,7 +431,7 @@ function describeFailedOperation(
     ),
     text: publicText`${failed} (${result})${effect}`,
     privateText: record.exitReason ? `${failed} (${result}: ${record.exitReason})${effect}` : undefined,
-    command: `crm resource cleanup ${context.observed(instance).resource.id} ${node}`,
+    command: `crm resource cleanup ${shellQuote(context.observed(instance).resource.id)} ${shellQuote(node)}`,
     needsRepair: true,
   };
 }
@@ -481,10 +485,10 @@ function describeUnmanaged(context: ExplainContext, instance: number): Explanati
   if (holder?.isTakenDown && active.length === 0)
     return {
       text: publicText`${resource.id} was taken down on ${holder.node} or given to another host, and stays down during the maintenance`,
-      command: `crm maintenance action ${resource.id} start`,
+      command: `crm maintenance action ${shellQuote(resource.id)} start`,
     };
   if (settings.options["maintenance-mode"]) return describeProperty("maintenance-mode");
-  if (resource.maintenance) return describeMeta(context, instance, "maintenance", "true", "maintenance", " off");
+  if (resource.maintenance) return describeMeta(context, instance, "maintenance", "true", "maintenance", "off");
   if (resource.orphan)
     return { text: publicText`${resource.id} is no longer configured, but stop-orphan-resources is false` };
   const host = node ?? active.find((each) => observation.nodes[each.node]?.maintenance)?.node;
@@ -493,7 +497,7 @@ function describeUnmanaged(context: ExplainContext, instance: number): Explanati
 }
 
 function describeProperty(name: Name): ExplanationPoint {
-  return { text: publicText`${name} is true`, command: `crm configure property ${name}=false` };
+  return { text: publicText`${name} is true`, command: `crm configure property ${shellQuote(name)}=false` };
 }
 
 /** Names the place where a meta-attribute is set, which may be a parent, a template or the defaults. */
@@ -503,14 +507,14 @@ function describeMeta(
   name: Name,
   value: Name,
   verb: string,
-  commandSuffix = "",
+  ...commandArguments: readonly string[]
 ): ExplanationPoint {
   const { resource } = context.observed(instance);
   const origin: Name = resource.originOf(name) ?? resource.id;
   const target = context.model.settings.resourcesById.has(origin) ? origin : topLevelId(context, instance);
   return {
     text: publicText`${origin} has ${name}=${value}`,
-    command: `crm resource ${verb} ${target}${commandSuffix}`,
+    command: `crm resource ${shellLine([verb, target, ...commandArguments])}`,
   };
 }
 

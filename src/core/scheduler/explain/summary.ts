@@ -1,6 +1,7 @@
 /** The summary of a transition: as data for the journal, and as the text under "Transition Summary". */
 import type { ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
+import { shellQuote } from "../../model/shell.js";
 import { causeCode } from "../../model/trace.js";
 import { isAbandoned } from "../diff/fencing.js";
 import { instanceLabel } from "../diff/lookup.js";
@@ -151,7 +152,10 @@ function truncateReasons(reasons: readonly ExplanationPoint[], id: ResourceId): 
   if (reasons.length <= MAX_REASONS) return reasons;
   return [
     ...reasons.slice(0, MAX_REASONS - 1),
-    { code: "more", text: publicText`${reasons.length - MAX_REASONS + 1} more reasons apply (crm why ${id})` },
+    {
+      code: "more",
+      text: publicText`${reasons.length - MAX_REASONS + 1} more reasons apply (crm why ${shellQuote(id)})`,
+    },
   ];
 }
 

@@ -1,5 +1,6 @@
 /** Problems of a scheduler run that the operator should fix, although the resulting transition is safe. */
 import { at, groupBy } from "../../model/collections.js";
+import { shellQuote } from "../../model/shell.js";
 import type { Model, Source } from "../compile/model.js";
 import type { Plan } from "../diff/plan.js";
 import { type Colocation, MANDATORY_SCORE, type Problem, type Selector, type Solution } from "../solve/problem.js";
@@ -44,7 +45,7 @@ function immovableWarnings({ instances, observation }: Model): string[] {
   return instances.flatMap(({ fixed }, index) => {
     if (fixed?.kind !== "immovable") return [];
     const { id } = at(observation.instances, index).resource;
-    return `${id} stays where it is, because ${describeSource(fixed.order)} blocks its stop: see crm why ${id}`;
+    return `${id} stays where it is, because ${describeSource(fixed.order)} blocks its stop: see crm why ${shellQuote(id)}`;
   });
 }
 

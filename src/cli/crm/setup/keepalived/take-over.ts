@@ -9,6 +9,7 @@ import { effectiveValues } from "../../../../core/cib/options/attribute-sets.js"
 import type { Millis } from "../../../../core/model/duration.js";
 import { sortedKeys } from "../../../../core/model/names.js";
 import { OcfRc } from "../../../../core/model/ocf.js";
+import { shellQuote } from "../../../../core/model/shell.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { HostProgram } from "../../../../core/protocol/host-tasks.js";
 import { forecast, locations } from "../../../../core/services/forecast.js";
@@ -287,9 +288,9 @@ function reportResult(session: Session, state: ClusterState, { units, proxy }: T
     ...section("Next steps:", [
       ...advice,
       "Watch the cluster: crm_mon",
-      ...(proxy
+      ...(proxy && conf
         ? [
-            `Keep the proxy's configuration the same on all nodes: crm file add ${conf} --resource ${proxy.clone.child.id}`,
+            `Keep the proxy's configuration the same on all nodes: crm file add ${shellQuote(conf)} --resource ${shellQuote(proxy.clone.child.id)}`,
           ]
         : []),
       "Go back: crm setup to-keepalived",

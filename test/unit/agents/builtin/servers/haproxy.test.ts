@@ -52,6 +52,11 @@ function stateRow(server: string, operational: number, adminFlags: number, check
   return `3 app 1 ${server} 198.18.0.21 ${operational} ${adminFlags} 10 1 60 6 3 4 ${checkFlags} 0\n`;
 }
 
+test("a backend is dropped if its name would be code or an option in an advised command", () => {
+  for (const name of ["a$(id)", "--force"])
+    assert.deepEqual(serversOf(statisticsRow("s", "UP").replace("app", name)), []);
+});
+
 test("a server inherits from its defaults, and its last option wins", () => {
   const servers = listServers(`defaults base
       default-server weight 5 disabled
