@@ -4,6 +4,8 @@
  * Never: a variable of the program, such as PATH or LD_PRELOAD, takes effect in a process of root.
  * Never: the value of a variable is in a command line, which all users can read.
  */
+import { userInfo } from "node:os";
+import { unlessThrown } from "../core/model/invariant.js";
 import { SEARCH_PATH } from "./agent-files.js";
 
 export interface User {
@@ -36,4 +38,13 @@ export function asUser({ name, uid, group, home }: User, { command, environment 
     command: [...dropPrivileges, "/usr/bin/env", "-S", `-i -- ${assignments}`, ...shell, ...command],
     environment: { PATH: SEARCH_PATH, ...Object.fromEntries(carriers) },
   };
+}
+
+/**
+ * Returns USER, LOGNAME and HOME for a command that keeps the user of this process, or nothing if that has no account.
+ * systemd does not set them for the daemon, and programs such as mysql look for their credentials in HOME.
+ */
+export function ownAccountVariables(): Record<string, string> {
+  const account = unlessThrown(() => userInfo());
+  return account ? { USER: account.username, LOGNAME: account.username, HOME: account.homedir } : {};
 }

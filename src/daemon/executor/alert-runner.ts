@@ -8,7 +8,7 @@
 
 import { AGENT_PATH } from "../../agents/agent-files.js";
 import { type AgentResult, runAgent } from "../../agents/agent-process.js";
-import { asUser, type User } from "../../agents/as-user.js";
+import { asUser, ownAccountVariables, type User } from "../../agents/as-user.js";
 import { findDefaultUser } from "../../agents/default-user.js";
 import { alertRunSecrets, valueMask } from "../../core/access/secret-masking.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
@@ -111,7 +111,8 @@ async function runAlertAgent(
     timestamp_epoch: String(Math.floor(time / 1000)),
     timestamp_usec: String(Math.round((time % 1000) * 1000)),
   });
-  const variables = { PATH: AGENT_PATH, LC_ALL: "C", ...environment, ...timestamps };
+  const account = user ? {} : ownAccountVariables();
+  const variables = { PATH: AGENT_PATH, LC_ALL: "C", ...account, ...environment, ...timestamps };
   const own = { command: [path], environment: variables };
   const program = user ? asUser(user, own) : own;
   const [executable = "", ...args] = program.command;

@@ -13,7 +13,7 @@ import { NetworkMonitor } from "../../../linux/netlink/network-monitor.js";
 import { watchExit } from "../../../linux/process.js";
 import { processStartTime } from "../../../linux/process-start-time.js";
 import { executableOf, isSystemUser, runsProgram } from "../../../linux/programs.js";
-import type { User } from "../../as-user.js";
+import { ownAccountVariables, type User } from "../../as-user.js";
 import { findExposure } from "../../path-audit.js";
 import { BusFailure, SystemdBus } from "../../systemd/systemd-bus.js";
 import { unitName } from "../../systemd/unit-name.js";
@@ -214,7 +214,11 @@ export function commandChecker({ command, user, isSecure }: Target<"command">, c
       if (unsafe) return misconfigured(UNPROTECTED, `check 'namei -l ${shellQuote(unsafe)}'`);
       // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
       const shell = ["sh", "-c", 'exec 2>&1; eval "$QUORATE_COMMAND"'];
-      const environment = { QUORATE_COMMAND: command, LC_ALL: context.environment.LC_ALL };
+      const environment = {
+        ...(otherUser ? {} : ownAccountVariables()),
+        QUORATE_COMMAND: command,
+        LC_ALL: context.environment.LC_ALL,
+      };
       const options = { timeoutMs, environment, user: otherUser, limitsLeftovers: true, scope: "monitor" as const };
       const { rc, stdout, stderr, timedOut: isLate } = await runProgram(caller, shell, options);
       if (isLate) return timedOut(timeoutMs, stdout);

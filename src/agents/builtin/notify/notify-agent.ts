@@ -11,7 +11,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { shellQuote } from "../../../core/model/shell.js";
-import type { User } from "../../as-user.js";
+import { ownAccountVariables, type User } from "../../as-user.js";
 import { findDefaultUser } from "../../default-user.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent, waitUntil } from "../agent.js";
 import { findUnprotected } from "../checks/local-checkers.js";
@@ -92,7 +92,10 @@ async function startCommand(call: AgentCall, event: string, args: readonly strin
     );
   // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
   const shell = ["sh", "-c", 'eval "$NOTIFY_COMMAND"', "notify", ...args];
-  const environment = { NOTIFY_COMMAND: args.length > 0 ? `${command} "$@"` : command };
+  const environment = {
+    ...(user ? {} : ownAccountVariables()),
+    NOTIFY_COMMAND: args.length > 0 ? `${command} "$@"` : command,
+  };
   return startDetached(call, shell, { user, environment });
 }
 

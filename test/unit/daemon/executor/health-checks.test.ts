@@ -344,6 +344,7 @@ test("a command runs as root only if it says so", { skip: OWN_UID !== "0" && "ne
   assert.match(await attempt({ command }), /\[(quorate-check|nobody)\]$/);
   assert.match(await attempt({ command, user: "quorate-check" }), /\[(quorate-check|nobody)\]$/);
   assert.match(await attempt({ command, user: "root" }), /\[root\]$/);
+  assert.match(await attempt({ command: 'echo "$HOME $USER"; false', user: "root" }), /\[\/root root\]$/);
   assert.match(await attempt({ command, user: "no-such-user" }), /not run: the user does not exist/);
 });
 
