@@ -1,11 +1,12 @@
 /** Reports the files through which another user could become root. A change is refused for them, but nothing is stopped. */
-import { join, resolve } from "node:path";
+import { readlink } from "node:fs/promises";
+import { dirname, isAbsolute, join, resolve } from "node:path";
 import { ALERT_USER } from "../core/cib/alert-users.js";
 import { CHECK_USER } from "../core/cib/health/check-users.js";
 import type { PrivilegedPath } from "../core/cib/privileged-paths.js";
 import type { Millis } from "../core/model/duration.js";
 import { PACKAGE_ROOT, SEARCH_PATH } from "./agent-files.js";
-import { describeUntrusted, examinePath } from "./trusted-path.js";
+import { describeUntrusted, examinePath, MAX_LINKS } from "./trusted-path.js";
 
 /** The default accounts, each with the gain for a user who can act as it. */
 const SHARED_ACCOUNTS = new Map([
@@ -22,6 +23,18 @@ const WAIT_MS: Millis = 2000;
 export async function findExposure(path: string) {
   if (resolve(path).startsWith(join(PACKAGE_ROOT, "/")) || path === process.execPath) return undefined;
   return (await examinePath(path).catch(() => undefined))?.untrusted;
+}
+
+/**
+ * Returns the directory or link through which another user can redirect a path that root writes, if any. The last entry
+ * may belong to anyone, as logs and temporary directories do, because its owner cannot replace it with a link.
+ */
+export async function findRedirection(path: string, linksLeft = MAX_LINKS): Promise<string | undefined> {
+  const exposure = await findExposure(dirname(path));
+  if (exposure) return exposure.path;
+  const target = await readlink(path.replace(/\/+$/, "")).catch(() => undefined);
+  if (target === undefined || linksLeft === 0) return undefined;
+  return findRedirection(isAbsolute(target) ? target : `${dirname(path)}/${target}`, linksLeft - 1);
 }
 
 /** Returns one message for each entry that needs a repair. */

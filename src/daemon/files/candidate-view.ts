@@ -11,6 +11,7 @@
 import { chmod, chown, lstat, mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import type { AgentRun } from "../../agents/agent-process.js";
+import { CANDIDATE_MOUNTS, type Mount } from "../../agents/candidate-mounts.js";
 import { checkDestination } from "./destination.js";
 import { createDirectories, createFile, type LocalFile } from "./install.js";
 
@@ -21,8 +22,6 @@ error=$(unshare --mount true 2>&1) || {
 }
 exec unshare --mount --propagation private sh -c 'mount --no-mtab --all --fstab "$0" && exec "$@"' "$0" "$@"
 `;
-
-type Mount = readonly [source: string, target: string];
 
 /** Turns a run into one that sees the candidates. */
 export type InView = (run: AgentRun) => AgentRun;
@@ -37,8 +36,16 @@ export async function withCandidates<T>(
   const directory = await mkdtemp(join(workDirectory, "view-"));
   try {
     const table = join(directory, "fstab");
-    await writeFile(table, (await prepareMounts(files, directory, reserved)).map(formatMount).join(""));
-    return await use((run) => ({ ...run, path: "/bin/sh", args: ["-c", ENTER_SCRIPT, table, run.path, ...run.args] }));
+    const list = join(directory, "mounts.json");
+    const mounts = await prepareMounts(files, directory, reserved);
+    await writeFile(table, mounts.map(formatMount).join(""));
+    await writeFile(list, JSON.stringify(flattenMounts(mounts, directory)));
+    return await use((run) => ({
+      ...run,
+      path: "/bin/sh",
+      args: ["-c", ENTER_SCRIPT, table, run.path, ...run.args],
+      environment: { ...run.environment, [CANDIDATE_MOUNTS]: list },
+    }));
   } finally {
     // The mounts exist only in the validator's namespace, so this cannot reach a live file.
     await rm(directory, { recursive: true, force: true });
@@ -94,6 +101,16 @@ async function prepareMirror(original: string, mirror: string, added: readonly L
     await createFile(path, file);
   }
   return [...mounts, [mirror, original]];
+}
+
+/** Returns the same view with each mount at its final path, for systemd, which mounts a directory before its entries. */
+function flattenMounts(mounts: readonly Mount[], directory: string): Mount[] {
+  const sources = new Map<string, string>();
+  for (const [source, target] of mounts) {
+    const finalPath = target.startsWith(`${directory}/`) ? source : target;
+    if (!sources.has(finalPath)) sources.set(finalPath, source);
+  }
+  return [...sources].map(([target, source]) => [source, target]);
 }
 
 /** Returns a bind mount as a line of fstab(5). */

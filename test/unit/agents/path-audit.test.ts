@@ -12,9 +12,10 @@ import { readConfiguration } from "../../../src/agents/builtin/servers/configura
 import { findMain, saveMain, startDaemon } from "../../../src/agents/builtin/servers/control.js";
 import { HTTPD } from "../../../src/agents/builtin/servers/httpd.js";
 import { NGINX } from "../../../src/agents/builtin/servers/nginx.js";
+import { listWrittenPaths } from "../../../src/agents/builtin/servers/nginx-paths.js";
 import { describeServer } from "../../../src/agents/builtin/servers/server.js";
 import { ServerAgent } from "../../../src/agents/builtin/servers/server-agent.js";
-import { describeExposures } from "../../../src/agents/path-audit.js";
+import { describeExposures, findRedirection } from "../../../src/agents/path-audit.js";
 import { readContent } from "../../../src/cli/crm/file/sources.js";
 import { readInput } from "../../../src/cli/operations/configuration-text.js";
 import { listPrivilegedPaths } from "../../../src/core/cib/privileged-paths.js";
@@ -157,6 +158,34 @@ test("an include that another user can change refuses a new proxy, and only degr
   };
   assert.match(await check(true), /^invalidParameter: .*chmod go-w/);
   assert.match(await check(false), /^degraded: .*chmod go-w/);
+});
+
+test("a path that nginx writes is audited like an include", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  const check = (directive: string, isAdded: boolean) => {
+    writeFileSync(`${safe}/included`, `${directive} ${open}/new;\n`);
+    writeFileSync(`${safe}/file`, "include included;\n");
+    const params = { binary: "true", conf: `${safe}/file`, CRM_meta_added: String(isAdded) };
+    return outcomeOf(new ServerAgent(NGINX).run(agentCall("ready", params, { HA_RSCTMP: safe })));
+  };
+  assert.match(await check("pid", true), /^invalidParameter: .*chmod go-w \S+open$/);
+  assert.match(await check("proxy_temp_path", false), /^degraded: a recovery may load .*chmod go-w \S+open$/);
+});
+
+test("another user may own what root writes, but not the way to it", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  symlinkSync("open/file", `${safe}/link`);
+  assert.equal(await findRedirection(open), undefined);
+  for (const path of [`${open}/new`, `${safe}/link`, `${safe}/link/`]) assert.equal(await findRedirection(path), open);
+});
+
+test("nginx's written paths come from its configuration, command line and build", () => {
+  const text = `error_log "/a b#c/log" warn; # pid /comment;
+    http { access_log off; access_log /$host; access_log syslog:server=x; proxy_cache_path
+      cache levels=1; server { listen 80; listen unix:/socket; } }`;
+  const build = "--prefix=/prefix --conf-path=/conf --error-log-path=stderr --http-proxy-temp-path=/temp";
+  const paths = listWrittenPaths(text, ["nginx", "-g", "pid /pid;"], build);
+  assert.deepEqual(paths, ["/a b#c/log", "/prefix/cache", "/socket", "/pid", "/temp"]);
 });
 
 test("the advised repair quotes a path", async (context) => {

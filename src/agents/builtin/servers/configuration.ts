@@ -13,7 +13,7 @@ import { readFileSync, rmSync, statSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
 import { shellQuote } from "../../../core/model/shell.js";
-import { findExposure } from "../../path-audit.js";
+import { findExposure, findRedirection } from "../../path-audit.js";
 import { isSystemdRunning } from "../../systemd/unit-name.js";
 import { type AgentCall, AgentFailure, failure, isShortage, replaceRunFile } from "../agent.js";
 import { isTrue } from "../parameters.js";
@@ -53,19 +53,31 @@ function mayUseUnit({ kind, settings, unit }: Server): boolean {
   return unit !== undefined || (kind.units !== undefined && settings.unit !== "none" && isSystemdRunning());
 }
 
-/** Returns the first path that another user can change: of a file that `reader` has read, of code, or of the unit's command. */
-export function findExposedPath(
-  { call, kind, unit }: Server,
-  reader: SourceReader,
-  text = "",
-): Promise<string | undefined> {
+/**
+ * Returns the first path that another user can change: of a file that `reader` has read, of code, of the unit's command,
+ * or on the way to something that the server writes.
+ */
+export async function findExposedPath(server: Server, reader: SourceReader, text = ""): Promise<string | undefined> {
+  const { call, kind, unit } = server;
   const code = kind.codeFiles?.(text).filter(isAbsolute) ?? [];
   const ofUnit = unit ? [...unit.command.slice(0, 1), ...unit.environmentFiles, unit.directory] : [];
-  return onDisk(call, async () => {
+  const exposedInput = await onDisk(call, async () => {
     if (reader.exposedPath) return reader.exposedPath;
     for (const path of [...code, ...ofUnit]) if (await findExposure(path)) return path;
     return undefined;
   });
+  return exposedInput ?? findExposedOutput(server, text);
+}
+
+/** Returns the first directory or link through which another user can redirect what the server writes as root. */
+export async function findExposedOutput(server: Server, text = ""): Promise<string | undefined> {
+  const { call, kind, unit } = server;
+  if (unit?.isRoot === false || !seesFiles(server, true)) return undefined;
+  for (const path of (await kind.writtenPaths?.(server, text)) ?? []) {
+    const exposed = await onDisk(call, () => findRedirection(path));
+    if (exposed) return exposed;
+  }
+  return undefined;
 }
 
 /** Returns whether the agent sees the files that the server would read. */
@@ -77,6 +89,13 @@ export async function readLastGood({ call, unit }: Server): Promise<Configuratio
   return { file: lastGoodFile(call), text: unit ? undefined : await readText(call, lastGoodFile(call)) };
 }
 
+/** Returns the last good configuration for a test or a start. Only root can change it, but perhaps not the paths in it. */
+export async function readFallback(server: Server): Promise<Configuration> {
+  const good = await readLastGood(server);
+  if (!good.text || !mayUseUnit(server)) return good;
+  return { ...good, exposedPath: await findExposedPath(server, new SourceReader(server.call), good.text) };
+}
+
 function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall): string {
   return join(environment.QUORATE_KEEP || stateDirectory, `${type}-${instance}.conf`);
 }
@@ -86,7 +105,7 @@ export async function findInvalidity(server: Server, configuration: Configuratio
   const { exposedPath } = configuration;
   if (exposedPath && !server.unit)
     return `another user can change ${exposedPath}, and no unit runs ${server.name} on this node: make root its only writer, or unmask the unit`;
-  // A test loads modules and scripts, as root and outside the unit's sandbox.
+  // A test loads modules and scripts, and writes files, as root.
   if (exposedPath || !seesFiles(server, isRunning)) return undefined;
   if (server.unit && server.kind.loadsUnknownFiles?.(configuration.text ?? "")) return undefined;
   // A unit with `User=` never runs them as root, and could not use the logs that a test creates.
@@ -168,8 +187,8 @@ export async function launchWithFallback(server: Server, cleanUp: () => Promise<
   const reason =
     invalidity ??
     `${name} failed to start with ${current.file}: ${(await findPortConflict(server, current.text ?? "")) ?? launchProblem}`;
-  const good = await readLastGood(server);
-  if (!good.text || good.text === current.text) throw failure(reason);
+  const good = await readFallback(server);
+  if (!good.text || good.exposedPath || good.text === current.text) throw failure(reason);
   if (await cleanUp()) return current.text ?? "";
   const copy = { file: writeCopy(call, ACTIVE, good.text) ?? good.file, text: good.text };
   if ((await problemOf(kind.launch(server, copy))) !== undefined)

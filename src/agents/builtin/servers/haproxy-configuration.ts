@@ -41,7 +41,7 @@ export function listStatements(text: string, keywords: RegExp): Statement[] {
 }
 
 /**
- * Returns the absolute paths, without variables, that follow the keyword: `bind`, `chroot`, `log` or `stats socket`.
+ * Returns the absolute paths, without variables, that follow a keyword such as `bind`, `chroot` or `stats socket`.
  */
 export function listPaths(text: string, keyword: string, includeConditional = true): string[] {
   const [first, ...rest] = keyword.split(" ");

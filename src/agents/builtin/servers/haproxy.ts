@@ -62,6 +62,7 @@ import {
 } from "./server.js";
 import { countAttributes, publishProxyAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
+import { runValidation } from "./validation.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 4: servers), and all servers. */
 const SHOW_SERVERS = "show stat -1 4 -1";
@@ -137,8 +138,9 @@ export class Haproxy implements ServerKind {
     if (unit?.command.length === 0) return undefined;
     const command = unit ? unitTestCommand(unit, "-c") : [settings.binary, "-c", "-f", file];
     const timeoutMs = call.action === "ready" ? Math.max(REPORT_MS, call.remainingMs - REPORT_MS) : Infinity;
-    const options = { environment: unit?.environment ?? {}, timeoutMs };
-    const { rc, stdout, stderr, timedOut } = await runProgram(call, command, options);
+    const result = await runValidation(server, command, timeoutMs);
+    if (!result) return undefined;
+    const { rc, stdout, stderr, timedOut } = result;
     // Without an error, the configuration may be valid, so the action times out instead of failing.
     if (timedOut && !this.findError(stderr.split("\n"))) {
       call.setExitReason("HAProxy is still reading its configuration: check that the names of its servers resolve");
@@ -161,6 +163,11 @@ export class Haproxy implements ServerKind {
 
   codeFiles(text: string): string[] {
     return listStatements(text, CODE_KEYWORDS).map(({ words }) => toPath(words[1] ?? ""));
+  }
+
+  /** Returns the files of the rings. `haproxy -c` creates neither the sockets nor the pid file. */
+  async writtenPaths(_server: Server, text: string): Promise<string[]> {
+    return listPaths(text, "backing-file");
   }
 
   loadsUnknownFiles(text: string): boolean {

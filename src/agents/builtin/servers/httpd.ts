@@ -18,6 +18,7 @@ import { parseListener } from "./ports.js";
 import { checkCreatable } from "./readiness.js";
 import { errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
 import { publishProxyAttributes } from "./server-attributes.js";
+import { runValidation } from "./validation.js";
 
 /** Debian's, and Red Hat's. */
 const DEFAULT_FILES = ["/etc/apache2/apache2.conf", "/etc/httpd/conf/httpd.conf"] as const;
@@ -71,11 +72,11 @@ export const HTTPD: ServerKind = {
   },
 
   async test(server, { file }) {
-    const { call, unit } = server;
+    const { unit } = server;
     const test = unit?.command.length ? unitTestCommand(unit, "-t") : [...apache(server, file), "-t"];
     const command = withEnvironment(server, `${AVOID_MISSING_DIRECTORIES}\nexec "$@"`, ...test);
-    const { rc, stdout, stderr } = await runProgram(call, command, { environment: unit?.environment ?? {} });
-    return rc === 0 ? undefined : errorIn(server, stdout + stderr);
+    const result = await runValidation(server, command);
+    return result?.rc ? errorIn(server, result.stdout + result.stderr) : undefined;
   },
 
   /** Returns the first error, skipping common warnings. A syntax error (AH00526) spans two lines. */

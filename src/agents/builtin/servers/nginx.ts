@@ -2,24 +2,27 @@
  * nginx. It normally runs from the original file. After a fallback it runs from the active copy until it is stopped.
  *
  * nginx rejects a `pid` directive on the command line if the configuration has one. So the agent supplies it only for a
- * copy, from which it is removed, or if the configuration has none.
+ * copy, in which it is disabled, or if the configuration has none.
  */
 import { dirname, isAbsolute } from "node:path";
 import { sum } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { userOf } from "../../../linux/programs.js";
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
+import { findExposure } from "../../path-audit.js";
 import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
 import { listChildren, readProcessFile, type ServerProcess } from "../processes.js";
 import { runProgram } from "../programs.js";
 import { readCopy } from "./configuration.js";
 import { listWorkers, preparePidFile, replaceWorkers, startDaemon } from "./control.js";
 import { NGINX_DESCRIPTION } from "./descriptions.js";
-import { advisory, fromPath, readText, toPath } from "./files.js";
+import { advisory, fromPath, onDisk, readText, stampOf, statFile, toPath } from "./files.js";
+import { listWrittenPaths } from "./nginx-paths.js";
 import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
 import { type Configuration, errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
 import { publishProxyAttributes } from "./server-attributes.js";
+import { runValidation } from "./validation.js";
 
 /** Another user may write the text, so the patterns in this file must take linear time. */
 const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]([^;{}]+);/;
@@ -30,11 +33,16 @@ const RELATIVE_PATH =
   /(^|[ \t;{])(([a-z]+_)?ssl_((client_|trusted_)?certificate(_key)?|crl|dhparam|password_file|session_ticket_key|stapling_file)|auth_basic_user_file)[ \t]+["']?(?![\s"'/$]|[a-z]+:)/g;
 /** To replace its binary, nginx executes the name with which it was started, without searching PATH. */
 const WITH_FULL_PATH = ["/bin/sh", "-c", 'exec "$(command -v -- "$0")" "$@"'];
+/** Turns the `pid` directive into a comment in a copy, where the audit of written paths still finds it. */
+const DISABLED_PID = "# Set by the agent: ";
 const IN_FOREGROUND = "it contains 'daemon off;': remove that line, because nginx must run in the background";
 /** The time for the master to replace a worker that has crashed. */
 const RESPAWN_MS: Millis = 1000;
 /** The units of a time such as `1m 30s`. A limit with a larger unit is too long to matter. */
 const UNIT_MS: Readonly<Record<string, Millis>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** The output of `nginx -V`, by the path and the stamp of the program. */
+const buildOptions = new Map<string, string>();
 
 export const NGINX: ServerKind = {
   description: NGINX_DESCRIPTION,
@@ -69,7 +77,7 @@ export const NGINX: ServerKind = {
   render({ settings: { conf } }, reader) {
     const directory = dirname(conf);
     const relocate = (text: string) =>
-      `${text.replace(/^[ \t]*pid[ \t][^;]+;/, "").replace(RELATIVE_PATH, (start) => `${start}${fromPath(directory)}/`)}\n`;
+      `${text.replace(/^[ \t]*(pid[ \t][^;]+;)/, `${DISABLED_PID}$1\n`).replace(RELATIVE_PATH, (start) => `${start}${fromPath(directory)}/`)}\n`;
     const convert = async (line: string): Promise<string> => {
       const [all, before = "", argument = ""] = (line.includes("include") && INCLUDE.exec(line)) || [];
       if (!all) return relocate(line);
@@ -86,13 +94,13 @@ export const NGINX: ServerKind = {
   },
 
   async test(server, configuration, isRunning) {
-    const { call, unit } = server;
+    const { unit } = server;
     // The unit runs a script, which may pass unknown options.
     if (unit?.command.length === 0) return undefined;
     if (!unit && mainDirective("daemon", configuration.text) === "off") return IN_FOREGROUND;
     const command = unit ? unitTestCommand(unit, "-t") : [...(await planRun(server, configuration)).command, "-t"];
-    const { rc, stdout, stderr } = await runProgram(call, command, { environment: unit?.environment ?? {} });
-    const problem = rc === 0 ? undefined : errorIn(server, stdout + stderr);
+    const result = await runValidation(server, command);
+    const problem = result?.rc ? errorIn(server, result.stdout + result.stderr) : undefined;
     // The last step of the test binds the listeners. A standby node does not have the virtual address yet.
     return !isRunning && /^bind\(\) to .*\(99: /.test(problem ?? "") ? undefined : problem;
   },
@@ -107,6 +115,11 @@ export const NGINX: ServerKind = {
   certificates: async (_server, text) => directives("ssl_certificate", text).map(([file = ""]) => toPath(file)),
 
   codeFiles: (text) => directives("load_module", text).map(([file = ""]) => toPath(file)),
+
+  async writtenPaths(server, text) {
+    const withPidFile = text.replaceAll(DISABLED_PID, "");
+    return listWrittenPaths(withPidFile, server.unit?.command ?? [], await readBuildOptions(server));
+  },
 
   loadsUnknownFiles: (text) =>
     directives("(?:perl\\w*|init_by_lua\\w*|js_import)", text).length > 0 ||
@@ -167,6 +180,17 @@ export const NGINX: ServerKind = {
     return { isResponsive: false, hasServed: async () => true };
   },
 };
+
+/** Returns the output of `nginx -V`. It is empty if another user can change the program, which root must then not run. */
+async function readBuildOptions({ call, settings: { binary } }: Server): Promise<string> {
+  const key = `${binary} ${stampOf(await statFile(call, binary))}`;
+  const known = buildOptions.get(key);
+  if (known !== undefined) return known;
+  if (isAbsolute(binary) && (await onDisk(call, () => findExposure(binary)))) return "";
+  const { rc, stderr } = await runProgram(call, [binary, "-V"]);
+  if (rc === 0) buildOptions.set(key, stderr);
+  return stderr;
+}
 
 function isDraining({ pid }: ServerProcess): boolean {
   return readProcessFile(pid, "cmdline").includes("shutting down");

@@ -12,11 +12,12 @@ import { refuseExposedPaths } from "../proposed-paths.js";
 import { checkCertificates } from "./certificates.js";
 import { checkUnit, isWantedUnit } from "./competitors.js";
 import {
+  findExposedOutput,
   findExposedPath,
   findInvalidity,
   findRejection,
   readConfiguration,
-  readLastGood,
+  readFallback,
   seesFiles,
 } from "./configuration.js";
 import { advisory, canAccess, onDisk, SourceReader, statFile } from "./files.js";
@@ -41,6 +42,8 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   const reader = new SourceReader(call);
   const usable = await readConfiguration(server, reader);
   if (needsTrust) await refuseExposedPaths(privilegedPaths(call, reader.paths()));
+  const exposedOutput = needsTrust && (await findExposedOutput(server, usable.text));
+  if (exposedOutput) await refuseExposedPaths(privilegedPaths(call, [exposedOutput]));
   const obstacle = await findObstacle(server, runner, usable);
   const objection = [...warnings, unitWarning ?? obstacle].filter(Boolean).join("; ");
   if (isStrict && objection) throw failure(objection);
@@ -50,7 +53,7 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   if (isCandidate) return void warnings.splice(0);
 
   const rejection = findRejection(call, usable.text);
-  const good = obstacle || rejection ? await readLastGood(server) : undefined;
+  const good = obstacle || rejection ? await readFallback(server) : undefined;
   // A rejection counts only if there is an alternative: its cause may have passed, and only a start would tell.
   const problem = obstacle ?? (good?.text && good.text !== usable.text ? rejection : undefined);
   const main = isNew ? undefined : await runner.findMain(server);
@@ -124,7 +127,8 @@ async function checkExposure(
   const isReported = !isNew && (await onDisk(server.call, () => findExposure(server.settings.conf)));
   const path = isReported ? undefined : await findExposedPath(server, reader, text);
   const owner = server.unit?.name ?? server.call.instance;
-  return path && (await onDisk(server.call, () => describeExposures([{ owner, path }])))[0];
+  const [exposure] = path ? await onDisk(server.call, () => describeExposures([{ owner, path }])) : [];
+  return exposure && `a recovery may load the configuration at any time, so ${exposure}`;
 }
 
 async function findObstacle(

@@ -43,7 +43,7 @@ export interface Configuration {
   readonly file: string;
   /** With all includes expanded, one character per byte. Undefined if it cannot be read. */
   readonly text: string | undefined;
-  /** The first of its files that another user can change, if the agent must therefore leave them to a unit. */
+  /** The first path that it reads or writes and another user can change, if the agent must therefore leave it to a unit. */
   readonly exposedPath?: string | undefined;
 }
 
@@ -140,6 +140,8 @@ export interface ServerKind {
   listeners(text: string): Listener[];
   /** Returns the modules and scripts that the configuration names, which even its test runs. */
   codeFiles?(text: string): string[];
+  /** Returns the absolute paths that the test creates or writes. */
+  writtenPaths?(server: Server, text: string): Promise<string[]>;
   /** Returns whether the test may load files that the agent cannot audit: through a script, or an unexpanded include. */
   loadsUnknownFiles?(text: string): boolean;
   /** Returns the certificate files, and directories of them. */

@@ -86,6 +86,7 @@ function serverOf(context: TestContext, runner: "direct start" | "unit" = "direc
     render: ({ settings }, reader) => reader.read(settings.conf),
     units: { names: ["web.service"], defaultFiles: [], reloadSignal: "SIGHUP", filesIn: (command) => command.slice(1) },
     codeFiles: new Haproxy().codeFiles,
+    writtenPaths: new Haproxy().writtenPaths,
     loadsUnknownFiles: new Haproxy().loadsUnknownFiles,
     certificates: async () => [resource.path("pem")],
     lastLoad: async () => ({ id: String(loadedAt), time: loadedAt }),
@@ -280,6 +281,13 @@ test("a configuration that another user can change is not loaded if its unit is 
   for (const action of ["ready", "start"]) await expect(action, /^error: another user can change .*no unit runs/);
   assert.deepEqual([loaded, tested], [[], []]);
   await expect("start", /^ok$/, { unit: "none" });
+});
+
+test("a configuration is not validated if another user can redirect what it writes", async (context) => {
+  const { expect, configure, tested } = serverOf(context, "unit");
+  configure("backing-file /tmp/ring");
+  await expect("ready", /^degraded: .*whoever can change \/tmp;/);
+  assert.deepEqual(tested, []);
 });
 
 test("the socket of a server's unit stops and starts with it", async (context) => {

@@ -1,0 +1,43 @@
+/** Finds the files and directories that nginx's master process creates or writes, at a start and in `nginx -t`. */
+import { isAbsolute } from "node:path";
+import { optionValues } from "../../host-programs.js";
+import { fromPath, toPath } from "./files.js";
+
+/** A comment, a quoted word, a delimiter or a bare word. Each alternative takes linear time. */
+const TOKEN = /#.*|"([^"]*)"?|'([^']*)'?|([;{}])|([^\s;{}]+)/g;
+const PATH_DIRECTIVE = /^(pid|(error|access)_log|[a-z_]+_(temp|cache)_path)$/;
+const PATH_OPTION = /--(?:pid|error-log|http-log|http-[a-z-]+-temp)-path=([^\s']+)/g;
+/** Logs that are not files, and those with a variable, which only the workers open. */
+const NOT_OPENED = /^(off|stderr|\/dev\/std(out|err))$|^(syslog|memory):|\$/;
+const DEFAULT_PREFIX = "/usr/local/nginx";
+
+/**
+ * Returns absolute paths. `text` is the configuration, `command` the command line, and `build` the output of `nginx -V`.
+ * The built-in paths always count, because a directive may replace one for only a part of the configuration.
+ */
+export function listWrittenPaths(text: string, command: readonly string[], build: string): string[] {
+  const prefix = optionValues(command, ["-p"]).at(-1) ?? /--prefix=([^\s']+)/.exec(build)?.[1] ?? DEFAULT_PREFIX;
+  const paths = [
+    ...[text, ...optionValues(command, ["-g"]).map(fromPath)].flatMap(listConfiguredPaths),
+    ...optionValues(command, ["-e"]),
+    ...[...build.matchAll(PATH_OPTION)].map(([, path = ""]) => path),
+  ];
+  return [...new Set(paths)]
+    .filter((path) => !NOT_OPENED.test(path))
+    .map((path) => (isAbsolute(path) ? path : `${prefix}/${path}`));
+}
+
+function listConfiguredPaths(text: string): string[] {
+  const paths: string[] = [];
+  let words: string[] = [];
+  for (const [, double, single, delimiter, bare] of text.matchAll(TOKEN)) {
+    const word = double ?? single ?? bare;
+    if (word !== undefined) words.push(word);
+    if (!delimiter) continue;
+    const [name = "", argument = ""] = words;
+    if (PATH_DIRECTIVE.test(name) && argument) paths.push(argument);
+    if (name === "listen" && argument.startsWith("unix:")) paths.push(argument.slice("unix:".length));
+    words = [];
+  }
+  return paths.map(toPath);
+}

@@ -1,0 +1,53 @@
+// Tags: nightly, long
+/** The validation of nginx in a hardened unit. */
+import assert from "node:assert/strict";
+import { testProxyUnit } from "./pair.js";
+import { NGINX } from "./proxies.js";
+
+const SANDBOX = `ProtectSystem=strict
+ReadWritePaths=/run -/var/lib/nginx
+LogsDirectory=nginx
+InaccessiblePaths=-/srv
+TemporaryFileSystem=/mnt:ro
+BindReadOnlyPaths=/opt
+ProtectHome=yes
+PrivateTmp=yes
+PrivateDevices=yes
+ProtectClock=yes
+NoNewPrivileges=yes
+CapabilityBoundingSet=~CAP_SYS_ADMIN
+SystemCallFilter=@system-service
+SystemCallErrorNumber=EPERM
+SystemCallArchitectures=native
+RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6
+RestrictNamespaces=yes
+IPAddressDeny=198.19.0.0/16`;
+const FILE = "/etc/nginx/conf.d/extra.conf";
+const OUTSIDE_SANDBOX = "proxy_temp_path /etc/marker;";
+
+await testProxyUnit(import.meta.url, NGINX, {
+  async "a validation sees new and changed candidates, and cannot write outside the sandbox"(pair) {
+    const lb1 = pair.cluster.node("lb1");
+    const rollOut = async (command: string, text: string) => {
+      await lb1.writeFile("/root/candidate", `${text}\n`);
+      return lb1.sh(`crm --yes file ${command} --from /root/candidate 2>&1 && echo accepted || true`);
+    };
+    await pair.withDropIn(lb1, SANDBOX, () =>
+      pair.withDropIn(pair.cluster.node("lb2"), SANDBOX, async () => {
+        for (const command of [`add ${FILE} --resource lb-proxy`, `push ${FILE}`]) {
+          assert.match(await rollOut(command, OUTSIDE_SANDBOX), /Read-only\s+file\s+system/);
+          assert.match(await rollOut(command, `# ${command}`), /^accepted$/m);
+        }
+      }),
+    );
+    await pair.onBoth("test ! -e /etc/marker");
+  },
+
+  async "the daemon's own validation cannot write outside the sandbox"(pair, holder) {
+    await pair.withDropIn(holder, SANDBOX, async () => {
+      await holder.writeFile("/etc/nginx/conf.d/edit.conf", OUTSIDE_SANDBOX);
+      await pair.expectStatus(/Read-only\s+file\s+system/).finally(() => holder.sh("rm /etc/nginx/conf.d/edit.conf"));
+      await holder.sh("test ! -e /etc/marker");
+    });
+  },
+});
