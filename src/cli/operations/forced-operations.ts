@@ -8,6 +8,7 @@ import { implementsLease } from "../../core/cib/agent-traits.js";
 import { formatAgent, isCloned, type Primitive } from "../../core/cib/configuration.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { CommandEnded, unsafe, usageError } from "../common/command-error.js";
@@ -75,7 +76,7 @@ async function consentToActivation(
   const danger = findDanger(state, id);
   if (danger && !session.options.force)
     throw unsafe(`${danger}, so this could create a second instance; use --force to run the operation anyway`);
-  const risk = `the cluster may ${operation} ${id} on another node too, until you run \`crm resource refresh ${id}\``;
+  const risk = `the cluster may ${operation} ${id} on another node too, until you run \`crm resource refresh ${shellQuote(id)}\``;
   session.warn(`quorum and fencing do not protect a ${operation} by hand: ${risk}`);
   if (session.options.isTool || (await session.confirm(`Do you want to ${operation} ${id} on ${state.self}`))) return;
   throw new CommandEnded(reportDeclined(session));
