@@ -20,6 +20,7 @@ import type { EtcdResult } from "../../etcd/messages.js";
 import { currentClaimMs } from "../../lease/claims.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";
 import type { WitnessQueryOutcome } from "../../protocol/host-io.js";
 import { evaluateQuorum, maxWitnessVotes, nonVotersOf, sumVotes, votingConfig } from "../../quorum/quorum.js";
@@ -208,11 +209,18 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
     tokenMs,
     minTokenMs: state.timing.minMs,
     nodeIds,
-    nonVoters: nonVotersOf(votingConfig(state.membershipConfig)),
+    nonVoters: listNonVoters(state),
     ...query,
     fitness: state.fitness.report,
     claimMs: (now) => currentClaimMs(state.leases.holder, now),
   };
+}
+
+/** Returns the nodes that the witness must not count. That includes those which a joint configuration removes. */
+function listNonVoters(state: NodeState): readonly NodeName[] {
+  const config = currentMembershipConfig(state);
+  const removed = sortedKeys(state.nodeIds).filter((node) => !Object.hasOwn(config.nodes, node));
+  return [...nonVotersOf(votingConfig(config)), ...removed];
 }
 
 function witnessToQuery(state: NodeState): WitnessOptions | undefined {
