@@ -6,7 +6,7 @@ import { CHECK_USER } from "../core/cib/health/check-users.js";
 import type { PrivilegedPath } from "../core/cib/privileged-paths.js";
 import type { Millis } from "../core/model/duration.js";
 import { PACKAGE_ROOT, SEARCH_PATH } from "./agent-files.js";
-import { describeUntrusted, examinePath, MAX_LINKS } from "./trusted-path.js";
+import { describeUntrusted, type Exemption, examinePath, hasTrustedOwner, MAX_LINKS } from "./trusted-path.js";
 
 /** The default accounts, each with the gain for a user who can act as it. */
 const SHARED_ACCOUNTS = new Map([
@@ -15,14 +15,19 @@ const SHARED_ACCOUNTS = new Map([
 ]);
 
 const WAIT_MS: Millis = 2000;
+const WRITABLE_BY_ALL = 0o002;
+
+/** Ubuntu lets the syslog daemon's group write to /var/log. Root opens files below it at every rotation anyway. */
+const isSystemLogDirectory: Exemption = ({ path, stats }) =>
+  path === "/var/log" && hasTrustedOwner(stats) && (stats.mode & WRITABLE_BY_ALL) === 0;
 
 /**
  * Returns the first entry on the path that another user can change, if any. Quorate's own files and its Node.js are
  * exempt, because a user who can change them is root already.
  */
-export async function findExposure(path: string) {
+export async function findExposure(path: string, isExempt?: Exemption) {
   if (resolve(path).startsWith(join(PACKAGE_ROOT, "/")) || path === process.execPath) return undefined;
-  return (await examinePath(path).catch(() => undefined))?.untrusted;
+  return (await examinePath(path, isExempt).catch(() => undefined))?.untrusted;
 }
 
 /**
@@ -30,7 +35,7 @@ export async function findExposure(path: string) {
  * may belong to anyone, as logs and temporary directories do, because its owner cannot replace it with a link.
  */
 export async function findRedirection(path: string, linksLeft = MAX_LINKS): Promise<string | undefined> {
-  const exposure = await findExposure(dirname(path));
+  const exposure = await findExposure(dirname(path), isSystemLogDirectory);
   if (exposure) return exposure.path;
   const target = await readlink(path.replace(/\/+$/, "")).catch(() => undefined);
   if (target === undefined || linksLeft === 0) return undefined;

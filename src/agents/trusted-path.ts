@@ -54,8 +54,11 @@ interface ExaminedPath {
   readonly untrusted?: Entry;
 }
 
+/** Returns whether the caller accepts a directory although other users can change it. */
+export type Exemption = (entry: Entry) => boolean;
+
 /** Yields each path to look up, and takes its entry, so that the caller decides whether the lookups block. */
-function* walk(path: string): Generator<string, ExaminedPath, Entry | undefined> {
+function* walk(path: string, isExempt?: Exemption): Generator<string, ExaminedPath, Entry | undefined> {
   const names = (path.startsWith("/") ? path : `${process.cwd()}/${path}`).split("/");
   const entries: Entry[] = [];
   let directory: Entry | undefined;
@@ -63,7 +66,7 @@ function* walk(path: string): Generator<string, ExaminedPath, Entry | undefined>
   for (let name = names.shift(); name !== undefined; name = names.shift()) {
     const entry: Entry | undefined = yield join(directory?.path ?? "/", name);
     if (!entry) break;
-    if (!isProtected(entry.stats) || links > MAX_LINKS) return { entries, untrusted: entry };
+    if (!(isProtected(entry.stats) || isExempt?.(entry)) || links > MAX_LINKS) return { entries, untrusted: entry };
     entries.push(entry);
     if (entry.target !== undefined) {
       links++;
@@ -72,12 +75,13 @@ function* walk(path: string): Generator<string, ExaminedPath, Entry | undefined>
     } else if (entry.stats.isDirectory()) directory = entry;
     else return { entries };
   }
-  return directory && !isTrusted(directory.stats) ? { entries, untrusted: directory } : { entries };
+  if (!directory || isTrusted(directory.stats) || isExempt?.(directory)) return { entries };
+  return { entries, untrusted: directory };
 }
 
 /** Rejects with the file system's errors, except for a missing entry. */
-export async function examinePath(path: string): Promise<ExaminedPath> {
-  const steps = walk(path);
+export async function examinePath(path: string, isExempt?: Exemption): Promise<ExaminedPath> {
+  const steps = walk(path, isExempt);
   let step = steps.next();
   while (!step.done) {
     const stats = await lstat(step.value).catch(ignoreCodes("ENOENT"));
