@@ -5,7 +5,7 @@
  */
 import type { Millis } from "../model/duration.js";
 import type { HolderState } from "./state.js";
-import { EXTENDED_LEASE_MS, extendedClaimMs, gatedClaimMs, leaseMs, lifetimeClaimMs } from "./timing.js";
+import { AGENT_WAIT_MS, EXTENDED_LEASE_MS, extendedClaimMs, gatedClaimMs, leaseMs, lifetimeClaimMs } from "./timing.js";
 
 /** Returns the length of the claim that this node asks for, or 0 without leased resources. */
 export function askedClaimMs({ claims }: HolderState): Millis {
@@ -43,4 +43,15 @@ export function acknowledgedClaimEnd({ claims }: HolderState, sentAt: Millis): M
   const first = claims.findLastIndex(({ since }) => since < sentAt);
   if (first < 0) return Number.NEGATIVE_INFINITY;
   return sentAt + Math.min(...claims.slice(first).map(({ lengthMs }) => lengthMs));
+}
+
+/**
+ * Returns when the heartbeat after the one at `sentAt` is due for the sake of a first claim, or Infinity. All nodes begin
+ * to claim when the first leased address is configured. Its agent waits for one heartbeat in each direction, which a
+ * long token would otherwise delay until the agent has given up.
+ */
+export function earlyHeartbeatAt({ claims }: HolderState, sentAt: Millis): Millis {
+  const first = claims[claims.findLastIndex(({ lengthMs }) => lengthMs === 0) + 1];
+  if (!first || sentAt >= first.since + AGENT_WAIT_MS) return Number.POSITIVE_INFINITY;
+  return Math.max(first.since, sentAt) + AGENT_WAIT_MS / 4;
 }

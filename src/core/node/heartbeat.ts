@@ -1,6 +1,7 @@
 /** Builds this node's heartbeat from the state of several subsystems. */
 
-import { buildHeartbeat } from "../membership/membership.js";
+import { earlyHeartbeatAt } from "../lease/claims.js";
+import { actingView, buildHeartbeat } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
 import { fencedDaemons } from "./fencer/fence-reaction.js";
@@ -40,4 +41,12 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
 /** Returns whether heartbeats must be acknowledged, because a watchdog or an address lease depends on it. */
 export function needsHeartbeatAcks(state: NodeState): boolean {
   return watchdogNeedsAcks(state) || usesLeases(state);
+}
+
+/** Returns the monotonic time of the next heartbeat that the leases need ahead of the regular ones, or Infinity. */
+export function earlyHeartbeatDeadline(state: NodeState): number {
+  const { holder, acks } = state.leases;
+  const dueAt = earlyHeartbeatAt(holder, acks.sent.at(-1)?.at ?? Number.NEGATIVE_INFINITY);
+  const maySend = Number.isFinite(dueAt) && usesLeases(state) && actingView(state.membership) && !isRemoved(state);
+  return maySend && state.membership.roster.others.length > 0 ? dueAt : Number.POSITIVE_INFINITY;
 }

@@ -18,6 +18,7 @@ import { Context, type Upcalls } from "./context/step-context.js";
 import { abortTransition, completeAction } from "./controller/abort.js";
 import { isDispatchLimitReached } from "./controller/dispatch.js";
 import { hasPeerExits } from "./fencer/restart-grace.js";
+import { earlyHeartbeatDeadline, sendHeartbeat } from "./heartbeat.js";
 import { flushJournal, journalQuorumChange } from "./journal/replication.js";
 import { journalLocalChanges } from "./local-events.js";
 import { trackAwaitedMessages } from "./peers/connection-faults.js";
@@ -104,6 +105,8 @@ function finishStep(context: StepContext, before: NodeState): void {
   if (isCheckDue(context)) updateExclusions(context);
   if (!mayGoOnResting(context, before)) endRest(context);
   reconcile(context);
+  if (earlyHeartbeatDeadline(context.state) <= context.now.mono)
+    sendHeartbeat(context, context.state.membership.roster.others);
   if (VISIBLE_CHANGES.some(({ bit, run }) => !isSkipped(context.state, bit) && run(before, context.state))) {
     context.emit({ kind: "changed" });
     const quorum = currentQuorum(context.state);
@@ -113,7 +116,7 @@ function finishStep(context: StepContext, before: NodeState): void {
   if (!mayHoldDuplicate(context.state)) detectReconnect(context, before);
   flushJournal(context);
   const { state, now } = context;
-  const deadline = Math.min(membershipDeadline(state.membership), planRest(context));
+  const deadline = Math.min(membershipDeadline(state.membership), earlyHeartbeatDeadline(state), planRest(context));
   // A deadline that is already past is moved to now, so that the next step does not count as a stall.
   untrackedLoopState(context).wakeAt = isDispatchLimitReached(context) ? now.mono : Math.max(deadline, now.mono);
 }
