@@ -1,7 +1,7 @@
 /** Explains the placement of resources by running the scheduler on the local copy of the cluster state. */
 
+import { describeMissingVotes } from "../../core/client/missing-votes.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { describeMissingVotes } from "../../core/quorum/missing-votes.js";
 import { fullText } from "../../core/scheduler/explain/context.js";
 import type { Paragraph } from "../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../core/scheduler/pipeline.js";

@@ -12,13 +12,13 @@ import { confirmedOffNodes } from "../../core/cib/membership/membership-config.j
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
 import { listSetups } from "../../core/cib/setups/setups.js";
 import { describeMissingStrict } from "../../core/cib/validation/strict-checks.js";
+import { describeMissingVotes, isKeptApart } from "../../core/client/missing-votes.js";
 import { currentFencing } from "../../core/fencing/summary.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import { printable } from "../../core/model/printable.js";
 import { shellQuote } from "../../core/model/shell.js";
 import type { Mismatch } from "../../core/protocol/client-api.js";
-import { describeMissingVotes, isKeptApart } from "../../core/quorum/missing-votes.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
 import { FAULT_TEXTS } from "../../core/services/fault-texts.js";

@@ -2,10 +2,10 @@
 
 import { type MembershipNode, nodesById } from "../../core/cib/membership/membership-config.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/cib/options/quorum-options.js";
+import { describeMissingVotes } from "../../core/client/missing-votes.js";
 import { memberNames } from "../../core/membership/view.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { describeMissingVotes } from "../../core/quorum/missing-votes.js";
 import { votersOf, votingConfig } from "../../core/quorum/quorum.js";
 import { voteCounts } from "../cluster/membership.js";
 import { formatDate } from "./date.js";

@@ -1,7 +1,7 @@
 /** The "Cluster Summary" section: DC, quorum, timestamps, counts and cluster-wide warnings. */
 
 import { describeSchedulerError } from "../../core/cib/status.js";
-import { describeMissingVotes } from "../../core/quorum/missing-votes.js";
+import { describeMissingVotes } from "../../core/client/missing-votes.js";
 import { clockSkews } from "../cluster/clocks.js";
 import { etcdProblems } from "../cluster/etcd.js";
 import { assessClusterFencing } from "../cluster/fencing-readiness.js";

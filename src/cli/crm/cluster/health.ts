@@ -4,11 +4,11 @@
  * It adds notes on the installation. The key file, disk, time service and runtime are checked on the local node only.
  */
 
+import { isKeptApart } from "../../../core/client/missing-votes.js";
 import { groupBy } from "../../../core/model/collections.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { isKeptApart } from "../../../core/quorum/missing-votes.js";
 import { isImpaired } from "../../../core/services/assessment.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { failedLinks } from "../../../status/cluster/membership.js";

@@ -30,6 +30,7 @@ import {
 } from "../../cib/revisions/revision.js";
 import { referencedSecrets } from "../../cib/secrets/secret-values.js";
 import { isError, validateChange } from "../../cib/validation/validate.js";
+import { describeMissingVotes } from "../../client/missing-votes.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { memberNames } from "../../membership/view.js";
 import { parseBoolean } from "../../model/boolean.js";
@@ -41,7 +42,6 @@ import { shellLine, shellQuote } from "../../model/shell.js";
 import { steadyTiming, type Timing } from "../../model/timing.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
-import { describeMissingVotes } from "../../quorum/missing-votes.js";
 import { evaluateQuorum } from "../../quorum/quorum.js";
 import type { Continuation } from "../context/continuation.js";
 import { currentMembershipConfig, currentQuorum, isQuorate } from "../context/queries.js";

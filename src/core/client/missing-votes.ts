@@ -4,11 +4,12 @@ import { isEtcdWitness, type MembershipConfig } from "../cib/membership/membersh
 import { isEmptyVersion } from "../cib/revisions/history.js";
 import type { Revision } from "../cib/revisions/revision.js";
 import type { QuorumStatus } from "../cib/status.js";
+import { isAvailabilityMode } from "../fencing/availability-mode.js";
 import { memberNames, type View } from "../membership/view.js";
 import { type NodeName, sortedNames } from "../model/names.js";
 import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
 import { sameViewId } from "../model/view-id.js";
-import { maxWitnessVotes, sumVotes, votersOf, votingConfig } from "./quorum.js";
+import { maxWitnessVotes, sumVotes, votersOf, votingConfig } from "../quorum/quorum.js";
 
 interface Mismatches {
   readonly self: NodeName;
@@ -30,7 +31,7 @@ function isBehindFirewall({ mismatches = [] }: Mismatches, node: NodeName): bool
 /** A node's knowledge of its partition. `ClusterState` has this shape. */
 interface Partition extends Mismatches {
   readonly membership: MembershipConfig;
-  readonly revision: Pick<Revision, "version">;
+  readonly revision: Pick<Revision, "version" | "configuration">;
   readonly view?: View | undefined;
   readonly status: { readonly quorum?: QuorumStatus | undefined };
 }
@@ -69,13 +70,19 @@ export function describeMissingVotes(partition: Partition): PublicText[] {
   if (missing.length === 0)
     return [publicText`All nodes are online.`, publicText`Check expected_votes with \`crm cluster quorum\`.`];
   const isWaitingForAll = membership.quorum.waitForAll && quorum.votes >= quorum.requiredVotes;
-  const mayForce = absent.length > 0 && !isEmptyVersion(revision.version);
+  const hasConfiguration = !isEmptyVersion(revision.version);
+  const servesAlone =
+    hasConfiguration && isWaitingForAll && isAvailabilityMode(revision.configuration, partition.membership);
+  const mayForce = absent.length > 0 && hasConfiguration && !servesAlone;
   return [
     publicText`Votes are missing from ${joinPublic(missing, ", ")}.`,
     ...(absent.length > 0
       ? [publicText`Check the power and the network, and run \`crm cluster start\` on ${joinPublic(absent, " and ")}.`]
       : []),
     ...(lacksWitness ? [publicText`Run \`crm corosync status qdevice\` to see why ${witness} does not vote.`] : []),
+    ...(servesAlone
+      ? [publicText`In availability mode, addresses need no quorum, but changes of the configuration do.`]
+      : []),
     ...(mayForce ? FORCE_ADVICE : []),
     ...(isWaitingForAll && !mayForce
       ? [publicText`If every missing node is powered off, run \`crm cluster quorum cancel-wait\`.`]

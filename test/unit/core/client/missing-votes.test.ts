@@ -1,8 +1,11 @@
 /** The advice that a partition without quorum gives. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM, type QuorumOptions } from "../../../../src/core/cib/membership/membership-config.js";
-import { describeMissingVotes } from "../../../../src/core/quorum/missing-votes.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
+import { describeMissingVotes } from "../../../../src/core/client/missing-votes.js";
 import { evaluateQuorum } from "../../../../src/core/quorum/quorum.js";
 
 /** The text on `a`, which is alone. */
@@ -10,6 +13,7 @@ function adviceOnA(
   names: readonly string[],
   options: Partial<QuorumOptions> = {},
   version = { epoch: 0, number: 0 },
+  mode = "consistency",
 ): string {
   const nodes = Object.fromEntries(names.map((name, index) => [name, { id: index + 1, addresses: [], votes: 1 }]));
   const config = { nodes, quorum: { ...DEFAULT_QUORUM, ...options } };
@@ -19,7 +23,7 @@ function adviceOnA(
   return describeMissingVotes({
     self: "a",
     membership: config,
-    revision: { version },
+    revision: { version, configuration: { ...EMPTY_CONFIGURATION, properties: optionsOf({ "two-node-mode": mode }) } },
     view,
     status,
   }).join("\n");
@@ -51,4 +55,12 @@ test("offers forced quorum, with its risk, to a node that has a configuration", 
     adviceOnA(["a", "b", "c"], {}, { epoch: 1, number: 1 }),
     /powered off, run `crm cluster quorum force`\.\n.* run twice/,
   );
+});
+
+test("does not offer forced quorum to a node of a pair that serves without quorum", () => {
+  const adviceIn = (mode: string) =>
+    adviceOnA(["a", "b"], { twoNode: true, waitForAll: true }, { epoch: 1, number: 1 }, mode);
+  assert.match(adviceIn("consistency"), /quorum force/);
+  assert.doesNotMatch(adviceIn("auto"), /quorum force/);
+  assert.match(adviceIn("auto"), /addresses need no quorum.*cancel-wait/s);
 });
