@@ -334,3 +334,19 @@ test("the advice after the loss of a node leads to a sound cluster", async () =>
       /^retire corosync on lb2|--delete|^find-duplicates.*lb2/.test(call),
     );
 });
+
+test("the plan promises no protection for an instance without an address", async () => {
+  const instance = "vrrp_instance cloud {\n interface eth0\n virtual_router_id 7\n}";
+  const planOf = async (edit: (file: string) => string) => {
+    const model = await FROM_PRIMARY.prepare(PAIR);
+    model.file = edit(model.file);
+    return (await model.run(FROM_PRIMARY.command)).output;
+  };
+  assert.match(await planOf(() => instance), /Mode: unprotected\n.*no address/);
+  assert.match(await planOf((file) => `${instance}\n${file}`), /Mode: availability.*cloud\S* has no address/s);
+});
+
+test("a takeover names the setting for a check that passes only on the holder", async () => {
+  const { report } = await (await FROM_PRIMARY.prepare(PAIR)).run(FROM_PRIMARY.command);
+  assert.match(report, /passes only on lb2.*--primary-check.*crm resource param address-check set passes_on one/);
+});

@@ -1,5 +1,5 @@
 /** The result of each health check on each online node. */
-import { listChecks } from "../../core/cib/health/checks.js";
+import { findCheck, listChecks } from "../../core/cib/health/checks.js";
 import { getOwn } from "../../core/model/records.js";
 import type { StatusModel } from "../model.js";
 import type { CheckRow, Label } from "../overview/schema.js";
@@ -41,4 +41,20 @@ function labelOf(state: CheckRow["state"], passing: number | undefined): Label {
 /** Returns the reason for a check's result with its output, such as `exit code 127: sh: crul: not found`. */
 export function describeResult({ reason, output }: Pick<CheckRow, "reason" | "output">): string {
   return output ? `${reason}: ${output}` : reason;
+}
+
+/**
+ * Returns advice if a strict check passes on one node and fails on the others. keepalived's file does not say whether a
+ * script tests for a primary, and the results cannot tell a replica from a broken server, so the administrator decides.
+ */
+export function suggestPrimaryCheck(model: StatusModel, id: string): string | undefined {
+  const check = findCheck(model.view.input.configuration, id);
+  if (!check?.strict || check.passesOn === "one" || check.isReversed) return undefined;
+  const rows = checkRows(model).filter((row) => row.id === id);
+  const [passing, another] = rows.filter(({ state }) => state === "passing");
+  if (!passing || another || !rows.some(({ state }) => state === "failing")) return undefined;
+  return (
+    `${id} passes only on ${passing.node}. If that is by design, as for a database's primary, make it a primary check ` +
+    `(--primary-check in \`crm setup address\`): crm resource param ${id} set passes_on one`
+  );
 }

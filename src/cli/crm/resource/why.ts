@@ -22,6 +22,7 @@ import { isImpaired, type ServiceAssessment } from "../../../core/services/asses
 import { adviseOnFaults, FAULT_TEXTS, textOf } from "../../../core/services/fault-texts.js";
 import { isAbsence } from "../../../core/services/faults.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
+import { suggestPrimaryCheck } from "../../../status/health/checks.js";
 import { listFaults } from "../../../status/health/faults.js";
 import { type Finding, listFindings } from "../../../status/health/findings.js";
 import { describeProblem, splitAdvice } from "../../../status/health/problem.js";
@@ -273,8 +274,11 @@ function adviceLines(model: StatusModel, findings: readonly Finding[]): string[]
   const failed = findings.filter(({ kind }) => kind === "failure").map(({ resource }) => resource);
   const causes = findings.filter(({ kind, resource }) => kind !== "pending" || !failed.includes(resource));
   const slowStarts = failed.flatMap((resource) => adviseOnStartPeriod(model.state, resource) ?? []);
+  const primaries = findings.flatMap(
+    ({ kind, resource }) => (kind === "check" && suggestPrimaryCheck(model, resource)) || [],
+  );
   const steps = new Set(
-    [...slowStarts, ...causes.map((finding) => advise(model, finding))].map((step) => `  * ${step}`),
+    [...slowStarts, ...causes.map((finding) => advise(model, finding)), ...primaries].map((step) => `  * ${step}`),
   );
   return steps.size > 0 ? ["What to do:", ...steps] : [];
 }

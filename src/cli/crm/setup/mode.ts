@@ -2,10 +2,17 @@
 
 import type { Configuration, Primitive } from "../../../core/cib/configuration.js";
 import { inputWithoutSecrets } from "../../../core/client/scheduler-input.js";
+import { isAvailabilityMode } from "../../../core/fencing/availability-mode.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { describeProtection, type ProtectionScope, protectionOf } from "../../../core/scheduler/protection.js";
+import {
+  describeProtection,
+  excludesSecondInstance,
+  nodeFencing,
+  type ProtectionScope,
+  protectionOf,
+} from "../../../core/scheduler/protection.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import { describePauseRisk } from "../../../status/cluster/fencing-readiness.js";
@@ -14,7 +21,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { refusal } from "./hosts.js";
 
 export interface Mode {
-  readonly name: "leases" | "fencing" | "availability" | "single node";
+  readonly name: "leases" | "fencing" | "availability" | "unprotected" | "single node";
   /** Why the mode was chosen, and what it guarantees. */
   readonly explanation: readonly string[];
   /** How to make the cluster safer. */
@@ -91,10 +98,25 @@ export function describeMode(
     );
   }
   const protections = protectionsOf(state, configuration, vips[0]);
-  if (protections.some((each) => each.kind === "nothing" && each.cause === "no-device"))
+  const scope = scopeOf(state, configuration);
+  const needsDevices = membership.quorum.twoNode && !isAvailabilityMode(configuration, membership);
+  const needed = [...protections, ...(needsDevices ? nodes.map((node) => nodeFencing(scope, node)) : [])];
+  if (needed.some((each) => each.kind === "nothing" && each.cause === "no-device"))
     throw refusal(
       "with two-node-mode=consistency, a pair fails over only with fence devices or a witness: add them, or run `crm configure property two-node-mode=auto`",
     );
+  if (!protections.some((each) => excludesSecondInstance(each) || each.kind === "availability-mode")) {
+    return {
+      name: "unprotected",
+      explanation: [
+        vips.length === 0
+          ? "The cluster will manage no address, so a failover waits for neither a lease nor fencing."
+          : "A failover waits for neither a lease nor fencing.",
+        "NOT GUARANTEED: while a node is cut off or hangs, two nodes may serve at once, as with VRRP.",
+      ],
+      advice: [],
+    };
+  }
   if (protections.every(({ kind }) => kind === "lease")) {
     const voters = `${nodes.length} nodes${membership.quorum.witness ? " and a witness" : ""}`;
     return {
@@ -108,7 +130,7 @@ export function describeMode(
   }
   if (!protections.some(({ kind }) => kind === "availability-mode")) {
     const gaps = protections.filter(({ kind }) => kind === "nothing").map(describeProtection);
-    const pauseRisk = describePauseRisk(nodes, scopeOf(state, configuration));
+    const pauseRisk = describePauseRisk(nodes, scope);
     return {
       name: "fencing",
       explanation: [

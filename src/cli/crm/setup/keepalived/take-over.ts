@@ -17,6 +17,8 @@ import { formatImportNotes } from "../../../../formats/common/import-notes.js";
 import { problemText } from "../../../../formats/common/problem.js";
 import { TAKEOVER_LVS_FILE } from "../../../../formats/keepalived/lvs.js";
 import { describeCommands } from "../../../../formats/keepalived/planned-commands.js";
+import { suggestPrimaryCheck } from "../../../../status/health/checks.js";
+import { buildStatusModel } from "../../../../status/model.js";
 import { CommandError, unsafe } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { describeChanges } from "../../../operations/changes/plan-text.js";
@@ -59,14 +61,15 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
   const { configuration: current, version: base } = state.revision;
   const configuration = withTakeover(current, takeover);
   const issues = await requireValid(state, configuration, !session.options.force);
-  const mode = describeMode(state, { configuration, vips: takeover.units.flatMap(primitivesOf) });
+  const vips = takeover.units.flatMap(primitivesOf).filter((each) => addressesIn([each]).length > 0);
+  const mode = describeMode(state, { configuration, vips });
   await checkHosts(session, state, takeover);
   for (const { kind, text } of formatImportNotes(takeover.imported.notes))
     if (kind === "unneeded") session.info(text);
     else session.warn(text);
   for (const issue of issues) session.warn(problemText(issue));
   session.print([
-    ...section(`Mode: ${mode.name}`, mode.explanation),
+    ...section(`Mode: ${mode.name}`, [...mode.explanation, ...(vips.length > 0 ? describeExemptions(takeover) : [])]),
     ...(session.options.dryRun ? [] : describeChanges(current, configuration, session.options)),
     ...section("Steps:", describeSteps(takeover)),
     ...section("Commands that the nodes will run:", [
@@ -103,6 +106,15 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
     repair: FORCED_RETURN,
   });
   return ExitCode.ok;
+}
+
+/** Returns a line for each instance or sync group that the protection of the addresses does not cover. */
+function describeExemptions({ units }: Takeover): string[] {
+  return units
+    .filter((unit) => addressesIn([unit]).length === 0)
+    .map(
+      ({ id }) => `NOT GUARANTEED: ${id} has no address, so two nodes may be its master while one is cut off or hangs.`,
+    );
 }
 
 function describeSteps({ hosts, units, proxy, additions, imported }: Takeover): string[] {
@@ -279,13 +291,20 @@ function usingAgent(resources: readonly Resource[], type: string): Resource[] {
   return resources.filter((resource) => primitivesOf(resource).every(({ agent }) => agent.type === type));
 }
 
-function reportResult(session: Session, state: ClusterState, { units, proxy }: Takeover, advice: readonly string[]) {
+function reportResult(
+  session: Session,
+  state: ClusterState,
+  { units, proxy, additions }: Takeover,
+  advice: readonly string[],
+) {
+  const model = buildStatusModel(state, Date.now());
   const conf = proxy && (effectiveValues(proxy.clone.child.params).conf ?? DEFAULT_CONFIGURATIONS[proxy.program]);
   session.print([
     ...units.map((unit) => `${runningNodes(state, unit.id)} serves ${addressesIn([unit]).join(", ") || unit.id}.`),
     ...(proxy ? [`${proxy.program} runs on ${runningNodes(state, proxy.clone.id).join(", ")}.`] : []),
     "",
     ...section("Next steps:", [
+      ...additions.resources.flatMap(primitivesOf).flatMap(({ id }) => suggestPrimaryCheck(model, id) ?? []),
       ...advice,
       "Watch the cluster: crm_mon",
       ...(proxy && conf
