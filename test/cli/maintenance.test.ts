@@ -23,7 +23,7 @@ test("the end of maintenance removes the setting", async () => {
 
 test("a member stays in its group's maintenance, but a default is overridden", async () => {
   await crm("resource maintenance stack on");
-  assert.match(await crm("resource maintenance db off"), /db stays unmanaged .* setting of stack/);
+  assert.match(await crm("resource maintenance db off"), /db stays unmanaged: stack is in maintenance/);
   await crm("resource maintenance stack off");
   await crm("configure rsc_defaults is-managed=false");
   await crm("resource manage stack");

@@ -60,6 +60,8 @@ export type Consequence =
     }
   /** A running resource is redefined in maintenance, so the watch cannot judge the new definition. */
   | { readonly kind: "deferred-change"; readonly resource: ResourceId }
+  /** The change is stored, but the resource will not start, stop or move as it asks. `reason` includes the cure. */
+  | { readonly kind: "deferred-request"; readonly resource: ResourceId; readonly reason: string }
   /** A resource is deleted in maintenance. */
   | {
       readonly kind: "deferred-stop";
@@ -170,6 +172,8 @@ function describe(consequence: Consequence, subject: string): string {
       );
     case "deferred-change":
       return `the change of ${subject} takes effect only when maintenance ends, and is not undone if it fails then`;
+    case "deferred-request":
+      return `this will have no effect on ${subject} for now: ${consequence.reason}`;
     case "deferred-stop":
       return `${subject} will stop on ${nodes} when maintenance ends: deleted from the configuration`;
     case "abandon":

@@ -159,6 +159,15 @@ export class SimulatedCluster {
     return output;
   }
 
+  /** Asks the cluster to return to an earlier configuration, without the cost of a command. */
+  restore(configuration: Configuration): void {
+    const { version: base } = this.state.revision;
+    this.submit(
+      { kind: "replace-configuration", configuration, base, comment: "" },
+      { author: "root", reply: () => undefined },
+    );
+  }
+
   /** The virtual time in milliseconds. */
   get now(): number {
     return this.scenario.world.now;

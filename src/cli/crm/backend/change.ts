@@ -1,4 +1,5 @@
 /** Checks and commits a change to the overrides of backend servers. */
+
 import { isDeepStrictEqual } from "node:util";
 import {
   formatServerStates,
@@ -8,6 +9,7 @@ import {
 } from "../../../core/cib/health/server-states.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { describeSuspension } from "../../../core/scheduler/suspension.js";
 import { mayRunResources } from "../../../status/cluster/two-node.js";
 import { type BackendServer, backendServers, serverName } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
@@ -90,8 +92,8 @@ function reportChange(session: Session, state: ClusterState, server: BackendServ
   session.info(`${name} is ${isUnchanged ? "already" : "now"} ${description}`);
   if (isUnchanged && override.state === undefined && server.state !== "ready")
     session.warn(`${name} is in the state ${server.state}, which the cluster has not set: check haproxy.cfg`);
-  if (buildStatusModel(state, Date.now()).view.settings.resourcesById.get(server.resource)?.managed === false)
-    session.warn(`${server.resource} is not managed: the change may not take effect until it is managed again`);
+  const suspension = describeSuspension(buildStatusModel(state, Date.now()).view, server.resource);
+  if (suspension) session.warn(`the change may not take effect while ${server.resource} is not managed: ${suspension}`);
 }
 
 // `crm backend ... --wait`: waits until every instance has applied a change, and drained servers have no session.

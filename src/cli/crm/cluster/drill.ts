@@ -1,3 +1,6 @@
+import { applyChange, type Change } from "../../../core/change/change.js";
+import { describeImpact } from "../../../core/change/consequence.js";
+import { deferredRequests } from "../../../core/change/shortfalls.js";
 import { includesAny, planResult, type Watch, type WatchedService } from "../../../core/change/watch.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { errorMessage } from "../../../core/model/invariant.js";
@@ -6,11 +9,14 @@ import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type ClusterView, instanceViews } from "../../../core/scheduler/current.js";
 import { findServices } from "../../../core/scheduler/services.js";
+import { forecast } from "../../../core/services/forecast.js";
+import { mayRunResources } from "../../../status/cluster/two-node.js";
 import { findOutages, type Outage } from "../../../status/incidents/availability.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, commandFailed, Interrupted, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity } from "../../operations/activity.js";
+import { requireCarriedOut } from "../../operations/changes/result.js";
 import { waitFor, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireServed } from "../../operations/changes/watch.js";
 import { standbyRequest } from "../../operations/node-attributes.js";
@@ -36,6 +42,8 @@ async function drill({ args, session, line }: Invocation): Promise<void> {
   checkReady(state, node, services);
   const notice = `${services.join(" ")} will move off ${node} and be briefly unavailable.`;
   const request = standbyRequest(node, true, line);
+  const deferred = deferredRequests([request], forecast(applyChange(state, request, Date.now()), [], Date.now()).view);
+  if (deferred.length > 0) throw unsafe([...describeImpact(deferred), "the drill was not started"].join("\n"));
   const question = `Do you want to put ${node} in standby and then bring it back online`;
   await session.approve([request], { question, notice: [notice] });
   // Ending the standby is part of what the user has agreed to.
@@ -46,7 +54,8 @@ async function drill({ args, session, line }: Invocation): Promise<void> {
   const isAtStake = (service: WatchedService) => includesAny(service, services) || service.previous?.state === "up";
   const watch = { ...all, services: all.services.filter(isAtStake) };
   const known = [...findOutages(await session.journal()).outages];
-  const report = async (phase: string) => known.push(...(await reportPhase(session, watch, phase, known)));
+  const report = async (phase: string, ...changes: Change[]) =>
+    known.push(...(await reportPhase(session, watch, phase, changes, known)));
 
   const departure = `putting ${node} in standby`;
   const comeback = `bringing ${node} back online`;
@@ -54,7 +63,7 @@ async function drill({ args, session, line }: Invocation): Promise<void> {
   const leave = async () => {
     session.info(departure);
     await session.request(request);
-    await report(departure);
+    await report(departure, request);
   };
   await session.interruption.catching(leave).catch((error) => failures.push(error));
   session.info(comeback);
@@ -66,19 +75,21 @@ async function drill({ args, session, line }: Invocation): Promise<void> {
 
 /**
  * Prints and returns the outages that are not among `known`, once the journal has caught up with the cluster. Throws
- * CommandError unless all services but the optional ones serve their clients.
+ * CommandError unless the changes were carried out, and all services but the optional ones serve their clients.
  */
 async function reportPhase(
   session: Session,
   watch: Watch,
   phase: string,
+  changes: readonly Change[],
   known: readonly Outage[],
 ): Promise<readonly Outage[]> {
   await waitUntilQuiet(session, describeActivity);
-  const { services } = await requireServed(session, watch, `after ${phase},`, {
+  const { state: after, services } = await requireServed(session, watch, `after ${phase},`, {
     mustServe: ({ kind }) => kind !== "optional",
     softTimeoutMs: VERDICT_TIMEOUT_MS,
   });
+  requireCarriedOut({ changes }, after, `after ${phase},`);
   const down = services.flatMap(({ id, state }) => (state === "down" ? id : []));
   const isNews = ({ service, start }: Outage) =>
     !down.includes(service) && !known.some((each) => each.service === service && each.start === start);
@@ -127,6 +138,8 @@ function busiestNode(state: ClusterState): NodeName {
 }
 
 function checkReady(state: ClusterState, node: NodeName, services: readonly string[]): void {
+  if (!mayRunResources(buildStatusModel(state, Date.now())))
+    throw new CommandError(ExitCode.noQuorum, "this partition has no quorum; see `crm status`");
   if (services.length === 0) throw commandFailed(`no resources are running on ${node}; specify another node`);
   const activity = describeActivity(state);
   if (activity)

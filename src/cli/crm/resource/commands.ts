@@ -10,6 +10,7 @@ import { INFINITY } from "../../../core/model/score.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
+import { describeSuspension } from "../../../core/scheduler/suspension.js";
 import { defined } from "../../../formats/common/defined.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
@@ -24,7 +25,7 @@ import { cleanupRequests } from "../../operations/fail-counts.js";
 import { definitionOf, requireNode, requireResource, requireResources } from "../../operations/object-names.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
-import type { CommandContext, Session } from "../../operations/session.js";
+import type { Session } from "../../operations/session.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { EXPLAIN, WHY } from "./explain.js";
 import { onlyActiveNode, parseExpiry, parsePlacement } from "./placement-arguments.js";
@@ -227,29 +228,36 @@ async function setMetaAttribute({ args, session, line }: Invocation, option: str
         requests.push(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
       } else session.warn(`${child} keeps its own ${option} setting`);
     }
-    if (resumes) requests.push(resumeRequest({ session, line }, state, id, option, value));
+    if (resumes) requests.push(resumeRequest(line, state, id, option, value));
     else requests.push(metaAttributeRequest(id, option, value, line));
   }
   await session.requestAll(requests);
+  if (resumes)
+    warnIfStillUnmanaged(
+      session,
+      requests.reduce((each, request) => applyChange(each, request, Date.now()), state),
+      ids,
+    );
+}
+
+function warnIfStillUnmanaged(session: Session, state: ClusterState, ids: readonly string[]): void {
+  const { view } = buildStatusModel(state, Date.now());
+  for (const id of ids) {
+    const suspension = describeSuspension(view, id);
+    if (suspension) session.warn(`${id} stays unmanaged: ${suspension}`);
+  }
 }
 
 /**
  * Removes the option, because an explicit `value` would exempt the resource from a later maintenance of its group or
  * clone. Only rsc_defaults and templates are overridden.
  */
-function resumeRequest(
-  { session, line }: CommandContext,
-  state: ClusterState,
-  id: string,
-  option: string,
-  value: string,
-) {
+function resumeRequest(line: string, state: ClusterState, id: string, option: string, value: string) {
   const removal = editRequest({ kind: "resource-meta", resource: id, set: {}, remove: [option] }, line);
   const after = resolve(inputWithSecrets(applyChange(state, removal, Date.now()), Date.now())).resourcesById;
   if (isSameValue(after.get(id)?.meta[option] ?? value, value)) return removal;
   const origin = after.get(id)?.originOf(option) ?? id;
   if (origin === id || !after.has(origin)) return metaAttributeRequest(id, option, value, line);
-  session.warn(`${id} stays unmanaged because of the ${option} setting of ${origin}`);
   return removal;
 }
 
@@ -287,7 +295,10 @@ async function restart({ args, options, session }: Invocation): Promise<void> {
   const { restartResource } = await import("./restart.js");
   const state = await session.state();
   const ids = args.flatMap((word) => requireResources(state, word, "server"));
-  if (ids.length > 1) await session.approve(ids.map((resource) => ({ kind: "restart", resource })));
+  const requests = ids.map((resource) => ({ kind: "restart", resource }) as const);
+  // A refusal must come before the first restart, and says more than that the resource is not running.
+  if (session.isLive) for (const request of requests) await session.validate(request);
+  if (requests.length > 1) await session.approve(requests);
   for (const id of ids)
     await restartResource(id, await session.state(), session, options.timeoutMs as number | undefined);
 }

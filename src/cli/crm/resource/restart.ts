@@ -13,7 +13,7 @@ import { primitivesIn } from "../../operations/object-names.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
 
-/** Throws CommandError if the resource is not running in `before`, does not start again, or serves no client afterwards. */
+/** Throws CommandError if the resource is not running in `before`, does not stop or start again, or serves no client afterwards. */
 export async function restartResource(
   id: string,
   before: ClusterState,
@@ -42,6 +42,14 @@ export async function restartResource(
       `${id} did not start again on ${missing.join(" ")}, so the restart went no further; for the reason, run: crm why ${shellQuote(id)}`,
     );
   const ids = primitivesIn(before, id).map((primitive) => primitive.id);
+  // The cluster drops a request that it cannot carry out, as when an unmanaged resource depends on this one.
+  for (const part of ids) {
+    const skipped = findActiveNodes(part, after, Date.now()).filter(
+      (node) => previousNodes.includes(node) && !progress.hasActed(part, node),
+    );
+    if (skipped.length > 0)
+      throw commandFailed(`${part} was not restarted on ${skipped.join(" ")}; for the reason, run: crm why ${part}`);
+  }
   const impact = ids.map((resource) => ({ kind: "restart", resource, nodes }) as const);
   // Callers of crm_resource expect only that the resource runs.
   const { state } = session.options.isTool
@@ -59,24 +67,38 @@ function describePendingRestart(id: string, state: ClusterState): string | undef
   return isRequested ? `restart ${id}` : undefined;
 }
 
+interface Step {
+  readonly key: string;
+  readonly primitive: string;
+  readonly node: NodeName;
+  readonly text: string;
+}
+
 /** Tracks the starts and stops of a resource's primitives since construction, and reports each one once. */
 export class RestartProgress {
   /** The IDs of the resource's primitives. */
   private readonly ids: ReadonlySet<string>;
   private readonly reported = new Set<string>();
+  private readonly taken: Step[] = [];
 
   constructor(id: string, before: ClusterState) {
     this.ids = new Set(primitivesIn(before, id).map((primitive) => primitive.id));
-    this.newSteps(before);
+    for (const { key } of this.steps(before)) this.reported.add(key);
   }
 
   newSteps(state: ClusterState): string[] {
     const steps = this.steps(state).filter(({ key }) => !this.reported.has(key));
     for (const { key } of steps) this.reported.add(key);
+    this.taken.push(...steps);
     return steps.map(({ text }) => text);
   }
 
-  private steps(state: ClusterState): { readonly key: string; readonly text: string }[] {
+  /** Returns whether `newSteps` has reported a start or a stop of the primitive on the node. */
+  hasActed(primitive: string, node: NodeName): boolean {
+    return this.taken.some((step) => step.primitive === primitive && step.node === node);
+  }
+
+  private steps(state: ClusterState): Step[] {
     return sortedKeys(state.status.nodes).flatMap((node) =>
       Object.values(state.status.nodes[node]?.operations ?? {})
         .filter((record) => this.isOwnStartOrStop(record))
@@ -90,7 +112,12 @@ export class RestartProgress {
   }
 }
 
-function describeStep(node: NodeName, { resource, operation, callId }: OperationRecord) {
+function describeStep(node: NodeName, { resource, operation, callId }: OperationRecord): Step {
   const key = JSON.stringify([node, callId, resource, operation]);
-  return { key, text: `${operation === "start" ? "starting" : "stopping"} ${resource} on ${node}` };
+  return {
+    key,
+    primitive: primitiveId(resource),
+    node,
+    text: `${operation === "start" ? "starting" : "stopping"} ${resource} on ${node}`,
+  };
 }

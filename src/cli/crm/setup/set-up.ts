@@ -1,6 +1,7 @@
 /** The commands that create, change and remove a set-up: they check the nodes, show a plan, and commit it. */
 
 import { isDeepStrictEqual } from "node:util";
+import { unmanagedPrimitives } from "../../../core/change/services.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
 import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
@@ -8,6 +9,7 @@ import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { currentView } from "../../../core/scheduler/current.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { applySetup, removeSetup, SetupConflict, type SetupPlan } from "../../../formats/setups/configuration.js";
@@ -16,10 +18,12 @@ import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { makeChange } from "../../operations/changes/change.js";
 import { describeChanges } from "../../operations/changes/plan-text.js";
-import { waitUntilQuiet } from "../../operations/changes/wait.js";
+import { requireCarriedOut } from "../../operations/changes/result.js";
+import { readState, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireValid } from "../../operations/configuration-issues.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { requireNode, requireSetup } from "../../operations/object-names.js";
+import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
 import { recordUnitListener, withListenerUsers } from "./listener-users.js";
@@ -55,11 +59,21 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   if (dryRun) session.print(mode.advice);
   if (hasChanges) await commit(call, state, plan);
   else await confirmUnchanged(call, state);
+  await requireInEffect(session, plan);
   await reviewSetups(call, [setup.name], async (result) => {
     await recordUnitListener(session, setup, call.line);
     reportResult(session, result, setup, plan, mode);
   });
   return ExitCode.ok;
+}
+
+/** Throws CommandError if maintenance delays a change of the set-up, which an earlier command may have made. */
+async function requireInEffect(session: Session, { vips, server }: SetupPlan): Promise<void> {
+  const state = await readState(session);
+  const impact = unmanagedPrimitives(currentView(inputWithSecrets(state, Date.now())))
+    .filter((id) => id === server?.id || vips.some((vip) => vip.id === id))
+    .map((resource) => ({ kind: "deferred-change", resource }) as const);
+  requireCarriedOut({ changes: [], impact }, state, "the set-up is configured, but");
 }
 
 async function commit(

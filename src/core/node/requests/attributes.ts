@@ -10,7 +10,7 @@ import { replyToClient } from "../context/reply.js";
 import { cancelDampening, dampenChange } from "../controller/attribute-dampening.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { isNode, nodeNotFound } from "./common.js";
+import { isNode, nodeNotFound, refuseUnreachable } from "./common.js";
 import { recordRequest } from "./deduplication.js";
 import type { StepContext } from "./state.js";
 
@@ -40,6 +40,9 @@ export function setAttributes(
 ): Refusal | undefined {
   const { node, set, remove } = request;
   if (!isNode(context, node)) return nodeNotFound(node);
+  // Agents set other attributes for their peers, also in a stop, which must not fail for that.
+  const unreachable = "standby" in set || "maintenance" in set ? refuseUnreachable(context, node) : undefined;
+  if (unreachable) return unreachable;
   const current = context.state.status.nodes[node]?.attributes ?? {};
   const changedNames = [...Object.keys(set), ...remove.filter((name) => Object.hasOwn(current, name))];
   changeStatus(context, [{ kind: "attributes", node, set, remove }, ...recordRequest(request)], {

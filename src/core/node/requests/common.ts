@@ -1,8 +1,10 @@
 /** Replies and errors that the request handlers share. */
 
+import { memberNames } from "../../membership/view.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, RequestOrigin } from "../../protocol/client-api.js";
+import { isQuorate } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
 import { journalCommand, journalRefusal } from "../journal/dc-events.js";
 import type { StepContext } from "./state.js";
@@ -42,4 +44,13 @@ export function resourceNotFound(id: ResourceId): Refusal {
 
 export function nodeNotFound(node: NodeName): Refusal {
   return { code: "no-such-object", message: `Node "${node}" is not a cluster node` };
+}
+
+/**
+ * Returns a refusal if this partition has no quorum and lacks the node. The node may belong to another partition, so a
+ * change of its status here would have no effect.
+ */
+export function refuseUnreachable(context: StepContext, node: NodeName | undefined): Refusal | undefined {
+  if (node === undefined || isQuorate(context.state) || memberNames(context.dc.view).includes(node)) return undefined;
+  return { code: "no-quorum", message: `this partition has no quorum, and cannot reach ${node}; see \`crm status\`` };
 }

@@ -11,6 +11,7 @@ import { cause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { describeGap, nodeFencing } from "../../scheduler/protection.js";
+import { CLUSTER_MAINTENANCE } from "../../scheduler/suspension.js";
 import type { Continuation } from "../context/continuation.js";
 import { replyToClient } from "../context/reply.js";
 import { abortTransition } from "../controller/abort.js";
@@ -34,7 +35,7 @@ export function fenceNode(
   clearFencingBackoff(context, node);
   if (action === "on") return unfence(context, queued, node);
   const obstacle = findFencingObstacle(context, node);
-  if (obstacle) return { code: "failed", message: `cannot fence ${node}: ${obstacle}` };
+  if (obstacle) return { ...obstacle, message: `cannot fence ${node}: ${obstacle.message}` };
   const oneShot: OneShotRequest = { kind: "fence", node, ...(action && { action }) };
   addOneShotRequest(
     context,
@@ -47,16 +48,26 @@ export function fenceNode(
 
 /**
  * Returns why the node cannot be fenced, or undefined if it can. A request that cannot succeed would keep its node
- * unclean for ever.
+ * unclean for ever, and one that the scheduler may not carry out (`canFence`) would be dropped.
  */
-function findFencingObstacle(context: StepContext, node: NodeName): string | undefined {
+function findFencingObstacle(context: StepContext, node: NodeName): Refusal | undefined {
   const view = tryView(currentSchedulerInput(context));
   const fencing = view && nodeFencing(view, node);
   if (fencing?.kind === "nothing" && fencing.cause !== "startup-fencing-disabled")
-    return `${describeGap(fencing.cause)}; if the node is off, run \`crm node clearstate ${shellQuote(node)}\``;
-  return Object.keys(context.state.nodeIds).length === 1
-    ? "it is the only node, and a node never fences itself"
-    : undefined;
+    return {
+      code: "failed",
+      message: `${describeGap(fencing.cause)}; if the node is off, run \`crm node clearstate ${node}\``,
+    };
+  if (Object.keys(context.state.nodeIds).length === 1)
+    return { code: "failed", message: "it is the only node, and a node never fences itself" };
+  if (!view) return undefined;
+  const { options } = view.settings;
+  if (options["maintenance-mode"]) return { code: "unsafe", message: CLUSTER_MAINTENANCE };
+  if (view.input.quorate || options["no-quorum-policy"] === "ignore") return undefined;
+  const members = memberNames(context.dc.view);
+  return members.includes(node) && members.length > 1
+    ? undefined
+    : { code: "no-quorum", message: "this partition has no quorum; see `crm status`" };
 }
 
 function unfence(context: StepContext, queued: QueuedRequest, target: NodeName): Refusal | undefined {

@@ -6,6 +6,7 @@ import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { dropRetriedFailures } from "../../cib/operations/retried-failures.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
+import { memberNames } from "../../membership/view.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { Refusal } from "../../model/refusal.js";
@@ -13,10 +14,14 @@ import { cause, traceCause } from "../../model/trace.js";
 import type { OneShotMove } from "../../planner/scheduler-job.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { checkedView, tryView } from "../../scheduler/checked-view.js";
+import { compile } from "../../scheduler/compile/compile.js";
+import { belongsTo } from "../../scheduler/compile/policy.js";
 import { activeNodeNames, instanceViews } from "../../scheduler/current.js";
 import type { ObservedInstance } from "../../scheduler/observe/observation.js";
+import { describeSuspension } from "../../scheduler/suspension.js";
 import type { ResourceView } from "../../scheduler/view.js";
 import { failCountAttributes } from "../../transition/clear-history.js";
+import { isQuorate } from "../context/queries.js";
 import { abortTransition } from "../controller/abort.js";
 import { handleOperationResult } from "../controller/action-results.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
@@ -25,7 +30,15 @@ import { releaseLocks } from "../controller/shutdown-locks.js";
 import { keepsDeletedResource } from "../executor/deleted-resources.js";
 import { retestUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { answerValidation, isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
+import {
+  answerValidation,
+  isNode,
+  nodeNotFound,
+  refuseUnreachable,
+  requestClient,
+  resourceNotFound,
+  runJournaled,
+} from "./common.js";
 import { recordRequest } from "./deduplication.js";
 import { addOneShotRequest } from "./one-shot.js";
 import type { StepContext } from "./state.js";
@@ -96,10 +109,26 @@ function describeMove({ resource, to, from }: OneShotMove): string {
 export function restartResource(context: StepContext, client: RequestOrigin, id: ResourceId): Refusal | undefined {
   const exists = allResources(context.dc.replication.revision.configuration).some((resource) => resource.id === id);
   if (!exists) return resourceNotFound(id);
+  const obstacle = findRestartObstacle(context, id);
+  if (obstacle) return obstacle;
   const nodes = sortedKeys(context.state.status.nodes);
   const lastCallIds = Object.fromEntries(nodes.map((node) => [node, lastCallId(context.state.status.nodes[node])]));
   addOneShotRequest(context, client, { kind: "restart", resource: id, after: lastCallIds }, `${id} will be restarted`);
   return undefined;
+}
+
+/** Returns a refusal if the scheduler would skip an instance, or could not start it again. */
+function findRestartObstacle(context: StepContext, id: ResourceId): Refusal | undefined {
+  const view = checkedView(currentSchedulerInput(context));
+  const suspension = describeSuspension(view, id);
+  if (suspension) return { code: "unsafe", message: `cannot restart ${id}: ${suspension}` };
+  if (view.input.quorate) return undefined;
+  const { instances } = compile(view.input, view.settings, view.observation);
+  return view.observation.instances.some(
+    (each) => belongsTo(each, id) && instances[each.index]?.startBlocked?.kind === "no-quorum",
+  )
+    ? { code: "no-quorum", message: `cannot restart ${id}: this partition has no quorum; see \`crm status\`` }
+    : undefined;
 }
 
 function lastCallId(status: NodeStatus | undefined): number {
@@ -113,6 +142,8 @@ export function clearResourceHistory(
 ): Refusal | undefined {
   const { resource, node } = request;
   if (node !== undefined && !isNode(context, node)) return nodeNotFound(node);
+  const unreachable = refuseUnreachable(context, node);
+  if (unreachable) return unreachable;
   const ids = resource === undefined ? undefined : historyIds(context, resource);
   if (resource !== undefined && ids?.length === 0) return resourceNotFound(resource);
   const nodes = node === undefined ? sortedKeys(context.state.status.nodes) : [node];
@@ -121,7 +152,9 @@ export function clearResourceHistory(
   // As in Pacemaker, only a refresh that names both the resource and the node releases a shutdown lock.
   if (request.kind === "refresh" && ids && node !== undefined)
     changes.push(...releaseLocks(context.state.status, node, ids));
-  const scope = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
+  // The missing nodes may form a cluster of their own, which keeps its failures.
+  const reached = isQuorate(context.state) ? "all nodes" : memberNames(context.dc.view).join(", ");
+  const scope = `${resource ?? "all resources"} on ${node ?? reached}`;
   changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${scope}` });
   clearOperationBackoff(context);
   retestUnreadyNodes(context);
@@ -182,6 +215,8 @@ export function failResource(
   { resource, node }: RequestOf<"fail">,
 ): Refusal | undefined {
   if (!isNode(context, node)) return nodeNotFound(node);
+  const unreachable = refuseUnreachable(context, node);
+  if (unreachable) return unreachable;
   const ids = historyIds(context, resource);
   if (ids.length === 0) return resourceNotFound(resource);
   const instances = checkedView(currentSchedulerInput(context))

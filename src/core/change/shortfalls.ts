@@ -1,0 +1,156 @@
+/** Compares what a command has asked for with the resources, in a forecast or afterwards. See docs/internals/changes.md. */
+
+import { isStateless } from "../cib/agent-traits.js";
+import { at, groupBy } from "../model/collections.js";
+import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
+import { INFINITY } from "../model/score.js";
+import { belongsTo } from "../scheduler/compile/policy.js";
+import { compileTickets } from "../scheduler/compile/tickets.js";
+import type { ClusterView } from "../scheduler/current.js";
+import { isAttributeSet } from "../scheduler/observe/nodes.js";
+import type { ObservedInstance } from "../scheduler/observe/observation.js";
+import { describeSuspension } from "../scheduler/suspension.js";
+import type { Change } from "./change.js";
+import type { Consequence } from "./consequence.js";
+
+export const ARRIVALS: readonly Consequence["kind"][] = ["start", "restart", "move", "reload", "promote"];
+
+/** The state of one primitive. `active` includes the nodes where it has failed, and `running` does not. */
+interface Outcome {
+  readonly instance: ObservedInstance;
+  readonly active: readonly NodeName[];
+  readonly running: readonly NodeName[];
+  readonly promoted: readonly NodeName[];
+  /** False if maintenance has paused its monitors wherever it is active, so that the other fields may be out of date. */
+  readonly isMonitored: boolean;
+  /** Where it was started with another definition than the configured one. */
+  readonly outdated: readonly NodeName[];
+  /** The tickets that it still uses, although the site has given them up. */
+  readonly lostTickets: readonly string[];
+}
+
+/** The changes of a command, and their predicted consequences. */
+export interface Intent {
+  readonly changes: readonly Change[];
+  readonly impact?: readonly Consequence[];
+}
+
+interface Shortfall {
+  /** A primitive. */
+  readonly resource: ResourceId;
+  /** Completes "RESOURCE ...". */
+  readonly problem: string;
+  /** The cause with its cure, or the command that finds them. */
+  readonly reason: string;
+}
+
+/** Returns the primitives of an idle cluster that are not as asked or as predicted. */
+export function findShortfalls({ changes, impact = [] }: Intent, view: ClusterView): Shortfall[] {
+  return outcomes(view).flatMap(([resource, outcome]) => {
+    const predicted = impact.filter((each) => "resource" in each && each.resource === resource);
+    const problem = [
+      ...changes.map((change) => unmetRequest(change, outcome)),
+      ...predicted.map((consequence) => unmetPrediction(consequence, outcome)),
+    ].find(Boolean);
+    if (!problem) return [];
+    return {
+      resource,
+      problem,
+      reason: describeSuspension(view, resource) ?? `for the reason, run: crm why ${resource}`,
+    };
+  });
+}
+
+/**
+ * Returns the shortfalls of a forecast in which something is unmanaged or in maintenance. They may concern a managed
+ * resource too, because its stop waits for those that depend on it.
+ */
+export function deferredRequests(changes: readonly Change[], future: ClusterView): Consequence[] {
+  const { instances, nodes } = future.observation;
+  if (instances.every(({ resource }) => resource.managed) && !nodes.some(({ maintenance }) => maintenance)) return [];
+  return findShortfalls({ changes }, future).map(({ resource, reason }) => ({
+    kind: "deferred-request",
+    resource,
+    reason,
+  }));
+}
+
+function outcomes(view: ClusterView): (readonly [string, Outcome])[] {
+  const { instances, nodes } = view.observation;
+  const restrictions = compileTickets(view);
+  return [...groupBy(instances, ({ resource }) => primitiveId(resource.id))].map(([id, all]) => {
+    const active = all.flatMap((each) => each.active).map((each) => ({ ...each, name: at(nodes, each.node).name }));
+    const running = active.filter(({ failure }) => !failure);
+    const names = (some: typeof active) => some.map(({ name }) => name);
+    const promoted = names(running.filter(({ role }) => role === "Promoted"));
+    const instance = at(all, 0);
+    const isMonitored = !instance.resource.maintenance && active.some(({ node }) => !at(nodes, node).maintenance);
+    const outdated = names(active.filter(({ drift }) => drift));
+    const lostTickets = all
+      .flatMap((each) => restrictions.get(each) ?? [])
+      .filter(({ effect }) => effect !== "freeze" && (effect === "demote" ? promoted : active).length > 0)
+      .flatMap(({ source }) => (source.kind === "ticket" ? source.ticket : []));
+    return [
+      id,
+      { instance, isMonitored, outdated, lostTickets, active: names(active), running: names(running), promoted },
+    ];
+  });
+}
+
+/** Completes "RESOURCE ...". Undefined if the resource is as requested, or the change asks nothing of it. */
+function unmetRequest(change: Change, outcome: Outcome): string | undefined {
+  const { instance, active, running, promoted, isMonitored, lostTickets } = outcome;
+  const request = change.kind === "edit" ? change.edit : change;
+  const { targetRole, group, agent } = instance.resource;
+  const leaves = (node = "", nodes = active) => (nodes.includes(node) ? `is still active on ${node}` : undefined);
+  const arrives = (node: NodeName, nodes = running) =>
+    nodes.includes(node) || targetRole === "Stopped" ? undefined : `is not running on ${node}`;
+  switch (request.kind) {
+    case "move":
+      if (!belongsTo(instance, request.resource)) return undefined;
+      return request.to === undefined ? leaves(request.from) : arrives(request.to);
+    case "add-location":
+      if (!belongsTo(instance, request.resource) || Math.abs(request.score) < INFINITY) return undefined;
+      return (request.score > 0 ? arrives : leaves)(request.node, request.role === "Promoted" ? promoted : undefined);
+    case "node-attribute":
+    case "set-status-attributes":
+      // A health check stays until the node's drains have ended.
+      return isAttributeSet(request.set.standby) && !isStateless(agent) ? leaves(request.node) : undefined;
+    case "change-ticket":
+    case "switch-ticket":
+      return lostTickets.includes(request.ticket) ? `still uses the ticket ${request.ticket}` : undefined;
+    case "resource-meta": {
+      const role = belongsTo(instance, request.resource) ? request.set["target-role"]?.toLowerCase() : undefined;
+      if (role === undefined) return undefined;
+      if (role === "stopped") return leaves(active[0]);
+      // A member that was stopped by name stays stopped when its group is started, and so do the later members.
+      if (group?.id === request.resource && group.members.some((each) => each.targetRole === "Stopped"))
+        return undefined;
+      if (running.length === 0) return "is not running";
+      if (role === "promoted" && promoted.length === 0) return "is not promoted";
+      if (role === "unpromoted" && promoted.length > 0) return `is still promoted on ${promoted[0]}`;
+      return isMonitored ? undefined : "is not monitored, and may not be running";
+    }
+    default:
+      return undefined;
+  }
+}
+
+/**
+ * Returns how a resource falls short of the prediction, or undefined if it does not. It may run on another node than
+ * the predicted one.
+ */
+function unmetPrediction(consequence: Consequence, { instance, active, running, promoted, outdated }: Outcome) {
+  const { orphan, clone } = instance.resource;
+  if (orphan) return consequence.kind === "stop" ? `is still active on ${active.join(", ")}` : undefined;
+  if (consequence.kind === "deferred-change" && outdated.length > 0)
+    return `still has its previous definition on ${outdated.join(", ")}`;
+  if (!ARRIVALS.includes(consequence.kind)) return undefined;
+  if (running.length === 0) return "is not running";
+  if (consequence.kind === "start") {
+    const missing = consequence.nodes.filter((node) => !running.includes(node));
+    const isComplete = missing.length === 0 || running.length >= (clone?.cloneMax ?? 1);
+    return isComplete ? undefined : `is not running on ${missing.join(", ")}`;
+  }
+  return clone?.promotable && consequence.kind !== "reload" && promoted.length === 0 ? "is not promoted" : undefined;
+}

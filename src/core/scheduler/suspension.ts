@@ -1,0 +1,38 @@
+/** Says which setting makes the cluster leave a resource alone, and how to end that. */
+
+import { at } from "../model/collections.js";
+import type { ResourceId } from "../model/names.js";
+import { belongsTo } from "./compile/policy.js";
+import type { ClusterView } from "./current.js";
+import type { ObservedInstance } from "./observe/observation.js";
+
+export const CLUSTER_MAINTENANCE = withCure("the cluster is in maintenance mode", "maintenance off");
+
+/**
+ * Returns a clause with the cause and its cure if some instance of the primitive, group or clone is unmanaged or in any
+ * kind of maintenance. Otherwise returns undefined.
+ */
+export function describeSuspension(view: ClusterView, id: ResourceId): string | undefined {
+  return view.observation.instances
+    .filter((instance) => belongsTo(instance, id))
+    .map((instance) => describeInstance(view, instance))
+    .find(Boolean);
+}
+
+function describeInstance({ settings, observation }: ClusterView, { resource, active }: ObservedInstance) {
+  if (settings.options["maintenance-mode"]) return CLUSTER_MAINTENANCE;
+  if (!resource.managed) {
+    const origin = resource.originOf(resource.maintenance ? "maintenance" : "is-managed");
+    // A value from a template or from rsc_defaults is overridden on the resource itself.
+    const id = origin !== undefined && settings.resourcesById.has(origin) ? origin : resource.id;
+    return resource.maintenance
+      ? withCure(`${id} is in maintenance`, `resource maintenance ${id} off`)
+      : withCure(`${id} is unmanaged`, `resource manage ${id}`);
+  }
+  const host = active.map(({ node }) => at(observation.nodes, node)).find(({ maintenance }) => maintenance);
+  return host && withCure(`${host.name} is in maintenance`, `node ready ${host.name}`);
+}
+
+function withCure(cause: string, command: string): string {
+  return `${cause}; to end that, run \`crm ${command}\``;
+}
