@@ -4,6 +4,7 @@ import { isStateless } from "../cib/agent-traits.js";
 import { at, groupBy } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
+import { shellQuote } from "../model/shell.js";
 import { belongsTo } from "../scheduler/compile/policy.js";
 import { compileTickets } from "../scheduler/compile/tickets.js";
 import type { ClusterView } from "../scheduler/current.js";
@@ -56,7 +57,7 @@ export function findShortfalls({ changes, impact = [] }: Intent, view: ClusterVi
     return {
       resource,
       problem,
-      reason: describeSuspension(view, resource) ?? `for the reason, run: crm why ${resource}`,
+      reason: describeSuspension(view, resource) ?? `for the reason, run: crm why ${shellQuote(resource)}`,
     };
   });
 }

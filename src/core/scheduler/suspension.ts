@@ -2,11 +2,12 @@
 
 import { at } from "../model/collections.js";
 import type { ResourceId } from "../model/names.js";
+import { shellQuote } from "../model/shell.js";
 import { belongsTo } from "./compile/policy.js";
 import type { ClusterView } from "./current.js";
 import type { ObservedInstance } from "./observe/observation.js";
 
-export const CLUSTER_MAINTENANCE = withCure("the cluster is in maintenance mode", "maintenance off");
+export const CLUSTER_MAINTENANCE = withCure("the cluster is in maintenance mode", "crm maintenance off");
 
 /**
  * Returns a clause with the cause and its cure if some instance of the primitive, group or clone is unmanaged or in any
@@ -26,13 +27,13 @@ function describeInstance({ settings, observation }: ClusterView, { resource, ac
     // A value from a template or from rsc_defaults is overridden on the resource itself.
     const id = origin !== undefined && settings.resourcesById.has(origin) ? origin : resource.id;
     return resource.maintenance
-      ? withCure(`${id} is in maintenance`, `resource maintenance ${id} off`)
-      : withCure(`${id} is unmanaged`, `resource manage ${id}`);
+      ? withCure(`${id} is in maintenance`, `crm resource maintenance ${shellQuote(id)} off`)
+      : withCure(`${id} is unmanaged`, `crm resource manage ${shellQuote(id)}`);
   }
   const host = active.map(({ node }) => at(observation.nodes, node)).find(({ maintenance }) => maintenance);
-  return host && withCure(`${host.name} is in maintenance`, `node ready ${host.name}`);
+  return host && withCure(`${host.name} is in maintenance`, `crm node ready ${shellQuote(host.name)}`);
 }
 
 function withCure(cause: string, command: string): string {
-  return `${cause}; to end that, run \`crm ${command}\``;
+  return `${cause}; to end that, run \`${command}\``;
 }

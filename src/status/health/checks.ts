@@ -1,6 +1,8 @@
 /** The result of each health check on each online node. */
+
 import { findCheck, listChecks } from "../../core/cib/health/checks.js";
 import { getOwn } from "../../core/model/records.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { StatusModel } from "../model.js";
 import type { CheckRow, Label } from "../overview/schema.js";
 
@@ -55,6 +57,6 @@ export function suggestPrimaryCheck(model: StatusModel, id: string): string | un
   if (!passing || another || !rows.some(({ state }) => state === "failing")) return undefined;
   return (
     `${id} passes only on ${passing.node}. If that is by design, as for a database's primary, make it a primary check ` +
-    `(--primary-check in \`crm setup address\`): crm resource param ${id} set passes_on one`
+    `(--primary-check in \`crm setup address\`): crm resource param ${shellQuote(id)} set passes_on one`
   );
 }

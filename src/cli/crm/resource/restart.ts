@@ -48,7 +48,9 @@ export async function restartResource(
       (node) => previousNodes.includes(node) && !progress.hasActed(part, node),
     );
     if (skipped.length > 0)
-      throw commandFailed(`${part} was not restarted on ${skipped.join(" ")}; for the reason, run: crm why ${part}`);
+      throw commandFailed(
+        `${part} was not restarted on ${skipped.join(" ")}; for the reason, run: crm why ${shellQuote(part)}`,
+      );
   }
   const impact = ids.map((resource) => ({ kind: "restart", resource, nodes }) as const);
   // Callers of crm_resource expect only that the resource runs.

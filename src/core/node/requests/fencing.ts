@@ -56,7 +56,7 @@ function findFencingObstacle(context: StepContext, node: NodeName): Refusal | un
   if (fencing?.kind === "nothing" && fencing.cause !== "startup-fencing-disabled")
     return {
       code: "failed",
-      message: `${describeGap(fencing.cause)}; if the node is off, run \`crm node clearstate ${node}\``,
+      message: `${describeGap(fencing.cause)}; if the node is off, run \`crm node clearstate ${shellQuote(node)}\``,
     };
   if (Object.keys(context.state.nodeIds).length === 1)
     return { code: "failed", message: "it is the only node, and a node never fences itself" };
