@@ -49,7 +49,7 @@ export function checkSlowHolder<State>(world: World<State>, faults: FaultInjecto
   const hasUnit = primitives.some(
     ({ agent, path }) => agent.startsWith("systemd:") && path.some((id) => address.path.includes(id)),
   );
-  const mustStay = hasUnit || slowness.length > 1;
+  const mustStay = hasUnit || slowness.length === nodes.length;
   if (moves > (mustStay ? 0 : 1)) throw new Violation("S13: slowness has caused a needless move", { holder, moves });
   if (!mustStay && outages > MAX_OUTAGES)
     throw new Violation("S12: a slow holder keeps the address", { holder, outages });
