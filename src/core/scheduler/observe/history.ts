@@ -174,11 +174,19 @@ function applyFailure(state: LocalState, record: OperationHistory, { resource }:
   } else {
     const failure = { record, recovery };
     enterRole(state, roleAfterFailure(failure, resource));
-    state.demoteFailed ||= record.operation === "demote" && record.rc !== OcfRc.notRunning;
+    state.demoteFailed ||= mayLeavePromoted(state, record, resource);
     state.failures = [...state.failures, failure];
     const worst = state.failure?.recovery ?? recovery;
     if (RECOVERIES_BY_SEVERITY.indexOf(recovery) >= RECOVERIES_BY_SEVERITY.indexOf(worst)) state.failure = failure;
   }
+}
+
+/** Returns whether the instance may still be promoted after this failure, although its recovery needs only a stop. */
+function mayLeavePromoted(state: LocalState, record: OperationHistory, resource: PrimitiveSettings): boolean {
+  if (record.operation === "demote") return record.rc !== OcfRc.notRunning;
+  // Quorate rule: a failed stop refutes a demote that has found nothing.
+  if (record.operation === "stop") return state.failures.at(-1)?.record.operation === "demote" && !!state.failure;
+  return record.owesStop === true && resource.clone?.promotable === true;
 }
 
 function roleAfterFailure({ record, recovery }: Failure, resource: PrimitiveSettings): LocalRole | "active" {

@@ -1,5 +1,6 @@
 /** Combines one node's history and fail counts of a resource with the resource's current definition. */
 
+import { implementsLease } from "../../cib/agent-traits.js";
 import { type AgentName, isSameAgent } from "../../cib/configuration.js";
 import { isProbe } from "../../cib/operations/operation-result.js";
 import { ExecutionStatus } from "../../cib/status.js";
@@ -61,7 +62,8 @@ interface Penalties {
 export function computeLocalStatus(report: InstanceReport, nowMs: number): LocalStatus {
   const { resource, node, nodeSettings, history, counters } = report;
   const isExpired = (record: OperationHistory) =>
-    recordExpiry(report, record) <= nowMs || (classifyResult(record) === "unusable" && isOutdated(report, record));
+    (recordExpiry(report, record) <= nowMs && !awaitsStop(report, record)) ||
+    (classifyResult(record) === "unusable" && isOutdated(report, record));
   const folded = history ? foldHistory(history.operations, { resource, isExpired }) : NO_HISTORY;
   const agent = history?.agent ?? resource.agent;
   // Results of a previous agent say nothing about the configured one, but a service it started must still be stopped.
@@ -79,6 +81,20 @@ export function computeLocalStatus(report: InstanceReport, nowMs: number): Local
     monitors,
     penalties: failed ? computePenalties(report, state, nowMs) : undefined,
   };
+}
+
+/**
+ * Returns whether a failure is the only evidence that the resource may be active or promoted. Quorate rule: it does not
+ * expire before the recovery. A failed stop or probe does if the node is online, so that it is repeated.
+ */
+function awaitsStop({ node, history }: InstanceReport, failure: OperationHistory): boolean {
+  if (failure.interval > 0 || failure.imported || classifyResult(failure) !== "failure") return false;
+  const isRepeatable = failure.operation === "stop" || (isProbe(failure) && !failure.owesStop);
+  // A probe finds whatever the failed start of an address has left behind.
+  if (node.presence === "online" && (isRepeatable || implementsLease(failure.agent))) return false;
+  return !history?.operations.some(
+    (later) => later.callId > failure.callId && later.interval === 0 && classifyResult(later) === "success",
+  );
 }
 
 /**

@@ -178,8 +178,11 @@ function addCleanups(transition: TransitionBuilder): void {
   const { model, plan, graph } = transition;
   if (model.observation.cleanups.length === 0) return;
   const byHistoryId = groupBy(model.observation.instances, ({ historyId }) => historyId);
-  for (const { node, resource, scope } of model.observation.cleanups) {
+  for (const { node, resource, scope, cause } of model.observation.cleanups) {
     const instances = (byHistoryId.get(resource) ?? []).map(({ index }) => index);
+    // Without a new probe, a blocked resource would count as stopped.
+    const needsProbe = scope === "history" && cause === "definition-changed";
+    if (needsProbe && instances.some((index) => skipsProbe(transition, index, node))) continue;
     const steps = instances.flatMap((index) => at(plan.steps, index)).filter((step) => step.node === node);
     const stops = steps.filter(({ operation }) => scope === "history" && !isActivation(operation));
     if (stops.some(({ blocked }) => blocked)) continue;
@@ -209,4 +212,10 @@ function addRetries({ model: { settings, observation }, plan, graph }: Transitio
 function orderSerializations(transition: TransitionBuilder): void {
   for (const { members } of transition.model.serializations)
     transition.graph.serialize(members.map((instances) => transition.vertices(transition.executedSteps(instances))));
+}
+
+/** Returns whether the configuration rules out a probe of the configured instance on the node. */
+function skipsProbe({ model }: TransitionBuilder, instance: number, node: number): boolean {
+  if (at(model.observation.instances, instance).kind === "orphan") return false;
+  return !model.settings.options["enable-startup-probes"] || at(model.instances, instance).undiscovered.has(node);
 }
