@@ -6,6 +6,7 @@
 
 import { implementsLease } from "../../core/cib/agent-traits.js";
 import { formatAgent, isCloned, type Primitive } from "../../core/cib/configuration.js";
+import { findUnknownNode } from "../../core/cib/status.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { shellQuote } from "../../core/model/shell.js";
@@ -87,8 +88,8 @@ function findDanger(state: ClusterState, id: string): string | undefined {
   const conflicts = findConflicts(state, id);
   if (conflicts.length > 0) return `${id} is active on ${conflicts.join(" ")} already`;
   if (!state.quorate) return `${state.self} has no quorum`;
-  const unknown = Object.entries(state.status.nodes).find(([, node]) => ["lost", "unseen"].includes(node.state));
-  return unknown && `${unknown[0]} is offline and has not been fenced`;
+  const unknownNode = findUnknownNode(state.status);
+  return unknownNode && `${unknownNode} is offline and has not been fenced`;
 }
 
 /** Returns the nodes on which the resource is active. For a clone, only the local node counts. */

@@ -201,6 +201,11 @@ export function isDown(node: NodeStatus | undefined): boolean {
   return node?.state === "fenced" || (node?.state === "left" && Object.keys(node.operations).length === 0);
 }
 
+/** Returns a node that could be running anything, because it is offline and has neither left nor been fenced. */
+export function findUnknownNode({ nodes }: ClusterStatus): NodeName | undefined {
+  return Object.entries(nodes).find(([, { state }]) => state === "lost" || state === "unseen")?.[0];
+}
+
 /** Returns the status of a cluster in which these nodes are members and nothing has run yet. */
 export function idleStatus(members: readonly NodeName[]): ClusterStatus {
   const member: NodeStatus = { ...NEW_NODE_STATUS, state: "member", wasQuorate: true };

@@ -413,11 +413,11 @@ export interface ActiveRecord extends OperationSpec {
 }
 
 /**
- * - `unfinished`: a start has failed, or a start or stop has no result
- * - `failed`: a stop has failed
- * - `excused`: likewise, but with a definition that has never run
+ * - `starting`: a start has no result yet, so the agent may still reject it
+ * - `unconfirmed`: a start has failed, or a promote, demote or stop has not succeeded
+ * - `excused`: a stop has failed with a definition that has never run
  */
-export type OwedStopCause = "unfinished" | "failed" | "excused";
+export type OwedStopCause = "starting" | "unconfirmed" | "excused";
 
 export interface OperationRun extends OperationSpec {
   /** Present if the agent's execution is to be traced. */

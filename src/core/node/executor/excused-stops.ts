@@ -12,6 +12,7 @@ import type { OperationResult } from "../../protocol/host-io.js";
 import { ACTIVE_CODES, PROVES_ACTIVE } from "./active-resources.js";
 import { definitionDigest, definitionOf, hasFailedToStart, isDefinedBy, isRejection } from "./definitions.js";
 import { owedStopOf } from "./owed-stops.js";
+import { findPrimitive } from "./revision-lookup.js";
 import type { NodeState } from "./state.js";
 
 /**
@@ -66,7 +67,9 @@ function hasNeverRun(state: NodeState, spec: OperationSpec): boolean {
     // A demote gets the definition of the start, also after a change.
     if (!PROVES_ACTIVE.includes(event.operation) || event.operation === "demote") return false;
     const beganAt = time - event.execMs - event.queueMs;
-    const revision = revisions.findLast((each) => each.time <= beganAt);
-    return revision !== undefined && defining.includes(revision);
+    const earlier = revisions.filter((each) => each.time <= beganAt && findPrimitive(each, spec.resource));
+    // A probe tries the definition of the start first, which may be any earlier one.
+    const possible = event.operation === "monitor" ? earlier : earlier.slice(-1);
+    return possible.length > 0 && possible.every((revision) => defining.includes(revision));
   });
 }

@@ -1,5 +1,5 @@
 /**
- * Remembers that a resource owes a stop on this node, from the beginning of a start or stop until one has succeeded.
+ * Remembers that a resource owes a stop on this node, from the beginning of a change of role until one has succeeded.
  * Many agents report a server as "not running" while it recovers or shuts down, so a probe cannot take the place of that
  * stop. The records in the status do not suffice, because an expiry, a change, an undo and a new daemon all erase them.
  *
@@ -20,17 +20,18 @@ import { definitionOf, foundNothing } from "./definitions.js";
 import type { Call, NodeState, OwedStop, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
-const STARTS_AND_STOP: readonly string[] = [...STARTS, "stop"];
+const ROLE_CHANGES: readonly string[] = [...STARTS, "promote", "demote", "stop"];
 
 export function owedStopOf(state: NodeState, resource: ResourceId): OwedStop | undefined {
   return getOwn(state.executor.owedStops, resource);
 }
 
-/** Records that a start or stop has begun. Call it before every operation, because the daemon may die during it. */
+/** Records that a change of role has begun. Call it before every operation, because the daemon may die during it. */
 export function beginOwedStop(context: StepContext, spec: OperationSpec): void {
   const definition = definitionOf(context.state, spec.resource);
-  if (!STARTS_AND_STOP.includes(spec.operation) || definition?.kind !== "started") return;
-  if (!owedStopOf(context.state, spec.resource)) oweStop(context, "unfinished", definition.spec);
+  if (!ROLE_CHANGES.includes(spec.operation) || definition?.kind !== "started") return;
+  if (owedStopOf(context.state, spec.resource)) return;
+  oweStop(context, STARTS.includes(spec.operation) ? "starting" : "unconfirmed", definition.spec);
 }
 
 /** Records what the result shows. Call it after `trackDefinition` and `trackActiveResource`. */
@@ -41,11 +42,11 @@ export function trackOwedStop(context: StepContext, { spec, isExcused }: Call, r
   if (operation === "stop") {
     if (kind === "not-started" || params.CRM_meta_on_fail === "ignore") endOwedStop(context, resource);
     else if (isExcused) oweStop(context, "excused", spec);
-    else if (kind === "stop-failed") oweStop(context, "failed", spec);
+    else if (kind === "stop-failed") oweStop(context, "unconfirmed", spec);
   } else if (STARTS.includes(operation)) {
     if (isActive || kind === "start-rejected") endOwedStop(context, resource);
-    else oweStop(context, "unfinished", spec);
-  } else if (isProbe(spec) && isActive) {
+    else oweStop(context, "unconfirmed", spec);
+  } else if (isActive && (isProbe(spec) || ROLE_CHANGES.includes(operation))) {
     endOwedStop(context, resource);
   }
 }
@@ -57,12 +58,12 @@ export function trackOwedStop(context: StepContext, { spec, isExcused }: Call, r
 export function withOwedStop(state: NodeState, call: Call, result: OperationResult): OperationResult {
   const { spec, configuredProbe } = call;
   const cause = owedStopOf(state, spec.resource)?.cause;
-  if (!cause || !isProbe(spec) || !foundNothing(result) || isStartingOrStopping(state, spec.resource)) return result;
+  if (!cause || !isProbe(spec) || !foundNothing(result) || isChangingRole(state, spec.resource)) return result;
   // An agent that rejects the probe has probably rejected the start, and its stop would only get the node fenced.
-  if (cause === "unfinished" && result.rc !== OcfRc.notRunning) return result;
+  if (cause === "starting" && result.rc !== OcfRc.notRunning) return result;
   // The stop must get the corrected definition, which the next probe brings.
   if (cause === "excused" && configuredProbe) return result;
-  const exitReason = "its last start or stop did not succeed, so it may still be running";
+  const exitReason = "its last operation did not succeed, so it may still be running";
   return { ...result, kind: "exited", rc: OcfRc.error, exitReason };
 }
 
@@ -71,15 +72,15 @@ export function waiveOwedStops(context: StepContext, changes: readonly StatusCha
   for (const change of changes) {
     if (change.kind !== "clear-operations" || change.node !== context.self || !change.isRequested) continue;
     for (const resource of Object.keys(context.state.executor.owedStops)) {
-      const keys = [...STARTS_AND_STOP, "monitor"].map((operation) => operationKey(resource, operation, 0));
+      const keys = [...ROLE_CHANGES, "monitor"].map((operation) => operationKey(resource, operation, 0));
       if (keys.some((key) => change.keys.includes(key))) endOwedStop(context, resource);
     }
   }
 }
 
-function isStartingOrStopping({ executor }: NodeState, resource: ResourceId): boolean {
+function isChangingRole({ executor }: NodeState, resource: ResourceId): boolean {
   return Object.values(executor.execution.calls).some(
-    ({ spec }) => spec.resource === resource && STARTS_AND_STOP.includes(spec.operation),
+    ({ spec }) => spec.resource === resource && ROLE_CHANGES.includes(spec.operation),
   );
 }
 
@@ -92,7 +93,7 @@ function oweStop(context: StepContext, cause: OwedStopCause, spec: OperationSpec
 
 function endOwedStop(context: StepContext, resource: ResourceId): void {
   const { state } = context;
-  if (owedStopOf(state, resource) && !isStartingOrStopping(state, resource)) setOwedStop(context, resource, undefined);
+  if (owedStopOf(state, resource) && !isChangingRole(state, resource)) setOwedStop(context, resource, undefined);
 }
 
 function setOwedStop(context: StepContext, resource: ResourceId, owed: OwedStop | undefined): void {

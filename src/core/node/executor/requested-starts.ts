@@ -6,9 +6,11 @@
  */
 
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
+import { findUnknownNode } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
+import { shellQuote } from "../../model/shell.js";
 import type { Response } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { isQuorate } from "../context/queries.js";
@@ -23,9 +25,14 @@ const WAIT_MS: Millis = 10_000;
 /** Replies to the client when the address has started, or when it is clear that it does not. */
 export function requestStart(context: StepContext, requestId: number, resource: ResourceId): void {
   const { state, self, now } = context;
+  const unknownNode = findUnknownNode(state.status);
   if (!isQuorate(state)) {
     const message = `cannot start ${resource}: ${self} has no quorum, so another node may answer for the address; see \`crm status\``;
     context.reply(requestId, { kind: "refused", code: "no-quorum", message });
+  } else if (unknownNode !== undefined && !state.leases.holder.leased.includes(resource)) {
+    const cure = `end the maintenance, or confirm that it is off with \`crm node clearstate ${shellQuote(unknownNode)}\``;
+    const message = `cannot start ${resource}: ${unknownNode} is offline, and may have the address without a lease; ${cure}`;
+    context.reply(requestId, { kind: "refused", code: "unsafe", message });
   } else if (isAddressInMaintenance(context, resource)) {
     const request = { requestId, resource, giveUpAt: now.mono + WAIT_MS };
     setExecutorState(context, { requestedStarts: [...state.executor.requestedStarts, request] });

@@ -54,7 +54,7 @@ export interface Definition {
 /** A resource may be active until a stop has succeeded, whatever a probe says (owed-stops.ts). */
 export interface OwedStop {
   readonly cause: OwedStopCause;
-  /** The start or stop that has not succeeded. For an unfinished stop, the operation that holds its definition. */
+  /** The stop that has failed, or else the operation that holds the definition. */
   readonly spec: OperationSpec;
 }
 
@@ -157,7 +157,7 @@ export function initialExecutorState(records: readonly ActiveRecord[] = []): Exe
     execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
     unreported: { specs: Object.fromEntries(inherited.map((spec) => [spec.resource, spec])) },
     definitions: Object.fromEntries(
-      inherited.map((spec) => [spec.resource, { kind: spec.operation === "stop" ? "stop-failed" : "started", spec }]),
+      records.map(({ owedStop, ...spec }) => [spec.resource, { kind: inheritedKind(spec, owedStop), spec }]),
     ),
     owedStops: Object.fromEntries(
       records.flatMap(({ owedStop: cause, ...spec }) => (cause ? [[spec.resource, { cause, spec }]] : [])),
@@ -170,4 +170,10 @@ export function initialExecutorState(records: readonly ActiveRecord[] = []): Exe
     handoverData: { own: {}, outgoing: [], nextPartAt: 0, incoming: {} },
     checks: { inputs: [], runs: {}, results: {}, expiredStartPeriods: {} },
   };
+}
+
+function inheritedKind({ operation }: OperationSpec, owedStop: OwedStopCause | undefined): Definition["kind"] {
+  if (operation === "stop") return "stop-failed";
+  // The journal tells whether that start has succeeded after all (excused-stops.ts).
+  return owedStop && operation === "start" ? "start-failed" : "started";
 }

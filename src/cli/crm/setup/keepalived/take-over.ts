@@ -220,7 +220,7 @@ async function clearProbeFailures(steps: Steps, units: readonly Resource[]): Pro
   const records = Object.values(status.nodes).flatMap(({ operations }) => Object.values(operations));
   for (const { id } of units.flatMap(primitivesOf)) {
     const hasFailed = records.some(({ resource, rc }) => resource === id && rc === OcfRc.error);
-    if (hasFailed) await steps.request({ kind: "cleanup", resource: id });
+    if (hasFailed) await steps.request({ kind: "cleanup", resource: id, isAutomatic: true });
   }
 }
 
