@@ -32,7 +32,6 @@ import {
 import { needsFencing } from "../../core/scheduler/resolve/settings.js";
 import { whyFencingFails } from "../../core/services/fence-devices.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
-import { hasArmedWatchdog } from "./membership.js";
 
 export interface FencingReadiness {
   /** `warning`: fencing might not work. `bad`: it cannot work. */
@@ -94,9 +93,9 @@ export function describePauseRisk(nodes: readonly NodeName[], scope: ProtectionS
   );
 }
 
-function assessTests(nodes: readonly NodeName[], { state, now }: StatusModel): FencingReadiness | undefined {
-  const nodesWithoutWatchdog = nodes.filter((node) => !hasArmedWatchdog(node, state));
-  const tests = nodesWithoutWatchdog.map((node) => ({
+function assessTests(nodes: readonly NodeName[], { state, view, now }: StatusModel): FencingReadiness | undefined {
+  const nodesWithDevice = nodes.filter((node) => nodeFencing(view, node).kind !== "watchdog");
+  const tests = nodesWithDevice.map((node) => ({
     node,
     time: lastConfirmedFencing(state.status.fencing, node)?.time,
   }));
@@ -149,7 +148,7 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
   const problem = whyFencingFails(view, node);
   if (problem) return { style: "bad", text: problem };
   if (survivesFencingIfPaused(view, node)) return { style: "warning", text: "cannot be fenced while paused" };
-  if (hasArmedWatchdog(node, state)) return { style: "good", text: "watchdog armed" };
+  if (fencing.kind === "watchdog") return { style: "good", text: "watchdog armed" };
   const lastTest = lastConfirmedFencing(state.status.fencing, node);
   if (!lastTest) return { style: "warning", text: "never tested" };
   const ageMs = now - lastTest.time;

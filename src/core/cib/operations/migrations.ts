@@ -256,3 +256,8 @@ function migrationsIn(records: readonly OperationRecord[]): Migration[] {
 function recordsOf(node: NodeStatus | undefined): OperationRecord[] {
   return Object.values(node?.operations ?? {});
 }
+
+/** Returns whether a migration may have brought a resource to the node, or may still do so even after a stop there. */
+export function isMigrationTarget(nodes: NodeStatuses, node: NodeName): boolean {
+  return mayHaveArrived(nodes, node) || pendingMigrationsTo(nodes, node).length > 0;
+}

@@ -16,7 +16,7 @@
  */
 
 import { type Configuration, type Primitive, primitivesOf } from "../../cib/configuration.js";
-import { mayHaveArrived, pendingMigrationsTo } from "../../cib/operations/migrations.js";
+import { isMigrationTarget } from "../../cib/operations/migrations.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { ClusterStatus, FencingRecord } from "../../cib/status.js";
 import { WATCHDOG } from "../../fencing/watchdog.js";
@@ -215,10 +215,7 @@ function mayRunUnknownResources({ state, self }: StepContext): boolean {
     agent?.class === "stonith" ||
     recordedResources.some((resource) => resource === id || resource.startsWith(`${id}:`));
   const { resources } = newestRevision(state).configuration;
-  // A stop here does not rule out an arrival while the source is still sending.
-  const isMigrationTarget =
-    mayHaveArrived(state.status.nodes, self) || pendingMigrationsTo(state.status.nodes, self).length > 0;
-  return isMigrationTarget || !resources.flatMap(primitivesOf).every(isKnown);
+  return isMigrationTarget(state.status.nodes, self) || !resources.flatMap(primitivesOf).every(isKnown);
 }
 
 /** Exits once this node is fenced and all its stops have finished. */

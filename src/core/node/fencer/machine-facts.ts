@@ -8,6 +8,7 @@
  */
 
 import type { MachineFacts } from "../../cib/health/conditions.js";
+import { clusterProperty } from "../../cib/options/registry.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { fenceDevices } from "../../fencing/device.js";
 import { isSbdDevice } from "../../fencing/sbd.js";
@@ -64,8 +65,9 @@ function handleOverdueWithdrawal(context: StepContext): void {
 export function handleMachineFactsStored(context: StepContext, facts: MachineFacts): void {
   const { state } = context;
   if (!deepEqual(facts, state.fencer.machine.facts)) return;
-  // Quorate views share a member, except with two_node.
-  const isOnlyQuorum = isQuorate(state) && !state.membershipConfig.quorum.twoNode;
+  // Quorate views share a member, except with two_node. A partition that ignores quorum fences too.
+  const ignoresQuorum = clusterProperty(newestRevision(state).configuration, "no-quorum-policy") === "ignore";
+  const isOnlyQuorum = isQuorate(state) && !state.membershipConfig.quorum.twoNode && !ignoresQuorum;
   const mayBeSplit = Object.values(state.status.nodes).some((node) => node.state === "lost" || node.state === "unseen");
   if (isOnlyQuorum || !mayBeSplit) setReport(context, { withdrawBy: NEVER });
 }

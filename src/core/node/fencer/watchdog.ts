@@ -10,7 +10,9 @@
  *   members have acknowledged that, it removes the field, and the node disarms the device. So a DC that turns the
  *   option on again does not rely on the device until the node reports it armed again.
  */
+
 import type { Configuration } from "../../cib/configuration.js";
+import { isMigrationTarget } from "../../cib/operations/migrations.js";
 import { usesWatchdogFencing } from "../../cib/options/registry.js";
 import type { OperationRecord } from "../../cib/status.js";
 import { checkWatchdogTiming, FEED_GAP_FRACTION, watchdogLeaseMs, watchdogTimeout } from "../../fencing/watchdog.js";
@@ -219,6 +221,7 @@ function runsNoResources(context: StepContext): boolean {
     ({ agent }) => agent.class !== "stonith",
   );
   if (!hasNoRunningOperations(context) || anyActive) return false;
+  if (isMigrationTarget(context.state.status.nodes, context.self)) return false;
   const lastRecords = new Map<ResourceId, OperationRecord>();
   for (const record of Object.values(context.state.status.nodes[context.self]?.operations ?? {})) {
     if (record.interval > 0 || record.agent.class === "stonith") continue;
