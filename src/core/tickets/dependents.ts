@@ -3,6 +3,7 @@
  * the ticket, and how long that could take. docs/internals/tickets.md explains each term of the sum.
  */
 
+import { mayBeUnit } from "../cib/agent-traits.js";
 import type { Configuration, TicketConstraint } from "../cib/configuration.js";
 import { withoutDegraded } from "../cib/operations/operation-result.js";
 import { fenceDevices, longestFencingMs } from "../fencing/device.js";
@@ -280,6 +281,9 @@ function findResourceProblem(resource: PrimitiveSettings): string | undefined {
   const { id, multipleActive, recurring } = resource;
   const { onFail } = resource.operation("stop", 0);
   if (onFail !== "fence") return `the stop of ${id} has on-fail=${onFail}: use on-fail=fence`;
+  const unbounded = ["start", "stop"].find((name) => resource.operation(name, 0).meta.timeout === undefined);
+  if (unbounded && mayBeUnit(resource.agent))
+    return `the ${unbounded} of ${id} may last as long as its unit allows: set a timeout for that operation`;
   const others = ["start", "promote", "demote", "monitor", "migrate_to", "migrate_from"];
   const operations = [...others.map((name) => resource.operation(name, 0)), ...recurring];
   const blocking = operations.find((operation) => operation.onFail === "block");
@@ -333,6 +337,9 @@ function mayBePromoted({ role, failure }: Activity): boolean {
  */
 function confirmStopped(context: CompileContext, uses: ReturnType<typeof dependentsOf>): "unknown" | "stopped" {
   if (context.observation.nodes.some(({ unclean, presence }) => unclean || presence === "awaited")) return "unknown";
+  // A deleted resource has lost its constraints, so it may have been a dependent.
+  const hasOrphan = context.observation.instances.some(({ kind }) => kind === "orphan");
+  if (hasOrphan && context.settings.options["stop-orphan-resources"]) return "unknown";
   const instances = uses.flatMap((use) => use.instances);
   if (instances.some(({ probing }) => probing.length > 0)) return "unknown";
   if (instances.every(({ unprobed }) => unprobed.length === 0)) return "stopped";

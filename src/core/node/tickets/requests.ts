@@ -62,6 +62,13 @@ function refuseMisconfiguration(ticket: string, problem: string): Refusal {
  * `try-again` until etcd has recorded that, which this call sets in motion.
  */
 export function prepareTicketsFor(context: StepContext, configuration: Configuration): Refusal | undefined {
+  const removed = Object.keys(context.state.tickets.stopChecks).find((ticket) =>
+    delaysFinalStop(context, ticket, configuration),
+  );
+  if (removed !== undefined) {
+    const message = `ticket ${removed} was removed, and this change would delay the stop on which the other sites count: wait for that stop`;
+    return { code: "unsafe", message };
+  }
   const changes = automaticTickets(context.state).map(([ticket, options]) => ({
     ticket,
     options,
@@ -82,6 +89,17 @@ export function prepareTicketsFor(context: StepContext, configuration: Configura
     `ticket ${waiting.ticket}: this change lengthens the stop time, which must be stored in etcd first` +
     `${cause === undefined ? "" : ` (${cause})`}: try again`;
   return { code: "try-again", message };
+}
+
+/** Returns whether a configuration would delay the stop after the removal of a ticket. Nothing can record that in etcd. */
+function delaysFinalStop(context: StepContext, ticket: string, configuration: Configuration): boolean {
+  const { membershipConfig, tickets } = context.state;
+  const isStopDue = Number.isFinite(findTicket(tickets.stopChecks, ticket)?.dueAt);
+  if (!isStopDue || findTicket(membershipConfig.tickets, ticket)) return false;
+  const before = examine(context, ticket);
+  if (before.activity !== "active" || before.suspension !== undefined) return false;
+  const after = examine(context, ticket, configuration);
+  return (after.suspension ?? after.misconfiguration) !== undefined || after.stopMs > before.stopMs;
 }
 
 /** Returns whether a daemon may be away for `restartMs`. If not, starts recording the longer time in etcd. */
