@@ -258,7 +258,8 @@ export class Executor {
     const toResult = (method: ReadinessResult["method"], result: AgentResult) => {
       return { method, ...toOutcome(result), exitReason: exitReason(result, timeoutMs) };
     };
-    if (!runsAsProcess(agent)) return toResult("ready", (await this.systemd.run(spec)).result);
+    if (!runsAsProcess(agent))
+      return toResult("ready", (await this.systemd.run({ ...spec, operation: "ready" })).result);
     if (!isInstalled(agent)) return notInstalled(`agent ${agentPath(agent) ?? agent.type} is not installed`);
     const method = agent.class === "ocf" ? checkMethod(await this.restartParameters.metadata(agent)) : "none";
     if (method === "none") return UNCHECKED;

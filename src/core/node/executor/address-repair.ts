@@ -133,7 +133,7 @@ function isBeingStopped({ state, self }: StepContext, resource: ResourceId): boo
  * Returns whether `migrate_to` is the latest change of the resource here. The target may then add the address at any
  * moment, although the stop here has not been dispatched.
  */
-function isMigratingAway({ state, self }: StepContext, resource: ResourceId): boolean {
+export function isMigratingAway({ state, self }: StepContext, resource: ResourceId): boolean {
   const callId = (operation: string) =>
     state.status.nodes[self]?.operations[operationKey(resource, operation, 0)]?.callId ?? -1;
   return callId("migrate_to") > Math.max(callId("start"), callId("migrate_from"), callId("stop"));

@@ -5,17 +5,19 @@
  * Never: an instance that is stopped or stopping is reloaded. Some agents would start it.
  */
 
-import { isDrainingStop } from "../../cib/agent-traits.js";
+import { isDrainingStop, traitsOf } from "../../cib/agent-traits.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
+import { unmanagedPrimitives } from "../../cib/unmanaged.js";
 import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import { newestRevision } from "../context/queries.js";
+import { isInMaintenance, newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
 import { ACTIVE_CODES } from "../executor/active-resources.js";
+import { isMigratingAway } from "../executor/address-repair.js";
 import { CANCELS_MONITORS, runOperation } from "../executor/operations.js";
 import type { NodeState, Reload, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
@@ -59,9 +61,11 @@ function isBusy({ executor: { execution } }: NodeState, resource: ResourceId): b
 }
 
 function startNextInstance(context: StepContext, reload: Reload): boolean {
-  const active = activeInstances(context.state, reload.resource).find((spec) => !reload.done.includes(spec.resource));
+  const active = activeInstances(context.state, reload.resource).find(
+    ({ resource }) => !reload.done.includes(resource) && !isMigratingAway(context, resource),
+  );
   if (active) {
-    run(context, reload, "reload", active);
+    run(context, reload, mayHaveBeenMovedByHand(context, active) ? "presence" : "reload", active);
     return true;
   }
   // After a restart of the daemon, the resource may be running although the DC has not probed it yet.
@@ -74,6 +78,14 @@ function startNextInstance(context: StepContext, reload: Reload): boolean {
   const target = getOwn(computePlan(context, "eventually").targets, reload.resource);
   if (target) run(context, reload, "probe", target.spec);
   return target !== undefined;
+}
+
+/** Returns whether a reload could start a second instance. Some agents start a resource that their reload finds stopped. */
+function mayHaveBeenMovedByHand({ state, self }: StepContext, { resource, agent }: OperationSpec): boolean {
+  if (traitsOf(agent).requires !== undefined) return false;
+  return (
+    isInMaintenance(state, self) || unmanagedPrimitives(newestRevision(state).configuration).has(primitiveId(resource))
+  );
 }
 
 type Step = NonNullable<Reload["running"]>["step"];
@@ -102,9 +114,7 @@ export function handleReloadResult(context: StepContext, correlationId: number, 
   if (first?.running?.correlationId !== correlationId) return false;
   const { running, ...reload } = first;
   const { step, spec } = running;
-  // A reload that leaves the old configuration active reports the resource as degraded.
-  const succeeded =
-    result.kind === "exited" && (step === "reload" ? result.rc === OcfRc.ok : ACTIVE_CODES.includes(result.rc));
+  const succeeded = hasSucceeded(step, result);
   const isChanging = Object.values(context.state.executor.execution.calls).some(
     (call) => call.spec.resource === spec.resource && CANCELS_MONITORS.has(call.spec.operation),
   );
@@ -113,14 +123,21 @@ export function handleReloadResult(context: StepContext, correlationId: number, 
     context.trace(succeeded ? "info" : "warn", "operation.reloaded", { resource: spec.resource, rc: result.rc }, text);
   }
   if (step !== "probe" && !succeeded) {
-    const action = step === "reload" ? "the reload" : "the health check after the reload";
+    const action = step === "monitor" ? "the health check after the reload" : "the reload";
     replaceFirst(context, { ...reload, error: `${action} of ${spec.resource} failed: ${describeFailure(result)}` });
   } else if (!succeeded || step === "monitor" || isChanging)
     replaceFirst(context, { ...reload, done: [...reload.done, spec.resource] });
-  else if (actingView(context.state.membership)) run(context, reload, step === "probe" ? "reload" : "monitor", spec);
+  else if (actingView(context.state.membership)) run(context, reload, step === "reload" ? "monitor" : "reload", spec);
   // A node without a view starts no operation. The instance is reloaded again in the next view.
   else replaceFirst(context, reload);
   return true;
+}
+
+function hasSucceeded(step: Step, { kind, rc }: OperationResult): boolean {
+  // A reload may be the cure for an instance that runs but fails its monitor.
+  if (step === "presence") return rc !== OcfRc.notRunning;
+  // A reload that leaves the old configuration active reports the resource as degraded.
+  return kind === "exited" && (step === "reload" ? rc === OcfRc.ok : ACTIVE_CODES.includes(rc));
 }
 
 function describeFailure({ kind, rc, exitReason }: OperationResult): string {

@@ -136,7 +136,7 @@ export interface Reload {
   /** The instances that have been dealt with. */
   readonly done: readonly ResourceId[];
   readonly running?: {
-    readonly step: "probe" | "reload" | "monitor";
+    readonly step: "probe" | "presence" | "reload" | "monitor";
     readonly correlationId: number;
     readonly spec: OperationSpec;
   };
