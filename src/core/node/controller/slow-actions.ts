@@ -1,6 +1,6 @@
 /**
- * Keeps slow actions from holding up a cluster with leases, where most work does not depend on them. They are fencing,
- * and the stop of a proxy that waits for a drain.
+ * Keeps slow actions from holding up work that does not depend on them. They are the stop of a proxy that waits for a
+ * drain and, in a cluster with leases, fencing.
  *
  * A transition lasts as long as its slowest action. So it is aborted when it has done everything else, and a graph in
  * which everything waits for slow actions counts as idle for shutdowns and for requests that it does not affect.
@@ -32,10 +32,9 @@ import type { StepContext } from "./state.js";
  * no action can start.
  */
 export function abortIfOnlySlowActions(context: StepContext, transition: Transition): boolean {
-  if (transition.aborted !== undefined || !usesLeases(context.state)) return false;
+  if (transition.aborted !== undefined) return false;
   const running = runningActions(transition);
-  if (running.length === 0 || running.some((action) => action.kind !== "fence" && !isDraining(context, action)))
-    return false;
+  if (running.length === 0 || running.some((action) => !isSlow(context, action))) return false;
   const { graph, progress } = transition;
   // Notifications leave the status as it is, so the next graph would repeat them.
   const progressed = graph.actions.some(
@@ -51,10 +50,10 @@ export function abortIfOnlySlowActions(context: StepContext, transition: Transit
 
 /** Returns whether a transition that has not begun can do nothing before a node has been fenced or a drain has ended. */
 export function waitsOnlyForSlowActions(context: StepContext, transition: Transition): boolean {
-  if (!usesLeases(context.state)) return false;
+  if (!transition.graph.actions.some((action) => isSlow(context, action))) return false;
   for (let current = transition; ; ) {
-    const ready = readyActions(current).filter((action) =>
-      action.kind === "fence" ? action.action === "on" : !isDraining(context, action),
+    const ready = readyActions(current).filter(
+      (action) => (action.kind === "fence" && action.action === "on") || !isSlow(context, action),
     );
     if (ready.length === 0) return true;
     if (ready.some(({ kind }) => kind !== "pseudo")) return false;
@@ -66,6 +65,10 @@ export function waitsOnlyForSlowActions(context: StepContext, transition: Transi
 export function waitsOnlyForDrains(context: StepContext, transition: Transition): boolean {
   const running = runningActions(transition);
   return running.length > 0 && running.every((action) => isDraining(context, action)) && !anyReady(transition);
+}
+
+function isSlow(context: StepContext, action: Action): boolean {
+  return action.kind === "fence" ? usesLeases(context.state) : isDraining(context, action);
 }
 
 /** Returns whether the action is the stop of a proxy that has begun, on a node that reports a drain. */
