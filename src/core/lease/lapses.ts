@@ -9,6 +9,8 @@ import type { Millis } from "../model/duration.js";
 const WINDOW_MS: Millis = 60_000;
 /** A single lapse is a fault after so many token timeouts. A node that is cut off loses its quorum sooner. */
 const LONG_LAPSE_TOKENS = 2;
+/** After one pause, a lease may resume with an old acknowledgement, and lapse again before the next heartbeat. */
+const SAME_LAPSE_TOKENS = 0.25;
 /** The fault ends after this long without a lapse or a stall. A node without an address can show only the latter. */
 const HOLD_DOWN_MS: Millis = 300_000;
 
@@ -17,7 +19,7 @@ export interface LapseState {
   readonly last:
     | { readonly kind: "none" }
     | { readonly kind: "ongoing"; readonly since: Millis }
-    | { readonly kind: "ended"; readonly at: Millis }
+    | { readonly kind: "ended"; readonly since: Millis; readonly at: Millis }
     /** The loss of quorum explains the ongoing lapse. */
     | { readonly kind: "explained" };
   /** The end of the fault, which may be in the past. */
@@ -51,17 +53,19 @@ export function observeLapses(state: LapseState, facts: LapseFacts): LapseState 
   return last === state.last && lapsingUntil === state.lapsingUntil ? state : { last, lapsingUntil };
 }
 
-function nextLapse(last: LapseState["last"], { now, silentSince, quorum }: LapseFacts): LapseState["last"] {
+function nextLapse(last: LapseState["last"], { now, tokenMs, silentSince, quorum }: LapseFacts): LapseState["last"] {
   if (silentSince === undefined) {
     if (quorum === "lost" || last.kind === "explained") return NO_LAPSES.last;
-    return last.kind === "ongoing" ? { kind: "ended", at: now } : last;
+    return last.kind === "ongoing" ? { kind: "ended", since: last.since, at: now } : last;
   }
   if (last.kind === "explained") return last;
   if (quorum === "lost") return { kind: "explained" };
-  return last.kind === "ongoing" ? last : { kind: "ongoing", since: silentSince };
+  if (last.kind === "ongoing") return last;
+  const continues = last.kind === "ended" && silentSince - last.at < SAME_LAPSE_TOKENS * tokenMs;
+  return { kind: "ongoing", since: continues ? last.since : silentSince };
 }
 
-/** Returns whether a lapse soon follows another. One that began earlier is the same, which the gate has yet to end. */
+/** Returns whether a lapse soon follows another. One that began earlier continues it. */
 function repeats(previous: LapseState["last"], since: Millis): boolean {
   return previous.kind === "ended" && since > previous.at && since - previous.at <= WINDOW_MS;
 }

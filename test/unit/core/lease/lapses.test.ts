@@ -16,6 +16,7 @@ const CASES: readonly (readonly [string, Observation[], string | undefined])[] =
   ["one short lapse is no fault", lapse(0), undefined],
   ["the second within a minute is", TWICE, "lapsing"],
   ["a later one is not", [...lapse(0), ...lapse(70_000)], undefined],
+  ["a moment of service does not divide a lapse", [...lapse(0), ...lapse(300)], undefined],
   ["one long lapse is", lapse(0, 2500), "lapsing"],
   ["a loss of quorum explains a lapse", [...lapse(0, 2500, "lost"), ...lapse(5000)], undefined],
   ["the gate's report of the same lapse does not count", [...lapse(0), { now: 210, silentSince: 0 }], undefined],
