@@ -17,6 +17,7 @@ import {
   findInvalidity,
   findRejection,
   readConfiguration,
+  readCopy,
   readFallback,
   seesFiles,
 } from "./configuration.js";
@@ -29,8 +30,7 @@ import { refuseSharedUnit } from "./unit-runner.js";
 /** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Leaves the server alone. */
 export async function checkReadiness(server: Server, runner: ServerRunner): Promise<void> {
   const { call, settings, unit, warnings } = server;
-  if (call.parameter("CRM_meta_only_certificates") === "true")
-    return warnAboutCertificates(server, await readConfiguration(server), await runner.findMain(server));
+  if (call.parameter("CRM_meta_only_certificates") === "true") return checkRunningServer(server, runner);
   const { isStrict, isAdded, isCandidate, replaces, servedAddresses } = call.proposal;
   // A new service must not depend on the last good configuration, or compete with a systemd unit after the next boot.
   const unitWarning = checkStartAtBoot(server);
@@ -50,6 +50,7 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   const addresses = servedAddresses.map(canonicalAddress);
   if (isStrict) (server.kind.checkAddresses ?? checkListeners)(server, usable, addresses);
   if (isCandidate && obstacle) throw failure(obstacle);
+  if (isCandidate) await refuseNewlyExposedOutput(server, usable);
   if (isCandidate) return void warnings.splice(0);
 
   const rejection = findRejection(call, usable.text);
@@ -64,9 +65,34 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   await warnAboutCertificates(server, fallback ?? usable, main);
   if (problem)
     warnings.push(`${problem}; ${fallback ? "only the last good configuration works" : "the next start would fail"}`);
-  const exposure = await advisory(call, "check the included files", checkExposure(server, reader, usable, isNew));
-  warnings.push(...[unitWarning, exposure].filter((warning) => warning !== undefined));
+  if (unitWarning) warnings.push(unitWarning);
+  await warnAboutExposure(server, reader, usable, isNew);
   if (isNew || replaces) await explainStart(server, runner);
+}
+
+/** Warns of what can go wrong while the server runs well: a certificate expires, or a path gets another writer. */
+async function checkRunningServer(server: Server, runner: ServerRunner): Promise<void> {
+  const reader = new SourceReader(server.call);
+  const configuration = await readConfiguration(server, reader);
+  await warnAboutCertificates(server, configuration, await runner.findMain(server));
+  await warnAboutExposure(server, reader, configuration, false);
+}
+
+async function warnAboutExposure(server: Server, reader: SourceReader, configuration: Configuration, isNew: boolean) {
+  const warning = await advisory(
+    server.call,
+    "check the included files",
+    checkExposure(server, reader, configuration, isNew),
+  );
+  if (warning) server.warnings.push(warning);
+}
+
+/** Throws if pushed files add a path that another user can redirect. An old one must not stop the renewal of a certificate. */
+async function refuseNewlyExposedOutput(server: Server, { text }: Configuration): Promise<void> {
+  const activeText = readCopy(server.call);
+  const exposed = activeText !== undefined && (await findExposedOutput(server, text));
+  if (exposed && !(await findExposedOutput(server, activeText)))
+    await refuseExposedPaths(privilegedPaths(server.call, [exposed]));
 }
 
 /** Adds to the plan of a change how the server will run, and which unit it replaces. */

@@ -103,8 +103,11 @@ export class ServerAgent implements BuiltInAgent {
       case "ready":
         return checkReadiness(server, this.runnerOf(server));
       case "validate-all": {
-        const invalidity = await findInvalidity(server, await readConfiguration(server), false);
+        const configuration = await readConfiguration(server);
+        const invalidity = await findInvalidity(server, configuration, false);
         if (invalidity) throw failure(invalidity);
+        if (configuration.exposedPath)
+          throw failure(`not validated, because another user can change ${configuration.exposedPath}`);
       }
     }
   }
