@@ -80,9 +80,7 @@ export function describeMissingVotes(partition: Partition): PublicText[] {
       ? [publicText`Check the power and the network, and run \`crm cluster start\` on ${joinPublic(absent, " and ")}.`]
       : []),
     ...(lacksWitness ? [publicText`Run \`crm corosync status qdevice\` to see why ${witness} does not vote.`] : []),
-    ...(servesAlone
-      ? [publicText`In availability mode, addresses need no quorum, but changes of the configuration do.`]
-      : []),
+    ...(servesAlone ? [publicText`In availability mode, addresses and most changes need no quorum.`] : []),
     ...(mayForce ? FORCE_ADVICE : []),
     ...(isWaitingForAll && !mayForce
       ? [publicText`If every missing node is powered off, run \`crm cluster quorum cancel-wait\`.`]

@@ -92,7 +92,13 @@ function reportChange(session: Session, state: ClusterState, server: BackendServ
   session.info(`${name} is ${isUnchanged ? "already" : "now"} ${description}`);
   if (isUnchanged && override.state === undefined && server.state !== "ready")
     session.warn(`${name} is in the state ${server.state}, which the cluster has not set: check haproxy.cfg`);
-  const suspension = describeSuspension(buildStatusModel(state, Date.now()).view, server.resource);
+  const model = buildStatusModel(state, Date.now());
+  const silent = findSilentNodes(server.resource, backendServers(model), state);
+  if (silent.length > 0)
+    session.warn(
+      `the change may not take effect on ${silent.join(", ")}, where ${server.resource} reports no servers; use --wait`,
+    );
+  const suspension = describeSuspension(model.view, server.resource);
   if (suspension) session.warn(`the change may not take effect while ${server.resource} is not managed: ${suspension}`);
 }
 
@@ -131,11 +137,15 @@ function findServer(target: BackendServer, servers: readonly BackendServer[]): B
 
 function remainingWork(target: BackendServer, servers: readonly BackendServer[], state: ClusterState) {
   const { pendingOn = [], reports = [], sessions = 0 } = findServer(target, servers) ?? {};
-  const reporting = servers.flatMap((each) => (each.resource === target.resource ? each.reports : []));
-  const active = findActiveNodes(target.resource, state, Date.now());
-  const pending = [...pendingOn, ...active.filter((name) => !reporting.some(({ node }) => node === name))];
+  const pending = [...pendingOn, ...findSilentNodes(target.resource, servers, state)];
   if (pending.length > 0) return `${serverName(target)}: waiting for ${target.resource} on ${pending.join(", ")}`;
   if (sessions === 0) return undefined;
   const counts = reports.filter((report) => report.sessions).map((report) => `${report.node}: ${report.sessions}`);
   return `${serverName(target)}: ${sessions} ${sessions === 1 ? "session remains" : "sessions remain"} (${counts.join(", ")})`;
+}
+
+/** Returns the nodes on which the proxy runs without reporting its servers, as when its stats sockets are full. */
+function findSilentNodes(proxy: string, servers: readonly BackendServer[], state: ClusterState): readonly string[] {
+  const reports = servers.flatMap((each) => (each.resource === proxy ? each.reports : []));
+  return findActiveNodes(proxy, state, Date.now()).filter((name) => !reports.some(({ node }) => node === name));
 }

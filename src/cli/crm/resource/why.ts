@@ -310,6 +310,23 @@ function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
     return "Remove the address from the other host that answers for it. The cluster tries again by itself.";
   const withheld = describeWithheldRetry(model, resource);
   if (withheld) return withheld;
+  const stop = findFailedStop(model, resource);
+  if (stop) {
+    const correction = stop.neverStarted
+      ? "If a parameter is wrong, correct it, and the cluster repeats the stop. "
+      : "";
+    const cleanup = `crm resource cleanup ${shellQuote(resource)}`;
+    return `${correction}${resource} may still be running on ${stop.node}. Only after making sure that it is not: ${cleanup}`;
+  }
   const purpose = bans.length > 0 ? "try again at once" : "clear the failure";
   return `Repair what made ${resource} fail. Then, to ${purpose}: crm resource cleanup ${shellQuote(resource)}`;
+}
+
+function findFailedStop({ view: { observation } }: StatusModel, resource: ResourceId) {
+  const activity = (observation.instancesOf.get(resource) ?? [])
+    .flatMap(({ active }) => active)
+    .find(({ failure }) => failure?.record.operation === "stop");
+  return (
+    activity && { node: observation.nodes[activity.node]?.name, neverStarted: activity.failure?.record.neverStarted }
+  );
 }

@@ -393,13 +393,15 @@ export function describeFailure(context: ExplainContext, instance: number, node:
   }
   const consequence = (failure?.recovery === "block" ? "block" : (ban?.kind ?? failure?.recovery)) ?? "";
   const effect = FAILURE_EFFECTS[consequence];
-  // Unless on-fail asks for it, a failed stop blocks only because its usual recovery, fencing, is disabled.
+  // Unless on-fail asks for it, a failed stop blocks only because fencing is disabled, or cannot repair a typo.
   const lacksFencing =
     failure?.recovery === "block" &&
     record.operation === "stop" &&
     resource.operation("stop", 0).meta["on-fail"] !== "block";
   const obstacle = context.model.settings.runsWithoutDevice ? "there is no fence device" : "stonith-enabled is false";
-  const unfenced = publicText` and ${obstacle}${effect}`;
+  const unfenced = record.neverStarted
+    ? publicText` with a definition that has never run, which blocks the resource until it is corrected or cleaned up`
+    : publicText` and ${obstacle}${effect}`;
   const point = describeFailedOperation(
     context,
     instance,
