@@ -30,13 +30,19 @@ const RESEND_MS: Millis = 1000;
 const NEVER_LOST: LostAddress = { isTakenDown: false, lostAt: -Infinity, delayMs: 0, requestAt: Infinity };
 
 /** Returns whether the resource is a restorable address that is unmanaged or in maintenance on this node. */
-export function isAddressInMaintenance({ state, self, now }: StepContext, resource: ResourceId): boolean {
+export function isAddressInMaintenance(context: StepContext, resource: ResourceId): boolean {
+  const found = findUnmanaged(context, resource);
+  return found !== undefined && isRestorable(found.settings, found.primitive);
+}
+
+/** Returns the settings of a resource that is unmanaged or in maintenance on this node, and otherwise undefined. */
+export function findUnmanaged({ state, self, now }: StepContext, resource: ResourceId) {
   const { status, nodeIds } = state;
   const { configuration } = newestRevision(state);
   const settings = trySettings({ configuration, status, nodeIds, quorate: true, now: now.wall });
   const primitive = settings?.primitives.find(({ id }) => id === primitiveId(resource));
-  if (!settings || !primitive || !isRestorable(settings, primitive)) return false;
-  return !primitive.managed || isInMaintenance(state, self);
+  if (!settings || !primitive) return undefined;
+  return !primitive.managed || isInMaintenance(state, self) ? { settings, primitive } : undefined;
 }
 
 /** Schedules a probe of an address that is missing. `attempt` is the result of a start that has failed to add it. */

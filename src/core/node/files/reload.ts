@@ -8,16 +8,16 @@
 import { isDrainingStop, traitsOf } from "../../cib/agent-traits.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
-import { unmanagedPrimitives } from "../../cib/unmanaged.js";
 import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import { isInMaintenance, newestRevision } from "../context/queries.js";
+import { newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
 import { ACTIVE_CODES } from "../executor/active-resources.js";
 import { isMigratingAway } from "../executor/address-repair.js";
+import { findUnmanaged } from "../executor/lost-addresses.js";
 import { CANCELS_MONITORS, runOperation } from "../executor/operations.js";
 import type { NodeState, Reload, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
@@ -81,11 +81,8 @@ function startNextInstance(context: StepContext, reload: Reload): boolean {
 }
 
 /** Returns whether a reload could start a second instance. Some agents start a resource that their reload finds stopped. */
-function mayHaveBeenMovedByHand({ state, self }: StepContext, { resource, agent }: OperationSpec): boolean {
-  if (traitsOf(agent).requires !== undefined) return false;
-  return (
-    isInMaintenance(state, self) || unmanagedPrimitives(newestRevision(state).configuration).has(primitiveId(resource))
-  );
+function mayHaveBeenMovedByHand(context: StepContext, { resource, agent }: OperationSpec): boolean {
+  return traitsOf(agent).requires === undefined && findUnmanaged(context, resource) !== undefined;
 }
 
 type Step = NonNullable<Reload["running"]>["step"];
