@@ -144,7 +144,7 @@ export function pendingMigrationsTo(nodes: NodeStatuses, target: NodeName): read
 }
 
 /** Returns whether `target` may be running a migrated resource on which it has completed no operation since. */
-export function mayHaveArrived(nodes: NodeStatuses, target: NodeName): boolean {
+function mayHaveArrived(nodes: NodeStatuses, target: NodeName): boolean {
   const records = recordsOf(nodes[target]);
   return migrationsTo(nodes, target).some((migration) => lacksLaterResult(recordsAfter(migration, records)));
 }

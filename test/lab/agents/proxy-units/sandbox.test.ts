@@ -43,6 +43,17 @@ await testProxyUnit(import.meta.url, NGINX, {
     await pair.onBoth("test ! -e /etc/marker");
   },
 
+  async "a path that the workers' user can redirect is refused in a push, and reported after an edit"(pair, holder) {
+    await pair.onBoth("install -d -o www-data /var/cache/open");
+    await holder.writeFile("/root/open.conf", "proxy_temp_path /var/cache/open/site;\n");
+    const push = "crm --yes file add /etc/nginx/conf.d/open.conf --resource lb-proxy --from /root/open.conf";
+    assert.match(await holder.sh(`${push} 2>&1 || true`), /rejected.*gives\s+root\s+access/s);
+    await holder.sh("cp /root/open.conf /etc/nginx/conf.d/");
+    const health = await holder.sh("crm cluster health; rm /etc/nginx/conf.d/open.conf; crm cluster health || true");
+    assert.match(health, /gives\s+root\s+access/);
+    await pair.onBoth("test ! -e /var/cache/open/site");
+  },
+
   async "the daemon's own validation cannot write outside the sandbox"(pair, holder) {
     await pair.withDropIn(holder, SANDBOX, async () => {
       await holder.writeFile("/etc/nginx/conf.d/edit.conf", OUTSIDE_SANDBOX);

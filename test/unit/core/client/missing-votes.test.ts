@@ -62,5 +62,5 @@ test("does not offer forced quorum to a node of a pair that serves without quoru
     adviceOnA(["a", "b"], { twoNode: true, waitForAll: true }, { epoch: 1, number: 1 }, mode);
   assert.match(adviceIn("consistency"), /quorum force/);
   assert.doesNotMatch(adviceIn("auto"), /quorum force/);
-  assert.match(adviceIn("auto"), /addresses need no quorum.*cancel-wait/s);
+  assert.match(adviceIn("auto"), /need no quorum.*cancel-wait/s);
 });

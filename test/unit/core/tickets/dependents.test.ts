@@ -71,6 +71,7 @@ test("settings under which the site might not stop are named", () => {
     [/enable-startup-probes/, DB, TICKET, "property enable-startup-probes=false"],
     [/stop of db has on-fail=block/, `${DB} op stop on-fail=block`, TICKET],
     [/monitor of app has on-fail=block/, DB, `${APP} op monitor interval=5s on-fail=block`, "group g db app", TICKET],
+    [/set a timeout/, "primitive db systemd:db", TICKET],
     [/multiple-active=block/, `${DB} meta multiple-active=block`, TICKET],
     [/cannot stop before the start of app/, DB, APP, "order o Mandatory: app:start db:stop", TICKET],
   ];

@@ -83,7 +83,8 @@ describe("exit codes", () => {
 describe("failure-timeout", () => {
   const meta = { "failure-timeout": "60s" };
   expectAfter("a:start=5 a:stop", "a:start", { meta, ...withFailCount("start_0") });
-  expectAfter("a:start=1", "a:monitor a:start", { meta, ...withFailCount("start_0") });
+  // A probe might overlook what the start has left behind.
+  expectAfter("a:start=1", "a:stop a:start", { meta, ...withFailCount("start_0") });
   expectAfter("a:start a:stop=1", "a:stop b:start", { meta, properties: NO_FENCING, prefer: "b" });
   expectAfter("a:start a:stop=1", "", { meta, ...onFail("stop", "block"), prefer: "b" });
   expectAfter("a:start=1 a:stop b:start", "b:stop a:start", { meta, ...withFailCount("start_0"), prefer: "a" });
