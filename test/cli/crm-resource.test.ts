@@ -273,7 +273,7 @@ $ crm_resource --force-start -r vip
 exit 107
 $ crm_resource --force-start -r vip -T 5s -f
 Operation start for vip (ocf:heartbeat:IPaddr2) returned 0 (ok)
-! crm_resource: warning: quorum and fencing do not protect a start by hand: the cluster may start vip on another node too, until you run \`crm resource refresh vip\`
+! WARNING: quorum and fencing do not protect a start by hand: the cluster may start vip on another node too, until you run \`crm resource refresh vip\`
 > {"kind":"force-operation","resource":"vip","operation":"start","timeoutMs":5000}
 $ crm maintenance action vip monitor
 Operation monitor for vip (ocf:heartbeat:IPaddr2) returned 7 (not running)

@@ -215,16 +215,20 @@ async function expectDegradedWhileFull(
   warning: RegExp,
 ): Promise<void> {
   const sockets: Socket[] = [];
-  try {
-    // One at a time, because nginx makes room by closing connections that have sent nothing yet.
-    while (sockets.length < count) {
+  const fillAndMonitor = async () => {
+    for (let added = 0; added < count; added++) {
       const socket = connect(target).on("error", () => undefined);
       sockets.push(socket);
       await new Promise((resolve) => socket.write("GET /", resolve));
     }
-    const { rc, reason } = await subject.run("monitor", params);
-    assert.equal(rc, DEGRADED, reason);
-    assert.match(reason, warning);
+    return subject.run("monitor", params);
+  };
+  try {
+    let result = await fillAndMonitor();
+    // nginx makes room by closing the connections whose requests it has not read yet, so one round may not fill it.
+    for (let round = 1; result.rc === 0 && round < 10; round++) result = await fillAndMonitor();
+    assert.equal(result.rc, DEGRADED, result.reason);
+    assert.match(result.reason, warning);
     await signalAndWait(listChildPids(subject.watchedPid()), "SIGSTOP");
     assert.equal((await subject.run("monitor", params)).rc, 1);
   } finally {

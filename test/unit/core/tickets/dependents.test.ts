@@ -71,11 +71,20 @@ test("settings under which the site might not stop are named", () => {
     [/enable-startup-probes/, DB, TICKET, "property enable-startup-probes=false"],
     [/stop of db has on-fail=block/, `${DB} op stop on-fail=block`, TICKET],
     [/monitor of app has on-fail=block/, DB, `${APP} op monitor interval=5s on-fail=block`, "group g db app", TICKET],
-    [/set a timeout/, "primitive db systemd:db", TICKET],
     [/multiple-active=block/, `${DB} meta multiple-active=block`, TICKET],
     [/cannot stop before the start of app/, DB, APP, "order o Mandatory: app:start db:stop", TICKET],
   ];
   for (const [expected, ...lines] of cases) assert.match(examine(...lines).misconfiguration ?? "", expected);
+});
+
+test("a unit needs configured timeouts, because its own are unknown", () => {
+  const { input } = contextOf("primitive db systemd:db", TICKET);
+  const problemWith = (opDefaults: typeof input.configuration.opDefaults) => {
+    const view = checkedView({ ...input, configuration: { ...input.configuration, opDefaults } });
+    return examineDependents(view, "t", { tokenMs: 1000, watchdogMs: 0 }).misconfiguration;
+  };
+  assert.equal(problemWith(input.configuration.opDefaults), undefined);
+  assert.match(problemWith([]) ?? "", /start of db.*set a timeout/);
 });
 
 test("maintenance suspends the guarantee only if it affects a dependent", () => {
