@@ -49,7 +49,9 @@ await testProxyUnit(import.meta.url, NGINX, {
     const push = "crm --yes file add /etc/nginx/conf.d/open.conf --resource lb-proxy --from /root/open.conf";
     assert.match(await holder.sh(`${push} 2>&1 || true`), /rejected.*gives\s+root\s+access/s);
     await holder.sh("cp /root/open.conf /etc/nginx/conf.d/");
-    const health = await holder.sh("crm cluster health; rm /etc/nginx/conf.d/open.conf; crm cluster health || true");
+    const health = await holder.sh(
+      "crm cluster health || true; rm /etc/nginx/conf.d/open.conf; crm cluster health || true",
+    );
     assert.match(health, /gives\s+root\s+access/);
     await pair.onBoth("test ! -e /var/cache/open/site");
   },
