@@ -48,7 +48,8 @@ export interface InterfaceAddress {
 export interface ListedAddress extends InterfaceAddress {
   /** IPv4 only: the interface already had an address in the same network. */
   readonly isSecondary: boolean;
-  readonly hasLifetime: boolean;
+  /** The rest of its lifetime, rounded up to whole seconds. Infinity if it is permanent. */
+  readonly lifetimeSeconds: number;
   readonly isLinkLocal: boolean;
   /** IPv6 only: the kernel maintains a route for it, and `setAddress` has not added it. */
   readonly needsRoute: boolean;
@@ -63,6 +64,7 @@ function decodeAddress(payload: Buffer): ListedAddress | undefined {
   const attributes = new Attributes(payload, HEADER_BYTES);
   const family = payload.readUInt8(0);
   const flags = attributes.get(IFA_FLAGS)?.readUInt32LE() ?? payload.readUInt8(2);
+  const validSeconds = attributes.get(IFA_CACHEINFO)?.readUInt32LE(4) ?? FOREVER;
   if (!isFamily(family)) return undefined;
   return {
     index: payload.readUInt32LE(4),
@@ -70,7 +72,7 @@ function decodeAddress(payload: Buffer): ListedAddress | undefined {
     address: addressText(attributes.get(IFA_LOCAL) ?? attributes.require(IFA_ADDRESS)),
     prefix: payload.readUInt8(1),
     isSecondary: family !== AF_INET6 && (flags & IFA_F_SECONDARY) !== 0,
-    hasLifetime: (flags & IFA_F_PERMANENT) === 0,
+    lifetimeSeconds: flags & IFA_F_PERMANENT ? Infinity : validSeconds,
     isLinkLocal: payload.readUInt8(3) === RT_SCOPE_LINK,
     needsRoute: family === AF_INET6 && (flags & (IFA_F_DEPRECATED | IFA_F_NOPREFIXROUTE)) === 0,
   };

@@ -23,7 +23,7 @@ import type { Assignment, Network, PresentAddress } from "./network.js";
 import type { VipSettings } from "./settings.js";
 
 /** A leased address expires after this many seconds, unless quorated renews it. */
-const INITIAL_LIFETIME_S = 1;
+export const INITIAL_LIFETIME_S = 1;
 const IPV6_ROUTE_ATTEMPTS = 100;
 
 /**

@@ -40,7 +40,8 @@ export class Network {
       .dump(ADDRESSES)
       .flatMap((each) => {
         const link = this.links.get(each.index);
-        const isLeftOut = each.index === LOOPBACK_INDEX && each.hasLifetime && !this.options.includesExpiring;
+        const isExpiring = each.lifetimeSeconds < Infinity;
+        const isLeftOut = each.index === LOOPBACK_INDEX && isExpiring && !this.options.includesExpiring;
         return link && !isLeftOut ? [{ ...each, link }] : [];
       });
     return this.listedAddresses;

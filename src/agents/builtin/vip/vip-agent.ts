@@ -8,6 +8,7 @@ import { type AgentCall, AgentFailure, type BuiltInAgent } from "../agent.js";
 import {
   addAddresses,
   assign,
+  INITIAL_LIFETIME_S,
   keepOutOfArpRequests,
   keepSecondaries,
   linkProblem,
@@ -235,6 +236,8 @@ async function yieldPrimaryAddresses(
     if (own < 0 || !keepSecondaries(primary)) continue;
     // The kernel promotes the secondary addresses in the order of this list.
     const ahead = network.addresses.slice(0, own).filter((each) => inNetwork(each) && current.includes(each));
+    // A monitor gets no deadline for adding an address, so the new lifetime must end within the one that the lease has set.
+    if (ahead.some(({ lifetimeSeconds }) => lifetimeSeconds <= INITIAL_LIFETIME_S)) continue;
     call.log(`adding ${primary.address} again, so that it is not the primary address of ${primary.link.name}`);
     removeAddresses(ahead);
     await addAddresses(ahead, settings);

@@ -1,4 +1,6 @@
 /** Replaces netlink with a machine whose addresses are a list. No real machine has interfaces with these names. */
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import type { TestContext } from "node:test";
 import { AF_INET } from "../../../../../src/linux/inet.js";
 import type { SystemError } from "../../../../../src/linux/libc.js";
@@ -41,7 +43,7 @@ interface FakeKernel {
   error?: SystemError;
 }
 
-/** Each address is `ADDRESS/PREFIX NIC [secondary]`. Requests are recorded, and do not change the list. */
+/** Each address is `ADDRESS/PREFIX NIC [secondary | LIFETIME]`. Requests are recorded, and do not change the list. */
 export function fakeKernel({ mock }: TestContext, addresses: readonly string[] = []): FakeKernel {
   const kernel: FakeKernel = { changes: [] };
   const request = (messages: readonly Message[]) => {
@@ -60,6 +62,20 @@ export function fakeKernel({ mock }: TestContext, addresses: readonly string[] =
   return kernel;
 }
 
+/** Makes `promote_secondaries` of the interface read as 1. */
+export function promoteSecondaries(context: TestContext, nic: string): void {
+  const { readFileSync } = fs;
+  const setting = `/proc/sys/net/ipv4/conf/${nic}/promote_secondaries`;
+  const { mock } = context.mock.method(fs, "readFileSync", (...args: Parameters<typeof readFileSync>) =>
+    args[0] === setting ? "1" : readFileSync(...args),
+  );
+  syncBuiltinESMExports();
+  context.after(() => {
+    mock.restore();
+    syncBuiltinESMExports();
+  });
+}
+
 function parseAddress(text: string): ListedAddress {
   const [address = "", prefix, nic, flag] = text.split(/[/ ]/);
   return {
@@ -67,7 +83,7 @@ function parseAddress(text: string): ListedAddress {
     prefix: Number(prefix),
     index: INTERFACES.find(({ name }) => name === nic)?.index ?? 0,
     isSecondary: flag === "secondary",
-    hasLifetime: false,
+    lifetimeSeconds: flag && flag !== "secondary" ? Number.parseInt(flag, 10) : Infinity,
     needsRoute: false,
     isLinkLocal: address.startsWith("fe80:"),
   };

@@ -15,19 +15,22 @@ import type { Values } from "../../../../../src/core/cib/configuration.js";
 import { SystemError } from "../../../../../src/linux/libc.js";
 import { temporaryDirectory } from "../../../daemon/temporary-directory.js";
 import { agentCall, outcomeOf } from "../agent-call.js";
-import { fakeKernel } from "./fake-kernel.js";
+import { fakeKernel, promoteSecondaries } from "./fake-kernel.js";
 
 const IP = "198.18.0.100";
 const SECOND_IP = "198.18.0.101";
 const FRONT = `${IP}/24 q-front`;
 const BACK = `${IP}/16 q-back`;
 const SECOND = `${SECOND_IP}/24 q-front`;
+const OWN = "198.18.0.1/24 q-front secondary";
 const ANNOUNCE = `announce ${IP}`;
 
 interface Case {
   readonly params?: Values;
   readonly present?: readonly string[];
   readonly errno?: number;
+  /** The interface has `promote_secondaries=1`. */
+  readonly isPromoting?: boolean;
   /** The defaults are success, without changes. */
   readonly outcome?: RegExp;
   readonly changes?: readonly string[];
@@ -77,7 +80,28 @@ const CASES: Readonly<Record<string, Case>> = {
   "monitor fails on an interface that is down": { present: [`${IP}/24 q-down`], outcome: /^error: .*which is down/ },
   "monitor fails with two copies": { present: [FRONT, BACK], outcome: /^error: .*wrong interface, q-back/ },
   "monitor keeps a primary address whose removal would remove the node's own": {
-    present: [FRONT, "198.18.0.1/24 q-front secondary"],
+    present: [FRONT, OWN],
+  },
+  "monitor adds a primary address again": {
+    present: [FRONT, OWN],
+    isPromoting: true,
+    changes: [`remove ${FRONT}`, `add ${FRONT}`],
+  },
+  "monitor adds a leased primary address again within its lifetime": {
+    params: { CRM_meta_requires: "lease" },
+    present: [`${FRONT} 2s`, OWN],
+    isPromoting: true,
+    changes: [`remove ${FRONT}`, `add ${FRONT} 1s`],
+  },
+  "monitor does not prolong the last second of a leased primary address": {
+    params: { CRM_meta_requires: "lease" },
+    present: [`${FRONT} 1s`, OWN],
+    isPromoting: true,
+  },
+  "monitor does not revive a primary address whose lifetime has ended": {
+    params: { CRM_meta_requires: "lease" },
+    present: [`${FRONT} 0s`, OWN],
+    isPromoting: true,
   },
   "stop succeeds without the address": { present: [SECOND] },
   "stop leaves foreign copies": {
@@ -116,9 +140,12 @@ const CASES: Readonly<Record<string, Case>> = {
   "ready reports an interface without IPv6": { params: { ip: "2001:2::1", nic: "q-front" }, outcome: /has no IPv6/ },
 };
 
-for (const [name, { params, present, errno, outcome = /^ok$/, changes = [], watched }] of Object.entries(CASES)) {
+for (const [name, { params, present, errno, isPromoting, outcome = /^ok$/, changes = [], watched }] of Object.entries(
+  CASES,
+)) {
   test(name, async (context) => {
     const kernel = fakeKernel(context, present);
+    if (isPromoting) promoteSecondaries(context, "q-front");
     if (errno) kernel.error = new SystemError(errno);
     context.mock.method(Announcer.prototype, "begin", (announced: readonly Assignment[]) => {
       kernel.changes.push(...announced.map(({ address }) => `announce ${address}`));
