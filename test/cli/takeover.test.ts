@@ -223,6 +223,34 @@ test("to-pacemaker neither overwrites nor stops a Pacemaker that starts outside 
   assert.doesNotMatch(calls.join(), /retire|--replace/);
 });
 
+test("from-pacemaker does not stop a Pacemaker whose maintenance mode it cannot confirm", async () => {
+  const model = await FROM_PACEMAKER.prepare(PAIR);
+  const inject = (call: string) => {
+    if (call === "restore-backup") model.pause(false);
+    return call === "cibadmin --query" && !model.pacemaker.isPaused ? "fails" : undefined;
+  };
+  const { error = "" } = await model.run(FROM_PACEMAKER.command, { inject });
+  assert.deepEqual([...model.violations], []);
+  assert.match(error, /Pacemaker is in charge/);
+});
+
+test("the rollback of to-pacemaker does not stop a Pacemaker whose maintenance mode it cannot confirm", async () => {
+  const model = await TO_PACEMAKER.prepare(PAIR);
+  model.pause(false);
+  const inject = (call: string) => (call === "cibadmin --query" ? "fails" : undefined);
+  const { error = "", calls } = await model.run(TO_PACEMAKER.command, { inject });
+  assert.doesNotMatch(calls.join(), /retire/);
+  assert.match(error, /the rollback failed too/);
+});
+
+test("the rollback of to-pacemaker retires the other nodes if Pacemaker has not started here", async () => {
+  const model = await TO_PACEMAKER.prepare(PAIR);
+  const inject = (call: string) => (call === "restore pacemakerd on lb1" ? "fails" : undefined);
+  const { error = "" } = await model.run(TO_PACEMAKER.command, { inject });
+  assert.match(error, /Quorate is still in charge/);
+  model.assertSound();
+});
+
 testRefusals(FROM_PROXY, [
   [/the cluster is in maintenance/, pauseQuorate],
   [/lb2 is in maintenance/, setAttribute("maintenance", "lb2")],

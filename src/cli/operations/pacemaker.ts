@@ -6,7 +6,8 @@ import { join } from "node:path";
 import type { PlacementChange } from "../../core/change/imported-placement.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import type { NodeEvent } from "../../core/services/node-failures.js";
-import { commandFailed } from "../common/command-error.js";
+import { CommandError, commandFailed } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 
 /** Tests hide the host's Pacemaker by setting `QUORATE_NODE_ROOT` to an empty directory. */
 const DIRECTORY = `${process.env.QUORATE_NODE_ROOT ?? ""}/usr/sbin`;
@@ -14,6 +15,15 @@ const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
 const TIMEOUT_MS = 90_000;
 const MAX_TRANSITIONS = 5;
 const CHANGE = /Resource action: (\S+)\s+(start|stop|promote|demote|migrate_to) on (\S+)/g;
+/** See `crm_error --exit --list`. */
+const EXIT_NOT_CONNECTED = 102;
+
+/** A tool has found no Pacemaker to connect to on this node. */
+export class PacemakerNotConnected extends CommandError {
+  constructor(message: string) {
+    super(ExitCode.error, message);
+  }
+}
 
 /**
  * Returns whether Pacemaker's own binaries are installed. Quorate's tools may have the same paths, but they are
@@ -33,7 +43,8 @@ export function runPacemakerTool(
   const { status, signal, stdout, stderr, error } = spawnSync(join(DIRECTORY, tool), args, options);
   if (status === 0) return stdout;
   const reason = error?.message ?? signal ?? (stderr.trim() || stdout.trim().split("\n").at(-1));
-  throw commandFailed(`Pacemaker's ${tool} (${args[0]}) failed: ${reason}`);
+  const message = `Pacemaker's ${tool} (${args[0]}) failed: ${reason}`;
+  throw status === EXIT_NOT_CONNECTED ? new PacemakerNotConnected(message) : commandFailed(message);
 }
 
 /**

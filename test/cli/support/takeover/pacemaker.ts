@@ -1,9 +1,9 @@
 /** Machines on which Pacemaker runs the resource `ip` on lb2. Quorate's scheduler stands in for Pacemaker's. */
 import assert from "node:assert/strict";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
-import { commandFailed } from "../../../../src/cli/common/command-error.js";
 import { returnToPacemaker } from "../../../../src/cli/crm/setup/pacemaker/give-back.js";
 import { stateElement } from "../../../../src/cli/operations/backends/conversion.js";
+import { PacemakerNotConnected } from "../../../../src/cli/operations/pacemaker.js";
 import { type PlacementChange, withMaintenance } from "../../../../src/core/change/imported-placement.js";
 import { nodeIdsByName } from "../../../../src/core/cib/membership/membership-config.js";
 import type { ResourceAction } from "../../../../src/core/scheduler/graph.js";
@@ -111,7 +111,7 @@ export class PacemakerModel extends Model {
   }
 
   private runTool(words: readonly string[], input: string): string {
-    if (this.machine("lb1").programs.get("pacemakerd") !== "running") throw commandFailed("not connected");
+    if (this.machine("lb1").programs.get("pacemakerd") !== "running") throw new PacemakerNotConnected("not connected");
     const option = (name: string) => words.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? "";
     if (words.includes("--query")) return this.mapXml(printXml(stateElement(this.pacemaker.state)));
     if (words.includes("--replace")) this.pacemaker.configuration = readCib(`<cib>${input}</cib>`, "").configuration;

@@ -15,7 +15,7 @@ import type { Configuration } from "../../../../core/cib/configuration.js";
 import { clusterProperty } from "../../../../core/cib/options/registry.js";
 import { type ClusterStatus, NEW_NODE_STATUS } from "../../../../core/cib/status.js";
 import { ticketAttributes } from "../../../../core/cib/tickets.js";
-import { errorMessage, unlessThrown } from "../../../../core/model/invariant.js";
+import { errorMessage } from "../../../../core/model/invariant.js";
 import { formatScore } from "../../../../core/model/score.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { PACEMAKER_PROGRAMS } from "../../../../core/protocol/host-tasks.js";
@@ -23,6 +23,7 @@ import { NOWHERE } from "../../../../core/services/forecast.js";
 import { readCib } from "../../../../formats/cib-xml/reader.js";
 import { commandFailed } from "../../../common/command-error.js";
 import { documentState } from "../../../operations/backends/file-state.js";
+import { PacemakerNotConnected } from "../../../operations/pacemaker.js";
 import type { Session } from "../../../operations/session.js";
 import { describeLocation, placementOf } from "../../configure/import-placement.js";
 import { type Host, inspectHosts, offlineNodes, refusal, requireLiveCluster } from "../hosts.js";
@@ -99,16 +100,21 @@ export function isInMaintenance({ revision }: ClusterState): boolean {
   return clusterProperty(revision.configuration, "maintenance-mode");
 }
 
-/** Throws CommandError if Pacemaker manages the resources. One that has not started, or has stopped, does not answer. */
+/** Throws CommandError unless Pacemaker confirms that it is in maintenance mode. */
 export function requirePausedPacemaker(pacemaker: PacemakerTools): void {
-  const state = unlessThrown(() => queryPacemaker(pacemaker).state);
-  if (state && !isInMaintenance(state)) throw commandFailed("something has ended Pacemaker's maintenance mode");
+  const { state } = queryPacemaker(pacemaker);
+  if (!isInMaintenance(state)) throw commandFailed("something has ended Pacemaker's maintenance mode");
 }
 
 /** Retires Pacemaker on the nodes that are online, and lets Quorate manage the resources. */
 export async function fallBackToQuorate(steps: Steps, staysInMaintenance: boolean): Promise<void> {
   const { session, surroundings } = steps;
-  requirePausedPacemaker(surroundings.pacemaker);
+  try {
+    requirePausedPacemaker(surroundings.pacemaker);
+  } catch (error) {
+    // A Pacemaker that has not started, or has stopped, manages nothing. Any other failure leaves that open.
+    if (!(error instanceof PacemakerNotConnected)) throw error;
+  }
   const state = await session.state();
   for (const node of offlineNodes(state))
     session.warn(`${node} is offline: stop and disable pacemaker and corosync on that node`);
