@@ -17,6 +17,7 @@ import {
   FROM_UNIT,
   PAIR,
   sweep,
+  THREE,
   TO_PACEMAKER,
   TO_PRIMARY,
   TO_PROXY,
@@ -361,6 +362,20 @@ test("the advice after the loss of a node leads to a sound cluster", async () =>
     await sweep(direction, PAIR, "node-lost", (call) =>
       /^retire corosync on lb2|--delete|^find-duplicates.*lb2/.test(call),
     );
+});
+
+test("a takeover says that a master which is cut off before its lease begins keeps the address", async () => {
+  const model = await FROM_PROXY.prepare(THREE);
+  const inject = (call: string) => {
+    if (call !== "replace-configuration" || model.running("keepalived").length > 0) return undefined;
+    if (model.machine("lb2").isOnline) model.cutOff("lb2");
+    return undefined;
+  };
+  const { error, output, report } = await model.run(FROM_PROXY.command, { inject });
+  assert.equal(model.holders("vip").length, 2);
+  assert.match(error ?? "", /rolled back/);
+  assert.match(output, /NOT GUARANTEED: a master that is cut off.*Steps:/s);
+  assert.match(report, /lb2 is offline, and may still answer for 198.18.0.100/);
 });
 
 test("the plan promises no protection for an instance without an address", async () => {

@@ -112,6 +112,12 @@ export abstract class Model {
     this.quorate.changeNode(name, () => ({ state: isOn ? "member" : "fenced", operations: {} }));
   }
 
+  /** Unlike a machine without power, this one keeps its addresses. */
+  cutOff(name: string): void {
+    this.machine(name).isOnline = false;
+    this.quorate.changeNode(name, () => ({ state: "lost" }));
+  }
+
   settle(): void {
     this.react();
     this.quorate.settle();

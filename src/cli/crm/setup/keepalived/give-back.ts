@@ -177,8 +177,12 @@ async function withdraw(steps: Steps, places: readonly Place[], { mayInterrupt }
 /** Follows `withdraw`. The addresses are banned from all hosts, so keepalived can start even if they cannot be deleted. */
 async function completeReturn(steps: Steps, hosts: readonly Host[], places: readonly Place[]): Promise<void> {
   await deleteResources(steps).finally(() => startKeepalived(steps, hosts, places));
+  // An address that keepalived has left behind has no lease until a probe has found it.
+  const risk = places.length > 0 ? `, and may still answer for ${places.map(({ address }) => address).join(", ")}` : "";
   for (const node of offlineNodes(await steps.session.state()))
-    steps.session.warn(`${node} is offline; if keepalived does not run there when it is back, run: ${FORCED_RETURN}`);
+    steps.session.warn(
+      `${node} is offline${risk}; if keepalived does not run there when it is back, run: ${FORCED_RETURN}`,
+    );
 }
 
 async function deleteResources(steps: Steps): Promise<void> {

@@ -108,13 +108,15 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
   return ExitCode.ok;
 }
 
-/** Returns a line for each instance or sync group that the protection of the addresses does not cover. */
+/** Returns a line for each case that the protection of the addresses does not cover. */
 function describeExemptions({ units }: Takeover): string[] {
-  return units
-    .filter((unit) => addressesIn([unit]).length === 0)
-    .map(
+  const withoutAddress = units.filter((unit) => addressesIn([unit]).length === 0);
+  return [
+    ...withoutAddress.map(
       ({ id }) => `NOT GUARANTEED: ${id} has no address, so two nodes may be its master while one is cut off or hangs.`,
-    );
+    ),
+    "NOT GUARANTEED: a master that is cut off before the cluster has adopted its addresses keeps them, as with VRRP.",
+  ];
 }
 
 function describeSteps({ hosts, units, proxy, additions, imported }: Takeover): string[] {
