@@ -64,6 +64,26 @@ export async function findUpholder(graph: UnitGraph, { main, parts, followers }:
 }
 
 /**
+ * Returns the units among `names` that systemd starts or activates with the service, directly or through other units.
+ * The host's basic units, such as multi-user.target, are not followed.
+ */
+export async function findStartedWith(
+  graph: UnitGraph,
+  { main, parts }: UnitParts,
+  names: readonly string[],
+): Promise<Unit[]> {
+  if (names.length === 0) return [];
+  const reached = new Set([main, ...parts]);
+  for (const { state } of reached) {
+    const { starts, triggers, isSpecial } = state.relations;
+    if (!isSpecial) for (const unit of await graph.readAll([...starts, ...triggers])) reached.add(unit);
+  }
+  return [...reached].filter(
+    (unit) => unit !== main && unit.state.relations.names.some((name) => names.includes(name)),
+  );
+}
+
+/**
  * Returns an enabled unit that starts the service or a part of it after a boot, directly or through other units. A part
  * that is enabled only for its umbrella does not count.
  */

@@ -22,6 +22,7 @@ import {
   findActivePart,
   findBootUnit,
   findLeftRunning,
+  findStartedWith,
   findUpholder,
   listUnits,
   whyUnstoppable,
@@ -118,6 +119,9 @@ export class SystemdExecutor {
       return exited(objection, `${running.name} is running outside the cluster's control: run '${command}'`);
     }
     if (bootUnit) return exited(objection, describeBootUnit(bootUnit, service));
+    const [separate] = await findStartedWith(graph, service, separateUnits(params));
+    // A proposal only gets a warning, because it may add the group that the present configuration lacks.
+    if (separate) return exited(OcfRc.degraded, describeSeparateUnit(separate, service));
     return exited(OcfRc.ok, await describeService(graph, service, params));
   }
 
@@ -203,6 +207,8 @@ export class SystemdExecutor {
     if (service.main.state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
     const refusal = await whyUnstoppable(graph, service);
     if (refusal) return exited(OcfRc.error, refusal);
+    const separate = (await findStartedWith(graph, service, separateUnits(params))).find(({ state }) => isDown(state));
+    if (separate) return exited(OcfRc.error, describeSeparateUnit(separate, service));
     await this.addDropIns(service, limit.deadline);
     if (isDown(service.main.state)) await startEnabledTriggers(this.units, service, limit);
     const outcome = await this.units.start(unit, limit);
@@ -315,7 +321,20 @@ export class SystemdExecutor {
 
 /** Returns the units of the cluster's other resources. See core/node/executor/other-units.ts. */
 function otherUnits(params: Values): string[] {
-  return (params.CRM_meta_other_units ?? "").split(" ").flatMap((type) => unitName(type) ?? []);
+  return parseUnits(params.CRM_meta_other_units);
+}
+
+/** Returns those of `otherUnits` that the cluster may run on another node than this resource. */
+function separateUnits(params: Values): string[] {
+  return parseUnits(params.CRM_meta_separate_units);
+}
+
+function parseUnits(types = ""): string[] {
+  return types.split(" ").flatMap((type) => unitName(type) ?? []);
+}
+
+function describeSeparateUnit({ name }: Unit, { main }: UnitParts): string {
+  return `${main.name} would start ${name}, which the cluster may run on another node: put both into one group, with ${name} first, or remove that dependency`;
 }
 
 /** Returns what can start the service although the cluster has stopped it, and the remedy. */

@@ -1,7 +1,8 @@
-/** Tells an operation on a unit which units belong to other resources, so that it does not treat them as its parts. */
+/** Tells an operation on a unit which units belong to other resources, so that it neither stops nor starts them. */
 import { mayBeUnit } from "../../cib/agent-traits.js";
-import { primitivesOf } from "../../cib/configuration.js";
+import { type Primitive, primitivesOf } from "../../cib/configuration.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
+import { separatePrimitives } from "../../cib/separate-primitives.js";
 import { unmanagedPrimitives } from "../../cib/unmanaged.js";
 import { primitiveId } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
@@ -10,6 +11,8 @@ import type { NodeState } from "./state.js";
 /**
  * Returns `spec` with `CRM_meta_other_units`, a list of agent types separated by spaces. A stop spares only the resources
  * that are active here or unmanaged: in a group, a socket may have started its service again after the cluster stopped that.
+ *
+ * A start and a readiness test also get `CRM_meta_separate_units`: those of the list that may run on another node.
  */
 export function withOtherUnits(state: Pick<NodeState, "revisions" | "executor">, spec: OperationSpec): OperationSpec {
   if (!mayBeUnit(spec.agent)) return spec;
@@ -27,5 +30,17 @@ export function withOtherUnits(state: Pick<NodeState, "revisions" | "executor">,
     others = others.filter(({ id }) => spared.has(id));
   }
   if (others.length === 0) return spec;
-  return { ...spec, params: { ...spec.params, CRM_meta_other_units: others.map(({ agent }) => agent.type).join(" ") } };
+  const params = { ...spec.params, CRM_meta_other_units: listTypes(others) };
+  if (spec.operation !== "start" && spec.operation !== "ready") return { ...spec, params };
+  const separate = separatePrimitives(configuration, primitiveId(spec.resource)).filter(({ agent }) =>
+    mayBeUnit(agent),
+  );
+  return {
+    ...spec,
+    params: { ...params, ...(separate.length > 0 && { CRM_meta_separate_units: listTypes(separate) }) },
+  };
+}
+
+function listTypes(primitives: readonly Primitive[]): string {
+  return primitives.map(({ agent }) => agent.type).join(" ");
 }

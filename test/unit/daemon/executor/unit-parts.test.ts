@@ -34,6 +34,12 @@ const activated = (service = {}, socket = {}): Units => ({
   "app.socket": { Triggers: ["app.service"], ...socket },
 });
 const managing = (unit: string) => ({ CRM_meta_other_units: unit });
+const separate = (unit: string) => ({ ...managing(unit), CRM_meta_separate_units: unit });
+const wanting = (database: object): Units => ({
+  "app.service": { ...DOWN, Wants: ["helper.service"] },
+  "helper.service": { Requires: ["db.service"] },
+  "db.service": database,
+});
 
 /** Jobs finish at once and affect only their own unit. With `isStuck`, a unit keeps its state. */
 async function run(context: TestContext, operation: string, initial: Units, params: Values = {}) {
@@ -85,6 +91,8 @@ const JOBS: readonly (readonly [title: string, Units, jobs: string, params?: Val
     "a.timer",
   ],
   ["start restores an enabled socket", activated(DOWN, ENABLED), "app.socket app.service"],
+  ["start beside a wanted resource that runs here", wanting({}), "app.service", separate("db")],
+  ["start before a wanted resource that runs with it", wanting(DOWN), "app.service", managing("db")],
   ["start leaves a disabled socket closed", activated(DOWN, DOWN), "app.service"],
 ];
 
@@ -108,6 +116,13 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
   ["start of an umbrella that stops nothing", { "a.target": { Wants: ["b.service"] } }, /^1 a.target starts b.service/],
   ["start with a socket that refuses to stop", activated({}, { RefuseManualStop: true }), /^1 app.socket has Refuse/],
   ["start of a unit that refuses to stop", activated({ RefuseManualStop: true }), /^1 app.service has Refuse/],
+  [
+    "start that would start a separate resource",
+    wanting(DOWN),
+    /^1 app.service would start db.service/,
+    separate("db"),
+  ],
+  ["ready with a wanted separate resource", wanting({}), /^190 app.service would start db.service/, separate("db")],
   ["monitor with a failed instance", database(FAILED), /^1 db@a.service is failed/],
   ["monitor with a stopped instance", database(DOWN), /^1 db@a.service is inactive/],
   ["monitor with a new instance", database(UNTRIED), /^0$/],

@@ -26,3 +26,28 @@ test("a monitor learns of all other units, and a stop of those that may run here
   assert.deepEqual(othersOf("monitor"), ["free", "running", "starting", "stopped"]);
   assert.deepEqual(othersOf("stop"), ["free", "running", "starting"]);
 });
+
+test("a start learns of the units that the cluster may run on another node", () => {
+  const ids = ["own", "grouped", "follower", "set", "advised", "free", "cloned", "beside", "harmless"];
+  const { revision } = stateOf(
+    [
+      ...ids.map((id) => `primitive ${id} systemd:${id}${id === "harmless" ? " meta requires=quorum" : ""}`),
+      "group both own grouped",
+      "clone everywhere cloned",
+      "colocation a inf: follower both",
+      "colocation b inf: ( set ) ( follower )",
+      "colocation c 100: advised both",
+      "colocation d inf: both everywhere",
+      "colocation e inf: beside everywhere",
+    ].join("\n"),
+  );
+  const state = { revisions: [revision] } as unknown as NodeState;
+  const separateOf = (resource: string) => {
+    const agent = { class: "systemd", type: resource } as const;
+    const spec = { resource, agent, operation: "start", interval: 0, timeoutMs: 1, params: {} };
+    return withOtherUnits(state, spec).params.CRM_meta_separate_units?.split(" ").sort();
+  };
+  assert.deepEqual(separateOf("own"), ["advised", "beside", "free"]);
+  assert.deepEqual(separateOf("cloned:0"), ["advised", "beside", "follower", "free", "grouped", "own", "set"]);
+  assert.equal(separateOf("proposed"), undefined);
+});
