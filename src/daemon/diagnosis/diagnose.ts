@@ -77,7 +77,7 @@ async function processExcerpt(resource: string, logfile: string | undefined): Pr
 }
 
 async function logExcerpt(path: string): Promise<Excerpt> {
-  const excerpt = await excerptOf(`the end of ${path}`, `less ${path}`, readLastLines(path));
+  const excerpt = await excerptOf(`the end of ${path}`, `less ${shellQuote(path)}`, readLastLines(path));
   const complaints = excerpt.lines.slice(-MAX_LINES).filter((line) => ERROR_WORDS.test(line));
   return { ...excerpt, keyLines: complaints.reverse() };
 }

@@ -69,11 +69,12 @@ export async function removeWitness({ session, line }: Invocation): Promise<numb
 /** Returns the shell commands that set up the witness host. `set -C` prevents them from overwriting existing files. */
 function witnessSetupCommands(cluster: string, key: string): readonly string[] {
   const file = `/etc/quorate/witness/${cluster}.key`;
+  const configuration = `clusters: [{ name: ${cluster}, key: ${file} }]`;
   return [
     "umask 022; mkdir -p /etc/quorate/witness; set -C",
     `(umask 077; echo ${shellQuote(key)} > ${shellQuote(file)})`,
     `chown quorate-witness ${shellQuote(file)}`,
-    `echo 'clusters: [{ name: ${cluster}, key: ${file} }]' > /etc/quorate/witness.yaml`,
+    `echo ${shellQuote(configuration)} > /etc/quorate/witness.yaml`,
     "systemctl enable --now quorate-witness",
   ];
 }

@@ -150,7 +150,7 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       const text = publicText`symmetric-cluster is false and no location constraint allows ${name} on ${node}`;
       return {
         text,
-        command: `crm configure location ${shellQuote(id)}-on-${shellQuote(node)} ${shellQuote(id)} 0: ${node}`,
+        command: `crm configure location ${shellQuote(id)}-on-${shellQuote(node)} ${shellQuote(id)} 0: ${shellQuote(node)}`,
       };
     }
     case "exclusive-discovery":
