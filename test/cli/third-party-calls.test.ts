@@ -140,7 +140,7 @@ const CALLS: Readonly<Record<string, readonly Call[]>> = {
     ["crm_simulate -Ls", /^Transition Summary:/m],
     ["crm_resource --list-operations -N lb1", /vm_start_0 \(node=lb1, call=\d+, rc=0, .*\): complete$/m],
     ["crm_attribute --type=crm_config --name=stonith-enabled --query --quiet --default=true", "true"],
-    ["stonith_admin -H * --output-as xml", /<list name="fencing history" count="0"\/>/],
+    ["stonith_admin -H * --output-as xml", /--history \*".*<list name="fencing history" count="0"\/>/s],
     ["crm_attribute -n stonith-timeout -G -q -d 7s", "7s"],
     ["crm_attribute -n cluster-name -G -q", "sim"],
   ],

@@ -10,7 +10,6 @@ import { fenceDevices } from "../../core/fencing/device.js";
 import { lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { checkTarget, type DeviceAnswers, withAnswer } from "../../core/fencing/targets.js";
 import { sortedKeys } from "../../core/model/names.js";
-import { shellQuote } from "../../core/model/shell.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
@@ -163,12 +162,7 @@ async function validate(
   if (asXml) {
     const result = element("validate", { agent: type, valid }, [commandXml(code, "", messages.join("\n"))]);
     session.print([
-      multiLine(
-        resultXml(`stonith_admin --validate --agent ${shellQuote(type)}`, [result], {
-          code,
-          message: exitCodeText(code),
-        }),
-      ),
+      multiLine(resultXml(`stonith_admin --validate --agent ${type}`, [result], { code, message: exitCodeText(code) })),
     ]);
   } else if (!quiet) session.print([...messages, `Validation of ${type} ${valid ? "succeeded" : "failed"}`]);
   return code;
@@ -187,7 +181,7 @@ async function printHistory(
     const { children } = fencingXml(buildStatusModel(state, Date.now()), { ...DEFAULT_DISPLAY, onlyNode });
     const list = element("list", { name: "fencing history", count: children.length }, children);
     session.print([
-      multiLine(resultXml(`stonith_admin --history ${shellQuote(name)}`, [list], { code: ExitCode.ok, message: "OK" })),
+      multiLine(resultXml(`stonith_admin --history ${name}`, [list], { code: ExitCode.ok, message: "OK" })),
     ]);
     return;
   }
