@@ -4,7 +4,7 @@
  * The content of a file decides its effect. With the word `invalid` it fails validation, with `unloadable` a start or
  * reload, and with `unhealthy` the monitors of a resource that has loaded it. `unloadable-once` fails only the first
  * reload on each machine, after loading the file. `malformed` fails validation only if a resource's agent is asked.
- * A proxy that has loaded the word `deaf` has no listener.
+ * A proxy that has loaded the word `deaf` has no listener. A file with the word `certificate` counts as a certificate.
  */
 
 import type { Values } from "../../src/core/cib/configuration.js";
@@ -132,7 +132,9 @@ export class Files {
     if (task.kind === "write") return {};
     if (task.kind === "validate") {
       const isRefused = task.operations.length > 0 && this.#contain(task.files, "malformed");
-      return isRefused || this.#contain(task.files, "invalid") ? { error: "simulated: syntax error" } : {};
+      if (isRefused || this.#contain(task.files, "invalid")) return { error: "simulated: syntax error" };
+      const certificates = task.files.filter((file) => this.#contain([file], "certificate"));
+      return { certificates: certificates.map(({ path }) => path) };
     }
     const drifted = task.files.filter((file) => !this.isResultOf(file, this.onDisk.get(file.path)?.text));
     return {

@@ -9,7 +9,7 @@ import {
 } from "../../canary/canary.js";
 import { takeSample } from "../../canary/losses.js";
 import { planCanary } from "../../canary/plan.js";
-import { type Rollout, resourcesOf } from "../../cib/files/managed-files.js";
+import { type ManagedFile, type Rollout, resourcesOf } from "../../cib/files/managed-files.js";
 import { NEW_NODE_STATUS } from "../../cib/status.js";
 import type { ResourceId } from "../../model/names.js";
 import { findServices } from "../../scheduler/services.js";
@@ -43,12 +43,15 @@ function beginTest(context: StepContext, { files, skipsCanary }: Rollout): Canar
   const cluster = { configuration: view.input.configuration, status: state.status, services: findServices(view) };
   const plan = planCanary(cluster, self, resources);
   const isRollback = files.some(({ restores }) => restores !== undefined);
-  const testsTraffic = !changesOnlyCertificates(state, files);
+  const testsTraffic = !changesOnlyCertificates(state.files, files);
   return plan && { plan, isRollback, testsTraffic, attempt: 1, phase: { kind: "baseline" } };
 }
 
 /** Returns whether there are certificates among the candidates, and this node has all the other candidates already. */
-function changesOnlyCertificates({ files: { certificates, drift } }: NodeState, candidates: Rollout["files"]): boolean {
+export function changesOnlyCertificates(
+  { certificates, drift }: Pick<NodeState["files"], "certificates" | "drift">,
+  candidates: readonly Pick<ManagedFile, "path" | "restores" | "version">[],
+): boolean {
   const others = candidates.filter(({ path }) => !certificates.includes(path));
   return certificates.length > 0 && others.every(({ path, restores, version }) => restores === version && !drift[path]);
 }

@@ -89,6 +89,12 @@ test("an agent runs as its user, or not at all", {
   assert.equal(await errorAs("no-such-user"), "user no-such-user does not exist");
 });
 
+test("an agent of root gets root's HOME", { skip: process.getuid?.() !== 0 && "needs root" }, async (context) => {
+  const { path } = createAlertAgent(context, 'echo "$HOME $USER"; exit 1');
+  const runner = new AlertRunner(logLines().logger, () => undefined);
+  assert.equal((await runner.runNow({ ...RUN, path, user: "root" })).error, "exit code 1: /root root");
+});
+
 test("the log quotes neither a recipient nor the token in it", async (context) => {
   const { logger, lines } = logLines();
   const { path } = createAlertAgent(context, 'echo "$CRM_alert_recipient: no hook XXXXXXXXXXXX"; exit 1');

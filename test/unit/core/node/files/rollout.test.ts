@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { changesOnlyCertificates } from "../../../../../src/core/node/files/canary.js";
 import { eventsOf } from "../scenario-events.js";
+import { worldAfter } from "../simulated-cluster.js";
 
 /** The address is on a, which would be first by its name. */
 const CONFIGURATION = [
@@ -32,4 +34,26 @@ test("a rollout reaches the node with the address last, and only with a file tha
       .map((event) => event.replace(/.* step=| because=.*/g, ""));
     assert.deepEqual(steps, expected, content);
   }
+});
+
+test("the canary test of a certificate ignores real traffic", () => {
+  const configuration = [
+    "primitive vip ocf:quorate:vip params ip=198.18.0.80",
+    "primitive proxy ocf:quorate:haproxy",
+    "group web vip proxy",
+    "location on-alpha web 50: alpha",
+  ];
+  const world = worldAfter(configuration, ["crm file push new proxy /pem=certificate", "run for=500ms"]);
+  assert.equal(world.machine("alpha").daemon?.state.files.canary?.test?.testsTraffic, false);
+});
+
+test("a push changes only certificates if the node has its other files already", () => {
+  const certificate = { path: "/pem", version: 2 };
+  const unchanged = { path: "/cfg", version: 1, restores: 1 };
+  const node = { certificates: ["/pem"], drift: {} };
+  assert.ok(changesOnlyCertificates(node, [certificate, unchanged]));
+  assert.ok(!changesOnlyCertificates(node, [certificate, { path: "/cfg", version: 2 }]), "a new version");
+  assert.ok(!changesOnlyCertificates(node, [certificate, { ...unchanged, version: 3 }]), "a rollback");
+  assert.ok(!changesOnlyCertificates({ ...node, drift: { "/cfg": "edited" } }, [certificate, unchanged]), "an edit");
+  assert.ok(!changesOnlyCertificates({ ...node, certificates: [] }, [unchanged]), "no certificate");
 });
