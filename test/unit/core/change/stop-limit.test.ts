@@ -3,37 +3,36 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { predictImpact } from "../../../../src/core/change/predict.js";
-import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { OperationRecord } from "../../../../src/core/cib/status.js";
+import { applyChanges } from "../../../../src/core/cib/status-changes.js";
 import { stopLimitAttribute } from "../../../../src/core/handover/stop-limit.js";
+import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { listDrains } from "../../../../src/status/resources/drains.js";
-import {
-  CONFIGURATION,
-  clusterState,
-  HAPROXY,
-  member,
-  NOW,
-  primitive,
-  record,
-  running,
-  stopped,
-  WEB,
-} from "../../status/cluster-states.js";
+import { HAPROXY, NOW, record } from "../../status/cluster-states.js";
+import { type NodeSituation, stateOf } from "./watch-states.js";
 
-const VIP = primitive("vip", "ocf:quorate:vip", { params: optionsOf({ ip: "198.18.0.100" }) });
-const configuration = { ...CONFIGURATION, resources: [{ ...WEB, members: [VIP, HAPROXY] }] };
+const CONFIGURATION = `primitive vip ocf:quorate:vip params ip=198.18.0.100
+  primitive haproxy ocf:quorate:haproxy
+  group web vip haproxy`;
 
-function stateWith(limitMs: number, records: readonly OperationRecord[], attributes = {}) {
-  const lb1 = member(records, { attributes: { ...attributes, ...stopLimitAttribute("haproxy", limitMs) } });
-  const standby = member(stopped(VIP, HAPROXY));
-  return clusterState({ configuration, nodes: { lb1, lb2: standby, lb3: standby } });
+/** Returns a cluster in which lb1 is in this situation, and reports the limit of its proxy. */
+function stateWith(limitMs: number, lb1: NodeSituation, attributes = {}): ClusterState {
+  const state = stateOf(CONFIGURATION, { lb1 });
+  const set = { ...attributes, ...stopLimitAttribute("haproxy", limitMs) };
+  return {
+    ...state,
+    status: applyChanges(state.status, [{ kind: "attributes", node: "lb1", set, remove: [] }], "lb1"),
+  };
 }
 
 test("a plan names the proxy's limit only if it is shorter than the drain", () => {
   const limitsIn = (limitMs: number) =>
-    predictImpact(stateWith(limitMs, running(VIP, HAPROXY)), [{ kind: "stop-nodes", nodes: ["lb1"] }], [], NOW).flatMap(
-      (each) => (each.kind === "move" && each.resource === "vip" ? [each.stopLimit] : []),
-    );
+    predictImpact(
+      stateWith(limitMs, { runs: ["vip", "haproxy"] }),
+      [{ kind: "stop-nodes", nodes: ["lb1"] }],
+      [],
+      NOW,
+    ).flatMap((each) => (each.kind === "move" && each.resource === "vip" ? [each.stopLimit] : []));
   assert.deepEqual(limitsIn(10_000), [{ proxy: "haproxy", directive: "hard-stop-after", limitMs: 10_000 }]);
   assert.deepEqual(limitsIn(3_600_000), [undefined]);
 });
@@ -44,8 +43,10 @@ test("the limit shortens a drain only while the proxy of that address stops", ()
     [`drain-deadline.${id}`, String(NOW / 1000 + 300)],
   ]);
   const remainingMs = (records: readonly OperationRecord[]) =>
-    listDrains(stateWith(10_000, records, Object.fromEntries(drains))).map(({ deadline }) => deadline - NOW);
-  assert.deepEqual(remainingMs(running(HAPROXY)), [300_000, 300_000]);
+    listDrains(stateWith(10_000, { runs: ["haproxy"], records }, Object.fromEntries(drains))).map(
+      ({ deadline }) => deadline - NOW,
+    );
+  assert.deepEqual(remainingMs([]), [300_000, 300_000]);
   assert.deepEqual(
     remainingMs([record(HAPROXY, "stop", { outcome: "pending", lastRcChange: NOW })]),
     [300_000, 10_000],
