@@ -1,4 +1,4 @@
-/** Draws seeds for the paths beside the scheduler's usual one: a stop after a failed start, a start by hand, a slow holder. */
+/** Draws test cases for three rare situations: a stop after a failed start, a start by hand, and a slow holder. */
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { faultStep } from "../faults/fault-step.js";
@@ -22,7 +22,7 @@ export function drawSidePath(random: Random, nodeCount: number): SidePath {
   return random.pick([drawFailedRecovery, drawStartByHand, drawSlowHolder])(random, Math.min(nodeCount, 3));
 }
 
-/** A start fails and leaves a server that no probe finds. No cleanup follows, because that would vouch for the probe. */
+/** A start fails and leaves a server that no probe finds. No cleanup follows, because it would waive the owed stop. */
 function drawFailedRecovery(random: Random, nodeCount: number): SidePath {
   const machines = { ...drawCluster(random, nodeCount, "one"), watchdogMs: undefined };
   const [first, second] = random.chance(0.5) ? ["n1", "n2"] : ["n2", "n1"];

@@ -97,7 +97,7 @@ export interface AgentHooks {
   readonly leaseExpired: (resource: ResourceId, wasActive: boolean) => void;
   /** The lease gate has closed, possibly after a power cut. */
   readonly gateClosed: (resource: ResourceId) => void;
-  /** These addresses are now the ones whose gate is closed despite a renewal. The times are on the machine's clock. */
+  /** Reports all addresses whose gate is closed despite a renewal. The times are on the machine's clock. */
   readonly lateRenewals: (closedSince: Readonly<Record<ResourceId, Millis>>) => void;
   /**
    * Moves a running instance to `target`. Returns false if the target has been without power in the last `tookMs`.

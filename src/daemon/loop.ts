@@ -34,7 +34,7 @@ export interface EffectHost {
   readonly fatal: (error: unknown) => void;
 }
 
-/** The core takes their arrival as a measure of time, so they must not wait behind a backlog. */
+/** The core measures time by the arrival of these inputs, so they must not wait behind a backlog. */
 const URGENT_INPUTS: readonly NodeInput["kind"][] = ["heartbeat", "time", "late-renewals"];
 
 export class Loop {

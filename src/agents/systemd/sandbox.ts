@@ -2,7 +2,7 @@
 
 const words = (text: string) => text.trim().split(/\s+/);
 
-/** `systemctl show` prints these as `systemd-run --property` reads them. */
+/** Settings that restrict a service. `systemd-run --property` accepts the values that `systemctl show` prints. */
 const RESTRICTIONS = words(`
   ProtectSystem ProtectHome ProtectProc ProcSubset ProtectClock ProtectHostname ProtectControlGroups
   ProtectKernelTunables ProtectKernelModules ProtectKernelLogs
@@ -11,10 +11,10 @@ const RESTRICTIONS = words(`
   CapabilityBoundingSet NoNewPrivileges AppArmorProfile SELinuxContext SmackProcessLabel
   SystemCallFilter SystemCallArchitectures RestrictAddressFamilies RestrictFileSystems RestrictNamespaces
   RestrictRealtime RestrictSUIDSGID LockPersonality MemoryDenyWriteExecute DevicePolicy IPAddressDeny`);
-/** These only adjust a restriction, or give back a part of what it takes. */
+/** Settings that only adjust or relax a restriction. */
 const ALLOWANCES = words(`
   ReadWritePaths ExecPaths BindPaths DeviceAllow IPAddressAllow SystemCallErrorNumber Group SupplementaryGroups UMask`);
-/** The unit may write to these. The settings are not copied, because systemd would change or remove the directories. */
+/** Settings for writable directories. They are not copied, because systemd would change or remove the directories. */
 const DIRECTORY_PARENTS = new Map([
   ["RuntimeDirectory", "/run"],
   ["StateDirectory", "/var/lib"],
@@ -24,7 +24,7 @@ const DIRECTORY_PARENTS = new Map([
 ]);
 /** `~` is an empty list of denials. The number is the default of SystemCallErrorNumber. */
 const DEFAULT_VALUES = ["", "no", "default", "all", "auto", "~", "2147483646"];
-/** Debian's haproxy.service mounts the log socket in the chroot, which takes no right. */
+/** Debian's haproxy.service mounts the log socket in the chroot. That mount restricts nothing. */
 const ONLY_LOG_SOCKET = /^\/dev\/log:\S+$/;
 
 export const SANDBOX_PROPERTIES = [...RESTRICTIONS, ...ALLOWANCES, ...DIRECTORY_PARENTS.keys()];

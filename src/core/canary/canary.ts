@@ -66,7 +66,7 @@ export interface Canary {
   readonly plan: CanaryPlan;
   /** The files are a version that the cluster has had before, as with `crm file rollback` or `restore`. */
   readonly isRollback: boolean;
-  /** Losses that clients can cause count too. False for certificates, whose renewal no client may prevent. */
+  /** Losses that clients can cause count too. False for certificates, so that a client cannot prevent their renewal. */
   readonly testsTraffic: boolean;
   /** Counts from 1. */
   readonly attempt: number;

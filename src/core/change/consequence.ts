@@ -15,10 +15,10 @@ const CANARY_TEXTS = {
   none: "they will stay even if they lose a listener, a backend or a check",
 };
 
-/** What a move does to the open sessions. */
+/** The effect of a move on the open sessions. */
 export interface SessionOutcome {
   readonly keepsSessions: boolean;
-  /** A proxy closes them before the drain would end, because of this directive in its configuration. */
+  /** Set if a directive in the proxy's configuration closes the sessions before the drain would end. */
   readonly stopLimit?: { readonly proxy: ResourceId; readonly directive: string; readonly limitMs: Millis };
 }
 
@@ -60,7 +60,7 @@ export type Consequence =
     }
   /** A running resource is redefined in maintenance, so the watch cannot judge the new definition. */
   | { readonly kind: "deferred-change"; readonly resource: ResourceId }
-  /** The change is stored, but the resource will not start, stop or move as it asks. `reason` includes the cure. */
+  /** The change is stored, but the resource will not start, stop or move yet. `reason` gives the cause and the remedy. */
   | { readonly kind: "deferred-request"; readonly resource: ResourceId; readonly reason: string }
   /** A resource is deleted in maintenance. */
   | {

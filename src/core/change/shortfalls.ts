@@ -1,4 +1,4 @@
-/** Compares what a command has asked for with the resources, in a forecast or afterwards. See docs/internals/changes.md. */
+/** Compares a command's request with the predicted or actual state of the resources. See docs/internals/changes.md. */
 
 import { isStateless } from "../cib/agent-traits.js";
 import { at, groupBy } from "../model/collections.js";
@@ -24,7 +24,7 @@ interface Outcome {
   readonly promoted: readonly NodeName[];
   /** False if maintenance has paused its monitors wherever it is active, so that the other fields may be out of date. */
   readonly isMonitored: boolean;
-  /** Where it was started with another definition than the configured one. */
+  /** The nodes on which it runs with a definition that differs from the configured one. */
   readonly outdated: readonly NodeName[];
   /** The tickets that it still uses, although the site has given them up. */
   readonly lostTickets: readonly string[];
@@ -41,7 +41,7 @@ interface Shortfall {
   readonly resource: ResourceId;
   /** Completes "RESOURCE ...". */
   readonly problem: string;
-  /** The cause with its cure, or the command that finds them. */
+  /** The cause and its remedy, or a command that shows them. */
   readonly reason: string;
 }
 

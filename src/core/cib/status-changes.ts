@@ -143,7 +143,7 @@ export type StatusChange =
       readonly kind: "clear-operations";
       readonly node: NodeName;
       readonly keys: readonly string[];
-      /** An administrator has asked for it, and so vouches that a failed start or stop has left nothing behind. */
+      /** An administrator has requested the cleanup or refresh, which waives an owed stop (node/executor/owed-stops.ts). */
       readonly isRequested?: boolean;
     }
   | { readonly kind: "attributes"; readonly node: NodeName; readonly set: Values; readonly remove: readonly string[] }

@@ -189,7 +189,7 @@ export type RequestBody =
       readonly node?: NodeName;
       /** Clears only the fail count of this operation, for example `monitor_10000`. */
       readonly operation?: string;
-      /** A command adds it by itself, as an undo does. A resource whose start or stop has failed must still be stopped. */
+      /** Set if the administrator has not asked for the cleanup, as in an undo. Such a cleanup waives no owed stop. */
       readonly isAutomatic?: boolean;
     }
   /** Clears the operation history and reprobes. */

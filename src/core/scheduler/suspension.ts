@@ -10,7 +10,7 @@ import type { ObservedInstance } from "./observe/observation.js";
 export const CLUSTER_MAINTENANCE = withCure("the cluster is in maintenance mode", "crm maintenance off");
 
 /**
- * Returns a clause with the cause and its cure if some instance of the primitive, group or clone is unmanaged or in any
+ * Returns a clause with the cause and its remedy if some instance of the primitive, group or clone is unmanaged or in any
  * kind of maintenance. Otherwise returns undefined.
  */
 export function describeSuspension(view: ClusterView, id: ResourceId): string | undefined {

@@ -54,8 +54,8 @@ function mayUseUnit({ kind, settings, unit }: Server): boolean {
 }
 
 /**
- * Returns the first path that another user can change: of a file that `reader` has read, of code, of the unit's command,
- * or on the way to something that the server writes.
+ * Returns the first path that another user can change. It examines the files that `reader` has read, the code that the
+ * server loads, the unit's command, and the directories above the paths that the server writes.
  */
 export async function findExposedPath(server: Server, reader: SourceReader, text = ""): Promise<string | undefined> {
   const { call, kind, unit } = server;

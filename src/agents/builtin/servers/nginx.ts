@@ -128,7 +128,7 @@ export const NGINX: ServerKind = {
   hasBackends: (text) => directives("[a-z]*_pass", text).length > 0,
 
   stopLimitMs(text) {
-    // Every monitor asks, and most configurations need not be parsed for the answer.
+    // Every monitor calls this, so avoid parsing a configuration that lacks the directive.
     if (!text.includes("worker_shutdown_timeout")) return undefined;
     const parts = directives("worker_shutdown_timeout", text)
       .flat()

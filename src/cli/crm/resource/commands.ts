@@ -296,7 +296,7 @@ async function restart({ args, options, session }: Invocation): Promise<void> {
   const state = await session.state();
   const ids = args.flatMap((word) => requireResources(state, word, "server"));
   const requests = ids.map((resource) => ({ kind: "restart", resource }) as const);
-  // A refusal must come before the first restart, and says more than that the resource is not running.
+  // Validate first: a refusal must precede every restart, and is more helpful than the error "is not running".
   if (session.isLive) for (const request of requests) await session.validate(request);
   if (requests.length > 1) await session.approve(requests);
   for (const id of ids)

@@ -33,7 +33,7 @@ function storeSlowness(context: StepContext, node: NodeName, slowness: Slowness 
   const { status } = context.state;
   if (status.nodes[node]?.conditions?.slowness === slowness) return;
   changeStatus(context, [conditionsChange(status, node, { slowness })], { kind: "nothing" });
-  // A stall affects the placement only beside a node whose leases lapse.
+  // A stall affects the placement only while the leases of some node lapse.
   const reports = [slowness, ...Object.values(status.nodes).map(({ conditions }) => conditions?.slowness)];
   if (context.dc.phase !== "ready" || !reports.includes("lapsing")) return;
   const text = slowness ? `${node} is slow` : `${node} is no longer slow`;

@@ -95,7 +95,7 @@ function clearOutdatedMonitors(
   return keys.length > 0 ? [{ kind: "clear-operations", node, keys }] : [];
 }
 
-/** Returns the change that removes the failed probe with which the node has asked for this stop, if that has succeeded. */
+/** Returns the change that removes the failed probe of an owed stop, or none unless `stop` is a successful stop. */
 function clearOwedStop(node: NodeName, status: NodeStatus | undefined, stop: OperationRecord): readonly StatusChange[] {
   if (stop.operation !== "stop" || isFailedOperation(stop)) return [];
   const key = operationKey(stop.resource, "monitor", 0);

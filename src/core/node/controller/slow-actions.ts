@@ -1,9 +1,9 @@
 /**
- * Keeps slow actions from holding up work that does not depend on them. They are the stop of a proxy that waits for a
- * drain and, in a cluster with leases, fencing.
+ * Keeps slow actions from delaying work that does not depend on them. The stop of a proxy is slow if it waits for a
+ * drain. Fencing counts as slow in a cluster with leases.
  *
- * A transition lasts as long as its slowest action. So it is aborted when it has done everything else, and a graph in
- * which everything waits for slow actions counts as idle for shutdowns and for requests that it does not affect.
+ * A transition lasts as long as its slowest action, so it is aborted when only slow actions remain. If the whole next
+ * graph waits for them, the cluster counts as idle for shutdowns and for requests that the graph does not affect.
  */
 
 import { isDrainingStop } from "../../cib/agent-traits.js";

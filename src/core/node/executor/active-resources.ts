@@ -39,7 +39,7 @@ export function recordStart(context: StepContext, spec: OperationSpec): void {
   if (STARTS.includes(spec.operation)) recordActive(context, spec.resource, spec);
 }
 
-/** Sets or removes the host's record of a resource. The record of one that owes a stop stays (owed-stops.ts). */
+/** Sets or removes the host's record of a resource. The record stays while the resource owes a stop (owed-stops.ts). */
 export function recordActive(context: StepContext, resource: ResourceId, spec: OperationSpec | undefined): void {
   const owed = getOwn(context.state.executor.owedStops, resource);
   context.emit({ kind: "record-active", resource, spec: owed ? { ...owed.spec, owedStop: owed.cause } : spec });

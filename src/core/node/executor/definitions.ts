@@ -57,7 +57,7 @@ export function setDefinition(context: StepContext, resource: ResourceId, defini
  */
 export function trackDefinition(context: StepContext, { spec, isExcused }: Call, result: OperationResult): void {
   const before = definitionOf(context.state, spec.resource);
-  // What the failed start has left behind may show later, and only a probe with its definition would find it.
+  // Keep the definition of the failed start. A later probe needs it to find any process that the start has left running.
   if (isExcused && hasFailedToStart(before)) return;
   const kind = nextKind(context.state, before, spec, result);
   if (kind) setDefinition(context, spec.resource, { kind, spec });

@@ -19,7 +19,7 @@ import { isAddressInMaintenance, reportManualChange } from "./lost-addresses.js"
 import type { NodeState, RequestedStart, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
-/** How long the scheduler has to begin the start. */
+/** The time within which the scheduler must begin the start. */
 const WAIT_MS: Millis = 10_000;
 
 /** Replies to the client when the address has started, or when it is clear that it does not. */

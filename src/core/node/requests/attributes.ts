@@ -40,7 +40,7 @@ export function setAttributes(
 ): Refusal | undefined {
   const { node, set, remove } = request;
   if (!isNode(context, node)) return nodeNotFound(node);
-  // Agents set other attributes for their peers, also in a stop, which must not fail for that.
+  // Other attributes are accepted, because an agent may set them for a missing peer during a stop, which must not fail.
   const unreachable = "standby" in set || "maintenance" in set ? refuseUnreachable(context, node) : undefined;
   if (unreachable) return unreachable;
   const current = context.state.status.nodes[node]?.attributes ?? {};

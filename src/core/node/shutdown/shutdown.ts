@@ -163,7 +163,7 @@ function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {
 function isDrained(context: StepContext, node: NodeName): boolean {
   const records = Object.values(context.state.status.nodes[node]?.operations ?? {});
   const pending = records.filter(({ outcome }) => outcome === "pending");
-  // The cluster counts as idle during this stop, which is no reason for a warning.
+  // The cluster counts as idle during this stop, but the shutdown is not stuck, so skip the warning below.
   if (pending.some(isDrainingStop)) return false;
   const view = tryView(currentSchedulerInput(context));
   if (!view) return false;

@@ -91,7 +91,7 @@ export function prepareTicketsFor(context: StepContext, configuration: Configura
   return { code: "try-again", message };
 }
 
-/** Returns whether a configuration would delay the stop after the removal of a ticket. Nothing can record that in etcd. */
+/** Returns whether a configuration would delay the stop after the removal of a ticket. etcd cannot record that delay. */
 function delaysFinalStop(context: StepContext, ticket: string, configuration: Configuration): boolean {
   const { membershipConfig, tickets } = context.state;
   const isStopDue = Number.isFinite(findTicket(tickets.stopChecks, ticket)?.dueAt);

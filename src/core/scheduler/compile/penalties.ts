@@ -27,7 +27,7 @@ const PENALTIES = {
   unconfirmed: { weight: 3, group: "service" },
   /** Some backends have no server, or only backups. It grows with their share, up to twice this weight. */
   "serves-some": { weight: 2, group: "service" },
-  /** The leases of the holder keep lapsing. It doubles for another node that has lapsed or stalled. */
+  /** The leases of the holder keep lapsing. The weight doubles for another node that has lapsed or stalled. */
   slow: { weight: 1.5, group: "service" },
 } as const;
 

@@ -84,8 +84,8 @@ export function computeLocalStatus(report: InstanceReport, nowMs: number): Local
 }
 
 /**
- * Returns whether a failure is the only evidence that the resource may be active or promoted. Quorate rule: it does not
- * expire before the recovery. A failed stop or probe does if the node is online, so that it is repeated.
+ * Returns whether a failure is the only evidence that the resource may be active or promoted. Quorate rule: such a
+ * failure does not expire before the recovery. A failed stop or probe on an online node expires, so that it is repeated.
  */
 function awaitsStop({ node, history }: InstanceReport, failure: OperationHistory): boolean {
   if (failure.interval > 0 || failure.imported || classifyResult(failure) !== "failure") return false;

@@ -286,7 +286,7 @@ test("a configuration that another user can change is not loaded if its unit is 
 test("a configuration is not validated if another user can redirect what it writes", async (context) => {
   const { expect, configure, tested } = serverOf(context, "unit");
   configure("backing-file /tmp/ring");
-  await expect("ready", /^degraded: .*whoever can change \/tmp;/);
+  await expect("ready", /^degraded: .*gives root access to .* \/tmp;/);
   assert.deepEqual(tested, []);
 });
 
