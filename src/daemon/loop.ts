@@ -2,6 +2,7 @@ import type { Credentials, Keyring } from "../core/cib/membership/credentials.js
 import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revisions/revision.js";
 import type { ComparedCluster } from "../core/joining/file-drift.js";
 import type { JournalEntry } from "../core/journal/entry.js";
+import type { Millis } from "../core/model/duration.js";
 import type { Now, Step } from "../core/model/step.js";
 import { timerDelay } from "../core/model/timer-delay.js";
 import {
@@ -65,12 +66,17 @@ export class Loop {
 
   /**
    * Queues an input for the core. Inputs are handled in order, except that the urgent ones overtake the
-   * others. Results wait for the end of this turn.
+   * others. Results wait for the end of this turn, and so do heartbeats: Node.js reads up to 32 datagrams in a row, and
+   * a slow daemon that handled each at once would do nothing else for seconds.
    */
   input(input: NodeInput): void {
     (URGENT_INPUTS.includes(input.kind) ? this.urgentInputs : this.normalInputs).push(input);
-    if (isBatchable(input)) this.drainSoon();
+    if (isBatchable(input) || input.kind === "heartbeat") this.drainSoon();
     else this.drain();
+  }
+
+  tokenMs(): Millis {
+    return this.node.timing.tokenMs;
   }
 
   state(): ClusterState {

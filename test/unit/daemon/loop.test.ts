@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership/membership-config.js";
+import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
 import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { DiskRecord, NodeEffect } from "../../../src/core/protocol/host-io.js";
 import { type EffectHandlers, Loop } from "../../../src/daemon/loop.js";
@@ -152,4 +153,24 @@ test("a backlog of inputs is handled in order over several event-loop turns", as
   await new Promise(setImmediate);
   assert.ok(replies.size < ids.length);
   assert.deepEqual(await replies.takeMany(ids.length), ids);
+});
+
+test("a heartbeat waits for the end of the turn, so that a row of datagrams delays no lease renewal", async (context) => {
+  const { loop, host } = setUp();
+  context.after(() => loop.stop());
+  loop.run(host);
+  let isHandled = false;
+  loop.input({
+    kind: "heartbeat",
+    link: 0,
+    heartbeat: {} as Heartbeat,
+    // The core reads the sender first, and ignores a stranger.
+    get from() {
+      isHandled = true;
+      return "stranger";
+    },
+  });
+  assert.equal(isHandled, false);
+  await new Promise(setImmediate);
+  assert.equal(isHandled, true);
 });
