@@ -233,6 +233,7 @@ export class Daemon {
     const lifetimes = this.register(new AddressLifetimes(host));
     const report = (problem: string | undefined) => loop.input({ kind: "lease-gate", problem });
     const gate = new LeaseGate({
+      tokenMs: () => loop.tokenMs(),
       ...host,
       report,
       reportLateRenewals: (closedSince) => loop.input({ kind: "late-renewals", closedSince }),
@@ -416,7 +417,7 @@ export class Daemon {
       lease: ({ resource, seconds, gateUntil, addUntil }) => {
         executor.setLeaseDeadline(resource, addUntil);
         gate.setLease(resource, seconds, gateUntil);
-        if (seconds !== undefined) lifetimes.set(resource, seconds);
+        if (seconds !== undefined) lifetimes.set(resource, seconds, gateUntil !== undefined && gate.isConfirmed);
       },
       "use-lease-gate": ({ enabled }) => gate.setEnabled(enabled),
       changed: onChange,

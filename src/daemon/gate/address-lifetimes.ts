@@ -17,6 +17,11 @@ import { NETLINK_ROUTE, NetlinkSocket } from "../../linux/netlink/socket.js";
 
 /** The part of the lease's margin that a renewal may spend waiting for its turn. */
 const TOLERATED_DELAY_MS: Millis = 30;
+/**
+ * The gate guards an address for a second beyond its lifetime (gated-addresses.ts), so a renewal may use half of that.
+ * A shortened one can end before the core's next renewal, and the kernel then removes an address whose lease is running.
+ */
+const TOLERATED_GATED_DELAY_MS: Millis = 500;
 
 export interface LifetimesHost {
   readonly now: () => Millis;
@@ -27,7 +32,8 @@ interface Change {
   readonly resource: ResourceId;
   readonly addresses: readonly InterfaceAddress[];
   readonly seconds: number;
-  readonly requestedAt: Millis;
+  /** A request that is sent later than this gets a shorter lifetime. */
+  readonly dueAt: Millis;
 }
 
 export class AddressLifetimes {
@@ -48,12 +54,16 @@ export class AddressLifetimes {
     return this.queue;
   }
 
-  /** Sets the remaining lifetime in whole seconds. 0 removes and forgets the addresses; Infinity makes them permanent. */
-  set(resource: ResourceId, seconds: number): void {
+  /**
+   * Sets the remaining lifetime in whole seconds. 0 removes and forgets the addresses; Infinity makes them permanent.
+   * `isGated` means that a working gate enforces the lease.
+   */
+  set(resource: ResourceId, seconds: number, isGated = false): void {
     const addresses = this.addresses.get(resource);
     if (!addresses) return;
     if (seconds === 0) this.addresses.delete(resource);
-    this.waiting.push({ resource, addresses, seconds, requestedAt: this.host.now() });
+    const dueAt = this.host.now() + (isGated ? TOLERATED_GATED_DELAY_MS : TOLERATED_DELAY_MS);
+    this.waiting.push({ resource, addresses, seconds, dueAt });
     if (this.waiting.length === 1) this.queue = this.queue.then(() => this.execute(this.waiting.splice(0)));
   }
 
@@ -87,9 +97,9 @@ export class AddressLifetimes {
     this.lastProblem = problem;
   }
 
-  private requestsFor({ addresses, seconds, requestedAt }: Change): Message[] {
+  private requestsFor({ addresses, seconds, dueAt }: Change): Message[] {
     if (seconds === 0) return addresses.map(removeAddress);
-    const lateMs = Math.max(0, this.host.now() - requestedAt - TOLERATED_DELAY_MS);
+    const lateMs = Math.max(0, this.host.now() - dueAt);
     const lifetimeSeconds = seconds - Math.ceil(lateMs / 1000);
     if (lifetimeSeconds <= 0) return [];
     // When a permanent IPv6 address gets a lifetime, Linux 6.18 marks its route as expired. A second request repairs that.

@@ -4,6 +4,7 @@ import { removedAfterMs } from "../../core/lease/timing.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
+import { getOwn } from "../../core/model/records.js";
 
 /** How long an address stays guarded after the kernel must have removed it. Covers a late start or renewal. */
 const GUARD_SLACK_MS: Millis = 1000;
@@ -16,6 +17,9 @@ export interface GateLease {
 
 /** The keys are `ADDRESS`, for all interfaces, and `ADDRESS%INTERFACE`. */
 export type GateContents = ReadonlyMap<string, GateLease>;
+
+/** The monotonic time at which the gate closed, by resource. */
+export type Closures = Readonly<Record<ResourceId, Millis>>;
 
 /** The interface is unknown until the agent has reported it, unless the resource sets `nic`. */
 export interface Placement {
@@ -72,15 +76,21 @@ export class GatedAddresses {
     return contents;
   }
 
-  /** Returns the resources that a gate with `applied` silences although they were renewed, each with the time of the closure. */
-  lateRenewals(applied: GateContents, now: Millis): Record<ResourceId, Millis> {
+  /**
+   * Returns the resources that the gate silences although they were renewed, each with the time of the closure. The gate
+   * contains `applied`, and closes `earlyMs` before those deadlines. A closure in `known` lasts until the gate is open,
+   * because an update can come too late to open it.
+   */
+  lateRenewals(applied: GateContents, earlyMs: Millis, known: Closures, now: Millis): Closures {
     this.keys ??= assignKeys(this.placements);
     const closedSince: Record<ResourceId, Millis> = {};
     for (const [resource, { openUntil }] of this.leases) {
+      const since = getOwn(known, resource);
       for (const key of this.keys.get(resource) ?? []) {
         const lease = applied.get(key);
-        const isClosed = lease !== undefined && lease.openUntil <= now && now < lease.guardedUntil;
-        if (isClosed && lease.openUntil < openUntil) closedSince[resource] = lease.openUntil;
+        const isClosed = lease !== undefined && lease.openUntil - earlyMs <= now && now < lease.guardedUntil;
+        if (isClosed && (since !== undefined || lease.openUntil < openUntil))
+          closedSince[resource] = since ?? lease.openUntil - earlyMs;
       }
     }
     return closedSince;

@@ -15,13 +15,18 @@ import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult } from "../../core/protocol/host-io.js";
+import type { Message } from "../../linux/netlink/message.js";
 import { NftablesSession } from "../system/nftables-session.js";
-import { type GateContents, GatedAddresses, type Placement } from "./gated-addresses.js";
+import { type Closures, type GateContents, GatedAddresses, type Placement } from "./gated-addresses.js";
+import { ATTEMPTS, NonceLifetimes } from "./nonce-lifetimes.js";
 import { addNonceCommands, installCommands, uninstallCommands, updateCommands } from "./rules.js";
 
-/** The lifetime of the nonce in successive attempts at one update. The gate closes early by up to this much. */
-const NONCE_MS: readonly Millis[] = [14, 20, 40, 80, 160];
 const RESPONSE_TIMEOUT_MS: Millis = 200;
+/**
+ * No call times out this soon after an update has become due. A new session would keep the gate closed for longer than
+ * a slow call does. The core allows at least 2.4 s for an update (`settledAt` in core/lease/holder.ts).
+ */
+const UPDATE_TIMEOUT_MS: Millis = 1500;
 /** The first transaction may have to load kernel modules. */
 const SETUP_TIMEOUT_MS: Millis = 5000;
 /** The delays before a new session is opened after successive failures. */
@@ -32,22 +37,29 @@ const STABLE_MS: Millis = 30_000;
 const REQUIREMENTS = "the lease gate needs root, and Linux 5.13 or later with nftables";
 const OVERLOAD = "check the load of the machine, and whether another program changes the tables";
 
+/** Executes the commands in one transaction, and resolves with the error, if any. */
+type Transaction = (commands: readonly Message[]) => Promise<string | undefined>;
+
 export interface LeaseGateHost {
   /** Returns the time on the clock that the deadlines use. */
   readonly now: () => Millis;
+  readonly tokenMs: () => Millis;
   /** Called when the gate is confirmed (without a problem), and whenever the problem changes. */
   readonly report: (problem: string | undefined) => void;
   /** Called when the set of addresses changes that are silent because a renewal is late. */
-  readonly reportLateRenewals: (closedSince: Readonly<Record<ResourceId, Millis>>) => void;
+  readonly reportLateRenewals: (closedSince: Closures) => void;
   readonly warn: (message: string) => void;
 }
 
 export class LeaseGate {
   private readonly gated = new GatedAddresses();
+  private readonly nonceLifetimes = new NonceLifetimes();
   private applied: GateContents = new Map();
-  private closedSince: Readonly<Record<ResourceId, Millis>> = {};
+  /** The gate closes at least this long before the deadlines in `applied`. */
+  private earlyMs: Millis = 0;
+  private closedSince: Closures = {};
   private isEnabled = false;
-  /** The kernel has accepted the rules, so a later failure is not for want of a privilege or a feature. */
+  /** The kernel has accepted the rules, so a missing privilege or feature cannot explain a later failure. */
   private isSupported = false;
   private session: NftablesSession | undefined;
   /** Resolves when the previous session has ended. */
@@ -66,6 +78,10 @@ export class LeaseGate {
 
   constructor(private readonly host: LeaseGateHost) {}
 
+  get isConfirmed(): boolean {
+    return this.status === "confirmed";
+  }
+
   setEnabled(enabled: boolean): void {
     if (enabled === this.isEnabled) return;
     this.isEnabled = enabled;
@@ -75,8 +91,8 @@ export class LeaseGate {
   /** Applies a `lease` effect. */
   setLease(resource: ResourceId, seconds: number | undefined, gateUntil: Millis | undefined): void {
     this.gated.setLease(resource, seconds, gateUntil, this.host.now());
-    // No update is under way that would notice a closure.
-    if (this.status !== "confirmed") this.reportLateRenewals(this.host.now());
+    // An unconfirmed gate runs no update that would notice a closure.
+    if (!this.isConfirmed) this.reportLateRenewals(this.host.now());
     this.schedule();
   }
 
@@ -91,7 +107,7 @@ export class LeaseGate {
     if (addsAddress(spec) && params.CRM_meta_requires === "lease") {
       const placements = possibleAddresses(spec).map((address) => ({ address, nic: params.nic }));
       this.setAddresses(resource, placements);
-      if (this.status === "confirmed") this.holdOperations();
+      if (this.isConfirmed) this.holdOperations();
     }
     if (this.heldOperations) await this.heldOperations;
     const result = await run();
@@ -105,7 +121,7 @@ export class LeaseGate {
     this.isEnabled = false;
     return this.enqueue(async () => {
       const isEmpty = this.gated.wanted(this.host.now()).size === 0;
-      if (!isEmpty) await this.update();
+      if (!isEmpty) await this.update(this.host.now());
       await this.stop(isEmpty);
     });
   }
@@ -129,16 +145,17 @@ export class LeaseGate {
 
   private schedule(): void {
     clearTimeout(this.timer);
-    if (!this.isEnabled || this.status !== "confirmed" || this.isUpdateQueued) return;
+    if (!this.isEnabled || !this.isConfirmed || this.isUpdateQueued) return;
     const delayMs = this.msUntilUpdate();
     if (delayMs > 0) {
       if (Number.isFinite(delayMs)) this.timer = setTimeout(() => this.schedule(), Math.ceil(delayMs));
       return;
     }
     this.isUpdateQueued = true;
+    const dueAt = this.host.now();
     this.enqueue(async () => {
       this.isUpdateQueued = false;
-      if (this.msUntilUpdate() <= 0) await this.update();
+      if (this.msUntilUpdate() <= 0) await this.update(dueAt);
       this.schedule();
     });
   }
@@ -156,7 +173,7 @@ export class LeaseGate {
     if (error !== undefined) return this.fail(session, `the kernel refused the rules: ${error}`);
     this.isSupported = true;
     // An address may be added during an update, and must be covered before the gate is confirmed.
-    do await this.update();
+    do await this.update(this.host.now());
     while (
       this.session === session &&
       [...this.gated.wanted(this.host.now()).keys()].some((each) => !this.applied.has(each))
@@ -177,56 +194,65 @@ export class LeaseGate {
     if (session) this.sessionClosed = session.close();
   }
 
-  private async update(): Promise<void> {
+  private async update(dueAt: Millis): Promise<void> {
     const { session } = this;
     if (!session) return;
+    const run: Transaction = (commands) => {
+      const timeoutMs = Math.max(RESPONSE_TIMEOUT_MS, Math.ceil(dueAt + UPDATE_TIMEOUT_MS - this.host.now()));
+      return session.run(commands, timeoutMs);
+    };
     let error: string | undefined;
-    for (const [attempt, nonceMs] of NONCE_MS.entries()) {
-      // One failure is usually a late update. More may mean that somebody has changed the tables.
-      if (attempt > 1) await session.run(installCommands(session.id), RESPONSE_TIMEOUT_MS);
-      error = await this.tryUpdate(session, nonceMs);
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const startedAt = this.host.now();
+      const nonceMs = this.nonceLifetimes.choose(attempt, this.host.tokenMs());
+      error = (await this.addNonce(run, session.id, nonceMs)) ?? (await this.applyLeases(run, session.id, nonceMs));
+      const elapsedMs = this.host.now() - startedAt;
+      this.nonceLifetimes.record(elapsedMs);
       if (error === undefined) return;
+      // The nonce has not expired, so somebody may have changed the tables.
+      if (elapsedMs < nonceMs) await run(installCommands(session.id));
     }
-    this.fail(session, `the kernel refused ${NONCE_MS.length} renewals in a row: ${error}`);
+    this.fail(session, `the kernel refused ${ATTEMPTS} renewals in a row: ${error}`);
+  }
+
+  private async addNonce(run: Transaction, owner: string, nonceMs: Millis): Promise<string | undefined> {
+    this.nonce = (this.nonce + 1) % 2 ** 31;
+    const commands = addNonceCommands(this.nonce, nonceMs);
+    if ((await run(commands)) === undefined) return undefined;
+    const error = await run([...installCommands(owner), ...commands]);
+    if (error === undefined)
+      this.host.warn("restored the tables of the lease gate, which were removed, probably by a firewall reload");
+    return error;
   }
 
   /**
-   * Updates the gate in one transaction, and returns the error, if any. Timeouts count from the moment when the kernel
-   * executes the transaction. That is before the nonce expires, and the nonce expires at most `nonceMs` after the
-   * kernel has confirmed it. So timeouts that count from then end by the deadline.
+   * Updates the gate in one transaction, and returns the error, if any. The kernel has just confirmed the nonce, which
+   * therefore expires within `nonceMs`. It executes the transaction before then or not at all. The timeouts count from
+   * that execution, so they are shortened by `nonceMs`.
    */
-  private async tryUpdate(session: NftablesSession, nonceMs: Millis): Promise<string | undefined> {
-    const error = await this.addNonce(session, nonceMs);
-    if (error !== undefined) return error;
+  private async applyLeases(run: Transaction, owner: string, nonceMs: Millis): Promise<string | undefined> {
     const now = this.host.now();
     const wanted = this.gated.wanted(now);
     const timeouts = [...wanted].map(([address, { openUntil, guardedUntil }]) => {
       return { address, openMs: openUntil - (now + nonceMs), guardedMs: guardedUntil - now };
     });
     const released = [...this.applied.keys()].filter((address) => !wanted.has(address));
-    const refusal = await session.run(updateCommands(session.id, timeouts, released, this.nonce), RESPONSE_TIMEOUT_MS);
-    // The report runs a step of the core, so it must not use up the nonce.
+    const refusal = await run(updateCommands(owner, timeouts, released, this.nonce));
+    // A report runs a step of the core. Before the transaction, that step would use up the nonce.
     this.reportLateRenewals(now);
-    if (refusal === undefined) this.applied = wanted;
+    if (refusal === undefined) {
+      this.applied = wanted;
+      this.earlyMs = Math.max(0, now + nonceMs - this.host.now());
+    }
     this.reportLateRenewals(this.host.now());
     return refusal;
   }
 
   private reportLateRenewals(time: Millis): void {
-    const closedSince = this.gated.lateRenewals(this.applied, time);
+    const closedSince = this.gated.lateRenewals(this.applied, this.earlyMs, this.closedSince, time);
     if (deepEqual(closedSince, this.closedSince)) return;
     this.closedSince = closedSince;
     this.host.reportLateRenewals(closedSince);
-  }
-
-  private async addNonce(session: NftablesSession, nonceMs: Millis): Promise<string | undefined> {
-    this.nonce = (this.nonce + 1) % 2 ** 31;
-    const commands = addNonceCommands(this.nonce, nonceMs);
-    if ((await session.run(commands, RESPONSE_TIMEOUT_MS)) === undefined) return undefined;
-    const error = await session.run([...installCommands(session.id), ...commands], RESPONSE_TIMEOUT_MS);
-    if (error === undefined)
-      this.host.warn("restored the tables of the lease gate, which were removed, probably by a firewall reload");
-    return error;
   }
 
   private fail(session: NftablesSession, reason: string): void {

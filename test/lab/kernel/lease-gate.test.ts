@@ -36,6 +36,7 @@ await inLab(import.meta.url, () => {
     let reports: (string | undefined)[];
     let lateRenewals: string[][];
     let now: () => number;
+    let tokenMs: number;
 
     const isConfirmed = () => reports.length > 0 && reports.at(-1) === undefined;
     const renew = (ms: number, seconds = 600) => gate.setLease("vip", seconds, performance.now() + ms);
@@ -51,6 +52,7 @@ await inLab(import.meta.url, () => {
       lateRenewals = [];
       gate = new LeaseGate({
         now: () => now(),
+        tokenMs: () => tokenMs,
         report: (problem) => reports.push(problem),
         reportLateRenewals: (closedSince) => lateRenewals.push(Object.keys(closedSince)),
         warn: () => undefined,
@@ -87,6 +89,7 @@ await inLab(import.meta.url, () => {
 
     beforeEach(async () => {
       now = () => performance.now();
+      tokenMs = 1000;
       await openGate();
       await start(LONG_MS);
       await untilOpen();
@@ -185,6 +188,27 @@ await inLab(import.meta.url, () => {
       };
       await eventually("the freeze is over", () => assert.ok(reads >= 2));
       await assertSilent();
+    });
+
+    test("a daemon that is slow at every step still renews, and its gate stays confirmed", async () => {
+      await start(0);
+      now = () => {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 170);
+        return performance.now();
+      };
+      tokenMs = 60_000;
+      await start(LONG_MS);
+      now = () => performance.now();
+      await untilOpen();
+      assert.deepEqual(reports, [undefined]);
+    });
+
+    test("a table that somebody has deleted is restored by the next renewal", async () => {
+      await runOrFail(["nft", "delete", "table", "arp", "quorate-lease"]);
+      await start(LONG_MS);
+      await eventually("the table is back", async () =>
+        assert.match(await runOrFail(["nft", "list", "tables", "arp"]), /quorate-lease$/m),
+      );
     });
 
     test("the gate stays closed through a flushed ruleset, and then through the death of the daemon", async () => {

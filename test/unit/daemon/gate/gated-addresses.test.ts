@@ -58,3 +58,16 @@ test("an address that becomes permanent is released at once, even behind a close
   assert.equal(gated.nextUpdateAt(applied, 200), 200);
   assert.equal(gated.wanted(200).size, 0);
 });
+
+test("a renewal is late from the early closure of the gate, until an update has really opened it", () => {
+  const gated = leasedUntil(600);
+  const first = gated.wanted(0);
+  assert.deepEqual(gated.lateRenewals(first, 200, {}, 700), {}, "without a renewal, the core knows of the closure");
+  gated.setLease("vip", 1, 800, 300);
+  assert.deepEqual(gated.lateRenewals(first, 200, {}, 399), {});
+  const known = gated.lateRenewals(first, 200, {}, 400);
+  assert.deepEqual(known, { vip: 400 });
+  assert.deepEqual(gated.lateRenewals(gated.wanted(700), 200, known, 700), known);
+  gated.setLease("vip", 1, 1400, 800);
+  assert.deepEqual(gated.lateRenewals(gated.wanted(800), 200, known, 800), {});
+});
