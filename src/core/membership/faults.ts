@@ -92,7 +92,7 @@ export function describeFault(
     case "slow":
       return publicText`a round trip from ${node} to ${subject} takes longer than the token timeout; check the latency of the network and the load of both`;
     case "disk":
-      return publicText`writes to the state directory of ${node} do not complete; check its disk`;
+      return publicText`writes to the state directory of ${node} do not complete; check its disk and its load`;
     case "executor":
       return publicText`an agent on ${node} has not returned long after its timeout; check for processes that cannot be killed`;
     case "storage":
