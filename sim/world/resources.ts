@@ -430,10 +430,14 @@ export class Resources {
 
   #migrate(spec: OperationSpec, begunAt: Millis): ExitCode {
     const { resource, params } = spec;
+    if (isLeased(spec) && !isRoutedAddress(spec.agent)) {
+      // The `vip` agent makes a plain move if the address is gone already.
+      this.kill(resource);
+      return OcfRc.ok;
+    }
     if (!this.#active.has(resource)) return OcfRc.notRunning;
     const target = params.CRM_meta_migrate_target ?? "";
     if (isRoutedAddress(spec.agent)) this.#migrationTargets.set(resource, target);
-    else if (isLeased(spec)) this.kill(resource);
     else if (!this.hooks.migrate(resource, target, this.clock.now - begunAt)) return OcfRc.error;
     return OcfRc.ok;
   }

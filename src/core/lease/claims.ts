@@ -46,7 +46,7 @@ export function acknowledgedClaimEnd({ claims }: HolderState, sentAt: Millis): M
 }
 
 /**
- * Returns when the heartbeat after the one at `sentAt` is due for the sake of a first claim, or Infinity. All nodes begin
+ * Returns when the heartbeat after the one at `sentAt` is due because of a first claim, or Infinity. All nodes begin
  * to claim when the first leased address is configured. Its agent waits for one heartbeat in each direction, which a
  * long token would otherwise delay until the agent has given up.
  */

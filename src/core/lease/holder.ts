@@ -63,6 +63,7 @@ export type HolderEffect =
   | { readonly kind: "restore"; readonly resource: ResourceId }
   /** For the log. */
   | { readonly kind: "expired"; readonly resource: ResourceId }
+  | { readonly kind: "abandoned"; readonly resource: ResourceId }
   | { readonly kind: "resumed"; readonly resource: ResourceId; readonly silentMs: Millis }
   | { readonly kind: "gate-failed"; readonly problem: string; readonly isRepeat: boolean }
   | { readonly kind: "gate-restored" };
@@ -98,6 +99,8 @@ export interface HolderEnvironment {
   /** Returns whether an operation on this node has stopped the resource, or has found it inactive. */
   wasFoundInactive(resource: ResourceId): boolean;
   mayBeActiveElsewhere(resource: ResourceId): boolean;
+  /** Returns whether the address is leaving this node, which is too slow to serve it until then or to hand it over. */
+  mustAbandon(resource: ResourceId): boolean;
 }
 
 type HolderStep = Step<HolderState, HolderEffect>;
@@ -234,6 +237,7 @@ function updateAddress(state: HolderState, resource: ResourceId, env: HolderEnvi
   const address = addressState(state, resource);
   if (!isPresent(resource, env)) return release(state, resource, env);
   if (!address && state.beginning.includes(resource)) return limitFound(state, resource, env);
+  if (env.mustAbandon(resource)) return isLease(address) ? expire(state, resource, env, "abandoned") : result(state);
   if (!isLease(address)) return acquire(state, resource, env);
   // The lease may seem to be running because the clock has stopped, as in a paused virtual machine.
   if (env.isFenced || address.firstEpoch < env.missedEpoch) return expire(state, resource, env);
@@ -359,14 +363,16 @@ function handleRemoval(state: HolderState, resource: ResourceId, env: HolderEnvi
  * Ends the lease and removes the address. The gate stays closed for the rest of the lifetime, in case the removal of
  * the address is delayed.
  */
-function expire(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
+function expire(
+  state: HolderState,
+  resource: ResourceId,
+  env: HolderEnvironment,
+  kind: "expired" | "abandoned" = "expired",
+): HolderStep {
   const removedAt = lifetimeClaimMs(lifetimeEnd(addressState(state, resource)) ?? env.now + INITIAL_LIFETIME_MS);
   const next = withAddress(withoutLease(state, resource, env), resource, { kind: "expired", removedAt });
   const addUntil = env.isBeingAdded(resource) ? env.now : undefined;
-  return result(next, hostEffect(state, { resource, gateUntil: env.now, seconds: 0, addUntil }), {
-    kind: "expired",
-    resource,
-  });
+  return result(next, hostEffect(state, { resource, gateUntil: env.now, seconds: 0, addUntil }), { kind, resource });
 }
 
 /** Forgets the lease of an address that is not active here, and takes the address out of the gate once it is gone. */

@@ -11,6 +11,8 @@ const WINDOW_MS: Millis = 60_000;
 const LONG_LAPSE_TOKENS = 2;
 /** After one pause, a lease may resume with an old acknowledgement, and lapse again before the next heartbeat. */
 const SAME_LAPSE_TOKENS = 0.25;
+/** A single pause cannot cause a lapse of so many token timeouts, because the node would be lost. */
+const OVERLOAD_TOKENS = 1;
 /** The fault ends after this long without a lapse or a stall. A node without an address can show only the latter. */
 const HOLD_DOWN_MS: Millis = 300_000;
 
@@ -24,14 +26,20 @@ export interface LapseState {
     | { readonly kind: "explained" };
   /** The end of the fault, which may be in the past. */
   readonly lapsingUntil: Millis;
+  /** The beginning of the newest lapse that shows a lasting overload, or -Infinity. */
+  readonly overloadedAt: Millis;
 }
 
-export const NO_LAPSES: LapseState = { last: { kind: "none" }, lapsingUntil: Number.NEGATIVE_INFINITY };
+export const NO_LAPSES: LapseState = {
+  last: { kind: "none" },
+  lapsingUntil: Number.NEGATIVE_INFINITY,
+  overloadedAt: Number.NEGATIVE_INFINITY,
+};
 
 export interface LapseFacts {
   readonly now: Millis;
   readonly tokenMs: Millis;
-  /** Since when an address that should answer has been silent. Undefined if none is. */
+  /** The earliest time at which an address that should answer fell silent. Undefined if none is silent. */
   readonly silentSince: Millis | undefined;
   /** `unknown` during a view change. */
   readonly quorum: "present" | "lost" | "unknown";
@@ -42,15 +50,17 @@ export interface LapseFacts {
 /** Returns the state after an observation, or `state` itself if nothing has changed. */
 export function observeLapses(state: LapseState, facts: LapseFacts): LapseState {
   const last = nextLapse(state.last, facts);
-  let { lapsingUntil } = state;
+  let { lapsingUntil, overloadedAt } = state;
   const isLapsing = lapsingUntil > facts.now;
   if (isLapsing) lapsingUntil = Math.max(lapsingUntil, facts.stalledAt + HOLD_DOWN_MS);
   if (last.kind === "ongoing") {
-    const isLong = facts.quorum === "present" && facts.now - last.since >= LONG_LAPSE_TOKENS * facts.tokenMs;
-    if (isLapsing || isLong || repeats(state.last, last.since))
+    const lasts = (tokens: number) => facts.quorum === "present" && facts.now - last.since >= tokens * facts.tokenMs;
+    if (isLapsing || lasts(LONG_LAPSE_TOKENS) || repeats(state.last, last.since))
       lapsingUntil = Math.max(lapsingUntil, last.since + HOLD_DOWN_MS);
+    if (lasts(OVERLOAD_TOKENS)) overloadedAt = last.since;
   }
-  return last === state.last && lapsingUntil === state.lapsingUntil ? state : { last, lapsingUntil };
+  const isSame = last === state.last && lapsingUntil === state.lapsingUntil && overloadedAt === state.overloadedAt;
+  return isSame ? state : { last, lapsingUntil, overloadedAt };
 }
 
 function nextLapse(last: LapseState["last"], { now, tokenMs, silentSince, quorum }: LapseFacts): LapseState["last"] {
@@ -68,6 +78,11 @@ function nextLapse(last: LapseState["last"], { now, tokenMs, silentSince, quorum
 /** Returns whether a lapse soon follows another. One that began earlier continues it. */
 function repeats(previous: LapseState["last"], since: Millis): boolean {
   return previous.kind === "ended" && since > previous.at && since - previous.at <= WINDOW_MS;
+}
+
+/** Returns whether the node is a slow holder because of a lasting overload, as opposed to single pauses. */
+export function isOverloaded({ lapsingUntil, overloadedAt }: LapseState, now: Millis): boolean {
+  return lapsingUntil > now && now - overloadedAt <= WINDOW_MS;
 }
 
 /** Returns what the node reports about its speed, or undefined if it has shown no sign of slowness. */

@@ -193,6 +193,12 @@ function carryOut(context: StepContext, effect: HolderEffect): void {
       context.trace("warn", "operation.lease-expired", { resource }, text);
       return;
     }
+    case "abandoned": {
+      const { resource } = effect;
+      const text = `${resource}: address released at once, because this node is too slow to hand its connections over`;
+      context.trace("warn", "operation.lease-abandoned", { resource }, text);
+      return;
+    }
     case "resumed": {
       const { resource } = effect;
       const ms = Math.round(effect.silentMs);

@@ -1,9 +1,11 @@
 /** Answers the questions that the state machine of leased addresses (lease/holder.ts) asks about this node. */
 
+import { releasesResource } from "../../cib/addresses/address-agents.js";
 import { provesInactive } from "../../cib/operations/operation-result.js";
-import type { ClusterStatus, NodeStatus, OperationRecord } from "../../cib/status.js";
+import { type ClusterStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import { acknowledgedByQuorum } from "../../lease/acks.js";
 import type { HolderEnvironment } from "../../lease/holder.js";
+import { isOverloaded } from "../../lease/lapses.js";
 import { actingView } from "../../membership/membership.js";
 import { groupBy } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
@@ -12,6 +14,7 @@ import { getOwn, memoize } from "../../model/records.js";
 import { hasQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
 import { resourcesBeingAdded } from "../executor/active-resources.js";
+import { isMigratingAway } from "../executor/address-repair.js";
 import { isRemoved } from "../peers/removal.js";
 import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
 import { mayExtendClaim } from "./extension.js";
@@ -41,7 +44,17 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
     wasFoundInactive: (resource) => recordsOf(status, self, resource).some(provesInactive),
     mayBeActiveElsewhere: (resource) =>
       Object.keys(status.nodes).some((node) => node !== self && mayBeActiveOn(status, node, resource)),
+    mustAbandon: (resource) => isOverloaded(state.leases.lapses, context.now.mono) && isLeaving(context, resource),
   };
+}
+
+/** Returns whether the DC has recorded an operation that takes the address off this node. */
+function isLeaving(context: StepContext, resource: ResourceId): boolean {
+  const { state, self } = context;
+  const agent = getOwn(state.executor.execution.active, resource)?.agent;
+  if (!agent) return false;
+  if (isMigratingAway(context, resource) && releasesResource({ agent, operation: "migrate_to" })) return true;
+  return state.status.nodes[self]?.operations[operationKey(resource, "stop", 0)]?.outcome === "pending";
 }
 
 /** Returns a function that calls `compute` at most once, because each address asks for the same times. */

@@ -31,6 +31,7 @@ function createHolder(resource = "vip") {
       isBeingAdded: () => false,
       wasFoundInactive: () => false,
       mayBeActiveElsewhere: () => false,
+      mustAbandon: () => false,
       ...changes,
     });
     state = next.state;

@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type LapseFacts, NO_LAPSES, observeLapses, slownessOf } from "../../../../src/core/lease/lapses.js";
+import {
+  isOverloaded,
+  type LapseFacts,
+  NO_LAPSES,
+  observeLapses,
+  slownessOf,
+} from "../../../../src/core/lease/lapses.js";
 
 type Observation = Partial<LapseFacts> & Pick<LapseFacts, "now">;
 
@@ -29,5 +35,17 @@ for (const [title, observations, expected] of CASES) {
   test(title, () => {
     const facts = observations.map((each) => ({ ...SOUND, ...each }));
     assert.equal(slownessOf(facts.reduce(observeLapses, NO_LAPSES), facts.at(-1) ?? assert.fail()), expected);
+  });
+}
+
+for (const [title, observations, now, expected] of [
+  ["two pauses are no overload", TWICE, 6000, false],
+  ["a long lapse of a slow holder is", [...lapse(0), ...lapse(5000, 1000)], 7000, true],
+  ["a long lapse that is no fault is not", lapse(0, 1000), 2000, false],
+  ["an overload ends after a minute", lapse(0, 2500), 61_000, false],
+] as const) {
+  test(title, () => {
+    const state = observations.map((each) => ({ ...SOUND, ...each })).reduce(observeLapses, NO_LAPSES);
+    assert.equal(isOverloaded(state, now), expected);
   });
 }
