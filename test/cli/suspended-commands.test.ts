@@ -66,7 +66,17 @@ const TABLE: readonly Row[] = [
   ],
   // Both run already, which only a monitor can confirm.
   ["deferred", { unmanaged: "done" }, "resource start db; resource promote stores"],
+  [
+    "deferred",
+    { "node maintenance": "done", "resource maintenance": "done", unmanaged: "done" },
+    "configure primitive new ocf:quorate:Dummy; configure apply new.crm",
+  ],
   ["fails", {}, "setup address --name front --vip 198.18.0.101"],
+  [
+    "fails",
+    { "node maintenance": "skipped", "resource maintenance": "skipped", unmanaged: "skipped" },
+    "setup address --name back --vip 198.18.0.102",
+  ],
   ["warns", { unmanaged: "done" }, "resource manage web"],
   ["warns", {}, "backend drain a/b -F; backend disable a/b -F; backend enable a/b -F; backend weight a/b 5 -F"],
   [
@@ -76,6 +86,7 @@ const TABLE: readonly Row[] = [
     node votes lb2 1; resource unmanage idle; resource maintenance idle; resource clear web; resource trace db;
     resource untrace app; resource utilization app set cpu 1; resource secret idle set a 1; resource cleanup db lb2;
     configure primitive p ocf:quorate:Dummy meta target-role=Stopped; configure rsc_template t ocf:quorate:Dummy;
+    configure primitive u ocf:quorate:Dummy meta is-managed=false;
     configure group g idle; configure modgroup web add idle; configure clone c idle; configure ms m idle -F;
     configure location l web 1: lb2; configure order o web idle; configure colocation co 1: idle web;
     configure rsc_ticket r site: idle; configure node lb2 attributes a=1; configure property batch-limit=5;
@@ -146,6 +157,7 @@ test("every changing command is in the table, or exempt for a reason", async () 
 async function openCluster(context: TestContext) {
   const fixture = await openFixture(CONFIGURATION, {}, context);
   writeFileSync(join(fixture.runner.folder, "more.crm"), "tag more idle\n");
+  writeFileSync(join(fixture.runner.folder, "new.crm"), "primitive new ocf:quorate:Dummy\n");
   writeFileSync(join(fixture.runner.folder, "one"), "one\n");
   fixture.cluster.stopClock();
   await fixture.crm("--yes site ticket grant site");
@@ -210,4 +222,26 @@ test("a command reports that an unmanaged resource keeps another from stopping",
   await crm("resource unmanage app");
   assert.match(await crm("resource restart db", 1), /db was not restarted on lb1/);
   assert.match(await crm("resource stop db"), /no effect on db/);
+});
+
+test("a new resource waits for the maintenance of its group or node, unless it asks for it", async (context) => {
+  const { crm, runner } = await openFixture(
+    "primitive power stonith:fence_sim\nprimitive first ocf:quorate:Dummy\nlocation home first 100: lb1",
+    {},
+    context,
+  );
+  const load = (text: string, exitCode: number) => {
+    writeFileSync(join(runner.folder, "new.crm"), `${text}\n`);
+    return crm("--wait --no-undo configure load update new.crm", exitCode);
+  };
+  await load("group all first", 0);
+  await crm("node maintenance lb1");
+  const output = await load("primitive second ocf:quorate:Dummy\ngroup all first second", 1);
+  assert.match(output, /WARNING: second will not start for now: lb1 is in maintenance/);
+  assert.match(output, /ERROR: .*but second is not running; lb1 is in maintenance/);
+  await crm("--wait node ready lb1");
+  await crm("resource unmanage all");
+  assert.match(await load("primitive third ocf:quorate:Dummy\ngroup all first second third", 1), /all is unmanaged/);
+  await crm("--wait resource manage all");
+  await load("property maintenance-mode=true\nprimitive fourth ocf:quorate:Dummy", 0);
 });

@@ -62,6 +62,8 @@ export type Consequence =
   | { readonly kind: "deferred-change"; readonly resource: ResourceId }
   /** The change is stored, but the resource will not start, stop or move yet. `reason` gives the cause and the remedy. */
   | { readonly kind: "deferred-request"; readonly resource: ResourceId; readonly reason: string }
+  /** A resource is added in maintenance. `reason` includes the cure. */
+  | { readonly kind: "deferred-start"; readonly resource: ResourceId; readonly reason: string }
   /** A resource is deleted in maintenance. */
   | {
       readonly kind: "deferred-stop";
@@ -174,6 +176,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `the change of ${subject} takes effect only when maintenance ends, and is not undone if it fails then`;
     case "deferred-request":
       return `this will have no effect on ${subject} for now: ${consequence.reason}`;
+    case "deferred-start":
+      return `${subject} will not start for now: ${consequence.reason}`;
     case "deferred-stop":
       return `${subject} will stop on ${nodes} when maintenance ends: deleted from the configuration`;
     case "abandon":

@@ -24,7 +24,7 @@ import { failingChecks } from "./health-checks.js";
 import { predictReloads } from "./reloads.js";
 import { lostProtection, lostService } from "./resilience.js";
 import { deferredStops, serviceChanges, unmanagedPrimitives, withReasons } from "./services.js";
-import { deferredRequests } from "./shortfalls.js";
+import { deferredRequests, deferredStarts } from "./shortfalls.js";
 import { isActiveInSetup, redefinedChecks, redefinedPrimitives } from "./trials.js";
 
 /**
@@ -93,6 +93,7 @@ export function predictImpact(
       .filter((resource) => redefined.includes(resource) && current.settings.resourcesById.has(resource))
       .map((resource) => rate({ kind: "deferred-change", resource })),
     ...deferredRequests(changes, future.view).map(rate),
+    ...deferredStarts(current, future.view).map(rate),
     ...deferredStops(future.view)
       .filter(({ resource }) => current.settings.resourcesById.has(resource))
       .map(rate),

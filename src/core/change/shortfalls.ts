@@ -1,6 +1,7 @@
 /** Compares a command's request with the predicted or actual state of the resources. See docs/internals/changes.md. */
 
 import { isStateless } from "../cib/agent-traits.js";
+import { parseBoolean } from "../model/boolean.js";
 import { at, groupBy } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
@@ -54,12 +55,13 @@ export function findShortfalls({ changes, impact = [] }: Intent, view: ClusterVi
       ...predicted.map((consequence) => unmetPrediction(consequence, outcome)),
     ].find(Boolean);
     if (!problem) return [];
-    return {
-      resource,
-      problem,
-      reason: describeSuspension(view, resource) ?? `for the reason, run: crm why ${shellQuote(resource)}`,
-    };
+    const deferral = predicted.find((each) => each.kind === "deferred-start");
+    return { resource, problem, reason: deferral?.reason ?? describeSuspension(view, resource) ?? adviseWhy(resource) };
   });
+}
+
+function adviseWhy(resource: ResourceId): string {
+  return `for the reason, run: crm why ${shellQuote(resource)}`;
 }
 
 /**
@@ -67,13 +69,41 @@ export function findShortfalls({ changes, impact = [] }: Intent, view: ClusterVi
  * resource too, because its stop waits for those that depend on it.
  */
 export function deferredRequests(changes: readonly Change[], future: ClusterView): Consequence[] {
-  const { instances, nodes } = future.observation;
-  if (instances.every(({ resource }) => resource.managed) && !nodes.some(({ maintenance }) => maintenance)) return [];
+  if (!hasSuspension(future)) return [];
   return findShortfalls({ changes }, future).map(({ resource, reason }) => ({
     kind: "deferred-request",
     resource,
     reason,
   }));
+}
+
+/**
+ * Returns the new primitives that a forecast leaves stopped because of maintenance. Omits those for which the change
+ * itself asks for that. A fence device works without a start.
+ */
+export function deferredStarts(current: ClusterView, future: ClusterView): Consequence[] {
+  if (!hasSuspension(current) || !hasSuspension(future)) return [];
+  const isNew = (id: ResourceId) => !current.settings.resourcesById.has(id) && future.settings.resourcesById.has(id);
+  return outcomes(future).flatMap(([id, { instance, active }]) => {
+    const { targetRole, isFenceDevice, group, meta, originOf } = instance.resource;
+    if (!isNew(id) || active.length > 0 || targetRole === "Stopped" || isFenceDevice) return [];
+    const asksFor = (option: string, value: boolean) =>
+      parseBoolean(meta[option] ?? "") === value && isNew(originOf(option) ?? "");
+    if (asksFor("is-managed", false) || asksFor("maintenance", true)) return [];
+    // Its group or a constraint can tie it to a node in maintenance.
+    const suspension = describeSuspension(future, id) ?? (group && describeSuspension(future, group.id));
+    if (!suspension && !future.observation.nodes.some(({ maintenance }) => maintenance)) return [];
+    return { kind: "deferred-start", resource: id, reason: suspension ?? adviseWhy(id) };
+  });
+}
+
+/** Returns whether the cluster, a node or a resource is in maintenance, or a resource is unmanaged. */
+function hasSuspension({ settings, observation: { instances, nodes } }: ClusterView): boolean {
+  return (
+    settings.options["maintenance-mode"] ||
+    instances.some(({ resource }) => !resource.managed) ||
+    nodes.some(({ maintenance }) => maintenance)
+  );
 }
 
 function outcomes(view: ClusterView): (readonly [string, Outcome])[] {
@@ -146,6 +176,7 @@ function unmetPrediction(consequence: Consequence, { instance, active, running, 
   if (orphan) return consequence.kind === "stop" ? `is still active on ${active.join(", ")}` : undefined;
   if (consequence.kind === "deferred-change" && outdated.length > 0)
     return `still has its previous definition on ${outdated.join(", ")}`;
+  if (consequence.kind === "deferred-start") return running.length === 0 ? "is not running" : undefined;
   if (!ARRIVALS.includes(consequence.kind)) return undefined;
   if (running.length === 0) return "is not running";
   if (consequence.kind === "start") {

@@ -67,13 +67,14 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   return ExitCode.ok;
 }
 
-/** Throws CommandError if maintenance delays a change of the set-up, which an earlier command may have made. */
+/** Throws CommandError if maintenance delays the start of the set-up, or a change that an earlier command may have made. */
 async function requireInEffect(session: Session, { vips, server }: SetupPlan): Promise<void> {
   const state = await readState(session);
-  const impact = unmanagedPrimitives(currentView(inputWithSecrets(state, Date.now())))
+  const deferred = unmanagedPrimitives(currentView(inputWithSecrets(state, Date.now())))
     .filter((id) => id === server?.id || vips.some((vip) => vip.id === id))
     .map((resource) => ({ kind: "deferred-change", resource }) as const);
-  requireCarriedOut({ changes: [], impact }, state, "the set-up is configured, but");
+  const starts = session.impact.filter(({ kind }) => kind === "deferred-start");
+  requireCarriedOut({ changes: [], impact: [...deferred, ...starts] }, state, "the set-up is configured, but");
 }
 
 async function commit(
