@@ -4,12 +4,14 @@
  * The content of a file decides its effect. With the word `invalid` it fails validation, with `unloadable` a start or
  * reload, and with `unhealthy` the monitors of a resource that has loaded it. `unloadable-once` fails only the first
  * reload on each machine, after loading the file. `malformed` fails validation only if a resource's agent is asked.
- * A proxy that has loaded the word `deaf` has no listener. A file with the word `certificate` counts as a certificate.
+ * A proxy that has loaded the word `deaf` has no listener, and an HAProxy with `mute` no statistics. Agents skip the
+ * validation of a file with the word `exposed`. A file with the word `certificate` counts as a certificate.
  */
 
 import type { Values } from "../../src/core/cib/configuration.js";
 import type { FileData, ManagedFile } from "../../src/core/cib/files/managed-files.js";
-import type { ResourceId } from "../../src/core/model/names.js";
+import { isHaproxy } from "../../src/core/cib/health/server-states.js";
+import { primitiveId, type ResourceId } from "../../src/core/model/names.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { batchChunks, chunksOf, isLastChunk } from "../../src/core/protocol/content-chunks.js";
 import type { ContentTask, FileTask, FileTaskResult } from "../../src/core/protocol/file-tasks.js";
@@ -113,8 +115,10 @@ export class Files {
 
   /** Returns what the canary test finds, if sound servers listen on `ports`. */
   survey({ servers, addresses }: SurveyRequest, ports: readonly number[] = [80]): Survey {
-    if (servers.every(({ resource }) => this.#hasLoaded(resource, "deaf"))) return EMPTY_SURVEY;
-    return { ...EMPTY_SURVEY, listeners: addresses.flatMap(({ address }) => ports.map((port) => ({ address, port }))) };
+    const proxies = servers.filter(isHaproxy).map(({ resource }) => resource);
+    const survey = { ...EMPTY_SURVEY, reporting: proxies.filter((resource) => !this.#hasLoaded(resource, "mute")) };
+    if (servers.every(({ resource }) => this.#hasLoaded(resource, "deaf"))) return survey;
+    return { ...survey, listeners: addresses.flatMap(({ address }) => ports.map((port) => ({ address, port }))) };
   }
 
   #hasLoaded(resource: ResourceId, word: string): boolean {
@@ -133,8 +137,11 @@ export class Files {
     if (task.kind === "validate") {
       const isRefused = task.operations.length > 0 && this.#contain(task.files, "malformed");
       if (isRefused || this.#contain(task.files, "invalid")) return { error: "simulated: syntax error" };
-      const certificates = task.files.filter((file) => this.#contain([file], "certificate"));
-      return { certificates: certificates.map(({ path }) => path) };
+      const certificates = task.files.filter((file) => this.#contain([file], "certificate")).map(({ path }) => path);
+      const skippedTests = task.operations.map(
+        ({ resource }) => ({ resource: primitiveId(resource), cause: "exposed-path" }) as const,
+      );
+      return { certificates, ...(this.#contain(task.files, "exposed") && { skippedTests }) };
     }
     const drifted = task.files.filter((file) => !this.isResultOf(file, this.onDisk.get(file.path)?.text));
     return {

@@ -46,3 +46,14 @@ test("an expired certificate replaces a valid one only with --force or in a roll
   assert.match(await push(valid + key), /^0 /);
   assert.match(await push(expired + key), /^107 .*expired on 2020-01-31/, "a secret file");
 });
+
+test("a push names the tests that it has skipped, and no others", AS_ROOT, async (context) => {
+  const { push } = await openCluster(context, WEB);
+  const unvalidated = await push("exposed");
+  assert.match(unvalidated, /^0 .*WARNING: the validation of proxy was skipped on lb1 lb2 lb3: another user can/);
+  assert.doesNotMatch(unvalidated, /backends/);
+  assert.doesNotMatch(await push("good"), /skipped/);
+  const untested = await push("mute exposed");
+  assert.match(untested, /^0 .*WARNING: the test of the backends of proxy was skipped on lb1 lb2 lb3: it did not/);
+  assert.match(untested, /the validation of proxy was skipped/);
+});

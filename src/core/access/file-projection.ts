@@ -17,6 +17,7 @@ export function projectFiles(files: ManagedFiles, visible: Configuration, output
   const results = files.results.map((result) => ({
     ...pick(result, "id", "paths", "summary", "outcome", "time"),
     reason: output(result.reason),
+    ...(result.skippedTests && { skippedTests: result.skippedTests.filter(({ resource }) => ids.has(resource)) }),
   }));
   const projectFile = (file: ManagedFile): Public<ManagedFile> => ({
     ...pick(file, "path", "owner", "group", "mode", "secret", "expires", "version", "rollout", "author", "time"),

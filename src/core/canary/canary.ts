@@ -4,11 +4,14 @@
  *
  * Never: the test goes on for ever.
  */
+
 import { PROBE_INTERVAL_MS } from "../address-probe/tasks.js";
+import type { SkippedTest } from "../cib/files/skipped-tests.js";
 import { checkIntervalOf } from "../cib/health/backend-attributes.js";
 import { backendId } from "../cib/health/backend-states.js";
 import type { NodeFacts } from "../cib/health/node-faults.js";
 import { isSamePort } from "../cib/health/probe-results.js";
+import { isHaproxy } from "../cib/health/server-states.js";
 import type { Millis } from "../model/duration.js";
 import { type Endpoint, requestsToRepeat, type Survey, type SurveyRequest } from "../survey/survey.js";
 import {
@@ -59,7 +62,7 @@ export type CanaryPhase =
       readonly isReproduced: boolean;
     })
   /** A standby keeps its baseline, in case it gets the address before the rollout ends. */
-  | { readonly kind: "passed"; readonly standbyBaseline?: Sample }
+  | { readonly kind: "passed"; readonly skippedTests: readonly SkippedTest[]; readonly standbyBaseline?: Sample }
   | { readonly kind: "failed"; readonly losses: readonly Loss[] };
 
 export interface Canary {
@@ -153,12 +156,24 @@ function judgeNewFiles(
     const knowsBackends = !hasUntestedBackend(sample) && silentProxies(baseline, sample).length === 0;
     const isCertain = sound >= SAMPLES && elapsedMs >= holdMs(plan, observation) && knowsBackends;
     if (!isCertain && elapsedMs < MAX_PHASE_MS) return { ...phase, sound };
-    return observation.isHolder ? { kind: "passed" } : { kind: "passed", standbyBaseline: baseline };
+    const passed = { kind: "passed", skippedTests: skippedBackendTests(plan, baseline, sample) } as const;
+    return observation.isHolder ? passed : { ...passed, standbyBaseline: baseline };
   }
   const lostAt = [...phase.lostAt, elapsedMs];
   const isConfirmed = lostAt.length >= SAMPLES && (attempt === 1 || elapsedMs - Math.min(...lostAt) >= PATIENCE_MS);
   if (!isConfirmed) return { ...phase, sound: 0, lostAt };
   return { kind: "old-files", baseline, sound: 0, suspects: losses, minMs: elapsedMs, isReproduced: false };
+}
+
+/** Returns an entry for each HAProxy whose backends could not be compared. That needs their states in both samples. */
+function skippedBackendTests({ servers }: CanaryPlan, baseline: Sample, sample: Sample): SkippedTest[] {
+  return servers.filter(isHaproxy).flatMap(({ resource }): SkippedTest | [] => {
+    const backendsIn = ({ backends }: Sample) => backends.filter((each) => each.resource === resource);
+    const isKnown = (each: Sample) => each.reporting.includes(resource) || backendsIn(each).length > 0;
+    if (!isKnown(baseline) || !isKnown(sample) || silentProxies(baseline, sample).includes(resource))
+      return { resource, cause: "no-statistics" };
+    return backendsIn(sample).some(({ state }) => state === "untested") ? { resource, cause: "pending-checks" } : [];
+  });
 }
 
 /** Waits for the recovery even if the verdict is clear, so that the next rollout does not take the damage for its baseline. */

@@ -4,8 +4,10 @@
  *
  * A template in a task has only this node's values (`forNode` in cib/files/managed-files.ts).
  */
+
 import type { Values } from "../cib/configuration.js";
 import type { ManagedFile } from "../cib/files/managed-files.js";
+import type { SkippedTest } from "../cib/files/skipped-tests.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import type { Chunk, ChunkRef } from "./content-chunks.js";
 
@@ -72,6 +74,8 @@ export interface FileTaskResult {
   readonly stored?: readonly string[];
   /** For `validate`: the paths of the files that hold only certificates or their keys. */
   readonly certificates?: readonly string[];
+  /** For `validate`: the validations that the agents had to skip. Absent if there are none. */
+  readonly skippedTests?: readonly SkippedTest[];
   /** For `inspect`: the stored record. A record that is missing or damaged is empty. */
   readonly record?: Values;
   /** For `inspect`: by path, how the disk differs, such as "the content differs". Omits the files that match. */

@@ -37,6 +37,7 @@ import { type NodeDrains, nodeDrains } from "../../agents/builtin/vip/handover/n
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { PathAudit } from "../../agents/path-audit.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
+import { parseSkipCause } from "../../agents/skipped-validation.js";
 import type { Inspection, InspectionRequest } from "../../core/address-probe/tasks.js";
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
 import type { AgentName } from "../../core/cib/configuration.js";
@@ -60,7 +61,7 @@ import { diagnose } from "../diagnosis/diagnose.js";
 import { readUnitError } from "../diagnosis/units.js";
 import type { InView } from "../files/candidate-view.js";
 import { FileTasks } from "../files/file-tasks.js";
-import { validationOperation } from "../files/validator.js";
+import { type ValidationResult, validationOperation } from "../files/validator.js";
 import type { ServerHost } from "../survey/server-sockets.js";
 import { surveyNode } from "../survey/survey.js";
 import { runHostTask } from "../takeover/host-tasks.js";
@@ -318,17 +319,21 @@ export class Executor {
     terminateRunningAgents();
   }
 
-  /** Resolves with the reason if the resource rejects the files. A node without the agent cannot run it anyway. */
-  private async validateCandidates(spec: OperationSpec, inView: InView): Promise<string | undefined> {
+  /** Resolves with what the resource says about the files. A node without the agent cannot run it anyway. */
+  private async validateCandidates(spec: OperationSpec, inView: InView): Promise<ValidationResult> {
     const { agent, timeoutMs } = spec;
-    if (agent.class === "ocf" && !isInstalled(agent)) return undefined;
+    if (agent.class === "ocf" && !isInstalled(agent)) return { kind: "no-objection" };
     const metadata = agent.class === "ocf" ? await this.restartParameters.metadata(agent) : undefined;
     const operation = validationOperation(spec, metadata);
-    if (!operation) return undefined;
+    if (!operation) return { kind: "no-objection" };
     const result = await this.runOcfAgent(operation, inView);
     const { rc } = toOutcome(result);
-    if (rc === OcfRc.ok || rc === OcfRc.degraded) return undefined;
-    return exitReason(result, timeoutMs) || `${operation.operation} failed with exit code ${rc}`;
+    if (result.kind === "exited" && (rc === OcfRc.ok || rc === OcfRc.degraded)) {
+      const cause = parseSkipCause(result.stderr);
+      return cause ? { kind: "skipped", cause } : { kind: "no-objection" };
+    }
+    const reason = exitReason(result, timeoutMs) || `${operation.operation} failed with exit code ${rc}`;
+    return { kind: "rejected", reason };
   }
 
   /**

@@ -1,7 +1,9 @@
 /** Performs the core's tasks for managed files (core/protocol/file-tasks.ts). Runs in the executor worker. */
+
 import { readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { FILE_LIMITS, type ManagedFile, withFiles } from "../../core/cib/files/managed-files.js";
+import type { SkippedTest } from "../../core/cib/files/skipped-tests.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import { OBSCURED } from "../../core/cib/secrets/passwords.js";
 import { errorSummary } from "../../core/model/invariant.js";
@@ -18,6 +20,7 @@ import { checkDestination } from "./destination.js";
 import { FileHashes } from "./file-hashes.js";
 import { FileStore } from "./file-store.js";
 import { installFiles, type LocalFile, removeLeftovers } from "./install.js";
+import type { ValidationResult } from "./validator.js";
 
 /** Shorter runs occur in ordinary text. */
 const MIN_MASKED_LENGTH = 8;
@@ -31,8 +34,8 @@ export interface FileTaskHost {
   readonly stateDirectory: string;
   /** Quorate's other files and directories, which cannot be managed either. */
   readonly reserved: readonly string[];
-  /** Resolves with the reason if the resource rejects the files that `inView` shows. */
-  readonly validate: (operation: OperationSpec, inView: InView) => Promise<string | undefined>;
+  /** Resolves with what the resource says about the files that `inView` shows. */
+  readonly validate: (operation: OperationSpec, inView: InView) => Promise<ValidationResult>;
   readonly warn: (message: string) => void;
 }
 
@@ -143,19 +146,22 @@ export class FileTasks {
     for (const { path } of files) await this.read(path);
     const certificates = candidates.filter(({ content }) => isCertificateFile(content)).map(({ path }) => path);
     if (operations.length === 0) return { certificates };
+    const skippedTests: SkippedTest[] = [];
     await withCandidates(candidates, { workDirectory: this.workDirectory, reserved: this.reserved }, async (inView) => {
       for (const operation of operations) {
-        const reason = await this.host.validate(operation, inView);
-        if (reason === undefined) continue;
+        const result = await this.host.validate(operation, inView);
+        if (result.kind === "skipped")
+          skippedTests.push({ resource: primitiveId(operation.resource), cause: result.cause });
+        if (result.kind !== "rejected") continue;
         const masked = maskSecretContent(
-          reason,
+          result.reason,
           files.map(({ path }) => path),
           secrets.map(({ content }) => content),
         );
         throw new Error(`${operation.resource}: ${masked}`);
       }
     });
-    return { certificates };
+    return { certificates, ...(skippedTests.length > 0 && { skippedTests }) };
   }
 
   private async toLocalFiles(files: readonly ManagedFile[]): Promise<LocalFile[]> {

@@ -1,4 +1,5 @@
 /** Codecs for managed files (proto/managed-files.proto). */
+
 import * as enums from "#enums";
 import type {
   ContentRef,
@@ -12,6 +13,7 @@ import type {
   RolloutResult,
   RolloutSummary,
 } from "../../core/cib/files/managed-files.js";
+import { type NodeSkippedTest, SKIP_CAUSES, type SkippedTest } from "../../core/cib/files/skipped-tests.js";
 import type { Chunk, ChunkRef } from "../../core/protocol/content-chunks.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import { count, dictionary, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
@@ -53,6 +55,9 @@ export const rolloutSummary = record<RolloutSummary>({
   versions: list(record<RolloutSummary["versions"][number]>({ version: count, restores: optional(count) })),
 });
 
+const skippedTestFields = { resource: text, cause: enumeration(enums.SkipCause, SKIP_CAUSES) };
+export const skippedTest = record<SkippedTest>(skippedTestFields);
+
 const rolloutResult = record<RolloutResult>({
   id: text,
   summary: optional(rolloutSummary),
@@ -60,6 +65,7 @@ const rolloutResult = record<RolloutResult>({
   outcome: enumeration(enums.RolloutStep, ["committed", "rejected", "rolled-back"]),
   reason: text,
   hasFailedCanary: optional(flag),
+  skippedTests: optionalItems(list(record<NodeSkippedTest>({ ...skippedTestFields, node: text }))),
   time: number,
 });
 

@@ -50,6 +50,7 @@ import {
   union,
 } from "../codec.js";
 import { nameList, stringMap, viewId } from "./common.js";
+import { skippedTest } from "./managed-files.js";
 import { agentName } from "./resources.js";
 
 /** A daemon has none of the details that only a CIB file holds. */
@@ -123,6 +124,7 @@ export const fileReport = record<FileReport>({
       id: text,
       state: enumeration(enums.VerdictState, ["valid", "invalid", "failed", "testing", "harmful"]),
       reason: text,
+      skippedTests: optionalItems(list(skippedTest)),
     }),
   ),
 });

@@ -13,6 +13,7 @@ import type {
   Template,
 } from "../../../src/core/cib/configuration.js";
 import type { Edit } from "../../../src/core/cib/editing/edits.js";
+import { SKIP_CAUSES } from "../../../src/core/cib/files/skipped-tests.js";
 import type { FileReport, NodeConditions } from "../../../src/core/cib/health/conditions.js";
 import { PROBE_CAUSES, PROBE_METHODS } from "../../../src/core/cib/health/probe-results.js";
 import type { ReadinessProblem } from "../../../src/core/cib/health/readiness.js";
@@ -324,7 +325,11 @@ const fileUpdate = withOptional(
   },
 );
 const rolloutOutcome = fc.constantFrom("committed", "rejected", "rolled-back");
-const rolloutResult = fc.record({ id: text, paths: texts, outcome: rolloutOutcome, reason: text, time: number });
+const skippedTest = { resource: text, cause: fc.constantFrom(...SKIP_CAUSES) };
+const rolloutResult = withOptional(
+  { id: text, paths: texts, outcome: rolloutOutcome, reason: text, time: number },
+  { skippedTests: fc.array(fc.record({ ...skippedTest, node: text }), few) },
+);
 
 const revision: fc.Arbitrary<Revision> = withOptional(
   { version, author: text, time: number, comment: text, configuration },
@@ -382,7 +387,13 @@ const addressFindings = dictionary<AddressFindings>(
 
 const fileReport: fc.Arbitrary<FileReport> = withOptional(
   { installed: values, drift: values },
-  { error: text, rollout: fc.record({ id: text, state: fc.constantFrom("valid", "invalid", "failed"), reason: text }) },
+  {
+    error: text,
+    rollout: withOptional(
+      { id: text, state: fc.constantFrom("valid", "invalid", "failed"), reason: text },
+      { skippedTests: fc.array(fc.record(skippedTest), few) },
+    ),
+  },
 );
 
 const machineFacts = withOptional(

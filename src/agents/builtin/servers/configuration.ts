@@ -9,6 +9,7 @@
  * A direct start that fails with the configuration file is repeated with the last good copy. A unit reads only its own
  * files, so a server that runs in one has no last good copy.
  */
+
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
@@ -30,6 +31,7 @@ import {
   trySaveState,
   unlessFailed,
 } from "./server.js";
+import { skipValidation } from "./validation.js";
 
 const ACTIVE = "active";
 const PENDING = "active.pending";
@@ -102,18 +104,20 @@ function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall
 
 /** Resolves with the reason why the server refuses the configuration, if it does. */
 export async function findInvalidity(server: Server, configuration: Configuration, isRunning: boolean) {
+  const { call, kind } = server;
   const { exposedPath } = configuration;
   if (exposedPath && !server.unit)
     return `another user can change ${exposedPath}, and no unit runs ${server.name} on this node: make root its only writer, or unmask the unit`;
   // A test loads modules and scripts, and writes files, as root.
-  if (exposedPath || !seesFiles(server, isRunning)) return undefined;
-  if (server.unit && server.kind.loadsUnknownFiles?.(configuration.text ?? "")) return undefined;
+  if (exposedPath) return skipValidation(call, "exposed-path");
+  if (!seesFiles(server, isRunning)) return skipValidation(call, "hidden-files");
+  if (server.unit && kind.loadsUnknownFiles?.(configuration.text ?? "")) return skipValidation(call, "unknown-code");
   // A unit with `User=` never runs them as root, and could not use the logs that a test creates.
-  if (server.unit?.isRoot === false) return undefined;
+  if (server.unit?.isRoot === false) return skipValidation(call, "unit-user");
   // A file that could not be read may hide includes that have not been examined.
   if (server.unit && configuration.text === undefined)
     return `cannot read ${configuration.file} or a file that it includes`;
-  const problem = await server.kind.test(server, configuration, isRunning);
+  const problem = await kind.test(server, configuration, isRunning);
   return problem && `${configuration.file}: ${problem}`;
 }
 

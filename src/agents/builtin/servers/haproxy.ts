@@ -62,7 +62,7 @@ import {
 } from "./server.js";
 import { countAttributes, publishProxyAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
-import { runValidation } from "./validation.js";
+import { runValidation, skipValidation } from "./validation.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 4: servers), and all servers. */
 const SHOW_SERVERS = "show stat -1 4 -1";
@@ -135,7 +135,7 @@ export class Haproxy implements ServerKind {
   async test(server: Server, { file }: Configuration): Promise<string | undefined> {
     const { call, settings, unit } = server;
     // The unit runs a script, which may set variables or name further files.
-    if (unit?.command.length === 0) return undefined;
+    if (unit?.command.length === 0) return skipValidation(call, "unit-script");
     const command = unit ? unitTestCommand(unit, "-c") : [settings.binary, "-c", "-f", file];
     const timeoutMs = call.action === "ready" ? Math.max(REPORT_MS, call.remainingMs - REPORT_MS) : Infinity;
     const result = await runValidation(server, command, timeoutMs);

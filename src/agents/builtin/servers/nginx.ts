@@ -22,7 +22,7 @@ import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
 import { type Configuration, errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
 import { publishProxyAttributes } from "./server-attributes.js";
-import { runValidation } from "./validation.js";
+import { runValidation, skipValidation } from "./validation.js";
 
 /** Another user may write the text, so the patterns in this file must take linear time. */
 const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]([^;{}]+);/;
@@ -96,7 +96,7 @@ export const NGINX: ServerKind = {
   async test(server, configuration, isRunning) {
     const { unit } = server;
     // The unit runs a script, which may pass unknown options.
-    if (unit?.command.length === 0) return undefined;
+    if (unit?.command.length === 0) return skipValidation(server.call, "unit-script");
     if (!unit && mainDirective("daemon", configuration.text) === "off") return IN_FOREGROUND;
     const command = unit ? unitTestCommand(unit, "-t") : [...(await planRun(server, configuration)).command, "-t"];
     const result = await runValidation(server, command);

@@ -1,4 +1,5 @@
 /** The `ready` action of the servers, which predicts the outcome of a start (docs/internals/readiness.md). */
+
 import { constants } from "node:fs";
 import { dirname } from "node:path";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
@@ -26,6 +27,7 @@ import { listFoundUnits } from "./found-units.js";
 import { findPortConflict } from "./ports.js";
 import { type Configuration, isClone, problemOf, type Server, type ServerRunner } from "./server.js";
 import { refuseSharedUnit } from "./unit-runner.js";
+import { skipValidation } from "./validation.js";
 
 /** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Leaves the server alone. */
 export async function checkReadiness(server: Server, runner: ServerRunner): Promise<void> {
@@ -165,7 +167,7 @@ async function findObstacle(
   const { call, kind } = server;
   const { text = "" } = configuration;
   const main = await runner.findMain(server);
-  if (!seesFiles(server, main !== undefined)) return undefined;
+  if (!seesFiles(server, main !== undefined)) return skipValidation(call, "hidden-files");
   const problem =
     (await findInvalidity(server, configuration, main !== undefined)) ??
     (kind.checkHost && (await problemOf(kind.checkHost(server, text))));

@@ -2,10 +2,13 @@
  * Runs a server's own test of its configuration. A test has side effects: `nginx -t` opens logs, creates directories and
  * changes their owner. So if the server's unit has a sandbox, the test runs in a transient unit with the same sandbox.
  */
+
 import { readFileSync } from "node:fs";
+import type { ValidationSkipCause } from "../../../core/cib/files/skipped-tests.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { shellLine } from "../../../core/model/shell.js";
 import { CANDIDATE_MOUNTS, type Mount } from "../../candidate-mounts.js";
+import { formatSkipCause } from "../../skipped-validation.js";
 import { parseSandbox, SANDBOX_PROPERTIES } from "../../systemd/sandbox.js";
 import type { AgentCall } from "../agent.js";
 import { type ProgramResult, runProgram } from "../programs.js";
@@ -18,6 +21,12 @@ const MAX_RUN_MS: Millis = 600_000;
 /** A list of system calls is longer than a message. */
 const MAX_PROPERTIES_BYTES = 2 ** 20;
 
+/** Reports a skipped validation to the rollout that has asked for it, if any. Returns undefined, as for no problem. */
+export function skipValidation(call: AgentCall, cause: ValidationSkipCause): undefined {
+  if (call.environment[CANDIDATE_MOUNTS]) call.stderr += `${formatSkipCause(cause)}\n`;
+  return undefined;
+}
+
 /** Returns the result of the command, or undefined if it was not run because the unit's sandbox is not available. */
 export async function runValidation(
   { call, unit }: Server,
@@ -25,8 +34,10 @@ export async function runValidation(
   timeoutMs: Millis = Infinity,
 ): Promise<ProgramResult | undefined> {
   if (!unit) return runProgram(call, command, { timeoutMs });
-  const skip = ({ rc, stderr }: ProgramResult) =>
-    void call.log(`not validated: cannot copy the sandbox of ${unit.name}: ${stderr.trim() || `exit code ${rc}`}`);
+  const skip = ({ rc, stderr }: ProgramResult) => {
+    call.log(`not validated: cannot copy the sandbox of ${unit.name}: ${stderr.trim() || `exit code ${rc}`}`);
+    return skipValidation(call, "no-sandbox");
+  };
 
   const show = ["systemctl", "show", `--property=${SANDBOX_PROPERTIES.join()}`, "--", unit.name];
   const shown = await runProgram(call, show, { keptBytes: MAX_PROPERTIES_BYTES });

@@ -12,6 +12,7 @@ import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { clusterState } from "./paths.js";
+import { describeSkippedTests } from "./skipped-tests.js";
 
 const MAX_ATTEMPTS = 10;
 
@@ -31,6 +32,7 @@ export async function rollOut({ line, session }: Invocation, files: readonly Fil
     throw new RequestError("outcome-unknown", "the result of the rollout is not recorded; run: crm file history");
   if (result.outcome === "committed") {
     reportCommitted(session, state, paths);
+    for (const line of describeSkippedTests(result.skippedTests ?? [])) session.warn(line);
     warnOfServers(session, before, state, reloadedResources(state, request));
     return ExitCode.ok;
   }

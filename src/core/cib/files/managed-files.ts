@@ -7,6 +7,7 @@ import type { Name, NodeName, ResourceId } from "../../model/names.js";
 import { memoize, pick } from "../../model/records.js";
 import type { Values } from "../configuration.js";
 import { quoteInput } from "../validation/issue.js";
+import type { NodeSkippedTest } from "./skipped-tests.js";
 
 const MIB = 1024 * 1024;
 
@@ -111,6 +112,8 @@ export interface RolloutResult {
   readonly reason: string;
   /** The files could be loaded, so `skipsCanary` would get them committed. */
   readonly hasFailedCanary?: boolean;
+  /** The tests without which the files were committed. Absent if there are none. */
+  readonly skippedTests?: readonly NodeSkippedTest[];
   /** Milliseconds since 1970. */
   readonly time: number;
 }

@@ -5,6 +5,7 @@
 
 import type { Name, ResourceId } from "../../model/names.js";
 import type { Values } from "../configuration.js";
+import type { SkippedTest } from "../files/skipped-tests.js";
 import type { OperationRecord } from "../operations/operation-record.js";
 import type { BackendTrend } from "./backend-attributes.js";
 import type { CheckResults } from "./check-results.js";
@@ -83,4 +84,6 @@ export interface RolloutVerdict {
    */
   readonly state: "valid" | "testing" | "invalid" | "failed" | "harmful";
   readonly reason: string;
+  /** Absent if there are none. */
+  readonly skippedTests?: readonly SkippedTest[];
 }

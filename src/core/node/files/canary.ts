@@ -20,7 +20,7 @@ import { activeInstances } from "./reload.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
-const PASSED: CanaryPhase = { kind: "passed" };
+const PASSED: CanaryPhase = { kind: "passed", skippedTests: [] };
 
 /** Returns the phase of the test. Files pass at once if there is nothing to test. */
 export function canaryPhase({ files }: NodeState): CanaryPhase {

@@ -177,7 +177,9 @@ export function handleFileTaskResult(context: StepContext, correlationId: number
   if (job.kind === "write") sweepSoon(context);
   if (job.kind === "validate") {
     setFilesState(context, { certificates: result.certificates ?? [] });
-    setVerdict(context, { id: job.rollout, state: error === undefined ? "valid" : "invalid", reason: error ?? "" });
+    const state = error === undefined ? "valid" : "invalid";
+    const { skippedTests } = result;
+    setVerdict(context, { id: job.rollout, state, reason: error ?? "", ...(skippedTests && { skippedTests }) });
   } else if (job.kind === "inspect" && error !== undefined) {
     const retryAt = mono + RETRY_MS;
     setFilesState(context, {

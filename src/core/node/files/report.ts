@@ -1,7 +1,8 @@
 /** A member's report on its managed files, which the DC stores in the node's conditions. */
 
+import type { CanaryPhase } from "../../canary/canary.js";
 import { findFile, type ManagedFile } from "../../cib/files/managed-files.js";
-import type { FileReport } from "../../cib/health/conditions.js";
+import type { FileReport, RolloutVerdict } from "../../cib/health/conditions.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
@@ -39,9 +40,14 @@ export function buildReport(
   const isStale = staleResource?.specs.some((spec) => activeInstances(state, staleResource.resource).includes(spec));
   const lack = unstored && contents.error && `cannot get the content of ${unstored.path}: ${contents.error}`;
   const error = (lack || failure?.error) ?? (isStale ? staleResource?.error : undefined);
-  const isTesting = verdict?.state === "valid" && canaryPhase(state).kind !== "passed";
-  const rollout = isTesting ? ({ ...verdict, state: "testing" } as const) : verdict;
+  const rollout = verdict?.state === "valid" ? withCanary(verdict, canaryPhase(state)) : verdict;
   return { installed, drift, ...(error && { error }), ...(rollout && { rollout }) };
+}
+
+function withCanary(verdict: RolloutVerdict, phase: CanaryPhase): RolloutVerdict {
+  if (phase.kind !== "passed") return { ...verdict, state: "testing" };
+  const skippedTests = [...(verdict.skippedTests ?? []), ...phase.skippedTests];
+  return skippedTests.length > 0 ? { ...verdict, skippedTests } : verdict;
 }
 
 /** Sends the report if the status shows another one. */

@@ -48,7 +48,7 @@ const HOLDER_TIMEOUT_MS: Millis = 30_000;
 /** The time that a new DC gives the members' journals to arrive. */
 const JOURNAL_SYNC_MS: Millis = 2000;
 
-type Ending = Pick<RolloutResult, "outcome" | "reason" | "hasFailedCanary">;
+type Ending = Pick<RolloutResult, "outcome" | "reason" | "hasFailedCanary" | "skippedTests">;
 
 /**
  * Advances the rollout, and proposes its end once the outcome is known. The timeouts are long, so noticing them at a
@@ -126,10 +126,18 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
     return undefined;
   // A node that has shut down stays in the view for a moment. It catches up when it returns.
   const remaining = rolloutMembers(files, context.state.status).filter((node) => !done.includes(node));
-  if (remaining.length === 0) return awaitsHolder(context, rollout) ? undefined : { outcome: "committed", reason: "" };
+  if (remaining.length === 0) return awaitsHolder(context, rollout) ? undefined : commitEnding(context, done);
   const [next] = standbysFirst(currentSchedulerInput(context), resourcesOf(rollout.files), remaining);
   if (next) instructNode(context, rollout, next.node);
   return undefined;
+}
+
+/** Copies the skipped tests from the verdicts of `nodes`, which end with the rollout. */
+function commitEnding({ state: { status } }: StepContext, nodes: readonly NodeName[]): Ending {
+  const skippedTests = nodes.flatMap(
+    (node) => status.nodes[node]?.conditions?.files?.rollout?.skippedTests?.map((each) => ({ ...each, node })) ?? [],
+  );
+  return { outcome: "committed", reason: "", ...(skippedTests.length > 0 && { skippedTests }) };
 }
 
 /** Returns whether an address may have just left with its node. Its next holder has to test the files with clients. */

@@ -43,6 +43,18 @@ await testProxyUnit(import.meta.url, NGINX, {
     await pair.onBoth("test ! -e /etc/marker");
   },
 
+  async "a push names the node that cannot copy the sandbox"(pair) {
+    const lb2 = pair.cluster.node("lb2");
+    await lb2.writeFile("/root/candidate", "# not validated\n");
+    await pair.withDropIn(lb2, SANDBOX, async () => {
+      await lb2.sh("mount --bind /bin/false /usr/bin/systemd-run");
+      const output = await lb2
+        .sh("crm --yes file add /etc/nginx/conf.d/skipped.conf --resource lb-proxy --from /root/candidate 2>&1")
+        .finally(() => lb2.sh("umount /usr/bin/systemd-run"));
+      assert.match(output.replace(/\s+/g, " "), /the validation of lb-proxy was skipped on lb2: the sandbox/);
+    });
+  },
+
   async "a path that the workers' user can redirect is refused in a push, and reported after an edit"(pair, holder) {
     await pair.onBoth("install -d -o www-data /var/cache/open");
     await holder.writeFile("/root/open.conf", "proxy_temp_path /var/cache/open/site;\n");

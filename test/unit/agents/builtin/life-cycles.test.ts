@@ -1,5 +1,6 @@
 // Tags: long
 /** The server and process agents, with shell scripts as their programs. */
+
 import assert from "node:assert/strict";
 import { chmodSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,6 +14,8 @@ import { Haproxy } from "../../../../src/agents/builtin/servers/haproxy.js";
 import { NGINX } from "../../../../src/agents/builtin/servers/nginx.js";
 import type { ServerKind } from "../../../../src/agents/builtin/servers/server.js";
 import { ServerAgent } from "../../../../src/agents/builtin/servers/server-agent.js";
+import { CANDIDATE_MOUNTS } from "../../../../src/agents/candidate-mounts.js";
+import { parseSkipCause } from "../../../../src/agents/skipped-validation.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { eventually } from "../../../lab/support/eventually.js";
 import { makeCertificate } from "../../daemon/files/certificate.js";
@@ -47,6 +50,15 @@ function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (direct
     assert.match(await outcomeOf(agent.run(call)), outcome);
   }
 
+  /** Validates the configuration as a rollout does, and returns why that was skipped. */
+  async function findSkipCause() {
+    process.env.QUORATE_SYSTEMD_RUN = directory;
+    const params = { ...paramsIn(directory), CRM_meta_candidate: "true" };
+    const call = agentCall("ready", params, { ...environment, [CANDIDATE_MOUNTS]: path("mounts") });
+    await agent.run(call);
+    return parseSkipCause(call.stderr);
+  }
+
   /** Signals the watched process, and waits for the effect. */
   async function signal(name: "SIGSTOP" | "SIGKILL"): Promise<void> {
     const pid = Number(read("watch"));
@@ -60,6 +72,7 @@ function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (direct
     path,
     read,
     expect,
+    findSkipCause,
     signal,
     isAlive: (pidFile: string) => readProcess(Number(read(pidFile))) !== undefined,
   };
@@ -325,6 +338,21 @@ test("root does not validate what a unit loads as another user", async (context)
   unit.serviceProperties = async () => ({ ...properties, User: "web" });
   await expect("ready", /^ok$/);
   assert.deepEqual(tested, []);
+});
+
+test("a rollout learns why a validation was skipped", async (context) => {
+  const { findSkipCause, configure, unit } = serverOf(context, "unit");
+  assert.equal(await findSkipCause(), undefined);
+  configure("backing-file /tmp/ring");
+  assert.equal(await findSkipCause(), "exposed-path");
+  configure("lua-load /etc/script.lua");
+  assert.equal(await findSkipCause(), "unknown-code");
+  configure("good");
+  const properties = await unit.serviceProperties();
+  unit.serviceProperties = async () => ({ ...properties, User: "web" });
+  assert.equal(await findSkipCause(), "unit-user");
+  unit.serviceProperties = async () => ({ ...properties, RootDirectory: "/srv/root" });
+  assert.equal(await findSkipCause(), "hidden-files");
 });
 
 test("a server is reloaded by signal if its unit cannot send one", async (context) => {

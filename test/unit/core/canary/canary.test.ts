@@ -54,7 +54,7 @@ const SOUND: Sample = {
 /** `ageMs` is the time since the last reload, and `clockMs` that since the test began. */
 type World = (moment: { isNew: boolean; ageMs: number; clockMs: number }) => Partial<Sample> | false;
 
-/** Returns `passed`, or the kind of the first loss. */
+/** Returns `passed` and the causes of the skipped tests, or the kind of the first loss. */
 function run(world: World, settings: Partial<Canary> = {}, isHolder = false): string | undefined {
   let canary: Canary = {
     plan: PLAN,
@@ -68,7 +68,7 @@ function run(world: World, settings: Partial<Canary> = {}, isHolder = false): st
   let phaseAt = 0;
   for (let clockMs = 0; clockMs < 600_000; clockMs += SAMPLE_INTERVAL_MS) {
     const { phase } = canary;
-    if (phase.kind === "passed") return "passed";
+    if (phase.kind === "passed") return ["passed", ...phase.skippedTests.map(({ cause }) => cause)].join(" ");
     if (phase.kind === "failed") return phase.losses[0]?.kind;
     const sample = { ...SOUND, ...world({ isNew: phase.kind === "new-files", ageMs: clockMs - reloadedAt, clockMs }) };
     canary = advanceCanary(canary, { sample, elapsedMs: clockMs - phaseAt, node: { attributes: {} }, isHolder });
@@ -142,6 +142,37 @@ test("a proxy without statistics has lost nothing, but the test waits for them",
   assert.equal(
     run(({ isNew, ageMs }) => isNew && (ageMs < 20_000 ? silent : APP_DOWN)),
     "backend",
+  );
+});
+
+test("the backends of an HAProxy count as tested only if it has reported them with both versions", () => {
+  const agent = { class: "ocf", provider: "quorate", type: "haproxy" } as const;
+  const outcome = (world: World) => run(world, { plan: { ...PLAN, servers: [{ resource: "proxy", agent }] } });
+  const silent = { reporting: [], backends: [] };
+  assert.equal(
+    outcome(({ isNew }) => isNew && silent),
+    "passed no-statistics",
+  );
+  assert.equal(
+    outcome(({ isNew }) => !isNew && silent),
+    "passed no-statistics",
+  );
+  assert.equal(
+    outcome(() => silent),
+    "passed no-statistics",
+  );
+  assert.equal(
+    outcome(({ isNew }) => isNew && backends({ app: "untested" })),
+    "passed pending-checks",
+  );
+  assert.equal(
+    outcome(({ isNew, ageMs }) => isNew && ageMs < 20_000 && silent),
+    "passed",
+  );
+  assert.equal(
+    outcome(() => ({ reporting: [] })),
+    "passed",
+    "the monitor has reported them",
   );
 });
 

@@ -25,7 +25,8 @@ function setUp(context: TestContext) {
   const directory = temporaryDirectory(context);
   const own = temporaryDirectory(context);
   const host = { runDirectory: join(own, "run"), stateDirectory: own, reserved: [] };
-  const open = () => new FileTasks({ ...host, validate: async () => undefined, warn: () => undefined });
+  const open = () =>
+    new FileTasks({ ...host, validate: async () => ({ kind: "no-objection" }), warn: () => undefined });
   const tasks = open();
   const upload = async (content: Buffer) => {
     for (const chunk of chunksOf(toFileData(content)))
