@@ -46,6 +46,13 @@ class ProxyUnderTest extends ServerUnderTest {
     }
   }
 
+  /** Gives Apache four workers of this multi-processing module. */
+  limitApache(mpm: string, extra = ""): void {
+    const base = this.kind.configuration(this.directory, this.port, "own").replaceAll("mpm_event", `mpm_${mpm}`);
+    const threads = mpm === "prefork" ? "" : "ThreadsPerChild 2\nServerLimit 2\n";
+    writeFileSync(this.conf, `${base}MaxRequestWorkers 4\n${threads}${extra}\n`);
+  }
+
   useBackend(check = "check inter 100ms"): void {
     const baseConfiguration = this.kind.configuration(this.directory, this.port, "own");
     const proxying =
@@ -60,8 +67,8 @@ class ProxyUnderTest extends ServerUnderTest {
 }
 
 await inLab(import.meta.url, () => {
-  const [haproxy, nginx] = SERVERS;
-  assert.ok(haproxy && nginx);
+  const [haproxy, nginx, httpd] = SERVERS;
+  assert.ok(haproxy && nginx && httpd);
 
   for (const kind of [haproxy, nginx]) {
     proxyTest(kind, "start waits for the backend, and then the proxy serves", async (subject) => {
@@ -185,6 +192,45 @@ await inLab(import.meta.url, () => {
     await subject.run("start", { backend_wait: "0" });
     const target = { host: "127.0.0.1", port: subject.port };
     await expectDegradedWhileFull(subject, target, 80, { url: subject.url }, /limits on connections/);
+  });
+
+  for (const mpm of ["event", "worker", "prefork"]) {
+    proxyTest(
+      httpd,
+      `occupied ${mpm} workers only degrade the server, and do not hide that it hangs`,
+      async (subject) => {
+        subject.limitApache(mpm);
+        await subject.run("start");
+        const target = { host: "127.0.0.1", port: subject.port };
+        await expectDegradedWhileFull(subject, target, 12, { url: subject.url }, /limits on connections/);
+      },
+    );
+
+    proxyTest(httpd, `${mpm} workers that are blocked on a file fail the monitor`, async (subject) => {
+      // Apache opens .htaccess for every request, and the open of a FIFO waits for a writer.
+      subject.limitApache(mpm, "<Directory />\nAllowOverride All\n</Directory>");
+      execFileSync("mkfifo", [`${subject.directory}/own/.htaccess`]);
+      await subject.run("start");
+      for (let count = 0; count < 8; count++) void httpStatus(subject);
+      // A pause by `--stall` wakes every thread, which looks like work. Few monitors fall between two pauses.
+      await eventually(
+        "the monitor fails",
+        async () => {
+          const { rc, reason } = await subject.run("monitor", { url: subject.url });
+          assert.equal(rc, 1, reason);
+          assert.match(reason, /did not respond/);
+        },
+        300_000,
+      );
+    });
+  }
+
+  proxyTest(httpd, "occupied workers are recognized without CAP_SYS_PTRACE", async (subject) => {
+    subject.limitApache("prefork");
+    await subject.run("start");
+    subject.wrapper = ["setpriv", "--bounding-set=-sys_ptrace"];
+    const target = { host: "127.0.0.1", port: subject.port };
+    await expectDegradedWhileFull(subject, target, 12, { url: subject.url }, /limits on connections/);
   });
 
   proxyTest(haproxy, "start does not wait if no server has a health check", async (subject) => {

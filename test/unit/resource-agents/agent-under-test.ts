@@ -27,6 +27,8 @@ const PIPES_HELD_AFTER_MS = 30_000;
 
 export class AgentUnderTest {
   readonly directory = mkdtempSync(join(tmpdir(), "quorate-agent-"));
+  /** A command that runs the agent. */
+  wrapper: readonly string[] = [];
 
   constructor(
     readonly agent: string,
@@ -49,7 +51,7 @@ export class AgentUnderTest {
   }
 
   run(action: string, params: Params = {}): Promise<AgentRun> {
-    return runAgent([join(AGENTS, this.agent), action], this.environment(params));
+    return runAgent([...this.wrapper, join(AGENTS, this.agent), action], this.environment(params));
   }
 
   watchedPid(): number {

@@ -19,7 +19,6 @@ import { runProgram, SAFE_FILE } from "../programs.js";
 import { requireCopy, writeCopy } from "./configuration.js";
 import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HAPROXY_DESCRIPTION } from "./descriptions.js";
-import { areEventLoopsRunning } from "./event-loops.js";
 import { fromPath, SourceReader, statFile, toPath } from "./files.js";
 import { listPaths, listStatements, numericOption } from "./haproxy-configuration.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
@@ -57,12 +56,14 @@ import {
   type Server,
   type ServerHealth,
   type ServerKind,
+  type ThreadGroup,
   unitTestCommand,
   unlessFailed,
 } from "./server.js";
 import { countAttributes, publishProxyAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
 import { runValidation, skipValidation } from "./validation.js";
+import { areWorkersRunning, eventLoops } from "./worker-threads.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 4: servers), and all servers. */
 const SHOW_SERVERS = "show stat -1 4 -1";
@@ -274,10 +275,10 @@ export class Haproxy implements ServerKind {
     return workers.slice(0, -1);
   }
 
-  listEventLoops({ main }: Inspection): number[] {
+  listThreadGroups({ main }: Inspection): ThreadGroup[] {
     return listWorkers(main)
       .slice(-1)
-      .flatMap(({ pid }) => listThreads(pid));
+      .map(({ pid }) => eventLoops(listThreads(pid)));
   }
 
   async check(inspection: Inspection): Promise<ServerHealth> {
@@ -430,7 +431,7 @@ async function checkSocket(inspection: Inspection, socket: string, traffic: Traf
     return statistics;
   }
   // All stats sockets share one limit, even the read-only ones and the master's connection to the worker.
-  if (statistics.kind === "timeout" && (await areEventLoopsRunning(inspection))) {
+  if (statistics.kind === "timeout" && (await areWorkersRunning(inspection))) {
     warnings.push(
       `the backends are not monitored: ${socket} does not respond; close idle connections to HAProxy's stats sockets, or raise 'stats maxconn'`,
     );

@@ -1,8 +1,8 @@
 /** Checks that a running server answers: in its own way, and at the URL in its parameters. */
 import { failure } from "../agent.js";
-import { areEventLoopsRunning } from "./event-loops.js";
 import { type NoReply, requestUrl } from "./requests.js";
 import type { Inspection, ServerHealth } from "./server.js";
+import { areWorkersRunning } from "./worker-threads.js";
 
 /** The values of OCF_CHECK_LEVEL from which a server must respond, and must respond without an error. */
 export const RESPONSE_CHECK_LEVEL = 10;
@@ -45,9 +45,9 @@ async function checkUrl(inspection: Inspection, url: string, health: ServerHealt
   else throw failure(`${main.name} (pid ${main.pid}) is running, but ${url} ${problem}`);
 }
 
-/** Resolves with whether other clients can have caused the response. At its limit, HAProxy waits and nginx disconnects. */
+/** Resolves with whether other clients can have caused the response. At its limit, nginx disconnects and the others wait. */
 async function mayBeAtLimit(inspection: Inspection, response: number | NoReply): Promise<boolean> {
-  if (response === "timeout" || response === "invalid") return areEventLoopsRunning(inspection);
+  if (response === "timeout" || response === "invalid") return areWorkersRunning(inspection);
   return response === TOO_MANY_REQUESTS;
 }
 

@@ -11,7 +11,7 @@ import { optionValues } from "../../host-programs.js";
 import { findExposure } from "../../path-audit.js";
 import { readPidFile } from "../processes.js";
 import { runProgram, SAFE_FILE } from "../programs.js";
-import { makeDirectory, replaceWorkers, startDaemon } from "./control.js";
+import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HTTPD_DESCRIPTION } from "./descriptions.js";
 import { onDisk, statFile, toPath } from "./files.js";
 import { parseListener } from "./ports.js";
@@ -19,6 +19,7 @@ import { checkCreatable } from "./readiness.js";
 import { errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
 import { publishProxyAttributes } from "./server-attributes.js";
 import { runValidation } from "./validation.js";
+import { threadPool } from "./worker-threads.js";
 
 /** Debian's, and Red Hat's. */
 const DEFAULT_FILES = ["/etc/apache2/apache2.conf", "/etc/httpd/conf/httpd.conf"] as const;
@@ -115,6 +116,8 @@ export const HTTPD: ServerKind = {
     const [, seconds] = splitWords(text.match(/^[ \t]*GracefulShutdownTimeout[ \t].*/gim)?.at(-1) ?? "");
     return 1000 * Number(seconds) || undefined;
   },
+
+  listThreadGroups: ({ main }) => listWorkers(main).map(({ pid }) => threadPool(pid)),
 
   async check(inspection) {
     publishProxyAttributes(inspection);

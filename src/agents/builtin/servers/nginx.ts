@@ -23,6 +23,7 @@ import { requestUrl } from "./requests.js";
 import { type Configuration, errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
 import { publishProxyAttributes } from "./server-attributes.js";
 import { runValidation, skipValidation } from "./validation.js";
+import { eventLoops } from "./worker-threads.js";
 
 /** Another user may write the text, so the patterns in this file must take linear time. */
 const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]([^;{}]+);/;
@@ -157,10 +158,10 @@ export const NGINX: ServerKind = {
 
   selectOldWorkers: (workers) => workers.filter(isDraining),
 
-  listEventLoops: ({ main }) =>
-    listWorkers(findSuccessor(main) ?? main)
-      .filter((worker) => !isDraining(worker))
-      .map(({ pid }) => pid),
+  listThreadGroups({ main }) {
+    const workers = listWorkers(findSuccessor(main) ?? main).filter((worker) => !isDraining(worker));
+    return [eventLoops(workers.map(({ pid }) => pid))];
+  },
 
   findSuccessor,
 

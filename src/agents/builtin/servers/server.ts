@@ -105,6 +105,15 @@ export interface ServerHealth {
   hasServed(): Promise<boolean>;
 }
 
+/** Threads that serve connections together (worker-threads.ts). */
+export interface ThreadGroup {
+  readonly threads: readonly number[];
+  /** How many of them must work. */
+  readonly needed: number;
+  /** Matches the kernel functions in which a working thread may sleep for long. */
+  readonly waitsIn: RegExp;
+}
+
 /** One kind of server. An instance belongs to one resource. A method reports a problem by throwing an AgentFailure. */
 export interface ServerKind {
   readonly description: AgentDescription;
@@ -170,8 +179,8 @@ export interface ServerKind {
 
   /** Selects the workers that are draining. `workers` are sorted oldest first. */
   selectOldWorkers?(workers: readonly ServerProcess[]): readonly ServerProcess[];
-  /** Returns the ids of the threads that serve new connections, if each of them runs an event loop. */
-  listEventLoops?(inspection: Inspection): number[];
+  /** Returns the threads that serve new connections. The server works while one of the groups does. */
+  listThreadGroups?(inspection: Inspection): ThreadGroup[];
   /** Returns the child that has taken over from `main` in an upgrade of the binary. `main` stays for its connections. */
   findSuccessor?(main: ServerProcess): ServerProcess | undefined;
   /** Returns the latest load, for a server whose workers come and go without one. */

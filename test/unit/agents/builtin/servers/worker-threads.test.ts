@@ -2,12 +2,15 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { test } from "node:test";
 import { readProcessFile } from "../../../../../src/agents/builtin/processes.js";
-import { areEventLoopsRunning } from "../../../../../src/agents/builtin/servers/event-loops.js";
 import type { Inspection } from "../../../../../src/agents/builtin/servers/server.js";
+import { areWorkersRunning, eventLoops } from "../../../../../src/agents/builtin/servers/worker-threads.js";
 import { eventually } from "../../../../lab/support/eventually.js";
 
 function areRunning(...threads: number[]): Promise<boolean> {
-  return areEventLoopsRunning({ call: {}, kind: { listEventLoops: () => threads } } as unknown as Inspection);
+  return areWorkersRunning({
+    call: {},
+    kind: { listThreadGroups: () => [eventLoops(threads)] },
+  } as unknown as Inspection);
 }
 
 test("a server hangs if one of its threads is blocked outside its event loop, or if it has no worker", async (context) => {
