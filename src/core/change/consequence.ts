@@ -173,7 +173,7 @@ function describe(consequence: Consequence, subject: string): string {
         `remove the address from ${consequence.from} first, and add it to ${consequence.to} in a second change`
       );
     case "deferred-change":
-      return `the change of ${subject} takes effect only when maintenance ends, and is not undone if it fails then`;
+      return `the change of ${subject} takes effect only when maintenance ends or it is managed again, and is not undone if it fails then`;
     case "deferred-request":
       return `this will have no effect on ${subject} for now: ${consequence.reason}`;
     case "deferred-start":
