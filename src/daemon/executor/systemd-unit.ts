@@ -207,7 +207,8 @@ export class SystemdExecutor {
     if (service.main.state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
     const refusal = await whyUnstoppable(graph, service);
     if (refusal) return exited(OcfRc.error, refusal);
-    const separate = (await findStartedWith(graph, service, separateUnits(params))).find(({ state }) => isDown(state));
+    // The other unit may run here now, but it can move away. systemd would then start it again, or fail its stop.
+    const [separate] = await findStartedWith(graph, service, separateUnits(params));
     if (separate) return exited(OcfRc.error, describeSeparateUnit(separate, service));
     await this.addDropIns(service, limit.deadline);
     if (isDown(service.main.state)) await startEnabledTriggers(this.units, service, limit);

@@ -91,7 +91,6 @@ const JOBS: readonly (readonly [title: string, Units, jobs: string, params?: Val
     "a.timer",
   ],
   ["start restores an enabled socket", activated(DOWN, ENABLED), "app.socket app.service"],
-  ["start beside a wanted resource that runs here", wanting({}), "app.service", separate("db")],
   ["start before a wanted resource that runs with it", wanting(DOWN), "app.service", managing("db")],
   ["start leaves a disabled socket closed", activated(DOWN, DOWN), "app.service"],
 ];
@@ -122,6 +121,7 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
     /^1 app.service would start db.service/,
     separate("db"),
   ],
+  ["start beside a separate resource that may move", wanting({}), /^1 app.service would start db/, separate("db")],
   ["ready with a wanted separate resource", wanting({}), /^190 app.service would start db.service/, separate("db")],
   ["monitor with a failed instance", database(FAILED), /^1 db@a.service is failed/],
   ["monitor with a stopped instance", database(DOWN), /^1 db@a.service is inactive/],
