@@ -84,7 +84,7 @@ export function handleRepairResult(context: StepContext, correlationId: number, 
   const { description, startedAt } = call.repair;
   const { resource } = call.spec;
   const outcome = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";
-  const { exitReason } = withTakeoverReason(context, resource, result);
+  const { exitReason } = withTakeoverReason(context, call, result);
   const error = outcome === "repaired" ? "" : exitReason || `exit code ${result.rc}`;
   recordLocalEvent(context, {
     kind: "repair",

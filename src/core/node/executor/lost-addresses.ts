@@ -16,7 +16,7 @@ import { trySettings } from "../../scheduler/checked-view.js";
 import { isRestorable } from "../../scheduler/compile/lost-addresses.js";
 import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
 import { ACTIVE_CODES } from "./active-resources.js";
-import type { LostAddress, NodeState, StepContext } from "./state.js";
+import type { Call, LostAddress, NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 const FIRST_DELAY_MS: Millis = 1000;
@@ -88,9 +88,11 @@ export function trackRestoration(context: StepContext, spec: OperationSpec, resu
 }
 
 /** Returns the result with another reason if a start has met the node that took the address over after its lease. */
-export function withTakeoverReason({ state, now }: StepContext, resource: ResourceId, result: OperationResult) {
-  const address = addressState(state.leases.holder, resource);
+export function withTakeoverReason({ state, now }: StepContext, { spec, repair }: Call, result: OperationResult) {
+  const address = addressState(state.leases.holder, spec.resource);
   if (!result.isAddressConflict || !address || (isLease(address) && address.endsAt > now.mono)) return result;
+  // A start by the DC may still be waiting for its first lease, and the other host is then a stranger.
+  if (address.kind === "starting" && !repair) return result;
   return { ...result, exitReason: "the lease has ended, and another node has probably taken the address over" };
 }
 

@@ -289,7 +289,7 @@ function trackResult(context: StepContext, call: Call, result: OperationResult):
 }
 
 function completeCall(context: StepContext, call: Call, outcome: OperationResult): void {
-  const result = trackRestoration(context, call.spec, withTakeoverReason(context, call.spec.resource, outcome));
+  const result = trackRestoration(context, call.spec, withTakeoverReason(context, call, outcome));
   answerRequestedStarts(context, call.spec, result);
   const restoring = call.spec.interval > 0 && isBeingRestored(context, call.spec.resource);
   if (!restoring) trackResult(context, call, result);
