@@ -11,7 +11,7 @@ import type { Inspection, ThreadGroup } from "./server.js";
 const OBSERVATION_MS: Millis = 1200;
 /** The kernel functions in which epoll_wait(2) sleeps. Which one shows depends on the build. */
 const EPOLL_WAIT = /ep_poll|epoll_p?wait/;
-/** Those of poll(2) too. */
+/** The kernel functions in which epoll_wait(2) or poll(2) sleeps. */
 const ANY_POLL = /poll/;
 const POLL_OR_FUTEX = /poll|futex/;
 /** The wait channel of a thread that is running, or that belongs to another user if the reader lacks CAP_SYS_PTRACE. */
