@@ -229,6 +229,9 @@ export class Effects<State> {
         if (effect.spec) machine.resources.recorded.set(effect.resource, effect.spec);
         else machine.resources.recorded.delete(effect.resource);
         return;
+      case "set-start-guards":
+        machine.resources.startGuards.set(effect.guards);
+        return;
       case "alert":
       case "keyring":
       case "release-proxy":
@@ -343,6 +346,11 @@ export class Effects<State> {
       this.world.invariants.startsOperation(daemon.node, operation.operation);
       if (operation.operation === "start") {
         this.#checkFiles(machine, daemon, operation.resource);
+        if (machine.resources.startGuards.refuses(operation.agent.type))
+          throw new Violation("a unit is started without its permit", {
+            node: daemon.node,
+            resource: operation.resource,
+          });
         this.world.invariants.requestsStart(daemon.node, operation);
       }
       // A forced operation bypasses the DC (test/scenario/maintenance/taken-down.scn).

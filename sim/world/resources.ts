@@ -28,6 +28,7 @@ import type { Clock } from "./clock.js";
 import { Files } from "./files.js";
 import { HealthChecks, serversOf } from "./health-checks.js";
 import { LeaseGate } from "./lease-gate.js";
+import { StartGuards } from "./start-guards.js";
 import { validationError } from "./strict-agents.js";
 
 export type Activity = "starting" | "started" | "stopping";
@@ -111,6 +112,7 @@ export class Resources {
   readonly gate: LeaseGate;
   readonly files: Files;
   readonly checks: HealthChecks;
+  readonly startGuards = new StartGuards();
   /** The daemon's record of the active resources, which lasts until the power is cut. */
   readonly recorded = new Map<ResourceId, OperationSpec>();
   readonly #active = new Map<ResourceId, Activity>();
@@ -281,6 +283,7 @@ export class Resources {
 
   powerCut(): void {
     this.recorded.clear();
+    this.startGuards.powerCut();
     this.checks.daemonExited();
     this.#addDeadlines.clear();
     this.#jobs.clear();

@@ -99,3 +99,34 @@ export async function findBootUnit(graph: UnitGraph, { main, parts }: UnitParts)
   }
   return undefined;
 }
+
+/**
+ * Returns a basic unit of the host that fails if `unit` does not start. For local-fs.target, that would end the boot in
+ * emergency mode.
+ */
+export async function findRequiringTarget(graph: UnitGraph, unit: Unit): Promise<Unit | undefined> {
+  const reached = new Set([unit]);
+  for (const each of reached) {
+    if (each.state.relations.isSpecial) return each;
+    for (const next of await graph.readAll(each.state.relations.requiredBy)) reached.add(next);
+  }
+  return undefined;
+}
+
+/** Returns the first of `names` without which the service does not start, directly or through other units. */
+export async function findRequired(
+  graph: UnitGraph,
+  { main, essential }: UnitParts,
+  names: readonly string[],
+): Promise<string | undefined> {
+  if (names.length === 0) return undefined;
+  const reached = new Set([main, ...essential]);
+  for (const {
+    state: { relations },
+  } of reached) {
+    const found = relations.names.find((name) => names.includes(name));
+    if (found) return found;
+    if (!relations.isSpecial) for (const unit of await graph.readAll(relations.requires)) reached.add(unit);
+  }
+  return undefined;
+}

@@ -1,4 +1,4 @@
-/** Unit names and the runtime unit directory (systemd.unit(5), sd_booted(3)). */
+/** Unit names and unit directories (systemd.unit(5), sd_booted(3)). */
 import { existsSync } from "node:fs";
 
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.:@\\-]*$/;
@@ -14,6 +14,11 @@ export function unitName(type: string): string | undefined {
 /** Returns the directory of runtime units, which is cleared on reboot. Tests override it with `QUORATE_SYSTEMD_RUN`. */
 export function runtimeUnitDirectory(): string {
   return process.env.QUORATE_SYSTEMD_RUN || "/run/systemd/system";
+}
+
+/** Returns the directory of the administrator's units, which outlasts a reboot. Tests use one directory for both. */
+export function localUnitDirectory(): string {
+  return process.env.QUORATE_SYSTEMD_RUN || "/etc/systemd/system";
 }
 
 /** Returns whether the machine was booted with systemd, by the same test as sd_booted(3). */

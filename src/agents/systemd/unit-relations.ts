@@ -7,6 +7,9 @@ export interface UnitRelations {
   readonly starts: readonly string[];
   /** The inverse of `starts`. Like every inverse, it lists only units that systemd has loaded. */
   readonly startedBy: readonly string[];
+  /** The units without which this one does not start, and the inverse. */
+  readonly requires: readonly string[];
+  readonly requiredBy: readonly string[];
   /** The units that start this one again whenever it stops. */
   readonly upheldBy: readonly string[];
   /** The units that are declared to stop with this one. */
@@ -29,6 +32,8 @@ export function parseRelations(properties: Readonly<Record<string, unknown>>): U
     names: list("Names"),
     starts: list("Wants", "Requires", "BindsTo", "Upholds"),
     startedBy: list("WantedBy", "RequiredBy", "BoundBy", "UpheldBy"),
+    requires: list("Requires", "BindsTo"),
+    requiredBy: list("RequiredBy", "BoundBy"),
     upheldBy: list("UpheldBy"),
     stops: list("ConsistsOf", "BoundBy", "PropagatesStopTo"),
     triggers: list("Triggers"),

@@ -52,6 +52,8 @@ export interface UnitState {
   readonly dependents: readonly string[];
   /** The unit's files have changed since systemd read them. */
   readonly needsReload: boolean;
+  /** The file names of the drop-ins that systemd has read. */
+  readonly dropIns: readonly string[];
   /** When the unit last became active, in microseconds since the boot. A reload does not change it. */
   readonly activatedAt: number;
   /** The result of the unit's Condition settings at its last start. `untested` if systemd has not tried to start it. */
@@ -162,6 +164,7 @@ export class SystemdUnits {
       before: list("Before"),
       dependents: ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf"].flatMap(list),
       needsReload: properties.NeedDaemonReload === true,
+      dropIns: list("DropInPaths").map((file) => basename(file)),
       activatedAt: Number(properties.ActiveEnterTimestampMonotonic ?? 0),
       conditions: parseConditions(properties),
       relations: parseRelations(properties),
@@ -250,11 +253,16 @@ export class SystemdUnits {
     return false;
   }
 
+  /** Runs `daemon-reload`. */
+  async reloadManager(): Promise<void> {
+    await this.bus.call({ member: "Reload" }, performance.now() + RELOAD_TIMEOUT_MS);
+  }
+
   /** Runs `daemon-reload` if the unit's files have changed. Concurrent callers share one reload. */
   async reloadIfNeeded(unit: string, deadline: number): Promise<void> {
     for (let reloads = 0; reloads < MAX_RELOADS; reloads++) {
       if (!(await this.state(unit, deadline)).needsReload) return;
-      this.reloading ??= this.bus.call({ member: "Reload" }, performance.now() + RELOAD_TIMEOUT_MS).finally(() => {
+      this.reloading ??= this.reloadManager().finally(() => {
         this.reloading = undefined;
       });
       await withDeadline(this.reloading, deadline);

@@ -13,18 +13,21 @@ import { CLONE_META } from "./options/registry.js";
  * the primitive `id`. Returns none if that is not configured. Rules are not evaluated.
  */
 export function separatePrimitives(configuration: Configuration, id: ResourceId): Primitive[] {
-  const ties = tiesOf(configuration);
-  const own = ties.get(id);
-  if (!own) return [];
+  const own = tiesOf(configuration).get(id);
+  return own ? [...exclusivePrimitives(configuration)].filter((each) => !own.has(each.id)) : [];
+}
+
+/** Returns the primitives that must run on only one node. Rules are not evaluated. */
+export const exclusivePrimitives = memoize((configuration: Configuration): ReadonlySet<Primitive> => {
   const byDefault = effectiveValues(configuration.rscDefaults).requires;
-  return configuration.resources
+  const primitives = configuration.resources
     .flatMap((resource) => (resource.kind === "clone" ? [] : primitivesOf(resource)))
     .filter((each) => {
-      if (own.has(each.id)) return false;
       const requires = (primitiveValues(each, configuration).meta.requires ?? byDefault)?.toLowerCase();
       return requires !== "quorum" && requires !== "nothing";
     });
-}
+  return new Set(primitives);
+});
 
 /** Returns a map from each primitive to those that are tied to it, including itself. */
 const tiesOf = memoize((configuration: Configuration): ReadonlyMap<ResourceId, ReadonlySet<ResourceId>> => {

@@ -12,6 +12,7 @@ import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "..
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AlertResult } from "../alerts/failures.js";
 import type { DeclaredFile } from "../cib/applied-file/declarations.js";
+import type { AgentName } from "../cib/configuration.js";
 import type { CheckResult } from "../cib/health/check-results.js";
 import type { CheckRun } from "../cib/health/check-settings.js";
 import type { MachineFacts } from "../cib/health/conditions.js";
@@ -278,6 +279,8 @@ export type NodeEffect =
   | { readonly kind: "record-active"; readonly resource: ResourceId; readonly spec: ActiveRecord | undefined }
   /** The deleted proxy needs no further operation on this node. Best effort, and repeated by every daemon. */
   | { readonly kind: "release-proxy"; readonly resource: ResourceId; readonly release: ProxyRelease }
+  /** Replaces the guards of all units, including those of earlier daemons. Permits change before any later operation. */
+  | { readonly kind: "set-start-guards"; readonly guards: readonly StartGuard[] }
   /** Reboots this machine immediately. Any later effects of the step apply only if the reboot fails. */
   | { readonly kind: "reboot" }
   /** Runs an alert agent. The host may report `alert-finished`. Alerts to the same recipient run in order. */
@@ -506,6 +509,15 @@ export interface WatchdogSettings {
 export type KeyFileFault = "missing" | "unreadable" | "malformed" | "exposed" | "untrusted";
 
 export type KeyFileContent = { readonly kind: "key"; readonly key: ClusterKey } | { readonly kind: KeyFileFault };
+
+/** The start guard of a resource that may be a systemd unit. `keep` leaves the node as it is, as in maintenance. */
+export interface StartGuard {
+  readonly agent: AgentName;
+  /** With the drop-in, systemd starts the unit and its parts only while it has a permit. It outlasts a reboot. */
+  readonly dropIn: "install" | "keep" | "remove";
+  /** A permit outlasts the daemon, but not a reboot. */
+  readonly permit: "grant" | "keep" | "revoke";
+}
 
 /**
  * The treatment of the systemd unit of a deleted proxy.

@@ -1,5 +1,7 @@
 /** Lists the resources that the configuration allows on one node, which are those that the node may have to take over. */
 
+import { mayBeUnit } from "../cib/agent-traits.js";
+import type { Values } from "../cib/configuration.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import { jobTimeoutVariables } from "../cib/operations/unit-timeouts.js";
 import { append, at } from "../model/collections.js";
@@ -49,12 +51,13 @@ export function planReadiness(input: ScheduleInput, name: NodeName, scope: Readi
   if (!node || (isNow && at(model.observation.nodes, node.index).maintenance)) return { targets: {}, expiresAt };
   const allowed = allowedResources(model, node.index, isNow ? [...LOCATION_BANS, "target-role"] : LOCATION_BANS);
   const dependencies = directDependencies(model);
+  const predecessors = linkPrimitives(model, startOrders(model));
   const targets = settings.primitives
     .filter((each) => allowed.has(each) && (each.managed || !isNow) && !each.isFenceDevice)
     .map((each) => [
       each.id,
       {
-        spec: readySpec(each, node),
+        spec: readySpec(each, node, earlierUnits(each, predecessors)),
         dependencies: [...new Set(dependencies.get(each))],
         ...(each.availability && { availability: each.availability }),
       },
@@ -82,25 +85,53 @@ function allowedResources(model: Model, node: number, bans: readonly Source["kin
 }
 
 /** Returns, for each primitive, those that it is colocated with or ordered after. */
-export function directDependencies({ observation, orders, problem }: Model): Map<PrimitiveSettings, ResourceId[]> {
-  const dependencies = new Map<PrimitiveSettings, ResourceId[]>();
-  const resourcesOf = (instances: readonly number[]) =>
-    new Set(instances.map((instance) => at(observation.instances, instance).resource));
-  const link = (dependents: readonly number[], primaries: readonly number[]) => {
-    for (const dependent of resourcesOf(dependents))
-      for (const primary of resourcesOf(primaries))
-        if (primary !== dependent) append(dependencies, dependent, primary.id);
-  };
-  for (const { first, then } of orders)
-    if (then.action === "start" && (first.action === "start" || first.action === "promote"))
-      link(then.instances, first.instances);
-  for (const relation of problem.relations)
-    if (relation.kind === "colocation" && relation.score >= INFINITY)
-      link(relation.dependent.variables, relation.primary.variables);
-  return dependencies;
+export function directDependencies(model: Model): Map<PrimitiveSettings, ResourceId[]> {
+  const colocations = model.problem.relations.flatMap((relation) =>
+    relation.kind === "colocation" && relation.score >= INFINITY
+      ? { dependents: relation.dependent.variables, primaries: relation.primary.variables }
+      : [],
+  );
+  const linked = linkPrimitives(model, [...startOrders(model), ...colocations]);
+  return new Map([...linked].map(([dependent, primaries]) => [dependent, primaries.map(({ id }) => id)]));
 }
 
-function readySpec(primitive: PrimitiveSettings, node: NodeSettings): OperationSpec {
+/** A dependency between instances, which are given by their indexes. */
+interface Link {
+  readonly dependents: readonly number[];
+  readonly primaries: readonly number[];
+}
+
+type PrimariesByDependent = Map<PrimitiveSettings, PrimitiveSettings[]>;
+
+function startOrders({ orders }: Model): Link[] {
+  return orders
+    .filter(({ first, then }) => then.action === "start" && (first.action === "start" || first.action === "promote"))
+    .map(({ first, then }) => ({ dependents: then.instances, primaries: first.instances }));
+}
+
+function linkPrimitives({ observation }: Model, links: readonly Link[]): PrimariesByDependent {
+  const linked: PrimariesByDependent = new Map();
+  const resourcesOf = (instances: readonly number[]) =>
+    new Set(instances.map((instance) => at(observation.instances, instance).resource));
+  for (const { dependents, primaries } of links)
+    for (const dependent of resourcesOf(dependents))
+      for (const primary of resourcesOf(primaries)) if (primary !== dependent) append(linked, dependent, primary);
+  return linked;
+}
+
+/**
+ * Returns `CRM_meta_earlier_units` for a unit: the agent types of the units that start before it, separated by spaces.
+ * It cannot require any other, because the start guard of that one would refuse.
+ */
+function earlierUnits(primitive: PrimitiveSettings, predecessors: PrimariesByDependent): Values {
+  if (!mayBeUnit(primitive.agent)) return {};
+  const reached = new Set(predecessors.get(primitive));
+  for (const each of reached) for (const next of predecessors.get(each) ?? []) reached.add(next);
+  const types = [...reached].flatMap(({ agent }) => (mayBeUnit(agent) ? agent.type : []));
+  return types.length > 0 ? { CRM_meta_earlier_units: types.sort().join(" ") } : {};
+}
+
+function readySpec(primitive: PrimitiveSettings, node: NodeSettings, variables: Values): OperationSpec {
   const { id, agent, clone } = primitive;
   const operation = primitive.operation("ready", 0);
   return {
@@ -112,6 +143,7 @@ function readySpec(primitive: PrimitiveSettings, node: NodeSettings): OperationS
     params: {
       ...agentEnvironment({ primitive, operation, node, instanceNumber: clone && 0 }),
       ...jobTimeoutVariables(agent, (job) => primitive.operation(job, 0).meta),
+      ...variables,
     },
   };
 }

@@ -11,7 +11,7 @@ import { type CheckRun, differsOnlyInPeers } from "../../core/cib/health/check-s
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { OperationResult, OperationRun } from "../../core/protocol/host-io.js";
+import type { OperationResult, OperationRun, StartGuard } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { clock, type EffectHandlers } from "../loop.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
@@ -29,6 +29,8 @@ export class ExecutorProxy {
   private readonly activeDevices = new Set<ResourceId>();
   /** The health checks, which a replacement resumes. */
   private readonly checks = new Map<ResourceId, CheckRun>();
+  /** The latest start guards, which a replacement maintains. */
+  private startGuards: readonly StartGuard[] | undefined;
   private readonly runningStops = new Set<Promise<unknown>>();
   private readonly suspensions = new CheckSuspensions(
     () => Promise.allSettled(this.runningStops),
@@ -118,6 +120,11 @@ export class ExecutorProxy {
         else this.checks.delete(resource);
         worker.notify("setCheck", resource, this.checkToRun(resource), resumes);
       }),
+    "set-start-guards": ({ guards }) =>
+      void this.worker.use((worker) => {
+        this.startGuards = guards;
+        worker.notify("setStartGuards", guards);
+      }),
     "network-healed": () => this.worker.notify("announceAddresses"),
     "handover-data": ({ resource, text }) => this.worker.notify("storeHandoverData", resource, text),
     "record-active": ({ resource, spec }) => this.worker.notify("recordActive", resource, spec),
@@ -158,6 +165,7 @@ export class ExecutorProxy {
 
   private readonly prepare = async (worker: WorkerProcess<ExecutorService>, hasHung: boolean) => {
     await worker.call("open", this.paths, this.activeDevices);
+    if (this.startGuards) await worker.call("setStartGuards", this.startGuards);
     for (const resource of this.checks.keys()) {
       const run = this.checkToRun(resource);
       const isSuspected = run && (await worker.call("recoverCheck", run, hasHung));

@@ -65,6 +65,7 @@ export function runExecutorWorker(): void {
     setLeaseDeadline: (resource, deadline) => executor.setLeaseDeadline(resource, deadline),
     recordActive: (resource, spec) => executor.recordActive(resource, spec),
     releaseProxy: (resource, release) => executor.releaseProxy(resource, release),
+    setStartGuards: (guards) => executor.setStartGuards(guards),
     setCheck: (resource, run, resumes) => {
       executor.checkedPrograms.setTarget(resource, run?.settings.target);
       executor.checks.set(resource, run, resumes);

@@ -50,7 +50,13 @@ import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
-import type { OperationResult, OperationRun, ProxyRelease, ReadinessResult } from "../../core/protocol/host-io.js";
+import type {
+  OperationResult,
+  OperationRun,
+  ProxyRelease,
+  ReadinessResult,
+  StartGuard,
+} from "../../core/protocol/host-io.js";
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import type { Survey, SurveyRequest } from "../../core/survey/survey.js";
@@ -83,6 +89,7 @@ import { checkMethod, checkWholeNode, notInstalled, UNCHECKED } from "./readines
 import { RunTraces } from "./run-traces.js";
 import { shareAgentState } from "./shared-agent-state.js";
 import { SpareRunSpace } from "./spare-run-space.js";
+import { StartGuards } from "./start-guards.js";
 import { SystemdExecutor } from "./systemd-unit.js";
 import { AgentThrottle } from "./throttle.js";
 import type { ToolProcess } from "./tool-process.js";
@@ -148,7 +155,8 @@ export class Executor {
   private readonly attributes = new AgentAttributes(
     async (set, remove) => (await this.callbacks.writeAttributes?.(set, remove)) ?? true,
   );
-  private readonly systemd = new SystemdExecutor();
+  private readonly startGuards: StartGuards;
+  private readonly systemd: SystemdExecutor;
   private readonly runDirectory: string;
   private readonly drains: NodeDrains;
   private isPrepared = false;
@@ -170,6 +178,8 @@ export class Executor {
     };
     this.runDirectory = runDirectory;
     this.tools = tools;
+    this.startGuards = new StartGuards(runDirectory, callbacks.warn);
+    this.systemd = new SystemdExecutor(this.startGuards);
     this.handoverFiles = new HandoverFiles(this.directories.handoverData);
     this.files = new FileTasks({
       ...{ runDirectory, stateDirectory, warn: callbacks.warn },
@@ -301,6 +311,10 @@ export class Executor {
     this.bestEffort(`record the state of ${resource}`, () => writeActiveResource(this.runDirectory, resource, spec));
   }
 
+  setStartGuards(guards: readonly StartGuard[]): void {
+    this.startGuards.set(guards.filter(({ agent }) => !runsAsProcess(agent)));
+  }
+
   /** Leaves the unit of a deleted proxy as it was found, in the background. */
   releaseProxy(resource: ResourceId, release: ProxyRelease): void {
     const warn = (error: unknown) =>
@@ -312,6 +326,7 @@ export class Executor {
   close(): void {
     this.processes.close();
     this.addresses.close();
+    this.startGuards.close();
     this.systemd.close();
     this.builtIns.close();
     this.drains.close();

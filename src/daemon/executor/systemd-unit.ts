@@ -15,13 +15,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
 import { findBusActivation } from "../../agents/systemd/bus-activation.js";
 import { ServiceStop } from "../../agents/systemd/service-stop.js";
-import { BusFailure } from "../../agents/systemd/systemd-bus.js";
+import { BusFailure, withDeadline } from "../../agents/systemd/systemd-bus.js";
 import { TimeLimit } from "../../agents/systemd/time-limit.js";
 import { addDropIn, hasDropIn, NO_RESTART, removeDropIns, SHUTDOWN_ORDER } from "../../agents/systemd/unit-drop-in.js";
 import {
   findActivePart,
   findBootUnit,
   findLeftRunning,
+  findRequired,
   findStartedWith,
   findUpholder,
   listUnits,
@@ -31,6 +32,7 @@ import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import { startEnabledTriggers, type Unit, UnitGraph, type UnitParts } from "../../agents/systemd/unit-parts.js";
 import { isDown, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
 import type { Values } from "../../core/cib/configuration.js";
+import { isProbe } from "../../core/cib/operations/operation-result.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import { readProposal } from "../../core/cib/operations/proposal.js";
 import { describeTimeouts, longestTimeouts } from "../../core/cib/operations/unit-timeouts.js";
@@ -39,6 +41,7 @@ import { OcfRc } from "../../core/model/ocf.js";
 import { getOwn } from "../../core/model/records.js";
 import { shellLine, shellQuote } from "../../core/model/shell.js";
 import { processStartTime } from "../../linux/process-start-time.js";
+import type { StartGuards } from "./start-guards.js";
 
 /** With thousands of units, `systemctl daemon-reexec` takes seconds. */
 const RETRY_WINDOW_MS = 10_000;
@@ -69,14 +72,18 @@ export class SystemdExecutor {
     ready: (unit, limit, params) => this.ready(unit, limit.deadline, params),
   };
 
+  constructor(private readonly guards?: StartGuards) {}
+
   /** Calls `onExtended` whenever systemd is seen to be working on the unit. Never rejects. */
-  async run({ agent, operation, timeoutMs, params }: OperationSpec, onExtended?: () => void): Promise<UnitResult> {
+  async run(spec: OperationSpec, onExtended?: () => void): Promise<UnitResult> {
+    const { agent, operation, timeoutMs, params } = spec;
     const unit = unitName(agent.type);
     if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} is not a valid unit name`);
     const action = getOwn(this.actions, operation);
     if (action === undefined) return exited(OcfRc.unimplemented, `systemd units do not support ${operation}`);
     if (!isSystemdRunning()) return missingUnitResult(operation, "systemd is not running on this machine");
     const limit = new TimeLimit({ timeoutMs, params }, onExtended);
+    if (operation === "start" || isProbe(spec)) await this.awaitGuards(timeoutMs / 2);
     try {
       return await withReconnect(() => action(unit, limit, params), limit);
     } catch (error) {
@@ -86,6 +93,30 @@ export class SystemdExecutor {
 
   close(): void {
     this.units.close();
+  }
+
+  /**
+   * Waits for a change of the guards. "Not running" stays true only behind a guard, and an outdated one can refuse a
+   * start. A slow disk must not fail the operation, so the wait ends silently.
+   */
+  private async awaitGuards(timeoutMs: number): Promise<void> {
+    if (this.guards) await withDeadline(this.guards.settled, performance.now() + timeoutMs).catch(() => undefined);
+  }
+
+  /** Returns why a guard is missing, or would make the start of the service fail, and the remedy. */
+  private async describeGuards(graph: UnitGraph, service: UnitParts, params: Values): Promise<string | undefined> {
+    if (!this.guards) return undefined;
+    const { name } = service.main;
+    const { installed } = this.guards;
+    const separate = separateUnits(params);
+    const earlier = parseUnits(params.CRM_meta_earlier_units).filter((unit) => !separate.includes(unit));
+    const absent = new Set(otherUnits(params).filter((unit) => unit !== name && !earlier.includes(unit)));
+    const refused = [...installed].flatMap(([unit, owners]) =>
+      owners.every((owner) => absent.has(owner)) ? unit : [],
+    );
+    const required = await findRequired(graph, service, refused);
+    if (!required) return this.guards.problemOf(name);
+    return `${name} requires ${required}, which the cluster may not have started on its node: put both resources into one group, with ${name} last, or remove that dependency`;
   }
 
   /**
@@ -122,6 +153,8 @@ export class SystemdExecutor {
     const [separate] = await findStartedWith(graph, service, separateUnits(params));
     // A proposal only gets a warning, because it may add the group that the present configuration lacks.
     if (separate) return exited(OcfRc.degraded, describeSeparateUnit(separate, service));
+    const guardProblem = await this.describeGuards(graph, service, params);
+    if (guardProblem) return exited(OcfRc.degraded, guardProblem);
     return exited(OcfRc.ok, await describeService(graph, service, params));
   }
 

@@ -3,12 +3,16 @@ import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { StateDirectoryError } from "./state-owner.js";
 
-/** Replaces a file atomically: writes and syncs a temporary file, renames it, and syncs the directory. */
-export async function replaceFile(path: string, content: string | Buffer): Promise<void> {
+/**
+ * Replaces a file atomically: writes and syncs a temporary file, renames it, and syncs the directory. Without `mode`,
+ * only the owner may read the file.
+ */
+export async function replaceFile(path: string, content: string | Buffer, mode?: number): Promise<void> {
   const temporary = join(dirname(path), `.${basename(path)}.new`);
   try {
     await withFile(temporary, "w", async (file) => {
       await file.writeFile(content);
+      if (mode !== undefined) await file.chmod(mode);
       await file.sync();
     });
     await rename(temporary, path);

@@ -57,7 +57,10 @@ await inSystemdLab(import.meta.url, () => {
       systemctl daemon-reload && systemctl restart haproxy`);
     await expectReason("proxy", "HTTP status 200");
     assert.doesNotMatch(await node.sh("crm status full || true"), /Failed Resource Actions/);
-    await cluster.node("lb2").sh("systemctl start app");
+    await cluster
+      .node("lb2")
+      .writeFile("/etc/systemd/system/app.service.d/override.conf", "[Unit]\nAssertPathExists=\n");
+    await cluster.node("lb2").sh("systemctl daemon-reload; systemctl start app");
     await node.sh("systemctl kill --signal=STOP haproxy");
     await expectStatus(/the health check failed: timed out after 1 s/);
     await eventually("the proxy answers again", async () =>

@@ -118,8 +118,10 @@ function defineTests(): void {
       assert.doesNotMatch(await lb1.sh("crm status full || true"), /Failed Resource Actions/);
     });
 
-    test("a socket on a standby is reported, and closed after a probe", async () => {
-      await lb1.sh("systemctl enable --now web.socket");
+    test("a socket without a guard on a standby is reported, and closed after a probe", async () => {
+      await lb1.sh(`mkdir -p /run/systemd/system/web.socket.d
+        printf '[Unit]\\nAssertPathExists=\\n' >/run/systemd/system/web.socket.d/override.conf
+        systemctl enable --now web.socket`);
       await expectStatus(/lb1.*web.socket is running outside the cluster's control/);
       await lb1.sh("crm resource refresh shop");
       await eventually("the socket is closed", async () => assert.equal(await listActive(lb1, "web.*"), ""));

@@ -70,6 +70,7 @@ function setUp(change: Partial<EffectHandlers> = {}) {
     "set-check": noop,
     "record-active": noop,
     "release-proxy": noop,
+    "set-start-guards": noop,
     "use-lease-gate": noop,
     "handover-data": noop,
     watchdog: noop,

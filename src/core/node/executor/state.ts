@@ -7,7 +7,7 @@ import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
-import type { ActiveRecord, OperationResult, OwedStopCause } from "../../protocol/host-io.js";
+import type { ActiveRecord, OperationResult, OwedStopCause, StartGuard } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Quorum } from "../quorum/state.js";
@@ -35,6 +35,8 @@ export interface ExecutorSlice {
   readonly requestedStarts: readonly RequestedStart[];
   readonly handoverData: HandoverData;
   readonly checks: HealthChecks;
+  /** The guards that the host has, and the objects from which they were computed. Absent until the first are sent. */
+  readonly startGuards?: { readonly inputs: readonly unknown[]; readonly guards: readonly StartGuard[] };
 }
 
 /** The agent and the parameters of a resource on this node (definitions.ts). */

@@ -13,6 +13,7 @@ import { handoverDeadline, publishHandoverData, receiveHandoverData, sendHandove
 import { hastenProbeRequests, probeRequestDeadline, sendProbeRequests } from "./lost-addresses.js";
 import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
 import { expireRequestedStarts, requestedStartDeadline } from "./requested-starts.js";
+import { updateStartGuards } from "./start-guards.js";
 import { initialExecutorState, type NodeState, type StepContext } from "./state.js";
 
 const NOT_RUNNING = {
@@ -49,6 +50,7 @@ export const EXECUTOR = {
   },
   finish(context) {
     probeDeletedResources(context);
+    updateStartGuards(context);
     releaseDeletedProxies(context);
     expireRequestedStarts(context);
     sendProbeRequests(context);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withOtherUnits } from "../../../../../src/core/node/executor/other-units.js";
 import type { NodeState } from "../../../../../src/core/node/executor/state.js";
+import { planReadiness } from "../../../../../src/core/scheduler/readiness-plan.js";
 import { stateOf } from "../../change/watch-states.js";
 
 test("a monitor learns of all other units, and a stop of those that may run here", () => {
@@ -50,4 +51,20 @@ test("a start learns of the units that the cluster may run on another node", () 
   assert.deepEqual(separateOf("own"), ["advised", "beside", "free"]);
   assert.deepEqual(separateOf("cloned:0"), ["advised", "beside", "follower", "free", "grouped", "own", "set"]);
   assert.equal(separateOf("proposed"), undefined);
+});
+
+test("a readiness test learns of the units that start earlier", () => {
+  const { revision, status } = stateOf(
+    [
+      ...["first", "second", "own", "later", "beside"].map((id) => `primitive ${id} systemd:${id}`),
+      "group all second own later",
+      "order a Mandatory: first all",
+      "colocation b inf: all beside",
+    ].join("\n"),
+  );
+  const { targets } = planReadiness(
+    { configuration: revision.configuration, status, nodeIds: { lb1: 1, lb2: 2, lb3: 3 }, quorate: true, now: 0 },
+    "lb1",
+  );
+  assert.equal(targets.own?.spec.params.CRM_meta_earlier_units, "first second");
 });

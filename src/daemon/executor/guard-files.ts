@@ -1,0 +1,87 @@
+/**
+ * The files of the start guards. A drop-in asserts that a permit exists (systemd.unit(5), "Conditions and Asserts").
+ * The drop-in outlasts a reboot and the permit does not, so a node boots with all its guarded units refused.
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { localUnitDirectory } from "../../agents/systemd/unit-name.js";
+import { unlessThrown } from "../../core/model/invariant.js";
+import { replaceFile, syncDirectory } from "../store/durable-file.js";
+
+/** It sorts before the override.conf of `systemctl edit`, so that the administrator can reset the assertion. */
+export const GUARD_DROP_IN = "50-quorate-guard.conf";
+
+/** The *owners* of a guarded unit are the main units of the resources whose permits let it start. */
+export type OwnersByUnit = ReadonlyMap<string, readonly string[]>;
+
+/** All methods throw file system errors. */
+export class GuardFiles {
+  private readonly permitDirectory: string;
+  /** The beginning of a permit's path in a unit file, where `%` begins a specifier. */
+  private readonly permitPrefix: string;
+
+  constructor(runDirectory: string) {
+    this.permitDirectory = join(runDirectory, "may-start");
+    this.permitPrefix = `${this.permitDirectory.replaceAll("%", "%%")}/`;
+  }
+
+  /** Returns the units that have a permit. */
+  listPermits(): string[] {
+    return listDirectory(this.permitDirectory);
+  }
+
+  /** The file is empty, so it needs no free space. */
+  grant(unit: string): void {
+    mkdirSync(this.permitDirectory, { recursive: true, mode: 0o755 });
+    writeFileSync(join(this.permitDirectory, unit), "", { mode: 0o644 });
+  }
+
+  revoke(unit: string): void {
+    rmSync(join(this.permitDirectory, unit), { force: true });
+  }
+
+  /** Returns the installed guards, without those of a daemon that has another run directory. */
+  readDropIns(): OwnersByUnit {
+    const guards = new Map<string, readonly string[]>();
+    for (const entry of listDirectory(localUnitDirectory()).filter((name) => name.endsWith(".d"))) {
+      const unit = entry.slice(0, -".d".length);
+      const text = unlessThrown(() => readFileSync(dropInPath(unit), "utf8")) ?? "";
+      const owners = [...text.matchAll(/^AssertPathExists=\|?(.*)$/gm)].flatMap(([, path = ""]) =>
+        path.startsWith(this.permitPrefix) ? path.slice(this.permitPrefix.length) : [],
+      );
+      if (owners.length > 0) guards.set(unit, owners);
+    }
+    return guards;
+  }
+
+  /** Writes the drop-in durably, because fencing cuts the power. */
+  async writeDropIn(unit: string, owners: readonly string[]): Promise<void> {
+    // Of the assertions that begin with a pipe, one suffices.
+    const operator = owners.length > 1 ? "|" : "";
+    const lines = [
+      "# This unit starts only on the node where the cluster runs it (quorated).",
+      "# To start it without the cluster, make sure that no other node runs it, and create the file below:",
+      "#   install -D /dev/null FILE",
+      "[Unit]",
+      ...owners.map((owner) => `AssertPathExists=${operator}${this.permitPrefix}${owner}`),
+    ];
+    const file = dropInPath(unit);
+    mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
+    await replaceFile(file, `${lines.join("\n")}\n`, 0o644);
+    await syncDirectory(localUnitDirectory());
+  }
+
+  removeDropIn(unit: string): void {
+    rmSync(dropInPath(unit), { force: true });
+    // The directory may contain other drop-ins.
+    unlessThrown(() => rmdirSync(dirname(dropInPath(unit))));
+  }
+}
+
+function dropInPath(unit: string): string {
+  return join(localUnitDirectory(), `${unit}.d`, GUARD_DROP_IN);
+}
+
+function listDirectory(path: string): string[] {
+  return existsSync(path) ? readdirSync(path) : [];
+}

@@ -1,0 +1,213 @@
+/**
+ * Carries out the effect `set-start-guards`. See docs/internals/start-guards.md.
+ *
+ * Permits change at once. Drop-ins change in the background, because they need the parts of each service and a
+ * `daemon-reload`. A failover changes only permits.
+ */
+import { findMainProcesses } from "../../agents/host-programs.js";
+import { BusFailure } from "../../agents/systemd/systemd-bus.js";
+import { findRequiringTarget } from "../../agents/systemd/unit-hazards.js";
+import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
+import { type Unit, UnitGraph } from "../../agents/systemd/unit-parts.js";
+import { SystemdUnits } from "../../agents/systemd/units.js";
+import { groupBy } from "../../core/model/collections.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
+import type { Millis } from "../../core/model/duration.js";
+import { errorSummary } from "../../core/model/invariant.js";
+import type { StartGuard } from "../../core/protocol/host-io.js";
+import { GUARD_DROP_IN, GuardFiles, type OwnersByUnit } from "./guard-files.js";
+
+/** A service can gain a part, and `systemctl revert` deletes a drop-in. Neither causes an event. */
+const REFRESH_INTERVAL_MS: Millis = 30_000;
+const REFRESH_TIMEOUT_MS: Millis = 90_000;
+
+type Setting = Omit<StartGuard, "agent">;
+/** The setting of each resource's main unit. */
+type Settings = ReadonlyMap<string, Setting>;
+/** Why the guard of a main unit is incomplete, and the remedy. */
+type Problems = Map<string, string>;
+
+/** A unit that belongs to at least one resource. */
+interface Member {
+  readonly unit: Unit;
+  /** The main units of the services that include it. */
+  readonly services: string[];
+}
+
+export class StartGuards {
+  /** Resolves once the last change of the drop-ins has been carried out, or has failed. */
+  settled: Promise<void> = Promise.resolve();
+  /** The guards that were on disk after the last refresh. */
+  installed: OwnersByUnit = new Map();
+  private readonly units = new SystemdUnits();
+  private readonly files: GuardFiles;
+  private settings: Settings | undefined;
+  private problems: Problems = new Map();
+  private lastRefresh: Promise<void> = Promise.resolve();
+  private isRefreshQueued = false;
+  private needsReload = false;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(
+    runDirectory: string,
+    private readonly warn: (message: string) => void,
+  ) {
+    this.files = new GuardFiles(runDirectory);
+  }
+
+  /** Replaces all guards. Never throws. */
+  set(guards: readonly StartGuard[]): void {
+    if (!isSystemdRunning()) return;
+    const previous = this.settings;
+    const settings = mergeByUnit(guards);
+    this.settings = settings;
+    for (const [unit, { permit }] of settings) if (permit !== previous?.get(unit)?.permit) this.setPermit(unit, permit);
+    // The unit of a deleted resource may start at once, although systemd still has its drop-in.
+    for (const unit of previous?.keys() ?? []) if (!settings.has(unit)) this.setPermit(unit, "grant");
+    const dropIns = (each: Settings) => [...each].map(([unit, { dropIn }]) => [unit, dropIn]);
+    if (!previous || !deepEqual(dropIns(previous), dropIns(settings))) this.settled = this.refresh();
+    this.timer ??= setInterval(() => void this.refresh(), REFRESH_INTERVAL_MS).unref();
+  }
+
+  /** Returns why the service with this main unit is not fully guarded, and the remedy. Undefined if it is, or need not be. */
+  problemOf(unit: string): string | undefined {
+    const problem = this.settings?.get(unit)?.dropIn === "install" ? this.problems.get(unit) : undefined;
+    return problem && `other units can start ${unit} outside the cluster's control: ${problem}`;
+  }
+
+  /** Brings the files in line with the settings, after any refresh that is running. Never rejects. */
+  refresh(): Promise<void> {
+    if (this.isRefreshQueued) return this.lastRefresh;
+    this.isRefreshQueued = true;
+    this.lastRefresh = this.lastRefresh.then(async () => {
+      this.isRefreshQueued = false;
+      const { settings } = this;
+      if (!settings) return;
+      this.problems = await this.updateDropIns(settings).catch((error) => {
+        this.warn(`could not update the start guards of units: ${errorSummary(error)}`);
+        return new Map([...settings.keys()].map((unit) => [unit, describeError(error)]));
+      });
+      for (const [unit, { permit }] of this.settings ?? []) this.setPermit(unit, permit);
+    });
+    return this.lastRefresh;
+  }
+
+  /** Leaves the files in place: a node without a daemon must not start the units either. */
+  close(): void {
+    clearInterval(this.timer);
+    this.settings = undefined;
+    this.units.close();
+  }
+
+  private setPermit(unit: string, permit: Setting["permit"]): void {
+    try {
+      if (permit === "grant") this.files.grant(unit);
+      if (permit === "revoke") this.files.revoke(unit);
+    } catch (error) {
+      this.warn(`could not ${permit} the start permit of ${unit}: ${errorSummary(error)}`);
+    }
+  }
+
+  /** Returns the problems of single services. Rejects if systemd does not answer. */
+  private async updateDropIns(settings: Settings): Promise<Problems> {
+    const deadline = performance.now() + REFRESH_TIMEOUT_MS;
+    const problems: Problems = new Map();
+    const existing = this.files.readDropIns();
+    const wanted = new Map([...selectKept(existing, settings), ...(await this.plan(settings, problems, deadline))]);
+    for (const unit of new Set([...wanted.keys(), ...existing.keys()])) {
+      const owners = wanted.get(unit);
+      try {
+        if (deepEqual(owners, existing.get(unit))) continue;
+        if (owners) await this.files.writeDropIn(unit, owners);
+        else this.files.removeDropIn(unit);
+        this.needsReload = true;
+      } catch (error) {
+        this.warn(`could not update the start guard of ${unit}: ${errorSummary(error)}`);
+        for (const owner of owners ?? []) problems.set(owner, describeError(error));
+      }
+    }
+    await this.load(this.files.readDropIns(), deadline);
+    const used = [...this.installed.values(), [...(this.settings ?? settings).keys()]].flat();
+    for (const unit of this.files.listPermits()) if (!used.includes(unit)) this.setPermit(unit, "revoke");
+    return problems;
+  }
+
+  /** Makes systemd read the drop-ins, unless it has. An earlier executor may have ended before its reload. */
+  private async load(guards: OwnersByUnit, deadline: number): Promise<void> {
+    for (const unit of guards.keys()) {
+      if (this.needsReload || this.installed.has(unit)) continue;
+      const { load, dropIns } = await this.units.state(unit, deadline);
+      this.needsReload = load === "loaded" && !dropIns.includes(GUARD_DROP_IN);
+    }
+    if (this.needsReload) await this.units.reloadManager();
+    this.needsReload = false;
+    this.installed = guards;
+  }
+
+  /** Returns the guards to install, and adds to `problems`. */
+  private async plan(settings: Settings, problems: Problems, deadline: number): Promise<OwnersByUnit> {
+    const guards = new Map<string, readonly string[]>();
+    const mains = [...settings.keys()];
+    const isGuarded = (main: string) => settings.get(main)?.dropIn === "install";
+    if (!mains.some(isGuarded)) return guards;
+    const graph = new UnitGraph(this.units, mains, deadline);
+    for (const { unit, services } of await this.findMembers(mains, deadline)) {
+      if (!services.some(isGuarded)) continue;
+      const target = await findRequiringTarget(graph, unit);
+      if (target) {
+        const problem = `${target.name} requires ${unit.name}; remove that dependency, for a mount with noauto in /etc/fstab`;
+        for (const main of services) problems.set(main, problem);
+        continue;
+      }
+      // A socket fails if its service is refused. The stop of the socket's resource stops that service too.
+      const triggers = unit.state.relations.triggeredBy.filter((name) => settings.has(name));
+      guards.set(unit.name, [...new Set([...services, ...triggers])].sort());
+    }
+    return guards;
+  }
+
+  private async findMembers(mains: readonly string[], deadline: number): Promise<Iterable<Member>> {
+    const byPath = new Map<string, Member>();
+    for (const name of mains) {
+      const others = mains.filter((other) => other !== name);
+      const service = await new UnitGraph(this.units, others, deadline).findParts(name).catch(ignoreInvalidName);
+      for (const unit of service ? [service.main, ...service.parts] : []) {
+        const member = byPath.get(unit.state.path) ?? { unit, services: [] };
+        member.services.push(name);
+        byPath.set(unit.state.path, member);
+      }
+    }
+    return byPath.values();
+  }
+}
+
+/** Returns one setting for each unit. If several resources name a unit, the most permissive value wins. */
+function mergeByUnit(guards: readonly StartGuard[]): Settings {
+  const settings = new Map<string, Setting>();
+  for (const [unit, group] of groupBy(guards, ({ agent }) => unitName(agent.type))) {
+    if (unit === undefined) continue;
+    const dropIn = (["remove", "keep"] as const).find((value) => group.some((each) => each.dropIn === value));
+    const permit = (["grant", "keep"] as const).find((value) => group.some((each) => each.permit === value));
+    settings.set(unit, { dropIn: dropIn ?? "install", permit: permit ?? "revoke" });
+  }
+  return settings;
+}
+
+/**
+ * Returns the existing guards that are to stay as they are. Pacemaker takes the resources back while they are in
+ * maintenance here, and it grants no permits.
+ */
+function selectKept(existing: OwnersByUnit, settings: Settings): OwnersByUnit {
+  const kept = [...existing].filter(([, owners]) => owners.some((owner) => settings.get(owner)?.dropIn === "keep"));
+  return new Map(kept.length > 0 && findMainProcesses("pacemakerd").length > 0 ? [] : kept);
+}
+
+/** Nothing can start a unit whose name systemd rejects, such as a template. Throws any other error. */
+function ignoreInvalidName(error: unknown): undefined {
+  if (error instanceof BusFailure && error.errorName.endsWith(".InvalidArgs")) return undefined;
+  throw error;
+}
+
+function describeError(error: unknown): string {
+  return `its start guard could not be installed (${errorSummary(error)})`;
+}

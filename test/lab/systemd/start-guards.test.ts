@@ -1,0 +1,91 @@
+/** Under real systemd, a unit that is no resource cannot start a managed one where the cluster does not run it. */
+import assert from "node:assert/strict";
+import { before, describe, test } from "node:test";
+import { assertSafety } from "../../../lab/common/safety.js";
+import { SystemdCluster } from "../../../lab/systemd/cluster.js";
+import { eventually } from "../support/eventually.js";
+import { openLabForFile } from "../support/in-lab.js";
+import { inSystemdLab } from "../support/in-systemd-lab.js";
+import { assertNoFencing } from "../support/safety-assertions.js";
+
+const DAEMON = "[Service]\nExecStart=sleep infinity\n";
+const RECORDED = `${DAEMON}ExecStartPre=sh -c 'echo %N-%H >>/lab/starts'\n`;
+const UNITS = {
+  db: `[Unit]\nWants=store.service\nAfter=store.service\n${RECORDED}`,
+  store: `[Unit]\nPartOf=db.service\n${RECORDED}`,
+  app: `[Unit]\nRequires=db.service\nWants=worker.service\n${DAEMON}`,
+  worker: `[Unit]\nWants=db.service\nAfter=db.service\n${DAEMON}[Install]\nWantedBy=multi-user.target\n`,
+  keeper: `[Unit]\nUpholds=db.service\n${DAEMON}`,
+};
+const CONFIGURATION = `
+  primitive db systemd:db op monitor interval=2s
+  primitive app systemd:app
+  group shop db app
+  location home shop 100: lb1
+`;
+const LIST_GUARDS = "find /etc/systemd/system -name '50-quorate*'";
+
+await inSystemdLab(import.meta.url, () => {
+  const lab = openLabForFile();
+  let cluster: SystemdCluster;
+  const on = (node: string, script: string) => cluster.node(node).sh(script);
+
+  async function expectStarts(expected: string): Promise<void> {
+    const starts = (await on("lb2", "xargs </lab/starts; : >/lab/starts")).trim();
+    assertSafety("the database starts only on its node", () => assert.equal(starts, expected));
+  }
+
+  describe("a group whose worker wants its database", () => {
+    before(async () => {
+      cluster = await SystemdCluster.boot(lab(), 2);
+      await cluster.setUp();
+      for (const [name, text] of Object.entries(UNITS))
+        for (const node of cluster.nodes) await node.writeFile(`/etc/systemd/system/${name}.service`, text);
+      await cluster.configure(CONFIGURATION);
+      await expectStarts("store-lb1 db-lb1");
+    });
+
+    test("a standby refuses the database, and the holder can restart it", async () => {
+      assert.match(await on("lb2", "systemctl start worker; ! systemctl start db 2>&1"), /Assertion failed/);
+      await expectStarts("");
+      await on("lb1", "systemctl restart db");
+      await expectStarts("store-lb1 db-lb1");
+    });
+
+    test("units that stay behind neither start the database nor fail its stop", async () => {
+      await on("lb1", "systemctl start keeper; crm --wait resource move shop lb2 --pin");
+      await on("lb1", "systemctl stop keeper; systemctl restart worker");
+      await expectStarts("store-lb2 db-lb2");
+      await eventually("no warning remains", async () =>
+        assert.doesNotMatch(await on("lb1", "crm status full || true"), /\.service|Failed Resource Actions/),
+      );
+    });
+
+    test("in maintenance, only the holder can start it", async () => {
+      await on("lb2", "crm --yes --wait maintenance on; systemctl stop app db; systemctl start db");
+      await expectStarts("store-lb2 db-lb2");
+      await on(
+        "lb2",
+        "crm --force maintenance action db stop; crm --force maintenance action db start; systemctl start app",
+      );
+      await on("lb1", "systemctl restart worker; crm --yes --wait maintenance off");
+      await expectStarts("store-lb2 db-lb2");
+    });
+
+    test("a node that boots without its daemon refuses it too", async () => {
+      await on("lb1", "systemctl enable worker; systemctl disable quorated");
+      await cluster.node("lb1").reboot();
+      await on("lb1", "systemctl start worker");
+      await expectStarts("");
+      assertNoFencing(lab().powerSwitch.history);
+    });
+
+    test("the guards end with the resources, or with the package", async () => {
+      await on("lb2", "crm --yes --wait resource stop shop; crm --force --wait configure delete shop db app");
+      await on("lb2", "systemctl start db; systemctl stop db store");
+      await eventually("lb2 has no guard", async () => assert.equal(await on("lb2", LIST_GUARDS), ""));
+      await on("lb1", "dpkg --remove quorate; systemctl start db");
+      assert.equal(await on("lb1", LIST_GUARDS), "");
+    });
+  });
+});
