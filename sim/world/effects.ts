@@ -346,11 +346,7 @@ export class Effects<State> {
       this.world.invariants.startsOperation(daemon.node, operation.operation);
       if (operation.operation === "start") {
         this.#checkFiles(machine, daemon, operation.resource);
-        if (machine.resources.startGuards.refuses(operation.agent.type))
-          throw new Violation("a unit is started without its permit", {
-            node: daemon.node,
-            resource: operation.resource,
-          });
+        this.#checkPermits(machine, daemon, operation);
         this.world.invariants.requestsStart(daemon.node, operation);
       }
       // A forced operation bypasses the DC (test/scenario/maintenance/taken-down.scn).
@@ -369,6 +365,25 @@ export class Effects<State> {
       const deliver = () => this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result });
       daemon.components.executor.runWhenReleased(deliver, "operation");
     });
+  }
+
+  /**
+   * Throws a `Violation` if a guarded unit starts without its permit, or while another node has one. Whether a lost node
+   * may still run the unit is a matter of S1.
+   */
+  #checkPermits(
+    { name: node, resources }: Machine<State>,
+    daemon: Daemon<State>,
+    { agent, resource }: OperationSpec,
+  ): void {
+    if (resources.startGuards.refuses(agent.type))
+      throw new Violation("a unit is started without its permit", { node, resource });
+    if (!resources.startGuards.permits(agent.type)) return;
+    for (const [other, { state }] of Object.entries(this.world.core.clusterState(daemon.state).status.nodes)) {
+      if (other === node || (state !== "member" && state !== "left")) continue;
+      if (this.world.machine(other).resources.startGuards.permits(agent.type))
+        throw new Violation("two nodes have the permit of a unit", { node, other, resource });
+    }
   }
 
   /** Throws a `Violation` if the resource would start with a file that is older than the cluster's version. */

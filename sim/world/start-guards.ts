@@ -8,9 +8,9 @@ export class StartGuards {
   set(guards: readonly StartGuard[]): void {
     const dropIns = new Set<string>();
     const permits = new Set<string>();
-    for (const { agent, dropIn, permit } of guards) {
-      if (dropIn === "install" || (dropIn === "keep" && this.#dropIns.has(agent.type))) dropIns.add(agent.type);
-      if (permit === "grant" || (permit === "keep" && this.#permits.has(agent.type))) permits.add(agent.type);
+    for (const { agent, dropIn, isPermitted } of guards) {
+      if (dropIn === "install" || (dropIn !== "remove" && this.#dropIns.has(agent.type))) dropIns.add(agent.type);
+      if (isPermitted) permits.add(agent.type);
     }
     this.#dropIns = dropIns;
     this.#permits = permits;
@@ -19,6 +19,11 @@ export class StartGuards {
   /** Returns whether systemd would refuse to start the unit, whoever asks. */
   refuses(unit: string): boolean {
     return this.#dropIns.has(unit) && !this.#permits.has(unit);
+  }
+
+  /** Returns whether the unit is guarded, and has its permit. */
+  permits(unit: string): boolean {
+    return this.#dropIns.has(unit) && this.#permits.has(unit);
   }
 
   powerCut(): void {

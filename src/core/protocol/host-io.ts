@@ -510,13 +510,16 @@ export type KeyFileFault = "missing" | "unreadable" | "malformed" | "exposed" | 
 
 export type KeyFileContent = { readonly kind: "key"; readonly key: ClusterKey } | { readonly kind: KeyFileFault };
 
-/** The start guard of a resource that may be a systemd unit. `keep` leaves the node as it is, as in maintenance. */
+/** The start guard of a resource that may be a systemd unit. */
 export interface StartGuard {
   readonly agent: AgentName;
-  /** With the drop-in, systemd starts the unit and its parts only while it has a permit. It outlasts a reboot. */
-  readonly dropIn: "install" | "keep" | "remove";
+  /**
+   * With the drop-in, systemd starts the unit and its parts only while it has a permit. It outlasts a reboot. `keep`
+   * neither installs nor removes it. `yield` means `remove` if Pacemaker runs on the node, and otherwise `keep`.
+   */
+  readonly dropIn: "install" | "keep" | "yield" | "remove";
   /** A permit outlasts the daemon, but not a reboot. */
-  readonly permit: "grant" | "keep" | "revoke";
+  readonly isPermitted: boolean;
 }
 
 /**

@@ -8,8 +8,8 @@ import { localUnitDirectory } from "../../agents/systemd/unit-name.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { replaceFile, syncDirectory } from "../store/durable-file.js";
 
-/** It sorts before the override.conf of `systemctl edit`, so that the administrator can reset the assertion. */
-export const GUARD_DROP_IN = "50-quorate-guard.conf";
+/** An empty assertion resets all earlier ones, so the name sorts after the override.conf of `systemctl edit`. */
+export const GUARD_DROP_IN = "zz-quorate-guard.conf";
 
 /** The *owners* of a guarded unit are the main units of the resources whose permits let it start. */
 export type OwnersByUnit = ReadonlyMap<string, readonly string[]>;
@@ -66,7 +66,8 @@ export class GuardFiles {
       ...owners.map((owner) => `AssertPathExists=${operator}${this.permitPrefix}${owner}`),
     ];
     const file = dropInPath(unit);
-    mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
+    // A recursive mkdir would report a read-only file system as ENOENT.
+    if (!existsSync(dirname(file))) mkdirSync(dirname(file), { mode: 0o755 });
     await replaceFile(file, `${lines.join("\n")}\n`, 0o644);
     await syncDirectory(localUnitDirectory());
   }

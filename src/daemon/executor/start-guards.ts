@@ -5,7 +5,9 @@
  * `daemon-reload`. A failover changes only permits.
  */
 import { findMainProcesses } from "../../agents/host-programs.js";
+import { withReconnect } from "../../agents/systemd/reconnect.js";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
+import { TimeLimit } from "../../agents/systemd/time-limit.js";
 import { findRequiringTarget } from "../../agents/systemd/unit-hazards.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import { type Unit, UnitGraph } from "../../agents/systemd/unit-parts.js";
@@ -61,12 +63,31 @@ export class StartGuards {
     const previous = this.settings;
     const settings = mergeByUnit(guards);
     this.settings = settings;
-    for (const [unit, { permit }] of settings) if (permit !== previous?.get(unit)?.permit) this.setPermit(unit, permit);
+    for (const [unit, { isPermitted }] of settings)
+      if (isPermitted !== previous?.get(unit)?.isPermitted) this.setPermit(unit, isPermitted);
     // The unit of a deleted resource may start at once, although systemd still has its drop-in.
-    for (const unit of previous?.keys() ?? []) if (!settings.has(unit)) this.setPermit(unit, "grant");
+    for (const unit of previous?.keys() ?? []) if (!settings.has(unit)) this.setPermit(unit, true);
     const dropIns = (each: Settings) => [...each].map(([unit, { dropIn }]) => [unit, dropIn]);
     if (!previous || !deepEqual(dropIns(previous), dropIns(settings))) this.settled = this.refresh();
     this.timer ??= setInterval(() => void this.refresh(), REFRESH_INTERVAL_MS).unref();
+  }
+
+  /** Revokes the permit until `restorePermit` or the next refresh, and returns whether the unit had one. */
+  suspendPermit(unit: string): boolean {
+    if (!this.settings?.get(unit)?.isPermitted) return false;
+    this.setPermit(unit, false);
+    return true;
+  }
+
+  /** Creates the permit if the unit should have one. Returns the error, if any. */
+  restorePermit(unit: string): string | undefined {
+    return this.settings?.get(unit)?.isPermitted ? this.setPermit(unit, true) : undefined;
+  }
+
+  /** Returns whether a main unit still lacks its guard, or has that of another resource. */
+  isOutdated(unit: string): boolean {
+    const owners = this.installed.get(unit);
+    return owners ? !owners.includes(unit) : this.settings?.get(unit)?.dropIn === "install";
   }
 
   /** Returns why the service with this main unit is not fully guarded, and the remedy. Undefined if it is, or need not be. */
@@ -83,11 +104,13 @@ export class StartGuards {
       this.isRefreshQueued = false;
       const { settings } = this;
       if (!settings) return;
-      this.problems = await this.updateDropIns(settings).catch((error) => {
+      const limit = TimeLimit.until(performance.now() + REFRESH_TIMEOUT_MS);
+      this.problems = await withReconnect(() => this.updateDropIns(settings, limit.deadline), limit).catch((error) => {
         this.warn(`could not update the start guards of units: ${errorSummary(error)}`);
-        return new Map([...settings.keys()].map((unit) => [unit, describeError(error)]));
+        const unguarded = [...settings.keys()].filter((unit) => this.isOutdated(unit));
+        return new Map(unguarded.map((unit) => [unit, describeError(error)]));
       });
-      for (const [unit, { permit }] of this.settings ?? []) this.setPermit(unit, permit);
+      for (const [unit, { isPermitted }] of this.settings ?? []) this.setPermit(unit, isPermitted);
     });
     return this.lastRefresh;
   }
@@ -99,18 +122,21 @@ export class StartGuards {
     this.units.close();
   }
 
-  private setPermit(unit: string, permit: Setting["permit"]): void {
+  /** Returns the error, if any, and logs it. */
+  private setPermit(unit: string, isPermitted: boolean): string | undefined {
     try {
-      if (permit === "grant") this.files.grant(unit);
-      if (permit === "revoke") this.files.revoke(unit);
+      if (isPermitted) this.files.grant(unit);
+      else this.files.revoke(unit);
+      return undefined;
     } catch (error) {
-      this.warn(`could not ${permit} the start permit of ${unit}: ${errorSummary(error)}`);
+      const message = `could not ${isPermitted ? "grant" : "revoke"} the start permit of ${unit}: ${errorSummary(error)}`;
+      this.warn(message);
+      return message;
     }
   }
 
   /** Returns the problems of single services. Rejects if systemd does not answer. */
-  private async updateDropIns(settings: Settings): Promise<Problems> {
-    const deadline = performance.now() + REFRESH_TIMEOUT_MS;
+  private async updateDropIns(settings: Settings, deadline: number): Promise<Problems> {
     const problems: Problems = new Map();
     const existing = this.files.readDropIns();
     const wanted = new Map([...selectKept(existing, settings), ...(await this.plan(settings, problems, deadline))]);
@@ -128,7 +154,7 @@ export class StartGuards {
     }
     await this.load(this.files.readDropIns(), deadline);
     const used = [...this.installed.values(), [...(this.settings ?? settings).keys()]].flat();
-    for (const unit of this.files.listPermits()) if (!used.includes(unit)) this.setPermit(unit, "revoke");
+    for (const unit of this.files.listPermits()) if (!used.includes(unit)) this.setPermit(unit, false);
     return problems;
   }
 
@@ -160,7 +186,9 @@ export class StartGuards {
         continue;
       }
       // A socket fails if its service is refused. The stop of the socket's resource stops that service too.
-      const triggers = unit.state.relations.triggeredBy.filter((name) => settings.has(name));
+      const triggers = unit.state.relations.triggeredBy.filter(
+        (name) => (settings.get(name)?.dropIn ?? "remove") !== "remove",
+      );
       guards.set(unit.name, [...new Set([...services, ...triggers])].sort());
     }
     return guards;
@@ -186,9 +214,8 @@ function mergeByUnit(guards: readonly StartGuard[]): Settings {
   const settings = new Map<string, Setting>();
   for (const [unit, group] of groupBy(guards, ({ agent }) => unitName(agent.type))) {
     if (unit === undefined) continue;
-    const dropIn = (["remove", "keep"] as const).find((value) => group.some((each) => each.dropIn === value));
-    const permit = (["grant", "keep"] as const).find((value) => group.some((each) => each.permit === value));
-    settings.set(unit, { dropIn: dropIn ?? "install", permit: permit ?? "revoke" });
+    const dropIn = (["remove", "yield", "keep"] as const).find((value) => group.some((each) => each.dropIn === value));
+    settings.set(unit, { dropIn: dropIn ?? "install", isPermitted: group.some((each) => each.isPermitted) });
   }
   return settings;
 }
@@ -198,8 +225,11 @@ function mergeByUnit(guards: readonly StartGuard[]): Settings {
  * maintenance here, and it grants no permits.
  */
 function selectKept(existing: OwnersByUnit, settings: Settings): OwnersByUnit {
-  const kept = [...existing].filter(([, owners]) => owners.some((owner) => settings.get(owner)?.dropIn === "keep"));
-  return new Map(kept.length > 0 && findMainProcesses("pacemakerd").length > 0 ? [] : kept);
+  const select = (dropIn: Setting["dropIn"]) =>
+    [...existing].filter(([, owners]) => owners.some((owner) => settings.get(owner)?.dropIn === dropIn));
+  const yielding = select("yield");
+  const isYielded = yielding.length > 0 && findMainProcesses("pacemakerd").length > 0;
+  return new Map([...select("keep"), ...(isYielded ? [] : yielding)]);
 }
 
 /** Nothing can start a unit whose name systemd rejects, such as a template. Throws any other error. */

@@ -14,6 +14,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
 import { findBusActivation } from "../../agents/systemd/bus-activation.js";
+import { withReconnect } from "../../agents/systemd/reconnect.js";
 import { ServiceStop } from "../../agents/systemd/service-stop.js";
 import { BusFailure, withDeadline } from "../../agents/systemd/systemd-bus.js";
 import { TimeLimit } from "../../agents/systemd/time-limit.js";
@@ -43,9 +44,7 @@ import { shellLine, shellQuote } from "../../core/model/shell.js";
 import { processStartTime } from "../../linux/process-start-time.js";
 import type { StartGuards } from "./start-guards.js";
 
-/** With thousands of units, `systemctl daemon-reexec` takes seconds. */
-const RETRY_WINDOW_MS = 10_000;
-const RETRY_INTERVAL_MS = 100;
+const REREAD_INTERVAL_MS = 100;
 /** How long systemd may take to notice a process exit that the kernel has already reported to us. */
 const EXIT_NOTICE_MS = 2000;
 const RUNNING: readonly string[] = ["active", "reloading", "refreshing"];
@@ -68,6 +67,7 @@ export class SystemdExecutor {
     start: (unit, limit, params) => this.start(unit, limit, params),
     stop: (unit, limit, params) => this.stop(unit, limit, params),
     monitor: (unit, limit, params) => this.monitor(unit, limit, params),
+    probe: (unit, limit, params) => this.probe(unit, limit, params),
     reload: (unit, limit, params) => this.reload(unit, limit, params),
     ready: (unit, limit, params) => this.ready(unit, limit.deadline, params),
   };
@@ -79,11 +79,11 @@ export class SystemdExecutor {
     const { agent, operation, timeoutMs, params } = spec;
     const unit = unitName(agent.type);
     if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} is not a valid unit name`);
-    const action = getOwn(this.actions, operation);
+    const action = getOwn(this.actions, isProbe(spec) ? "probe" : operation);
     if (action === undefined) return exited(OcfRc.unimplemented, `systemd units do not support ${operation}`);
     if (!isSystemdRunning()) return missingUnitResult(operation, "systemd is not running on this machine");
     const limit = new TimeLimit({ timeoutMs, params }, onExtended);
-    if (operation === "start" || isProbe(spec)) await this.awaitGuards(timeoutMs / 2);
+    if (operation === "start" || isProbe(spec)) await this.awaitGuard(unit, timeoutMs / 2);
     try {
       return await withReconnect(() => action(unit, limit, params), limit);
     } catch (error) {
@@ -96,11 +96,12 @@ export class SystemdExecutor {
   }
 
   /**
-   * Waits for a change of the guards. "Not running" stays true only behind a guard, and an outdated one can refuse a
+   * Waits for a change of the unit's guard. "Not running" stays true only behind a guard, and an outdated one can refuse a
    * start. A slow disk must not fail the operation, so the wait ends silently.
    */
-  private async awaitGuards(timeoutMs: number): Promise<void> {
-    if (this.guards) await withDeadline(this.guards.settled, performance.now() + timeoutMs).catch(() => undefined);
+  private async awaitGuard(unit: string, timeoutMs: number): Promise<void> {
+    if (this.guards?.isOutdated(unit))
+      await withDeadline(this.guards.settled, performance.now() + timeoutMs).catch(() => undefined);
   }
 
   /** Returns why a guard is missing, or would make the start of the service fail, and the remedy. */
@@ -149,7 +150,8 @@ export class SystemdExecutor {
       const command = shellLine(["systemctl", ...verb, running.name]);
       return exited(objection, `${running.name} is running outside the cluster's control: run '${command}'`);
     }
-    if (bootUnit) return exited(objection, describeBootUnit(bootUnit, service));
+    if (bootUnit)
+      return exited(objection, describeBootUnit(bootUnit, service, this.guards?.installed.has(unit) === true));
     const [separate] = await findStartedWith(graph, service, separateUnits(params));
     // A proposal only gets a warning, because it may add the group that the present configuration lacks.
     if (separate) return exited(OcfRc.degraded, describeSeparateUnit(separate, service));
@@ -160,6 +162,19 @@ export class SystemdExecutor {
 
   private graph(params: Values, deadline: number): UnitGraph {
     return new UnitGraph(this.units, otherUnits(params), deadline);
+  }
+
+  /**
+   * Returns the result of a monitor. After "not running", the cluster may start the unit elsewhere without a stop here, so
+   * that result must come from a time without a permit.
+   */
+  private async probe(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
+    const isStopped = ({ result }: UnitResult) => result.kind === "exited" && result.rc === OcfRc.notRunning;
+    const first = await this.monitor(unit, limit, params);
+    if (!isStopped(first) || !this.guards?.suspendPermit(unit)) return first;
+    const second = await this.monitor(unit, limit, params);
+    if (!isStopped(second)) this.guards.restorePermit(unit);
+    return second;
   }
 
   private async monitor(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
@@ -230,7 +245,7 @@ export class SystemdExecutor {
       const isConclusive = mainPid === 0 ? previousPid === 0 : isLate;
       if (isConclusive) return { ...outcome, pids: [] };
       previousPid = mainPid;
-      if (mainPid > 0) await delay(RETRY_INTERVAL_MS);
+      if (mainPid > 0) await delay(REREAD_INTERVAL_MS);
     }
   }
 
@@ -243,6 +258,8 @@ export class SystemdExecutor {
     // The other unit may run here now, but it can move away. systemd would then start it again, or fail its stop.
     const [separate] = await findStartedWith(graph, service, separateUnits(params));
     if (separate) return exited(OcfRc.error, describeSeparateUnit(separate, service));
+    const permitError = this.guards?.restorePermit(unit);
+    if (permitError && this.guards?.installed.has(unit)) return exited(OcfRc.error, permitError);
     await this.addDropIns(service, limit.deadline);
     if (isDown(service.main.state)) await startEnabledTriggers(this.units, service, limit);
     const outcome = await this.units.start(unit, limit);
@@ -376,16 +393,18 @@ async function describeActivator(graph: UnitGraph, service: UnitParts): Promise<
   const { main, parts } = service;
   const upholder = await findUpholder(graph, service);
   if (upholder)
-    return `${upholder.name} would start ${main.name} again, so a stop would fail: remove its Upholds=, or run 'systemctl stop ${shellQuote(upholder.name)}'`;
+    return `${upholder.name} would start ${main.name} again, so a stop could fail: remove its Upholds=, or run 'systemctl stop ${shellQuote(upholder.name)}'`;
   const file = await findBusActivation([main, ...parts].flatMap(({ state }) => state.relations.names));
   return file && `any user can start ${main.name} through D-Bus, outside the cluster's control: move ${file} away`;
 }
 
-function describeBootUnit(unit: Unit, { main, parts }: UnitParts): string {
+function describeBootUnit(unit: Unit, { main, parts }: UnitParts, isGuarded: boolean): string {
   const remedy = `run 'systemctl disable ${shellQuote(unit.name)}'`;
   if (unit === main || parts.includes(unit))
     return `${unit.name} is enabled, so it starts at boot outside the cluster's control: ${remedy}`;
-  return `${unit.name} is enabled, and starts ${main.name} outside the cluster's control: ${remedy}, or remove that dependency`;
+  // systemd starts the dependencies of a unit before it tests the guard.
+  const started = isGuarded ? `the dependencies of ${main.name}` : main.name;
+  return `${unit.name} is enabled, and starts ${started} outside the cluster's control: ${remedy}, or remove that dependency`;
 }
 
 /** Returns a clause for the plan of a change. */
@@ -414,23 +433,6 @@ function explainRefusedReload(error: unknown): never {
 
 function formatJobResult({ result }: JobOutcome): string {
   return result === undefined || result === "done" ? "" : `; job result: ${result}`;
-}
-
-async function withReconnect(action: () => Promise<UnitResult>, limit: TimeLimit): Promise<UnitResult> {
-  for (let retryDeadline: number | undefined; ; ) {
-    const { progressedAt } = limit;
-    try {
-      return await action();
-    } catch (error) {
-      const now = performance.now();
-      // After progress, this is a new loss of the connection.
-      if (retryDeadline === undefined || limit.progressedAt !== progressedAt)
-        retryDeadline = Math.min(now + RETRY_WINDOW_MS, limit.deadline);
-      if (!(error instanceof BusFailure && error.kind === "unreachable") || now + RETRY_INTERVAL_MS >= retryDeadline)
-        throw error;
-      await delay(RETRY_INTERVAL_MS);
-    }
-  }
 }
 
 function errorResult(unit: string, error: unknown, timeoutMs: number): UnitResult {

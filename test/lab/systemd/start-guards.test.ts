@@ -23,7 +23,7 @@ const CONFIGURATION = `
   group shop db app
   location home shop 100: lb1
 `;
-const LIST_GUARDS = "find /etc/systemd/system -name '50-quorate*'";
+const LIST_GUARDS = "find /etc/systemd/system -name '*quorate-guard*'";
 
 await inSystemdLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -41,6 +41,11 @@ await inSystemdLab(import.meta.url, () => {
       await cluster.setUp();
       for (const [name, text] of Object.entries(UNITS))
         for (const node of cluster.nodes) await node.writeFile(`/etc/systemd/system/${name}.service`, text);
+      // This is the usual way to drop a vendor's assertions, and must not drop the guard.
+      await on("lb2", "mkdir /etc/systemd/system/db.service.d");
+      await cluster
+        .node("lb2")
+        .writeFile("/etc/systemd/system/db.service.d/override.conf", "[Unit]\nAssertPathExists=\n");
       await cluster.configure(CONFIGURATION);
       await expectStarts("store-lb1 db-lb1");
     });
@@ -61,14 +66,15 @@ await inSystemdLab(import.meta.url, () => {
       );
     });
 
-    test("in maintenance, only the holder can start it", async () => {
-      await on("lb2", "crm --yes --wait maintenance on; systemctl stop app db; systemctl start db");
+    test("in maintenance, only the holder can start it, until it is moved by hand", async () => {
+      await on("lb2", "crm --yes --wait maintenance on; systemctl stop app db store; systemctl start db");
+      await on("lb1", "systemctl restart worker");
       await expectStarts("store-lb2 db-lb2");
-      await on(
-        "lb2",
-        "crm --force maintenance action db stop; crm --force maintenance action db start; systemctl start app",
-      );
-      await on("lb1", "systemctl restart worker; crm --yes --wait maintenance off");
+      await on("lb2", "systemctl stop db store; crm --wait resource refresh shop");
+      await on("lb1", "crm --yes maintenance action db start; crm --wait resource refresh shop");
+      await on("lb2", "systemctl restart worker");
+      await expectStarts("store-lb1 db-lb1");
+      await on("lb1", "crm --yes --wait maintenance off");
       await expectStarts("store-lb2 db-lb2");
     });
 

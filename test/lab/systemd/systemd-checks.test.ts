@@ -59,7 +59,7 @@ await inSystemdLab(import.meta.url, () => {
     assert.doesNotMatch(await node.sh("crm status full || true"), /Failed Resource Actions/);
     await cluster
       .node("lb2")
-      .writeFile("/etc/systemd/system/app.service.d/override.conf", "[Unit]\nAssertPathExists=\n");
+      .writeFile("/etc/systemd/system/app.service.d/zzz-no-guard.conf", "[Unit]\nAssertPathExists=\n");
     await cluster.node("lb2").sh("systemctl daemon-reload; systemctl start app");
     await node.sh("systemctl kill --signal=STOP haproxy");
     await expectStatus(/the health check failed: timed out after 1 s/);

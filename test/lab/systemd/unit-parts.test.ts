@@ -120,7 +120,7 @@ function defineTests(): void {
 
     test("a socket without a guard on a standby is reported, and closed after a probe", async () => {
       await lb1.sh(`mkdir -p /run/systemd/system/web.socket.d
-        printf '[Unit]\\nAssertPathExists=\\n' >/run/systemd/system/web.socket.d/override.conf
+        printf '[Unit]\\nAssertPathExists=\\n' >/run/systemd/system/web.socket.d/zzz-no-guard.conf
         systemctl enable --now web.socket`);
       await expectStatus(/lb1.*web.socket is running outside the cluster's control/);
       await lb1.sh("crm resource refresh shop");

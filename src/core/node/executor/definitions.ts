@@ -114,7 +114,8 @@ export function hasFailedToStart(definition: Definition | undefined): boolean {
   return definition?.kind === "start-rejected" || definition?.kind === "start-failed";
 }
 
-function mayHaveStarted(definition: Definition | undefined): boolean {
+/** Returns whether the resource needs a stop or a probe here before it can start on another node. */
+export function mayHaveStarted(definition: Definition | undefined): boolean {
   return definition !== undefined && definition.kind !== "not-started" && definition.kind !== "probe-failed";
 }
 

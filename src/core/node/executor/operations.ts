@@ -6,7 +6,7 @@
  */
 
 import { changesAddresses, PREVIOUS_ADDRESSES, possibleAddresses } from "../../cib/addresses/address-operations.js";
-import { mayBeUnit, traitsOf } from "../../cib/agent-traits.js";
+import { traitsOf } from "../../cib/agent-traits.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import { isDegraded, isProbe, isRecordedInStatus, migrationEndpoints } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
@@ -200,7 +200,7 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
 
 /** Passes an operation to the host. Every operation takes this path, so none can add a leased address for good. */
 export function runOperation(context: StepContext, correlationId: number, run: OperationRun): void {
-  if (mayBeUnit(run.agent)) updateStartGuards(context);
+  if (run.interval === 0) updateStartGuards(context);
   const operation = withOtherUnits(context.state, withCurrentLease(context, run));
   context.emit({ kind: "run-operation", correlationId, operation });
 }

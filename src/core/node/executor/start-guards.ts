@@ -6,77 +6,113 @@
  */
 
 import { mayBeUnit } from "../../cib/agent-traits.js";
-import { type Configuration, type Primitive, primitivesOf } from "../../cib/configuration.js";
+import { type AgentName, type Configuration, primitivesOf } from "../../cib/configuration.js";
+import { provesInactive } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { exclusivePrimitives } from "../../cib/separate-primitives.js";
+import type { NodeStatus, OperationRecord } from "../../cib/status.js";
 import { primitivesInMaintenance, unmanagedPrimitives } from "../../cib/unmanaged.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
 import { areIdentical, memoize } from "../../model/records.js";
 import type { StartGuard } from "../../protocol/host-io.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
+import { mayHaveStarted } from "./definitions.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
+
+/** Agents by their type. Ids would not do, because a resource can change its unit. */
+type Units = ReadonlyMap<string, AgentName>;
+type PlannedDropIn = Pick<StartGuard, "agent" | "dropIn">;
 
 const unitsIn = memoize(({ resources }: Configuration) =>
   resources.flatMap(primitivesOf).filter(({ agent }) => mayBeUnit(agent)),
 );
 
-/** Sends the guards to the host if they have changed. Called after every step, and before every operation on a unit. */
+/** Sends the guards to the host if they have changed. Called after every step, and before every operation. */
 export function updateStartGuards(context: StepContext): void {
   const { state } = context;
-  const { startGuards: previous, execution, unreported, forcedOperations } = state.executor;
+  const { startGuards: previous, execution, definitions, forcedOperations } = state.executor;
   const { configuration } = newestRevision(state);
   const hasUnits = unitsIn(configuration).length > 0;
   if (!hasUnits && previous?.guards.length === 0) return;
   // A node that has lost its state begins with an empty configuration, which must not remove the guards.
   if (!hasUnits && !previous && !currentQuorum(state)?.quorate) return;
-  const inputs = [configuration, state.stopping, execution.calls, execution.active, unreported.specs, forcedOperations];
+  const running = [...Object.values(execution.calls), ...Object.values(forcedOperations)].flatMap(({ spec }) =>
+    spec.interval === 0 ? spec : [],
+  );
+  const inputs = [configuration, state.stopping, state.status.nodes, definitions, execution.active, ...running];
   if (previous && areIdentical(inputs, previous.inputs)) return;
-  const guards = planGuards(state);
+  const guards = planGuards(state, running);
   setExecutorState(context, { startGuards: { inputs, guards } });
   if (!deepEqual(guards, previous?.guards)) context.emit({ kind: "set-start-guards", guards });
 }
 
-function planGuards(state: NodeState): StartGuard[] {
-  const { configuration } = newestRevision(state);
-  const { execution, unreported, forcedOperations, definitions } = state.executor;
-  const running = [...Object.values(execution.calls), ...Object.values(forcedOperations)].map(({ spec }) => spec);
+function planGuards(state: NodeState, running: readonly OperationSpec[]): StartGuard[] {
   const starting = unitsOf(running.filter(({ operation }) => operation === "start"));
   const stopping = unitsOf(running.filter(({ operation }) => operation === "stop"));
-  const active = unitsOf([...Object.values(execution.active), ...Object.values(unreported.specs)]);
-  // With `resource-discovery`, the administrator can declare that this node's unit is not the cluster's.
-  const probed = new Set(
-    [...Object.values(definitions), ...Object.values(execution.calls)].map(({ spec }) => primitiveId(spec.resource)),
-  );
-  const isControlled = ({ id }: Primitive) => probed.has(id) && isManaged(configuration, id);
-  const dropInOf = (primitive: Primitive): StartGuard["dropIn"] => {
-    if (!exclusivePrimitives(configuration).has(primitive)) return "remove";
-    return isControlled(primitive) ? "install" : "keep";
-  };
-  const permitOf = (primitive: Primitive): StartGuard["permit"] => {
-    const { type } = primitive.agent;
-    if (starting.has(type)) return "grant";
-    if (stopping.has(type)) return "revoke";
-    // Maintenance can end while this node is away, and the unit then starts elsewhere.
-    if (state.stopping && !active.has(type)) return "revoke";
-    if (!isControlled(primitive)) return "keep";
-    return active.has(type) ? "grant" : "revoke";
-  };
-  return unitsIn(configuration).map((each) => ({ agent: each.agent, dropIn: dropInOf(each), permit: permitOf(each) }));
+  const started = findStarted(state);
+  return planDropIns(state, running, started).map(({ agent, dropIn }) => {
+    const isPermitted = starting.has(agent.type) || (started.has(agent.type) && !stopping.has(agent.type));
+    return { agent, dropIn, isPermitted };
+  });
 }
 
-/** Returns whether the cluster may start the resource on any node. The maintenance of one node does not prevent that. */
-function isManaged(configuration: Configuration, id: ResourceId): boolean {
-  return (
-    !clusterProperty(configuration, "maintenance-mode") &&
-    !primitivesInMaintenance(configuration).has(id) &&
-    !unmanagedPrimitives(configuration).has(id)
-  );
+/**
+ * Returns the units that cannot start elsewhere without a stop or a probe here. An unmanaged unit that a monitor has
+ * found stopped needs neither once this node has left.
+ */
+function findStarted({ executor, stopping }: NodeState): Units {
+  const { definitions, execution, unreported } = executor;
+  if (stopping) return unitsOf([...Object.values(execution.active), ...Object.values(unreported.specs)]);
+  return unitsOf(Object.values(definitions).flatMap((each) => (mayHaveStarted(each) ? each.spec : [])));
 }
 
-/** Returns the agent types of the operations on units. Ids would not do, because a resource can change its unit. */
-function unitsOf(specs: readonly OperationSpec[]): ReadonlySet<string> {
-  return new Set(specs.flatMap(({ agent }) => (mayBeUnit(agent) ? agent.type : [])));
+function planDropIns(state: NodeState, running: readonly OperationSpec[], started: Units): PlannedDropIn[] {
+  const { configuration } = newestRevision(state);
+  const isDiscovered = discoveryTest(state, running);
+  const isPaused = clusterProperty(configuration, "maintenance-mode");
+  const dropIns = unitsIn(configuration).map((primitive): PlannedDropIn => {
+    const { id, agent } = primitive;
+    if (!exclusivePrimitives(configuration).has(primitive)) return { agent, dropIn: "remove" };
+    if (isPaused) return { agent, dropIn: "yield" };
+    const isUnmanaged = primitivesInMaintenance(configuration).has(id) || unmanagedPrimitives(configuration).has(id);
+    return { agent, dropIn: isDiscovered(id) && !isUnmanaged ? "install" : "keep" };
+  });
+  if (isPaused || !clusterProperty(configuration, "stop-orphan-resources")) return dropIns;
+  // A unit that has left the configuration stays guarded until it has stopped on every node.
+  const configured = unitsOf(dropIns);
+  const records = Object.values(state.status.nodes).flatMap((node) =>
+    node.state === "fenced" ? [] : activeRecords(node.operations),
+  );
+  for (const [type, agent] of new Map([...started, ...unitsOf(records)]))
+    if (!configured.has(type)) dropIns.push({ agent, dropIn: "keep" });
+  return dropIns;
+}
+
+/** Returns the latest record of each unit that may be active on a node. A monitor without a result shows nothing. */
+const activeRecords = memoize((operations: NodeStatus["operations"]): OperationRecord[] => {
+  const records = Object.values(operations)
+    .filter(({ agent, operation, outcome }) => mayBeUnit(agent) && (operation !== "monitor" || outcome !== "pending"))
+    .sort((a, b) => a.callId - b.callId);
+  const latest = new Map(records.map((record) => [record.resource, record]));
+  return [...latest.values()].filter((record) => !provesInactive(record) && record.rc !== OcfRc.notInstalled);
+});
+
+/**
+ * Returns a test of whether the cluster looks for a resource on this node. With `resource-discovery`, the administrator
+ * can declare that the node's unit is not the cluster's. Only the scheduler can evaluate that, so its probe is the evidence.
+ */
+function discoveryTest(state: NodeState, running: readonly OperationSpec[]): (id: ResourceId) => boolean {
+  const { constraints } = newestRevision(state).configuration;
+  if (!constraints.some((each) => "discovery" in each && each.discovery !== "always")) return () => true;
+  const probed = [...Object.keys(state.executor.definitions), ...running.map(({ resource }) => resource)];
+  const ids = new Set(probed.map(primitiveId));
+  return (id) => ids.has(id);
+}
+
+function unitsOf(items: readonly { readonly agent: AgentName }[]): Units {
+  return new Map(items.filter(({ agent }) => mayBeUnit(agent)).map(({ agent }) => [agent.type, agent]));
 }

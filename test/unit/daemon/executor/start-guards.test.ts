@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
+import { BusFailure, SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import type { StartGuard } from "../../../../src/core/protocol/host-io.js";
 import { exitReason } from "../../../../src/daemon/executor/exit-reason.js";
@@ -22,12 +22,8 @@ const UNITS: Readonly<Record<string, object>> = {
 };
 const DB_GUARDED = { "db.service": ["db.service"], "db@a.service": ["db.service"] };
 
-function guard(
-  type: string,
-  dropIn: StartGuard["dropIn"] = "install",
-  permit: StartGuard["permit"] = "revoke",
-): StartGuard {
-  return { agent: { class: "systemd", type }, dropIn, permit };
+function guard(type: string, dropIn: StartGuard["dropIn"] = "install", isPermitted = false): StartGuard {
+  return { agent: { class: "systemd", type }, dropIn, isPermitted };
 }
 
 function openHost(context: TestContext) {
@@ -39,11 +35,12 @@ function openHost(context: TestContext) {
     const DropInPaths = reloads > 0 ? [GUARD_DROP_IN] : [];
     return member === "GetAll" ? { ...DEFAULTS, Names: [path], DropInPaths, ...UNITS[path] } : body[0];
   };
-  context.mock.method(SystemdBus.prototype, "call", reply);
+  const { mock: bus } = context.mock.method(SystemdBus.prototype, "call", reply);
   const guards = new StartGuards(directory, () => undefined);
   context.after(() => guards.close());
   const files = new GuardFiles(directory);
   return {
+    bus,
     directory,
     guards,
     files,
@@ -75,7 +72,7 @@ test("a unit and its parts are guarded before the probe answers", async (context
 test("a permit changes at once, and without a reload", async (context) => {
   const { guards, files, set, reloads } = openHost(context);
   await set(guard("db"));
-  guards.set([guard("db", "install", "grant")]);
+  guards.set([guard("db", "install", true)]);
   assert.deepEqual(files.listPermits(), ["db.service"]);
   guards.set([guard("db")]);
   assert.deepEqual(files.listPermits(), []);
@@ -133,7 +130,7 @@ test("a socket that is a resource may activate its service", async (context) => 
 
 test("of two resources with one unit, either permits it", async (context) => {
   const { files, set } = openHost(context);
-  await set(guard("db", "install", "grant"), guard("db.service"));
+  await set(guard("db", "install", true), guard("db.service"));
   assert.deepEqual(files.listPermits(), ["db.service"]);
 });
 
@@ -161,4 +158,41 @@ test("a required unit must start earlier and on the same node", async (context) 
   assert.match(await run("ready", "app", ordered), /^0 /);
   for (const params of [unordered, { ...ordered, CRM_meta_separate_units: "db" }])
     assert.match(await run("ready", "app", params), /^190 app.service requires db@a.service/);
+});
+
+test("a cloned trigger does not permit its service", async (context) => {
+  assert.deepEqual(await openHost(context).set(guard("app.socket", "remove"), guard("app")), {
+    "app.service": ["app.service"],
+  });
+});
+
+test("an operation does not wait for the guard of another unit", async (context) => {
+  const { guards, set, run } = openHost(context);
+  await set(guard("db"));
+  guards.set([guard("db"), guard("web")]);
+  await run("monitor", "db");
+  assert.ok(guards.isOutdated("web.service"));
+  await guards.settled;
+});
+
+test("a lost connection does not leave a unit unguarded", async (context) => {
+  const { set, bus } = openHost(context);
+  bus.mockImplementationOnce(() => Promise.reject(new BusFailure("unreachable", "the bus has closed")));
+  assert.deepEqual(await set(guard("db")), DB_GUARDED);
+});
+
+test("a probe reports a stopped unit only without its permit, and a start restores that", async (context) => {
+  const { files, set, run } = openHost(context);
+  await set(guard("web", "install", true));
+  assert.match(await run("monitor", "web"), /^7 /);
+  assert.deepEqual(files.listPermits(), []);
+  await run("start", "web");
+  assert.deepEqual(files.listPermits(), ["web.service"]);
+});
+
+test("a start says why its permit is missing", async (context) => {
+  const { set, run, directory } = openHost(context);
+  writeFileSync(join(directory, "may-start"), "");
+  await set(guard("web", "install", true));
+  assert.match(await run("start", "web"), /^1 could not grant the start permit of web.service/);
 });

@@ -7,7 +7,10 @@ const EVERYWHERE = NODES.join(" ");
 const BASE = ["primitive power stonith:fence_sim", "location home db 100: alpha"];
 const DB = "primitive db systemd:db op monitor interval=1s";
 const MAINTENANCE = "crm configure property maintenance-mode=true";
-const STOPPED_BY_HAND = ["kill-resource db on alpha", "crm resource refresh db"];
+const DELETION = ["home", "second", "db"].map((id) => `crm configure delete ${id}`);
+const STOP_BY_HAND = "kill-resource db on alpha";
+const UNMANAGE = "crm resource meta db set is-managed false";
+const MANAGE = "crm resource meta db delete is-managed";
 
 /** `open` lists the nodes on which any other unit could start db.service after the steps. */
 const CASES: readonly (readonly [title: string, open: string, steps: string[], configuration?: string[]])[] = [
@@ -16,7 +19,7 @@ const CASES: readonly (readonly [title: string, open: string, steps: string[], c
   ["a stopped unit starts nowhere", "", ["crm resource meta db set target-role Stopped"]],
   ["a lost node stays guarded", "beta", ["crash alpha"]],
   ["a node without a daemon stays guarded", "beta", ["shutdown alpha"]],
-  ["a deleted unit is released", EVERYWHERE, ["home", "second", "db"].map((id) => `crm configure delete ${id}`)],
+  ["a deleted unit is released", EVERYWHERE, DELETION],
   ["a unit that may run twice is released", EVERYWHERE, ["crm resource meta db set requires quorum"]],
   ["a clone has no guard", EVERYWHERE, [], [DB, "clone dbs db meta clone-max=1"]],
   [
@@ -26,29 +29,25 @@ const CASES: readonly (readonly [title: string, open: string, steps: string[], c
     [DB, "location own db resource-discovery=never -inf: gamma"],
   ],
   ["maintenance installs no guard", EVERYWHERE, [], [DB, "property maintenance-mode=true"]],
-  ["the holder keeps its permit in maintenance", "alpha", [MAINTENANCE, ...STOPPED_BY_HAND]],
+  ["the holder keeps its permit in maintenance", "alpha", [MAINTENANCE, STOP_BY_HAND]],
+  ["a failed monitor keeps the permit", "alpha", [UNMANAGE, STOP_BY_HAND]],
+  ["a probe ends the permit, also in maintenance", "", [MAINTENANCE, STOP_BY_HAND, "crm resource refresh db"]],
+  ["a unit that is managed again has one permit", "beta", [UNMANAGE, STOP_BY_HAND, "crm node standby alpha", MANAGE]],
   [
-    "the holder keeps its permit in the maintenance of the resource",
-    "alpha",
-    ["crm resource meta db set maintenance true", ...STOPPED_BY_HAND],
-  ],
-  [
-    "the holder of an unmanaged unit keeps its permit",
-    "alpha",
-    ["crm resource meta db set is-managed false", ...STOPPED_BY_HAND],
-  ],
-  [
-    "node maintenance does not keep the permit of a unit that moves",
+    "a node that leaves without the unit gives up its permit",
     "beta",
-    ["crm node maintenance alpha", ...STOPPED_BY_HAND],
+    [UNMANAGE, STOP_BY_HAND, "shutdown alpha", MANAGE],
   ],
-  ["a node that leaves without the unit gives up its permit", "", [MAINTENANCE, ...STOPPED_BY_HAND, "shutdown alpha"]],
   [
-    "the end of maintenance revokes a permit without a stop",
+    "a unit that dies on a node in maintenance has one permit",
     "beta",
-    [MAINTENANCE, ...STOPPED_BY_HAND, "crm node standby alpha", "crm configure property maintenance-mode=false"],
+    ["crm node maintenance alpha", STOP_BY_HAND, "crm resource refresh db"],
   ],
-  ["a forced stop revokes the permit", "", [MAINTENANCE, "crm maintenance action db stop via=alpha"]],
+  [
+    "a unit that moves after a crash has one permit",
+    "beta",
+    ["crm resource meta db set migration-threshold 1", STOP_BY_HAND],
+  ],
 ];
 
 function openNodesAfter(steps: readonly string[], configuration: readonly string[] = [DB]): string {
@@ -74,4 +73,8 @@ test("the permit ends when the stop begins", () => {
 
 test("a restart of the daemon does not interrupt the permit", () => {
   assert.equal(openNodesAfter(["kill alpha", "restart alpha", "run for=50ms"]), "alpha");
+});
+
+test("a deleted unit stays guarded until it has stopped", () => {
+  assert.equal(openNodesAfter(["op-slow db stop takes=5s", ...DELETION, "run for=1s"]), "");
 });
