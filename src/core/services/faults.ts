@@ -83,9 +83,11 @@ function activityState(
   { node, role, pending, failure, failureIgnored }: Activity,
   mustBePromoted: boolean,
 ): (typeof ABSENCES)[number] | "running" {
-  const { presence, unclean } = at(view.observation.nodes, node);
+  const { presence, unclean, fence } = at(view.observation.nodes, node);
   if (failure || (failureIgnored && hasFailingMonitor(view, instance, node))) return "failed";
-  if (unclean || presence === "awaited" || pending === "start" || pending === "stop") return "stopped";
+  // No node can fence the last one of a partition without quorum, so its unmanaged resources keep serving.
+  const isSpared = unclean?.kind === "no-quorum" && !fence;
+  if ((unclean && !isSpared) || presence === "awaited" || pending === "start" || pending === "stop") return "stopped";
   // Without quorum no lease is renewed, whatever `no-quorum-policy` tells the scheduler.
   if (instance.resource.requires === "lease" && !view.input.quorate) return "stopped";
   if (presence === "offline") return "unobserved";
