@@ -1,6 +1,7 @@
 /** Collects, for each instance, its policy and every preference that does not involve another instance. */
 
-import { traitsOf } from "../../cib/agent-traits.js";
+import { isStateless, traitsOf } from "../../cib/agent-traits.js";
+import { checksAffecting } from "../../cib/health/checks.js";
 import { compareHolders } from "../../cib/health/two-node.js";
 import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import { addScores, INFINITY, parseScore, type Score } from "../../model/score.js";
@@ -246,7 +247,8 @@ function quorumRestriction(context: CompileContext, instance: ObservedInstance):
   if (informsWitness(context, instance)) return keepOnly;
   if (policy === "demote" && clone?.promotable)
     return { bans: [ban(source, isInactiveOn), promotionBan(source)], startBlocked: source };
-  if (policy !== "ignore" && policy !== "freeze") return { bans: [ban(source)], startBlocked: source };
+  if (policy !== "ignore" && policy !== "freeze")
+    return checksRemainingResource(context, instance) ? keepOnly : { bans: [ban(source)], startBlocked: source };
   // Quorate rule: only a majority can grant a lease, whatever the policy.
   if (requires === "lease") return keepOnly;
   if (policy === "ignore") return UNRESTRICTED;
@@ -268,6 +270,17 @@ function informsWitness({ input, settings }: CompileContext, { kind, resource }:
     settings.options["no-quorum-policy"] === "stop" &&
     !effectiveValues(input.configuration.properties)["no-quorum-policy"];
   return isDefaultPolicy && !resource.meta.requires && settings.primitives.some((each) => each.requires === "lease");
+}
+
+/**
+ * Returns whether the instance is the check of a resource that runs without quorum. Quorate rule: such a check keeps
+ * running. Otherwise its rule would stop the resource, or the status would miss a failure. An explicit `requires` wins.
+ */
+function checksRemainingResource({ input, settings }: CompileContext, { resource }: ObservedInstance): boolean {
+  if (!isStateless(resource.agent) || resource.meta.requires) return false;
+  return settings.primitives
+    .filter(({ requires, managed }) => requires === "nothing" || (!managed && requires !== "lease"))
+    .some(({ id }) => checksAffecting(input.configuration, id).some((check) => check.id === resource.id));
 }
 
 /**
