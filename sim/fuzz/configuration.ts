@@ -31,6 +31,7 @@ export const REQUIRES = ["nothing", "quorum", "fencing", "unfencing"];
 /** Short timeouts, so that a hung agent does not outlast the seed. */
 const OP_DEFAULTS = "op_defaults timeout=8s";
 const MONITOR = "op monitor interval=5s";
+const TEST_AGENTS = ["ocf:test:Checked", "ocf:test:Dummy", "ocf:test:Reloadable"];
 const ON_FAIL = ["restart", "stop", "block", "fence", "standby", "ignore"];
 
 export function drawConfiguration(random: Random, cluster: DrawnCluster): DrawnConfiguration {
@@ -156,7 +157,7 @@ function drawRequires(random: Random, isAddress: boolean, fencing: Fencing): rea
 function drawAgent(random: Random, kind: DrawnPrimitive["kind"], isCloned: boolean, suffix: string): string {
   if (kind === "stateful") return "ocf:test:Stateful";
   if (kind === "plain")
-    return random.chance(0.1) ? "ocf:quorate:haproxy" : `ocf:test:${random.pick(["Checked", "Dummy", "Reloadable"])}`;
+    return random.chance(0.1) ? "ocf:quorate:haproxy" : random.pick([...TEST_AGENTS, `systemd:app-${suffix}`]);
   const ip = `198.18.${100 + suffix.charCodeAt(0)}.${1 + Number(suffix.slice(1))}`;
   // Only a routed address can be active on several nodes.
   return `ocf:quorate:${isCloned || random.chance(0.2) ? "routed-vip" : "vip"} params ip=${ip}`;

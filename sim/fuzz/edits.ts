@@ -5,6 +5,7 @@ import { faultStep } from "../faults/fault-step.js";
 import type { Random } from "../random.js";
 import type { TimedStep } from "./timeline.js";
 
+const AGENTS = ["Strict", "StrictStateful", "unit"] as const;
 const SHAPES = ["primitive", "migratable", "group", "clone", "promotable"] as const;
 const OPERATIONS = ["start", "monitor", "promote", "demote", "migrate_to", "migrate_from", "reload-agent"];
 const STARTUP_MS: Millis = 4000;
@@ -12,7 +13,7 @@ const EVENTS = 14;
 
 interface Definition {
   readonly id: string;
-  readonly agent: "Strict" | "StrictStateful";
+  readonly agent: (typeof AGENTS)[number];
   readonly shape: (typeof SHAPES)[number];
   /** A change of `file` needs a restart, and one of `level` only a reload. */
   readonly file: string;
@@ -28,7 +29,7 @@ export function drawEdits(
 ): { readonly configuration: readonly string[]; readonly steps: readonly TimedStep[] } {
   const first: Definition = {
     id: "db",
-    agent: "Strict",
+    agent: random.chance(0.25) ? "unit" : "Strict",
     shape: random.pick(SHAPES),
     file: "first",
     level: 0,
@@ -91,7 +92,7 @@ function drawEdit(random: Random, nodes: readonly NodeName[], current: Definitio
     [2, { file: random.pick(["typo", "absent"]) }],
     [2, { level: number }],
     [1, { shape: random.pick(SHAPES) }],
-    [1, { agent: current.agent === "Strict" ? "StrictStateful" : "Strict" }],
+    [1, { agent: random.pick(AGENTS.filter((agent) => agent !== current.agent)) }],
     [1, { id: current.id === "db" ? "renamed" : "db" }],
   ]);
   return { ...current, isDeleted: false, ...change };
@@ -106,7 +107,10 @@ function configurationLines({ id, agent, shape, file, level, home, isDeleted }: 
   if (isDeleted) return others;
   const type = shape === "promotable" ? "StrictStateful" : agent;
   const meta = shape === "migratable" ? " meta allow-migrate=true" : "";
-  const primitive = `primitive ${id} ocf:test:${type} params file=${file} level=${level}${meta} op monitor interval=2s`;
+  // A unit has no parameters and cannot migrate. Another file makes it another unit.
+  const definition =
+    type === "unit" ? `systemd:${id}-${file}` : `ocf:test:${type} params file=${file} level=${level}${meta}`;
+  const primitive = `primitive ${id} ${definition} op monitor interval=2s`;
   const location = (resource: string) => `location home ${resource} 100: ${home}`;
   const lines = {
     primitive: [primitive, location(id)],

@@ -124,6 +124,10 @@ export const MUTANTS: readonly Mutant[] = [
     select: allOf(hasMajority, hasDevice, drainsHomeAfterRefresh, needsFencingByDefault),
     after: probesFindNothing,
   }),
+  mutant("permit-everywhere", "S1", "lets a guarded unit start on every node", {
+    select: allOf(hasMajority, hasDevice, hasAgent("systemd:app-a")),
+    after: permitsAllUnits,
+  }),
   mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", {
     select: hasStep("write"),
     after: acknowledgesBeforeSync,
@@ -357,6 +361,15 @@ function withoutAbsences(input: NodeInput): NodeInput {
   if (input.kind !== "heartbeat" || !input.heartbeat.acks) return input;
   const { absences: _, ...acks } = input.heartbeat.acks;
   return { ...input, heartbeat: { ...input.heartbeat, acks } };
+}
+
+function permitsAllUnits({ state, effects }: Step): Step {
+  const altered = effects.map((effect) =>
+    effect.kind === "set-start-guards"
+      ? { ...effect, guards: effect.guards.map((guard) => ({ ...guard, isPermitted: true })) }
+      : effect,
+  );
+  return { state, effects: altered };
 }
 
 function probesFindNothing({ state, effects }: Step, now: Now): Step {

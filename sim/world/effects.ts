@@ -382,7 +382,7 @@ export class Effects<State> {
     for (const [other, { state }] of Object.entries(this.world.core.clusterState(daemon.state).status.nodes)) {
       if (other === node || (state !== "member" && state !== "left")) continue;
       if (this.world.machine(other).resources.startGuards.permits(agent.type))
-        throw new Violation("two nodes have the permit of a unit", { node, other, resource });
+        throw new Violation("S1: two nodes have the permit of a unit", { node, other, resource });
     }
   }
 
