@@ -15,6 +15,7 @@ import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { answersReliably } from "../availability/gateway.js";
 import { newestRevision } from "../context/queries.js";
+import { definitionOf, mayHaveStarted } from "../executor/definitions.js";
 import { withOtherUnits } from "../executor/other-units.js";
 import type { ReadinessTest, StepContext } from "./state.js";
 import { activeResources } from "./verdict.js";
@@ -158,8 +159,12 @@ function isUnit({ state }: StepContext, resource: ResourceId): boolean {
   return target !== undefined && mayBeUnit(target.spec.agent);
 }
 
-/** Returns whether the resource has been probed here, and the cluster has neither found nor started it. */
+/**
+ * Returns whether the resource has been probed here, and the cluster has neither found nor started it. A node on which
+ * it has failed is still its holder, and the administrator may have started it there again.
+ */
 function isKnownStopped({ state, self }: StepContext, id: ResourceId): boolean {
+  if (mayHaveStarted(definitionOf(state, id))) return false;
   const records = Object.values(state.status.nodes[self]?.operations ?? {}).filter(
     ({ resource }) => primitiveId(resource) === id,
   );
