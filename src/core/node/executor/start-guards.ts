@@ -20,11 +20,13 @@ import { areIdentical, memoize } from "../../model/records.js";
 import type { StartGuard } from "../../protocol/host-io.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import { mayHaveStarted } from "./definitions.js";
+import { findPrimitive } from "./revision-lookup.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 /** Agents by their type. Ids would not do, because a resource can change its unit. */
 type Units = ReadonlyMap<string, AgentName>;
+type Instance = Pick<OperationSpec, "resource" | "agent">;
 type PlannedDropIn = Pick<StartGuard, "agent" | "dropIn">;
 
 const unitsIn = memoize(({ resources }: Configuration) =>
@@ -53,43 +55,58 @@ export function updateStartGuards(context: StepContext): void {
 function planGuards(state: NodeState, running: readonly OperationSpec[]): StartGuard[] {
   const starting = unitsOf(running.filter(({ operation }) => operation === "start"));
   const stopping = unitsOf(running.filter(({ operation }) => operation === "stop"));
-  const started = findStarted(state);
-  return planDropIns(state, running, started).map(({ agent, dropIn }) => {
+  const started = unitsOf(findStarted(state));
+  return planDropIns(state, running).map(({ agent, dropIn }) => {
     const isPermitted = starting.has(agent.type) || (started.has(agent.type) && !stopping.has(agent.type));
     return { agent, dropIn, isPermitted };
   });
 }
 
 /**
- * Returns the units that cannot start elsewhere without a stop or a probe here. An unmanaged unit that a monitor has
+ * Returns the resources that cannot start elsewhere without a stop or a probe here. An unmanaged unit that a monitor has
  * found stopped needs neither once this node has left.
  */
-function findStarted({ executor, stopping }: NodeState): Units {
+function findStarted({ executor, stopping }: NodeState): Instance[] {
   const { definitions, execution, unreported } = executor;
-  if (stopping) return unitsOf([...Object.values(execution.active), ...Object.values(unreported.specs)]);
-  return unitsOf(Object.values(definitions).flatMap((each) => (mayHaveStarted(each) ? each.spec : [])));
+  if (stopping) return [...Object.values(execution.active), ...Object.values(unreported.specs)];
+  return Object.values(definitions).flatMap((each) => (mayHaveStarted(each) ? each.spec : []));
 }
 
-function planDropIns(state: NodeState, running: readonly OperationSpec[], started: Units): PlannedDropIn[] {
+function planDropIns(state: NodeState, running: readonly OperationSpec[]): PlannedDropIn[] {
   const { configuration } = newestRevision(state);
   const isDiscovered = discoveryTest(state, running);
   const isPaused = clusterProperty(configuration, "maintenance-mode");
-  const dropIns = unitsIn(configuration).map((primitive): PlannedDropIn => {
+  const unchanged = isPaused ? "yield" : "keep";
+  const former = findFormerUnits(state);
+  const configured = unitsIn(configuration).map((primitive): PlannedDropIn => {
     const { id, agent } = primitive;
     if (!exclusivePrimitives(configuration).has(primitive)) return { agent, dropIn: "remove" };
-    if (isPaused) return { agent, dropIn: "yield" };
-    const isUnmanaged = primitivesInMaintenance(configuration).has(id) || unmanagedPrimitives(configuration).has(id);
-    return { agent, dropIn: isDiscovered(id) && !isUnmanaged ? "install" : "keep" };
+    const isUnmanaged =
+      isPaused || primitivesInMaintenance(configuration).has(id) || unmanagedPrimitives(configuration).has(id);
+    // The cluster will start the new unit on the strength of probes that it runs during the maintenance.
+    const isReplacement = former.some(({ resource }) => resource === id);
+    return { agent, dropIn: isDiscovered(id) && (!isUnmanaged || isReplacement) ? "install" : unchanged };
   });
-  if (isPaused || !clusterProperty(configuration, "stop-orphan-resources")) return dropIns;
-  // A unit that has left the configuration stays guarded until it has stopped on every node.
-  const configured = unitsOf(dropIns);
+  return [
+    ...configured,
+    ...[...unitsOf(former).values()].map((agent): PlannedDropIn => ({ agent, dropIn: unchanged })),
+  ];
+}
+
+/**
+ * Returns the units that have left the configuration, and that the cluster has yet to stop on some node. Maintenance
+ * only postpones that stop.
+ */
+function findFormerUnits(state: NodeState): Instance[] {
+  const revision = newestRevision(state);
+  const configured = unitsOf(unitsIn(revision.configuration));
+  const stopsDeleted = clusterProperty(revision.configuration, "stop-orphan-resources");
   const records = Object.values(state.status.nodes).flatMap((node) =>
     node.state === "fenced" ? [] : activeRecords(node.operations),
   );
-  for (const [type, agent] of new Map([...started, ...unitsOf(records)]))
-    if (!configured.has(type)) dropIns.push({ agent, dropIn: "keep" });
-  return dropIns;
+  return [...findStarted(state), ...records]
+    .filter(({ agent }) => mayBeUnit(agent) && !configured.has(agent.type))
+    .filter(({ resource }) => stopsDeleted || findPrimitive(revision, resource) !== undefined);
 }
 
 /** Returns the latest record of each unit that may be active on a node. A monitor without a result shows nothing. */

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { productionCore } from "../../../../../sim/node-core.js";
 import { worldAfter } from "../simulated-cluster.js";
 
 const NODES = ["alpha", "beta", "gamma"];
 const EVERYWHERE = NODES.join(" ");
-const BASE = ["primitive power stonith:fence_sim", "location home db 100: alpha"];
+const BASE = ["primitive power stonith:fence_sim", "location home db 100: alpha", "location second db 50: beta"];
 const DB = "primitive db systemd:db op monitor interval=1s";
 const MAINTENANCE = "crm configure property maintenance-mode=true";
 const DELETION = ["home", "second", "db"].map((id) => `crm configure delete ${id}`);
@@ -29,6 +30,8 @@ const CASES: readonly (readonly [title: string, open: string, steps: string[], c
     [DB, "location own db resource-discovery=never -inf: gamma"],
   ],
   ["maintenance installs no guard", EVERYWHERE, [], [DB, "property maintenance-mode=true"]],
+  ["a unit that is deleted in maintenance stays guarded", "alpha", [MAINTENANCE, ...DELETION]],
+  ["a refresh then releases it", EVERYWHERE, [MAINTENANCE, ...DELETION, "crm resource refresh"]],
   ["the holder keeps its permit in maintenance", "alpha", [MAINTENANCE, STOP_BY_HAND]],
   ["a failed monitor keeps the permit", "alpha", [UNMANAGE, STOP_BY_HAND]],
   ["a probe ends the permit, also in maintenance", "", [MAINTENANCE, STOP_BY_HAND, "crm resource refresh db"]],
@@ -50,9 +53,9 @@ const CASES: readonly (readonly [title: string, open: string, steps: string[], c
   ],
 ];
 
-function openNodesAfter(steps: readonly string[], configuration: readonly string[] = [DB]): string {
-  const world = worldAfter([...configuration, ...BASE, "location second db 50: beta"], steps);
-  return NODES.filter((node) => !world.machine(node).resources.startGuards.refuses("db")).join(" ");
+function openNodesAfter(steps: readonly string[], configuration: readonly string[] = [DB], unit = "db"): string {
+  const world = worldAfter([...configuration, ...BASE], steps);
+  return NODES.filter((node) => !world.machine(node).resources.startGuards.refuses(unit)).join(" ");
 }
 
 for (const [title, open, steps, configuration] of CASES) {
@@ -77,4 +80,30 @@ test("a restart of the daemon does not interrupt the permit", () => {
 
 test("a deleted unit stays guarded until it has stopped", () => {
   assert.equal(openNodesAfter(["op-slow db stop takes=5s", ...DELETION, "run for=1s"]), "");
+});
+
+for (const pause of [
+  "property maintenance-mode=true",
+  "rsc_defaults maintenance=true",
+  "property maintenance-mode=true stop-orphan-resources=false",
+]) {
+  test(`both units are guarded if the unit changes with ${pause}`, () => {
+    const change = ["config", DB.replace("systemd:db", "systemd:new"), pause, ...BASE].join("\n  ");
+    const open = ["db", "new"].map((unit) => openNodesAfter([change, "run for=1s"], [DB], unit));
+    assert.deepEqual(open, ["alpha", ""]);
+  });
+}
+
+test("the readiness test does not take the holder of a failed unit for a standby", () => {
+  const standbys = new Set<string>();
+  const step: typeof productionCore.step = (state, input, now) => {
+    const result = productionCore.step(state, input, now);
+    for (const effect of result.effects)
+      if (effect.kind === "check-readiness" && effect.operation?.params.CRM_meta_standby)
+        standbys.add(state.settings.self);
+    return result;
+  };
+  const steps = ["run for=2s", STOP_BY_HAND, "run for=2min"];
+  worldAfter([`${DB} on-fail=block`, ...BASE], steps, { ...productionCore, step });
+  assert.deepEqual([...standbys].sort(), ["beta", "gamma"]);
 });
