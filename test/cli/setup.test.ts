@@ -5,14 +5,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readConfiguration } from "../../sim/scenario/configuration-text.js";
 import { refuseStandby } from "../../src/cli/crm/setup/hosts.js";
-import { describeMode } from "../../src/cli/crm/setup/mode.js";
+import { describeMode, describeSetupMode } from "../../src/cli/crm/setup/mode.js";
 import { suitsFastTiming } from "../../src/cli/crm/setup/result.js";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
 import { NO_CONDITIONS } from "../../src/core/cib/health/conditions.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership/membership-config.js";
 import { idleStatus } from "../../src/core/cib/status.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";
-import { parseSetup } from "../../src/formats/setups/options.js";
+import { parseSetup, type SetupValues } from "../../src/formats/setups/options.js";
 import { clusterState, member } from "../unit/status/cluster-states.js";
 import { openFixture } from "./support/cluster-fixture.js";
 import { CommandRunner } from "./support/command-runner.js";
@@ -171,6 +171,16 @@ test("the mode is the safest that the cluster allows", () => {
   assert.throws(() => modeOf(2, [], false, false), /quorum set two_node=true/);
   assert.throws(() => modeOf(2, ["property two-node-mode=consistency"]), /only with fence devices or a witness/);
   assert.equal(modeOf(3, []), "leases");
+});
+
+test("the plan of a unit that must not run twice announces its start guard", () => {
+  const explain = (options: SetupValues) => {
+    const configuration = readConfiguration(["primitive power stonith:fence_sim"], { lb1: 1, lb2: 2, lb3: 3 });
+    const setup = parseSetup("service", { vip: ["198.18.0.100"], unit: ["db"], ...options });
+    return describeSetupMode(cluster.state, applySetup(configuration, setup)).explanation.join("\n");
+  };
+  assert.match(explain({}), /systemd will refuse to start db/);
+  assert.doesNotMatch(explain({ "may-run-twice": ["true"] }), /refuse/);
 });
 
 test("a takeover from keepalived and the way back are refused in maintenance", async () => {

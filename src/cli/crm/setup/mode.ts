@@ -49,7 +49,10 @@ export function describeSetupMode(state: ClusterState, plan: SetupPlan): Mode {
     return { ...mode, explanation: [...mode.explanation, risk] };
   }
   if (mode.name === "single node") return mode;
-  const lines = [...new Set(protections.map((each) => `The protection of ${unit} is: ${describeProtection(each)}.`))];
+  const lines = [
+    ...new Set(protections.map((each) => `The protection of ${unit} is: ${describeProtection(each)}.`)),
+    `systemd will refuse to start ${unit} on a node where the cluster does not run it.`,
+  ];
   if (mode.name !== "leases" || protections.some(({ kind }) => kind === "nothing"))
     return { ...mode, explanation: [...mode.explanation, ...lines] };
   const pauseRisk = describePauseRisk(sortedKeys(state.membership.nodes), scopeOf(state, configuration));
