@@ -37,6 +37,7 @@ primitive vip ocf:heartbeat:IPaddr2 params ip=${ADDRESS} cidr_netmask=24 op moni
 primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
 clone dbs db meta promotable=true
 primitive app ocf:heartbeat:Dummy op monitor interval=10s
+primitive worker systemd:worker op monitor interval=10s
 colocation vip-with-proxy inf: vip proxies
 colocation vip-with-db inf: vip dbs:Promoted
 order proxy-first Mandatory: proxies vip
@@ -48,12 +49,20 @@ const CIBSECRET = `mkdir -p /tmp/stubs; for program in ping ssh scp; do ln -sf /
 PATH=/tmp/stubs:$PATH; cibsecret`;
 
 /** The output changes if a resource is restarted, moved, promoted or demoted. */
-const FINGERPRINT = `systemctl show --property MainPID haproxy; ip -br address | grep -o ${ADDRESS} || true
+const FINGERPRINT = `systemctl show --property MainPID haproxy worker; ip -br address | grep -o ${ADDRESS} || true
 find /run -name 'Stateful-*' -o -name 'Dummy-*' | sort | xargs -r stat -c '%n %y'`;
 const UNITS = "systemctl is-active pacemaker corosync || true; systemctl is-enabled pacemaker corosync || true";
 const PACEMAKER_RUNS = "active\nactive\nenabled\nenabled\n";
 const PACEMAKER_IS_RETIRED = "inactive\ninactive\ndisabled\ndisabled\n";
-const ALL_RUN = [/Started:? \[ lb1 lb2 \]/, /vip\s.*Started/, /\sPromoted: \[/, /Unpromoted: \[/, /app\s.*Started/];
+const ALL_RUN = [
+  /Started:? \[ lb1 lb2 \]/,
+  /vip\s.*Started/,
+  /\sPromoted: \[/,
+  /Unpromoted: \[/,
+  /app\s.*Started/,
+  /worker\s.*Started/,
+];
+const LIST_GUARDS = "find /etc/systemd/system -name zz-quorate-guard.conf";
 
 await inSystemdLab(import.meta.url, defineTests, { image: "pacemaker" });
 
@@ -115,6 +124,7 @@ function defineTests(): void {
     for (const node of cluster.nodes) {
       await node.writeFile("/etc/corosync/corosync.conf", corosyncConf(cluster.nodes));
       await node.writeFile("/etc/haproxy/haproxy.cfg", HAPROXY_CONFIG);
+      await node.writeFile("/etc/systemd/system/worker.service", "[Service]\nExecStart=sleep infinity\n");
     }
     await onBoth("systemctl disable --now haproxy; systemctl enable --now corosync pacemaker");
     const isUp = async () => /Online: \[ lb1 lb2 \]/.test(await lb1.sh("crm_mon -1 || true"));
@@ -186,6 +196,9 @@ function defineTests(): void {
       assert.match(await failureOf("quorate --yes setup to-pacemaker"), /masked.*Quorate is still in charge/s);
       await lb2.sh("systemctl unmask --runtime pacemaker");
       await expectManager("Quorate");
+      await eventually("both nodes guard the unit", async () => {
+        for (const guards of await onBoth(LIST_GUARDS)) assert.match(guards, /worker.service/);
+      });
     }),
   );
 
@@ -193,6 +206,7 @@ function defineTests(): void {
     expectUndisturbed(context, async () => {
       await lb2.sh("quorate --yes setup to-pacemaker");
       await expectManager("Pacemaker");
+      assert.deepEqual(await onBoth(LIST_GUARDS), ["", ""], "Pacemaker could not move a guarded unit");
       assert.match(await lb1.sh("cibadmin --query --scope status"), /vip_monitor_7000/);
       for (const value of await onBoth(`${CIBSECRET} check app fake; cibsecret get app fake`))
         assert.equal(value, "second secret\n");

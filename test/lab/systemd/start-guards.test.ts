@@ -23,7 +23,7 @@ const CONFIGURATION = `
   group shop db app
   location home shop 100: lb1
 `;
-const LIST_GUARDS = "find /etc/systemd/system -name '*quorate-guard*'";
+const LIST_GUARDS = "find /etc/systemd/system -name zz-quorate-guard.conf";
 
 await inSystemdLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -76,6 +76,18 @@ await inSystemdLab(import.meta.url, () => {
       await expectStarts("store-lb1 db-lb1");
       await on("lb1", "crm --yes --wait maintenance off");
       await expectStarts("store-lb2 db-lb2");
+    });
+
+    test("maintenance removes the guards of a node on which Pacemaker runs", async () => {
+      // The daemon recognises Pacemaker by its executable, so a stand-in suffices.
+      await on("lb1", "cp /bin/sleep /opt/pacemakerd; systemd-run --service-type=exec -u stand-in /opt/pacemakerd 600");
+      await on("lb1", "crm --yes --wait maintenance on");
+      await eventually("lb1 has no guard", async () => assert.equal(await on("lb1", LIST_GUARDS), ""));
+      assert.match(await on("lb2", LIST_GUARDS), /db.service/);
+      await on("lb1", "systemctl stop stand-in; crm --yes --wait maintenance off");
+      await eventually("lb1 has its guards", async () =>
+        assert.equal(await on("lb1", `${LIST_GUARDS} | wc -l`), "3\n"),
+      );
     });
 
     test("a node that boots without its daemon refuses it too", async () => {
