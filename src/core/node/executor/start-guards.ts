@@ -83,14 +83,12 @@ function planDropIns(state: NodeState, running: readonly OperationSpec[]): Plann
     if (!exclusivePrimitives(configuration).has(primitive)) return { agent, dropIn: "remove" };
     const isUnmanaged =
       isPaused || primitivesInMaintenance(configuration).has(id) || unmanagedPrimitives(configuration).has(id);
-    // The cluster will start the new unit on the strength of probes that it runs during the maintenance.
+    // The cluster probes a new unit during the maintenance, and those results stay true only behind a guard.
     const isReplacement = former.some(({ resource }) => resource === id);
     return { agent, dropIn: isDiscovered(id) && (!isUnmanaged || isReplacement) ? "install" : unchanged };
   });
-  return [
-    ...configured,
-    ...[...unitsOf(former).values()].map((agent): PlannedDropIn => ({ agent, dropIn: unchanged })),
-  ];
+  const kept = [...unitsOf(former).values()].map((agent): PlannedDropIn => ({ agent, dropIn: unchanged }));
+  return [...configured, ...kept];
 }
 
 /**
