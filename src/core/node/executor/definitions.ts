@@ -182,6 +182,11 @@ export function definitionDigest(state: NodeState, { resource, params }: Operati
   return computeDigest(filterNames(params, (name) => !isMeta(name) && !ignored.includes(name)));
 }
 
+/** Returns whether both operations have the same agent and parameters, even if their resources differ. */
+export function isSameDefinition(state: NodeState, a: OperationSpec, b: OperationSpec): boolean {
+  return isSameAgent(a.agent, b.agent) && definitionDigest(state, a) === definitionDigest(state, b);
+}
+
 /** Returns whether the revision gives the resource the definition of this operation. Rules are not evaluated. */
 export function isDefinedBy(state: NodeState, revision: Revision, spec: OperationSpec): boolean {
   const primitive = findPrimitive(revision, spec.resource);

@@ -3,14 +3,13 @@
  * and would get one node after another fenced. See docs/internals/changes.md, "Failed stops".
  */
 
-import { isSameAgent } from "../../cib/configuration.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { HISTORY_LIMIT } from "../../cib/revisions/history.js";
 import { primitiveId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { ACTIVE_CODES, PROVES_ACTIVE } from "./active-resources.js";
-import { definitionDigest, definitionOf, hasFailedToStart, isDefinedBy, isRejection } from "./definitions.js";
+import { definitionOf, hasFailedToStart, isDefinedBy, isRejection, isSameDefinition } from "./definitions.js";
 import { owedStopOf } from "./owed-stops.js";
 import { findPrimitive } from "./revision-lookup.js";
 import type { NodeState } from "./state.js";
@@ -45,10 +44,6 @@ export function judgeFailedStop(
   // Many agents answer a probe with "not running" if they lack their program.
   if (areBothRejected && (isNotRunning || isRejection(probe))) return "stopped";
   return isNotRunning && hasNeverRun(state, spec) ? "excused" : "failed";
-}
-
-function isSameDefinition(state: NodeState, a: OperationSpec, b: OperationSpec): boolean {
-  return isSameAgent(a.agent, b.agent) && definitionDigest(state, a) === definitionDigest(state, b);
 }
 
 /**

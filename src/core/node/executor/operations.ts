@@ -45,7 +45,7 @@ import { logOperationResult } from "./local-log.js";
 import { endProbeRequest, trackRestoration, withTakeoverReason } from "./lost-addresses.js";
 import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import { withOtherUnits } from "./other-units.js";
-import { beginOwedStop, owedStopOf, trackOwedStop, withOwedStop } from "./owed-stops.js";
+import { beginOwedStop, inheritOwedStop, owedStopOf, trackOwedStop, withOwedStop } from "./owed-stops.js";
 import { answerRequestedStarts } from "./requested-starts.js";
 import { updateStartGuards } from "./start-guards.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
@@ -245,6 +245,7 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   const { [correlationId]: call, ...calls } = context.state.executor.execution.calls;
   if (!call) return;
   setCalls(context, calls);
+  inheritOwedStop(context, call.spec);
   const result = withOwedStop(context.state, call, outcome);
   if (call.configuredProbe && foundNothing(result)) {
     trackResult(context, call, result);

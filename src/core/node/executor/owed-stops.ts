@@ -15,8 +15,10 @@ import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { getOwn, withoutKey } from "../../model/records.js";
 import type { OperationResult, OwedStopCause } from "../../protocol/host-io.js";
+import { newestRevision } from "../context/queries.js";
 import { ACTIVE_CODES, recordActive, STARTS } from "./active-resources.js";
-import { definitionOf, foundNothing } from "./definitions.js";
+import { definitionOf, foundNothing, isSameDefinition } from "./definitions.js";
+import { findPrimitive } from "./revision-lookup.js";
 import type { Call, NodeState, OwedStop, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -48,6 +50,22 @@ export function trackOwedStop(context: StepContext, { spec, isExcused }: Call, r
     else oweStop(context, "unconfirmed", spec);
   } else if (isActive && (isProbe(spec) || ROLE_CHANGES.includes(operation))) {
     endOwedStop(context, resource);
+  }
+}
+
+/**
+ * Passes the stop that a deleted resource owes on to one with the same definition, which is the same service under a new
+ * name. Call it before `withOwedStop`.
+ */
+export function inheritOwedStop(context: StepContext, spec: OperationSpec): void {
+  const { state } = context;
+  if (!isProbe(spec) || owedStopOf(state, spec.resource)) return;
+  for (const [former, owed] of Object.entries(state.executor.owedStops)) {
+    if (findPrimitive(newestRevision(state), former) || isChangingRole(state, former)) continue;
+    if (!isSameDefinition(state, owed.spec, spec)) continue;
+    setOwedStop(context, spec.resource, { ...owed, spec: { ...owed.spec, resource: spec.resource } });
+    setOwedStop(context, former, undefined);
+    return;
   }
 }
 
