@@ -188,6 +188,31 @@ test("nginx's written paths come from its configuration, command line and build"
   assert.deepEqual(paths, ["/a b#c/log", "/prefix/cache", "/socket", "/pid", "/temp"]);
 });
 
+test("a written path is found however nginx's syntax allows it to be spelled", () => {
+  const cases = {
+    "error_log /$host.log; proxy_temp_path /$\u007bhost};": ["/$host.log", "/$\u007bhost}"],
+    "add_header X $\u007bhost}#x; pid /a;": ["/a"],
+    "add_header X a}#x; pid /a;": ["/a"],
+    'add_header X "\\" #"; pid /a;': ["/a"],
+    "add_header X a\\ #x; pid /a;": ["/a"],
+    'pid "/a\\"b\\\\c\\d";': ['/a"b\\c\\d'],
+    "pid /voil\xc3\xa0/a;": ["/voil\xe0/a"],
+    "events {}# pid /a;\r pid /b;": [],
+  };
+  for (const [text, paths] of Object.entries(cases)) assert.deepEqual(listWrittenPaths(text, [], ""), paths, text);
+});
+
+test("a # within a word does not hide an include of nginx", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  const read = async (text: string) => {
+    writeFileSync(`${safe}/file`, text);
+    const server = await describeServer(NGINX, agentCall("ready", { binary: "true", conf: `${safe}/file` }));
+    return (await readConfiguration(server)).text ?? "";
+  };
+  assert.doesNotMatch(await read(`add_header X a#b; include ${open}/file;`), /include/);
+  assert.match(await read(`add_header X a; #b; include ${open}/file;`), /include/);
+});
+
 test("the advised repair quotes a path", async (context) => {
   const path = join(temporaryDirectory(context), "a b$(id)");
   mkdirSync(path);

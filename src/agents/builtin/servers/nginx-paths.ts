@@ -3,12 +3,17 @@ import { isAbsolute } from "node:path";
 import { optionValues } from "../../host-programs.js";
 import { fromPath, toPath } from "./files.js";
 
-/** A comment, a quoted word, a delimiter or a bare word. Each alternative takes linear time. */
-const TOKEN = /#.*|"([^"]*)"?|'([^']*)'?|([;{}])|([^\s;{}]+)/g;
+/**
+ * A comment, a quoted word, a delimiter or a bare word. Within a bare word, `#`, `}`, quotes and the brace after a `$` are
+ * ordinary characters. Each alternative takes linear time.
+ */
+const TOKEN = /#[^\n]*|"((?:[^"\\]+|\\.)*)"?|'((?:[^'\\]+|\\.)*)'?|([;{}])|((?:[^ \t\r\n;{\\$]+|\\.|\$\{*)+)/gs;
+const ESCAPE = /\\(["'\\trn])/g;
+const CONTROL_CHARACTERS: Readonly<Record<string, string>> = { t: "\t", r: "\r", n: "\n" };
 const PATH_DIRECTIVE = /^(pid|(error|access)_log|[a-z_]+_(temp|cache)_path)$/;
 const PATH_OPTION = /--(?:pid|error-log|http-log|http-[a-z-]+-temp)-path=([^\s']+)/g;
-/** Logs that are not files, and those with a variable, which only the workers open. */
-const NOT_OPENED = /^(off|stderr|\/dev\/std(out|err))$|^(syslog|memory):|\$/;
+/** Logs that are not files. */
+const NOT_OPENED = /^(off|stderr|\/dev\/std(out|err))$|^(syslog|memory):/;
 const DEFAULT_PREFIX = "/usr/local/nginx";
 
 /**
@@ -27,15 +32,23 @@ export function listWrittenPaths(text: string, command: readonly string[], build
     .map((path) => (isAbsolute(path) ? path : `${prefix}/${path}`));
 }
 
+/** Returns a line of a configuration up to its comment. */
+export function withoutComment(line: string): string {
+  for (const { 0: token, index } of line.matchAll(TOKEN)) if (token.startsWith("#")) return line.slice(0, index);
+  return line;
+}
+
 function listConfiguredPaths(text: string): string[] {
   const paths: string[] = [];
   let words: string[] = [];
   for (const [, double, single, delimiter, bare] of text.matchAll(TOKEN)) {
     const word = double ?? single ?? bare;
-    if (word !== undefined) words.push(word);
+    if (word !== undefined) words.push(word.replace(ESCAPE, (_, next) => CONTROL_CHARACTERS[next] ?? next));
     if (!delimiter) continue;
     const [name = "", argument = ""] = words;
-    if (PATH_DIRECTIVE.test(name) && argument) paths.push(argument);
+    // Only the workers open an access log whose name has a variable. The other directives take `$` literally.
+    const isOpenedByWorkers = name === "access_log" && argument.includes("$");
+    if (PATH_DIRECTIVE.test(name) && argument && !isOpenedByWorkers) paths.push(argument);
     if (name === "listen" && argument.startsWith("unix:")) paths.push(argument.slice("unix:".length));
     words = [];
   }

@@ -17,7 +17,7 @@ import { readCopy } from "./configuration.js";
 import { listWorkers, preparePidFile, replaceWorkers, startDaemon } from "./control.js";
 import { NGINX_DESCRIPTION } from "./descriptions.js";
 import { advisory, fromPath, onDisk, readText, stampOf, statFile, toPath } from "./files.js";
-import { listWrittenPaths } from "./nginx-paths.js";
+import { listWrittenPaths, withoutComment } from "./nginx-paths.js";
 import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
 import { type Configuration, errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
@@ -26,7 +26,7 @@ import { runValidation, skipValidation } from "./validation.js";
 import { eventLoops } from "./worker-threads.js";
 
 /** Another user may write the text, so the patterns in this file must take linear time. */
-const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]([^;{}]+);/;
+const INCLUDE = /^(.*?[;{}])??[ \t]*include[ \t]([^;{}]+);/s;
 /** An `include` that continues on the next line. `render` does not expand it. */
 const UNFINISHED_INCLUDE = /(^|[;{}])[ \t]*include(\s[^;{}\n]*)?$/m;
 /** A directive up to its argument, if that is a path relative to the configuration's directory. */
@@ -80,7 +80,7 @@ export const NGINX: ServerKind = {
     const relocate = (text: string) =>
       `${text.replace(/^[ \t]*(pid[ \t][^;]+;)/, `${DISABLED_PID}$1\n`).replace(RELATIVE_PATH, (start) => `${start}${fromPath(directory)}/`)}\n`;
     const convert = async (line: string): Promise<string> => {
-      const [all, before = "", argument = ""] = (line.includes("include") && INCLUDE.exec(line)) || [];
+      const [all, before = "", argument = ""] = (line.includes("include") && INCLUDE.exec(withoutComment(line))) || [];
       if (!all) return relocate(line);
       const name = toPath(argument.trim().replace(/["']/g, ""));
       const pattern = isAbsolute(name) ? name : `${directory}/${name}`;
