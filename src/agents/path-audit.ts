@@ -1,5 +1,5 @@
 /** Reports the files through which another user could become root. A change is refused for them, but nothing is stopped. */
-import { readlink } from "node:fs/promises";
+import { lstat, readlink } from "node:fs/promises";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { ALERT_USER } from "../core/cib/alert-users.js";
 import { CHECK_USER } from "../core/cib/health/check-users.js";
@@ -32,12 +32,17 @@ export async function findExposure(path: string, isExempt?: Exemption) {
 
 /**
  * Returns the directory or link through which another user can redirect a path that root writes, if any. The last entry
- * may belong to anyone, as logs and temporary directories do, because its owner cannot replace it with a link.
+ * may belong to anyone, as logs and temporary directories do, because its owner cannot replace it with a link. But if it
+ * already is a link, its owner has chosen the target, perhaps before the directory was repaired.
  */
 export async function findRedirection(path: string, linksLeft = MAX_LINKS): Promise<string | undefined> {
   const exposure = await findExposure(dirname(path), isSystemLogDirectory);
   if (exposure) return exposure.path;
-  const target = await readlink(path.replace(/\/+$/, "")).catch(() => undefined);
+  const entry = path.replace(/\/+$/, "");
+  const stats = await lstat(entry).catch(() => undefined);
+  if (!stats?.isSymbolicLink()) return undefined;
+  if (!hasTrustedOwner(stats)) return entry;
+  const target = await readlink(entry).catch(() => undefined);
   if (target === undefined || linksLeft === 0) return undefined;
   return findRedirection(isAbsolute(target) ? target : `${dirname(path)}/${target}`, linksLeft - 1);
 }

@@ -112,7 +112,7 @@ export function describeUntrusted({ path, stats }: Entry): PublicText {
   const problem = publicText`users other than root can write to ${path}`;
   if (isSharedDirectory(stats)) return publicText`${problem}: use a directory that is not shared with other users`;
   if (stats.isSymbolicLink())
-    return publicText`${problem}: check the link's target, then run: chown -h root ${shellQuote(path)}`;
+    return publicText`${problem}: remove this symbolic link unless you know its target; to keep it, run: chown -h root ${shellQuote(path)}`;
   return publicText`${problem}: check its content, then run: chown root ${shellQuote(path)} && chmod go-w ${shellQuote(path)}`;
 }
 

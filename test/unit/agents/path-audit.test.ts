@@ -2,7 +2,16 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, chmodSync, existsSync, linkSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  lchownSync,
+  linkSync,
+  mkdirSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { CHECK_AGENT } from "../../../src/agents/builtin/checks/check-agent.js";
@@ -177,6 +186,20 @@ test("another user may own what root writes, but not the way to it", async (cont
   symlinkSync("open/file", `${safe}/link`);
   assert.equal(await findRedirection(open), undefined);
   for (const path of [`${open}/new`, `${safe}/link`, `${safe}/link/`]) assert.equal(await findRedirection(path), open);
+});
+
+test("a link that another user has left in a repaired directory still redirects a path", {
+  skip: process.geteuid?.() !== 0,
+}, async (context) => {
+  const { safe } = makeDirectories(context);
+  const planted = `${safe}/planted`;
+  symlinkSync("file", planted);
+  symlinkSync("planted", `${safe}/own`);
+  assert.equal(await findRedirection(`${safe}/own`), undefined);
+  lchownSync(planted, 65534, 65534);
+  for (const path of [planted, `${planted}/`, `${planted}/new`, `${safe}/own`])
+    assert.equal(await findRedirection(path), planted, path);
+  assert.match(String(await describeExposures([{ owner: "web", path: planted }])), /remove this symbolic link/);
 });
 
 test("nginx's written paths come from its configuration, command line and build", () => {
