@@ -24,6 +24,7 @@ import { findLastLoad, isSameLoad } from "./last-load.js";
 import { findPortConflict } from "./ports.js";
 import {
   type Configuration,
+  isPrediction,
   type Load,
   problemOf,
   type Server,
@@ -43,8 +44,16 @@ export async function readConfiguration(
   reader = new SourceReader(server.call),
 ): Promise<Configuration> {
   const text = await unlessFailed(server.kind.render(server, reader));
-  const exposedPath = mayUseUnit(server) ? await findExposedPath(server, reader, text) : undefined;
+  const exposedPath = needsAudit(server) ? await findExposedPath(server, reader, text) : undefined;
   return { file: server.settings.conf, text, exposedPath };
+}
+
+/**
+ * Returns whether the action depends on who can change the server's paths. The only exception is a direct start or reload
+ * that the administrator has accepted. It loads the files as root in any case, so its validation adds no risk.
+ */
+function needsAudit(server: Server): boolean {
+  return isPrediction(server.call) || mayUseUnit(server);
 }
 
 /**
@@ -94,7 +103,7 @@ export async function readLastGood({ call, unit }: Server): Promise<Configuratio
 /** Returns the last good configuration for a test or a start. Only root can change it, but perhaps not the paths in it. */
 export async function readFallback(server: Server): Promise<Configuration> {
   const good = await readLastGood(server);
-  if (!good.text || !mayUseUnit(server)) return good;
+  if (!good.text || !needsAudit(server)) return good;
   return { ...good, exposedPath: await findExposedPath(server, new SourceReader(server.call), good.text) };
 }
 
@@ -106,7 +115,7 @@ function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall
 export async function findInvalidity(server: Server, configuration: Configuration, isRunning: boolean) {
   const { call, kind } = server;
   const { exposedPath } = configuration;
-  if (exposedPath && !server.unit)
+  if (exposedPath && !server.unit && mayUseUnit(server))
     return `another user can change ${exposedPath}, and no unit runs ${server.name} on this node: make root its only writer, or unmask the unit`;
   // A test loads modules and scripts, and writes files, as root.
   if (exposedPath) return skipValidation(call, "exposed-path");

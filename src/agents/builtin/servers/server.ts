@@ -43,7 +43,7 @@ export interface Configuration {
   readonly file: string;
   /** With all includes expanded, one character per byte. Undefined if it cannot be read. */
   readonly text: string | undefined;
-  /** The first path that it reads or writes and another user can change, if the agent must therefore leave it to a unit. */
+  /** The first path that it reads or writes and another user can change, if the action depends on that (`needsAudit`). */
   readonly exposedPath?: string | undefined;
 }
 
@@ -205,6 +205,11 @@ export async function describeServer(kind: ServerKind, call: AgentCall): Promise
 /** Returns the names that the server's program may have. `binary` may be a script that executes it under its usual one. */
 export function programNames({ name, kind }: Server): string[] {
   return [name, kind.debianPackage, kind.description.type];
+}
+
+/** Returns whether the action only tests if the server could start. */
+export function isPrediction({ action }: AgentCall): boolean {
+  return action === "ready" || action === "validate-all";
 }
 
 export function isRecurring({ call }: Server): boolean {

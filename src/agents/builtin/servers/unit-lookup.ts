@@ -14,7 +14,7 @@ import { isSystemdRunning, unitName } from "../../systemd/unit-name.js";
 import type { SystemdUnits } from "../../systemd/units.js";
 import { type AgentCall, notConfigured, notInstalled, readIfPresent } from "../agent.js";
 import { readText, toPath } from "./files.js";
-import { programNames, type Server, type ServerUnit, trySaveState } from "./server.js";
+import { isPrediction, programNames, type Server, type ServerUnit, trySaveState } from "./server.js";
 
 /** Bounds an action that is run by hand, which has no timeout. */
 const MAX_WAIT_MS: Millis = 600_000;
@@ -43,9 +43,8 @@ export async function askSystemd<T>(call: AgentCall, request: (deadline: number)
 export async function findUnit(server: Server, systemd: SystemdUnits): Promise<ServerUnit | undefined> {
   const { call, kind, settings } = server;
   if (!kind.units || !isSystemdRunning()) return undefined;
-  const isPrediction = call.action === "ready" || call.action === "validate-all";
   const saved = parseSavedUnit(call.loadState("unit"));
-  if (saved && !isPrediction) return saved;
+  if (saved && !isPrediction(call)) return saved;
   const runsDirectly = !saved && call.loadState("process") !== undefined;
   if (runsDirectly || settings.unit === "none") return undefined;
   if (settings.unit) return findNamedUnit(server, systemd, settings.unit);

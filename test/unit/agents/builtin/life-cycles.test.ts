@@ -303,6 +303,21 @@ test("a configuration is not validated if another user can redirect what it writ
   assert.deepEqual(tested, []);
 });
 
+test("a server without a unit is audited before a validation too, and can still be started and reloaded", async (context) => {
+  const { expect, configure, path, tested } = serverOf(context);
+  configure("backing-file /tmp/ring");
+  await expect("validate-all", /^error: not validated, because another user can change \/tmp/);
+  await expect("ready", /^degraded: .*gives root access to .* \/tmp;/);
+  await expect("ready", /^ok$/, { CRM_meta_candidate: "true" });
+  configure("good");
+  chmodSync(path("conf"), 0o666);
+  await expect("validate-all", /^error: not validated/);
+  assert.deepEqual(tested, []);
+  await expect("start", /^ok$/);
+  configure("invalid");
+  await expect("reload", /^degraded: .*syntax error/);
+});
+
 test("the socket of a server's unit stops and starts with it", async (context) => {
   const { expect, unit } = serverOf(context, "unit");
   unit.socket = "inactive";
