@@ -16,6 +16,8 @@ const SHARED_ACCOUNTS = new Map([
 
 const WAIT_MS: Millis = 2000;
 const WRITABLE_BY_ALL = 0o002;
+/** These names stand for the writer's own descriptors, so they would lead the audit to those of this process. */
+const OWN_DESCRIPTOR = /^\/(dev\/std(out|err)|(dev|proc\/self)\/fd\/\d+)$/;
 
 /** Ubuntu lets the syslog daemon's group write to /var/log. Root opens files below it at every rotation anyway. */
 const isSystemLogDirectory: Exemption = ({ path, stats }) =>
@@ -36,6 +38,7 @@ export async function findExposure(path: string, isExempt?: Exemption) {
  * already is a link, its owner has chosen the target, perhaps before the directory was repaired.
  */
 export async function findRedirection(path: string, linksLeft = MAX_LINKS): Promise<string | undefined> {
+  if (OWN_DESCRIPTOR.test(path)) return undefined;
   const exposure = await findExposure(dirname(path), isSystemLogDirectory);
   if (exposure) return exposure.path;
   const entry = path.replace(/\/+$/, "");

@@ -5,10 +5,12 @@ import { once } from "node:events";
 import {
   appendFileSync,
   chmodSync,
+  closeSync,
   existsSync,
   lchownSync,
   linkSync,
   mkdirSync,
+  openSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -22,7 +24,7 @@ import { findMain, saveMain, startDaemon } from "../../../src/agents/builtin/ser
 import { HTTPD } from "../../../src/agents/builtin/servers/httpd.js";
 import { NGINX } from "../../../src/agents/builtin/servers/nginx.js";
 import { listWrittenPaths } from "../../../src/agents/builtin/servers/nginx-paths.js";
-import { describeServer } from "../../../src/agents/builtin/servers/server.js";
+import { describeServer, type ServerUnit } from "../../../src/agents/builtin/servers/server.js";
 import { ServerAgent } from "../../../src/agents/builtin/servers/server-agent.js";
 import { describeExposures, findRedirection } from "../../../src/agents/path-audit.js";
 import { readContent } from "../../../src/cli/crm/file/sources.js";
@@ -33,6 +35,17 @@ import { parseCrmText } from "../../../src/formats/crm/parser.js";
 import { eventually } from "../../lab/support/eventually.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
 import { agentCall, outcomeOf } from "./builtin/agent-call.js";
+
+const UNIT: ServerUnit = {
+  name: "web.service",
+  command: [],
+  files: [],
+  environment: {},
+  environmentFiles: [],
+  directory: "/",
+  isRoot: true,
+  filesVisible: "always",
+};
 
 /** Two directories, each with a `file`. Everyone can write to `open`. */
 function makeDirectories(context: TestContext) {
@@ -234,6 +247,51 @@ test("a # within a word does not hide an include of nginx", async (context) => {
   };
   assert.doesNotMatch(await read(`add_header X a#b; include ${open}/file;`), /include/);
   assert.match(await read(`add_header X a; #b; include ${open}/file;`), /include/);
+});
+
+/** Apache's syntax for a variable. */
+const variable = (name: string) => `$\u007b${name}}`;
+
+test("Apache's written paths follow its variables, its ServerRoot and its piped logs", async (context) => {
+  const { safe } = makeDirectories(context);
+  writeFileSync(`${safe}/file`, "echo noise; SUFFIX=-a; export LOGS=/logs$SUFFIX");
+  const server = await describeServer(HTTPD, agentCall("ready", { binary: "true", envfile: `${safe}/file` }));
+  const text = `ServerRoot /root
+    Define SITE ${variable("LOGS")}/site
+    ErrorLog ${variable("LOGS")}/error
+    ErrorLog syslog:local1
+    # ErrorLog /comment
+    customlog \\\n "${variable("SITE")}/a b" combined
+    TransferLog logs/${variable("UNKNOWN")}
+    GlobalLog "||/bin/rotatelogs -l /rotated/%Y 86400" combined
+    CustomLog "|$/bin/logger -u /socket" combined
+    ScriptSock /socket
+    PidFile /pid`;
+  const logs = ["/logs-a/error", "/logs-a/site/a b", `/root/logs/${variable("UNKNOWN")}`, "/rotated/%Y"];
+  assert.deepEqual(await HTTPD.writtenPaths?.(server, text), logs);
+  assert.deepEqual(await HTTPD.writtenPaths?.({ ...server, unit: UNIT }, text), [...logs, "/pid"]);
+  assert.deepEqual(HTTPD.codeFiles?.(text), ["/bin/rotatelogs", "/bin/logger"]);
+  const doubling = `Define A ${variable("A").repeat(2)}\n`.repeat(100);
+  assert.deepEqual(await HTTPD.writtenPaths?.(server, doubling), []);
+});
+
+test("a new Apache is refused if another user can redirect its log", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  const check = (log: string) => {
+    writeFileSync(`${safe}/file`, `CustomLog ${log} combined\n`);
+    const params = { binary: "true", conf: `${safe}/file`, envfile: `${safe}/absent`, CRM_meta_added: "true" };
+    return outcomeOf(new ServerAgent(HTTPD).run(agentCall("ready", params, { HA_RSCTMP: safe })));
+  };
+  for (const log of [`${open}/log`, `|${open}/file`])
+    assert.match(await check(log), /^invalidParameter: .*chmod go-w \S+open$/, log);
+  assert.equal(await check(`${safe}/log`), "ok");
+});
+
+test("a log on standard output is not confused with the output of the agent", async (context) => {
+  const { open } = makeDirectories(context);
+  const descriptor = openSync(`${open}/file`, "r");
+  context.after(() => closeSync(descriptor));
+  assert.equal(await findRedirection(`/proc/self/fd/${descriptor}`), undefined);
 });
 
 test("the advised repair quotes a path", async (context) => {

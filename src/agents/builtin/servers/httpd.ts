@@ -6,6 +6,7 @@
  */
 import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
+import { programsOf } from "../../../core/model/shell-programs.js";
 import { SEARCH_PATH } from "../../agent-files.js";
 import { optionValues } from "../../host-programs.js";
 import { findExposure } from "../../path-audit.js";
@@ -13,7 +14,7 @@ import { readPidFile } from "../processes.js";
 import { runProgram, SAFE_FILE } from "../programs.js";
 import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HTTPD_DESCRIPTION } from "./descriptions.js";
-import { onDisk, statFile, toPath } from "./files.js";
+import { fromPath, onDisk, statFile, toPath } from "./files.js";
 import { parseListener } from "./ports.js";
 import { checkCreatable } from "./readiness.js";
 import { errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
@@ -30,6 +31,16 @@ const PRINT_DIRECTORIES = `printf '\\0%s' ${DIRECTORIES.map((name) => `"$${name}
 const AVOID_MISSING_DIRECTORIES = DIRECTORIES.map((name) => `[ -d "\${${name}:-/}" ] || ${name}=/`).join("\n");
 /** An include or a module whose path has a variable, or continues on the next line. */
 const UNRESOLVED_PATH = /^[ \t]*(Include|LoadModule|LoadFile).*(\$|\\$)/im;
+/** The directives that name a log which the main process opens as root. The last three belong to mod_jk and ModSecurity. */
+const LOG_DIRECTIVE = /^((error|custom|transfer|global|forensic)log|jklogfile|secauditlog|secdebuglog)$/;
+/** The start of a piped log, whose command runs as root. */
+const PIPE = /^\|[|$]?/;
+/** A command of a piped log whose absolute arguments are files that it writes. */
+const LOG_WRITER = /^\s*(\S*\/)?(rotatelogs|cronolog|tee)\s/;
+const VARIABLE = /\$\{([^${}]+)\}/g;
+/** Another user may write the text, and definitions that refer to each other can grow exponentially. */
+const MAX_EXPANSION = 4096;
+const MAX_ENVIRONMENT_BYTES = 2 ** 20;
 /** The arguments are the environment file and safe-file. */
 const LOAD_ENVFILE = `if [ -f "$0" ] && [ -r "$0" ]; then
   "$1" trusted "$0" || { echo "$0 would run as root, but another user can change it: check 'namei -l $0'" >&2; exit 1; }
@@ -106,7 +117,28 @@ export const HTTPD: ServerKind = {
 
   checkHost: ({ call, settings }) => checkCreatable(call, settings.pidfile),
 
-  codeFiles: (text) => (text.match(/^[ \t]*Load(Module|File)[ \t].*/gim) ?? []).flatMap(splitWords).map(toPath),
+  codeFiles: (text) =>
+    splitDirectives(text)
+      .map(splitWords)
+      .flatMap(([directive = "", ...values]) => {
+        if (/^load(module|file)$/.test(directive)) return values;
+        const [target = ""] = values;
+        const isPipedLog = LOG_DIRECTIVE.test(directive) && PIPE.test(target);
+        return isPipedLog ? programsOf(target.replace(PIPE, "")) : [];
+      })
+      .map(toPath),
+
+  async writtenPaths(server, text) {
+    const root = new ServerRoot(server);
+    const variables = await readVariables(server, text);
+    const paths = new Set<string>();
+    for (const line of splitDirectives(text)) {
+      const [directive = "", argument = "", value] = root.observe(expandVariables(line, variables));
+      if (directive === "define" && value !== undefined) variables.set(argument, value);
+      for (const name of listWrittenNames(server, directive, argument)) paths.add(await root.resolve(name));
+    }
+    return [...paths].filter(isAbsolute);
+  },
 
   loadsUnknownFiles: (text) => /^[ \t]*<?Perl/im.test(text) || UNRESOLVED_PATH.test(text),
 
@@ -152,6 +184,44 @@ function apache({ settings }: Server, file: string): string[] {
 /** Returns the command that runs a shell script after the environment file. */
 function withEnvironment({ settings }: Server, script: string, ...args: string[]): string[] {
   return ["/bin/sh", "-c", `${LOAD_ENVFILE}\n${script}`, settings.envfile ?? "", SAFE_FILE, ...args];
+}
+
+/** Returns the files that a directive makes root write. They may be relative to ServerRoot. */
+function listWrittenNames({ unit }: Server, directive: string, argument: string): string[] {
+  // A direct start overrides PidFile.
+  if (directive === "scoreboardfile" || (directive === "pidfile" && unit)) return [argument];
+  if (!LOG_DIRECTIVE.test(directive) || /^syslog(:|$)/i.test(argument)) return [];
+  if (!PIPE.test(argument)) return [argument];
+  const command = argument.replace(PIPE, "");
+  return LOG_WRITER.test(command) ? splitWords(command).slice(1).filter(isAbsolute) : [];
+}
+
+/**
+ * Returns the environment variables that `text` can use, one character per byte. The shell does not get the unit's
+ * variables, because another user may be able to change those.
+ */
+async function readVariables(server: Server, text: string): Promise<Map<string, string>> {
+  if (text.search(VARIABLE) < 0) return new Map();
+  const command = withEnvironment(server, "printf '\\0'; exec env -0");
+  const { stdout } = await runProgram(server.call, command, { keptBytes: MAX_ENVIRONMENT_BYTES });
+  const exported = [...stdout.matchAll(/\0(\w+)=([^\0]*)/g)].map(([, name = "", value = ""]) => [name, value] as const);
+  const variables = [...Object.entries(server.unit?.environment ?? {}), ...exported];
+  return new Map(variables.map(([name, value]) => [name, fromPath(value)]));
+}
+
+/** Returns the line with the values of its variables. Like Apache, it leaves an unknown variable in place. */
+function expandVariables(line: string, variables: ReadonlyMap<string, string>): string {
+  let added = 0;
+  return line.replace(VARIABLE, (reference, name) => {
+    const value = variables.get(name) ?? reference;
+    added += value.length;
+    return added > MAX_EXPANSION ? reference : value;
+  });
+}
+
+/** Returns the lines of a configuration. A line that ends with a backslash is joined with the next. */
+function splitDirectives(text: string): string[] {
+  return text.replace(/\\\r?\n/g, "").split("\n");
 }
 
 /** Returns the directive in lower case, and its arguments without quotes. */

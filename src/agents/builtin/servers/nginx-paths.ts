@@ -13,7 +13,7 @@ const CONTROL_CHARACTERS: Readonly<Record<string, string>> = { t: "\t", r: "\r",
 const PATH_DIRECTIVE = /^(pid|(error|access)_log|[a-z_]+_(temp|cache)_path)$/;
 const PATH_OPTION = /--(?:pid|error-log|http-log|http-[a-z-]+-temp)-path=([^\s']+)/g;
 /** Logs that are not files. */
-const NOT_OPENED = /^(off|stderr|\/dev\/std(out|err))$|^(syslog|memory):/;
+const NOT_OPENED = /^(off|stderr)$|^(syslog|memory):/;
 const DEFAULT_PREFIX = "/usr/local/nginx";
 
 /**

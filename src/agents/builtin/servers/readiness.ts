@@ -44,8 +44,7 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   const reader = new SourceReader(call);
   const usable = await readConfiguration(server, reader);
   if (needsTrust) await refuseExposedPaths(privilegedPaths(call, reader.paths()));
-  const exposedOutput = needsTrust && (await findExposedOutput(server, usable.text));
-  if (exposedOutput) await refuseExposedPaths(privilegedPaths(call, [exposedOutput]));
+  if (needsTrust && usable.exposedPath) await refuseExposedPaths(privilegedPaths(call, [usable.exposedPath]));
   const obstacle = await findObstacle(server, runner, usable);
   const objection = [...warnings, unitWarning ?? obstacle].filter(Boolean).join("; ");
   if (isStrict && objection) throw failure(objection);

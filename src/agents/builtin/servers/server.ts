@@ -147,9 +147,9 @@ export interface ServerKind {
   findError(lines: readonly string[]): string | undefined;
   /** Returns the TCP listeners, except those that depend on a condition. */
   listeners(text: string): Listener[];
-  /** Returns the modules and scripts that the configuration names, which even its test runs. */
+  /** Returns the modules, scripts and programs that the configuration names. Even its test may run them. */
   codeFiles?(text: string): string[];
-  /** Returns the absolute paths that the test creates or writes. */
+  /** Returns the absolute paths that the server or its test creates or writes as root. */
   writtenPaths?(server: Server, text: string): Promise<string[]>;
   /** Returns whether the test may load files that the agent cannot audit: through a script, or an unexpanded include. */
   loadsUnknownFiles?(text: string): boolean;
