@@ -21,6 +21,7 @@ import { findUnprotected } from "../../../src/agents/builtin/checks/local-checke
 import { readPidFile } from "../../../src/agents/builtin/processes.js";
 import { readConfiguration } from "../../../src/agents/builtin/servers/configuration.js";
 import { findMain, saveMain, startDaemon } from "../../../src/agents/builtin/servers/control.js";
+import { Haproxy } from "../../../src/agents/builtin/servers/haproxy.js";
 import { HTTPD } from "../../../src/agents/builtin/servers/httpd.js";
 import { NGINX } from "../../../src/agents/builtin/servers/nginx.js";
 import { listWrittenPaths } from "../../../src/agents/builtin/servers/nginx-paths.js";
@@ -292,6 +293,16 @@ test("a log on standard output is not confused with the output of the agent", as
   const descriptor = openSync(`${open}/file`, "r");
   context.after(() => closeSync(descriptor));
   assert.equal(await findRedirection(`/proc/self/fd/${descriptor}`), undefined);
+});
+
+test("HAProxy's written paths include the pid file that its unit uses, but no socket", async () => {
+  const haproxy = new Haproxy();
+  const server = await describeServer(haproxy, agentCall("ready"));
+  const text = "pidfile /configured\nstats socket /run/haproxy/admin.sock";
+  const inUnit = (...command: string[]) => haproxy.writtenPaths({ ...server, unit: { ...UNIT, command } }, text);
+  assert.deepEqual(await inUnit("haproxy"), ["/configured"]);
+  assert.deepEqual(await inUnit("haproxy", "-p", "/given"), ["/given"]);
+  assert.deepEqual(await haproxy.writtenPaths(server, text), []);
 });
 
 test("the advised repair quotes a path", async (context) => {

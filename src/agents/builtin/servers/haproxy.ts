@@ -166,9 +166,14 @@ export class Haproxy implements ServerKind {
     return listStatements(text, CODE_KEYWORDS).map(({ words }) => toPath(words[1] ?? ""));
   }
 
-  /** Returns the files of the rings. `haproxy -c` creates neither the sockets nor the pid file. */
-  async writtenPaths(_server: Server, text: string): Promise<string[]> {
-    return listPaths(text, "backing-file");
+  /**
+   * Returns the files of the rings, and the pid file of a unit. The sockets are left out, because Debian gives their
+   * directory to HAProxy's user.
+   */
+  async writtenPaths({ unit }: Server, text: string): Promise<string[]> {
+    // `-p` overrides `pidfile`. A direct start always passes it, and a script may.
+    const pidFiles = unit?.command.length ? [...optionValues(unit.command, ["-p"]), ...listPaths(text, "pidfile")] : [];
+    return [...listPaths(text, "backing-file"), ...pidFiles.slice(0, 1).filter(isAbsolute)];
   }
 
   loadsUnknownFiles(text: string): boolean {
