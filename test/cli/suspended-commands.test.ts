@@ -245,3 +245,29 @@ test("a new resource waits for the maintenance of its group or node, unless it a
   await crm("--wait resource manage all");
   await load("property maintenance-mode=true\nprimitive fourth ocf:quorate:Dummy", 0);
 });
+
+const LOAD_BALANCER = "--yes setup load-balancer --vip 198.18.0.100 --proxy haproxy";
+
+async function openLoadBalancer(context: TestContext) {
+  const fixture = await openFixture("primitive power stonith:fence_sim", {}, context);
+  fixture.cluster.stopClock();
+  await fixture.crm(LOAD_BALANCER);
+  return fixture;
+}
+
+test("the start of a clone is not carried out while one instance is missing or not monitored", async (context) => {
+  const { cluster, crm } = await openLoadBalancer(context);
+  await crm("node maintenance lb2");
+  assert.match(await crm("--wait resource start lb-proxy", 1), /lb-proxy is not monitored on lb2/);
+  await crm("node ready lb2");
+  await crm("--wait resource ban lb-proxies lb3");
+  await crm("resource unmanage lb");
+  await crm("--wait resource start lb");
+  cluster.step("kill-resource lb-proxy on lb1");
+  cluster.runFor(15_000);
+  const refusal = /WARNING: .*no effect on lb-proxy.*ERROR: .*is not running on lb1; lb-proxies is unmanaged/s;
+  assert.match(await crm("--wait resource start lb", 1), refusal);
+  // The instance now counts as stopped, and no longer as failed.
+  await crm("resource cleanup lb");
+  assert.match(await crm("--wait resource start lb", 1), refusal);
+});

@@ -4,6 +4,7 @@ import { isStateless } from "../cib/agent-traits.js";
 import { parseBoolean } from "../model/boolean.js";
 import { at, groupBy } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
+import { getOwn } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
 import { shellQuote } from "../model/shell.js";
 import { belongsTo } from "../scheduler/compile/policy.js";
@@ -11,7 +12,8 @@ import { compileTickets } from "../scheduler/compile/tickets.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { isAttributeSet } from "../scheduler/observe/nodes.js";
 import type { ObservedInstance } from "../scheduler/observe/observation.js";
-import { describeSuspension } from "../scheduler/suspension.js";
+import { planReadiness } from "../scheduler/readiness-plan.js";
+import { describeSuspension, unmonitoredNodes } from "../scheduler/suspension.js";
 import type { Change } from "./change.js";
 import type { Consequence } from "./consequence.js";
 
@@ -23,8 +25,6 @@ interface Outcome {
   readonly active: readonly NodeName[];
   readonly running: readonly NodeName[];
   readonly promoted: readonly NodeName[];
-  /** False if maintenance has paused its monitors wherever it is active, so that the other fields may be out of date. */
-  readonly isMonitored: boolean;
   /** The nodes on which it runs with a definition that differs from the configured one. */
   readonly outdated: readonly NodeName[];
   /** The tickets that it still uses, although the site has given them up. */
@@ -51,7 +51,7 @@ export function findShortfalls({ changes, impact = [] }: Intent, view: ClusterVi
   return outcomes(view).flatMap(([resource, outcome]) => {
     const predicted = impact.filter((each) => "resource" in each && each.resource === resource);
     const problem = [
-      ...changes.map((change) => unmetRequest(change, outcome)),
+      ...changes.map((change) => unmetRequest(change, outcome, view)),
       ...predicted.map((consequence) => unmetPrediction(consequence, outcome)),
     ].find(Boolean);
     if (!problem) return [];
@@ -115,22 +115,18 @@ function outcomes(view: ClusterView): (readonly [string, Outcome])[] {
     const names = (some: typeof active) => some.map(({ name }) => name);
     const promoted = names(running.filter(({ role }) => role === "Promoted"));
     const instance = at(all, 0);
-    const isMonitored = !instance.resource.maintenance && active.some(({ node }) => !at(nodes, node).maintenance);
     const outdated = names(active.filter(({ drift }) => drift));
     const lostTickets = all
       .flatMap((each) => restrictions.get(each) ?? [])
       .filter(({ effect }) => effect !== "freeze" && (effect === "demote" ? promoted : active).length > 0)
       .flatMap(({ source }) => (source.kind === "ticket" ? source.ticket : []));
-    return [
-      id,
-      { instance, isMonitored, outdated, lostTickets, active: names(active), running: names(running), promoted },
-    ];
+    return [id, { instance, outdated, lostTickets, active: names(active), running: names(running), promoted }];
   });
 }
 
 /** Completes "RESOURCE ...". Undefined if the resource is as requested, or the change asks nothing of it. */
-function unmetRequest(change: Change, outcome: Outcome): string | undefined {
-  const { instance, active, running, promoted, isMonitored, lostTickets } = outcome;
+function unmetRequest(change: Change, outcome: Outcome, view: ClusterView): string | undefined {
+  const { instance, active, running, promoted, lostTickets } = outcome;
   const request = change.kind === "edit" ? change.edit : change;
   const { targetRole, group, agent } = instance.resource;
   const leaves = (node = "", nodes = active) => (nodes.includes(node) ? `is still active on ${node}` : undefined);
@@ -158,13 +154,30 @@ function unmetRequest(change: Change, outcome: Outcome): string | undefined {
       if (group?.id === request.resource && group.members.some((each) => each.targetRole === "Stopped"))
         return undefined;
       if (running.length === 0) return "is not running";
+      const missing = missingInstances(outcome, view);
+      if (missing.length > 0) return `is not running on ${missing.join(", ")}`;
       if (role === "promoted" && promoted.length === 0) return "is not promoted";
       if (role === "unpromoted" && promoted.length > 0) return `is still promoted on ${promoted[0]}`;
-      return isMonitored ? undefined : "is not monitored, and may not be running";
+      const unmonitored = unmonitoredNodes(view, primitiveId(instance.resource.id)).join(", ");
+      return unmonitored ? `is not monitored on ${unmonitored}, and may not be running` : undefined;
     }
     default:
       return undefined;
   }
+}
+
+/**
+ * Returns the nodes that lack an instance of a clone: those where it has failed, and those where it would start if it
+ * were managed. Instances on other nodes do not serve the clients of these.
+ */
+function missingInstances({ instance, active, running }: Outcome, { input, observation }: ClusterView): NodeName[] {
+  const { id, clone, managed } = instance.resource;
+  if (running.length >= (clone?.cloneMax ?? 1)) return [];
+  const isAllowedOn = (node: NodeName) => getOwn(planReadiness(input, node, "eventually").targets, primitiveId(id));
+  return observation.nodes
+    .filter(({ name }) => !running.includes(name))
+    .filter(({ name, available }) => active.includes(name) || (!managed && available && isAllowedOn(name)))
+    .map(({ name }) => name);
 }
 
 /**

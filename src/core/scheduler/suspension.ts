@@ -1,7 +1,7 @@
 /** Says which setting makes the cluster leave a resource alone, and how to end that. */
 
 import { at } from "../model/collections.js";
-import type { ResourceId } from "../model/names.js";
+import type { NodeName, ResourceId } from "../model/names.js";
 import { shellQuote } from "../model/shell.js";
 import { belongsTo } from "./compile/policy.js";
 import type { ClusterView } from "./current.js";
@@ -18,6 +18,18 @@ export function describeSuspension(view: ClusterView, id: ResourceId): string | 
     .filter((instance) => belongsTo(instance, id))
     .map((instance) => describeInstance(view, instance))
     .find(Boolean);
+}
+
+/**
+ * Returns the nodes on which the primitive was last seen active, and where maintenance has paused its monitors. All that
+ * the status says about it there may be out of date.
+ */
+export function unmonitoredNodes({ observation }: ClusterView, id: ResourceId): NodeName[] {
+  return (observation.instancesOf.get(id) ?? []).flatMap(({ resource, active }) =>
+    active
+      .map(({ node }) => at(observation.nodes, node))
+      .flatMap(({ name, maintenance }) => (resource.maintenance || maintenance ? name : [])),
+  );
 }
 
 function describeInstance({ settings, observation }: ClusterView, { resource, active }: ObservedInstance) {
