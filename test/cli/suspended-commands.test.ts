@@ -271,3 +271,26 @@ test("the start of a clone is not carried out while one instance is missing or n
   await crm("resource cleanup lb");
   assert.match(await crm("--wait resource start lb", 1), refusal);
 });
+
+test("a set-up reports a proxy and its backends only where a monitor sees them", async (context) => {
+  const { cluster, crm } = await openLoadBalancer(context);
+  for (const node of ["lb1", "lb2", "lb3"]) {
+    cluster.step(`attribute ${node} servers-up.lb-proxy.app 2`);
+    cluster.step(`attribute ${node} servers-down.lb-proxy.app 0`);
+  }
+  await crm("node maintenance lb2");
+  assert.match(
+    await crm(LOAD_BALANCER),
+    /haproxy runs on lb1, lb3\..*2\/2 up on lb1, lb3\n.*whether lb-proxy runs on lb2,/s,
+  );
+  await crm("node ready lb2");
+  await crm("maintenance on");
+  const output = await crm(LOAD_BALANCER);
+  assert.match(output, /WARNING: cannot tell whether lb-proxy runs on lb1, lb2, lb3, .*crm maintenance off/);
+  assert.doesNotMatch(output, /serves 198|haproxy runs|not running|2\/2 up/);
+  await crm("maintenance off");
+  await crm("resource unmanage lb");
+  cluster.step("kill-resource lb-proxy on lb3");
+  cluster.runFor(15_000);
+  assert.match(await crm(LOAD_BALANCER), /haproxy runs on lb1, lb2\..*haproxy is not running on lb3/s);
+});

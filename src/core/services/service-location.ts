@@ -5,6 +5,7 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterView } from "../scheduler/current.js";
 import type { ObservedNode } from "../scheduler/observe/observation.js";
 import type { Service } from "../scheduler/services.js";
+import { unmonitoredNodes } from "../scheduler/suspension.js";
 import { ABSENCES, type Fault, faultsOn, isAbsence, isFatal } from "./faults.js";
 
 export interface ServiceLocation {
@@ -29,6 +30,14 @@ export function locateService(service: Service, view: ClusterView): ServiceLocat
   if (reached.length === 0) return { nodes: [], faults: explainAbsence(service, all) };
   const serving = reached.filter(({ faults }) => !faults.some(isFatal));
   return { nodes: serving.map(({ node }) => node.name), faults: reached.flatMap(({ faults }) => faults) };
+}
+
+/** Returns the nodes on which the primitive runs, except those where it has failed, is stopping or is not monitored. */
+export function nodesSeenRunning(view: ClusterView, id: ResourceId): NodeName[] {
+  const unmonitored = unmonitoredNodes(view, id);
+  return view.observation.nodes
+    .filter(({ index }) => !faultsOn(view, [{ id, mustBePromoted: false }], index).some(isAbsence))
+    .flatMap(({ name }) => (unmonitored.includes(name) ? [] : name));
 }
 
 /** Returns why no node runs all parts of the service. */

@@ -6,13 +6,16 @@
 
 import { reportedBackends } from "../../../core/cib/health/backend-states.js";
 import { ratedBackends } from "../../../core/cib/health/node-faults.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
-import type { ResourceId } from "../../../core/model/names.js";
+import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { currentView } from "../../../core/scheduler/current.js";
 import { adviseExpectation, EXPLANATIONS, findPossibleDesigns } from "../../../core/services/backend-advice.js";
 import { FAULT_TEXTS } from "../../../core/services/fault-texts.js";
 import { listNames } from "../../../core/services/faults.js";
+import { nodesSeenRunning } from "../../../core/services/service-location.js";
 import { type BackendServer, backendServers } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { backendRows } from "../../../status/overview/backend-rows.js";
@@ -43,7 +46,11 @@ export async function reviewBackends(
   );
   const state = await waitForChecks(session, started, checking);
   const rows = backendRows(buildStatusModel(state, Date.now())).filter(({ resource }) => proxies.includes(resource));
-  const lines = rows.map((row) => `${row.name}: ${row.state.text} on ${row.nodes.join(", ")}`);
+  const current = new Map(proxies.map((proxy) => [proxy, nodesWithCurrentReports(state, proxy)]));
+  const lines = rows.flatMap((row) => {
+    const nodes = row.nodes.filter((node) => current.get(row.resource)?.includes(node));
+    return nodes.length > 0 ? `${row.name}: ${row.state.text} on ${nodes.join(", ")}` : [];
+  });
   session.print(["", ...section("Backends:", lines).slice(0, -1)]);
   warnOfUnknownBackends(session, state, servers);
   noteUncheckedBackends(session, servers);
@@ -108,10 +115,15 @@ function hasSettled(state: ClusterState, proxy: ResourceId): boolean {
     .every(({ resource, isSettled }) => resource !== proxy || isSettled);
 }
 
-function reportingNodes({ revision, status }: ClusterState, proxy: ResourceId) {
-  return Object.values(status.nodes).filter(
-    ({ state, attributes }) =>
-      state === "member" &&
-      reportedBackends(revision.configuration, attributes).some(({ resource }) => resource === proxy),
-  );
+function reportingNodes(state: ClusterState, proxy: ResourceId) {
+  return nodesWithCurrentReports(state, proxy)
+    .flatMap((node) => state.status.nodes[node] ?? [])
+    .filter(({ attributes }) =>
+      reportedBackends(state.revision.configuration, attributes).some(({ resource }) => resource === proxy),
+    );
+}
+
+/** The other nodes keep the last report of the proxy's monitor, however old it is. */
+function nodesWithCurrentReports(state: ClusterState, proxy: ResourceId): NodeName[] {
+  return nodesSeenRunning(currentView(inputWithSecrets(state, Date.now())), proxy);
 }

@@ -8,6 +8,8 @@ import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
+import { unmonitoredNodes } from "../../../core/scheduler/suspension.js";
+import { nodesSeenRunning } from "../../../core/services/service-location.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import type { Setup } from "../../../formats/setups/options.js";
 import { commandFailed } from "../../common/command-error.js";
@@ -31,8 +33,11 @@ export function reportResult(
     throw commandFailed(`${disabled.id} is configured, but not running: run \`crm why ${shellQuote(disabled.id)}\``);
   const nodes = sortedKeys(state.membership.nodes);
   const proxy = setup.kind === "load-balancer" ? server : undefined;
-  const candidates = proxy ? nodesOf(state, proxy) : nodes;
-  const withoutProxy = nodes.filter((node) => !candidates.includes(node));
+  const view = currentView(inputWithSecrets(state, Date.now()));
+  const running = server ? nodesSeenRunning(view, server.id).sort() : [];
+  const unmonitored = server ? unmonitoredNodes(view, server.id) : [];
+  const candidates = proxy ? running : nodes;
+  const withoutProxy = nodes.filter((node) => !candidates.includes(node) && !unmonitored.includes(node));
   if (proxy && withoutProxy.length > 0)
     session.warn(
       `${proxy.agent.type} is not running on ${withoutProxy.join(", ")}: run \`crm why ${shellQuote(proxy.id)}\``,
@@ -42,8 +47,9 @@ export function reportResult(
   const standby = candidates.find((node) => node !== holder);
   const isMovable = standby && !setup.prefer && !setup.checks.some((check) => check.passes_on === "one");
   const movable = setup.kind === "service" ? setup.name : vips[0]?.id;
-  const verb = services.some((service) => service.state === "down") ? "holds" : "serves";
-  const runs = server ? `, and ${server.agent.type} runs on ${nodesOf(state, server).join(", ")}` : "";
+  const mayNotServe = services.some(({ state }) => state === "down") || unmonitored.some((node) => node === holder);
+  const verb = mayNotServe ? "holds" : "serves";
+  const runs = server && running.length > 0 ? `, and ${server.agent.type} runs on ${running.join(", ")}` : "";
   session.print([
     `${holder} ${verb} ${vips.flatMap(addressesOf).join(", ")}${runs}.`,
     ...probed,

@@ -7,13 +7,15 @@ import { listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { currentView } from "../../../core/scheduler/current.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
+import { describeSuspension, unmonitoredNodes } from "../../../core/scheduler/suspension.js";
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { isAbsence } from "../../../core/services/faults.js";
 import { describeActivity } from "../../operations/activity.js";
 import { readState, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireServed } from "../../operations/changes/watch.js";
-import type { CommandContext } from "../../operations/session.js";
+import type { CommandContext, Session } from "../../operations/session.js";
 import { describeTimingChange } from "../../operations/timing.js";
 import { reviewBackends } from "./backends.js";
 import { probeServices } from "./first-probe.js";
@@ -53,16 +55,25 @@ export function reviewSetups(
       mustServe,
       describeWork,
     });
+    const servers = setups.flatMap(({ server }) => server?.id ?? []);
+    warnOfUnmonitored(session, state, servers);
     const probed = await probeServices(session, state, services);
     if (report) await report({ state, services, probed });
     else session.print(probed);
-    await reviewBackends(
-      call,
-      state,
-      setups.flatMap(({ server }) => server?.id ?? []),
-    );
+    await reviewBackends(call, state, servers);
     session.unreviewedSetups = [];
   });
+}
+
+function warnOfUnmonitored(session: Session, state: ClusterState, servers: readonly ResourceId[]): void {
+  const view = currentView(inputWithSecrets(state, Date.now()));
+  for (const id of servers) {
+    const nodes = unmonitoredNodes(view, id).join(", ");
+    if (nodes)
+      session.warn(
+        `cannot tell whether ${id} runs on ${nodes}, where it is not monitored: ${describeSuspension(view, id)}`,
+      );
+  }
 }
 
 /** Returns what these resources are waiting for. Work on other resources does not delay a set-up. */
