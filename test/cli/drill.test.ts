@@ -74,6 +74,21 @@ test("--wait only warns if a drain leaves a backend with its backup server", asy
   assert.match(output, /WARNING: vip .*only backup servers are up/);
 });
 
+test("a set-up neither waits for a drain, nor tries its check on the node in standby", async (context) => {
+  const cluster = await openCluster(context, "property stonith-enabled=false");
+  await cluster.crm("setup load-balancer --vip 198.18.0.100 --proxy haproxy");
+  cluster.step("op-slow lb-proxy stop takes=200s on lb1");
+  await cluster.crm("node standby lb1");
+  cluster.runFor(1000);
+  cluster.step("attribute lb1 held-connections.lb-vip 1");
+  cluster.step(`attribute lb1 drain-deadline.lb-vip ${Math.round(Date.now() / 1000) + 300}`);
+  cluster.runFor(1000);
+  const startedAt = cluster.now;
+  const output = await cluster.crm("setup load-balancer --check http://127.0.0.1/health");
+  assert.ok(cluster.now - startedAt < 60_000, output);
+  assert.match(output, /Checks:\n {2}lb2: ok\n {2}lb3: ok\n.*haproxy runs on lb2, lb3\./s);
+});
+
 test("a restart does not wait for a quorum that is lost during its watch", async (context) => {
   const cluster = await openCluster(context, LOAD_BALANCER);
   // Each poll takes half a second.

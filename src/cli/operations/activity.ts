@@ -13,6 +13,8 @@ import { runScheduler } from "../../core/scheduler/pipeline.js";
 import { describeRequest } from "../../status/text/request-lines.js";
 import { awaitedDrains } from "./drain-progress.js";
 
+type Operations = ReturnType<typeof unfinishedOperations>;
+
 /** Describes the work in flight as far as this node knows. Returns undefined if the cluster is idle. */
 export function describeActivity(state: ClusterState): string | undefined {
   if (state.dc === undefined) return "the cluster has no DC";
@@ -26,11 +28,16 @@ export function describeActivity(state: ClusterState): string | undefined {
 
 /** Returns the result of `describeActivity`, or undefined if only stops on nodes that drain connections remain. */
 export function describeActivityExceptDrains(state: ClusterState): string | undefined {
-  const draining = awaitedDrains(state).map(({ node }) => node);
-  if (draining.length === 0 || state.dc === undefined) return describeActivity(state);
+  if (awaitedDrains(state).length === 0 || state.dc === undefined) return describeActivity(state);
   const operations = unlessThrown(() => unfinishedOperations(runScheduler(inputWithoutSecrets(state, Date.now()))));
-  const onlyDrains = operations?.every(({ operation, node }) => operation === "stop" && draining.includes(node));
+  const onlyDrains = operations && withoutDrainingStops(state, operations).length === 0;
   return onlyDrains ? undefined : describeActivity(state);
+}
+
+/** Returns the operations without the stops on nodes that drain connections, which can last as long as the drain. */
+export function withoutDrainingStops(state: ClusterState, operations: Operations): Operations {
+  const draining = awaitedDrains(state).map(({ node }) => node);
+  return operations.filter(({ operation, node }) => operation !== "stop" || !draining.includes(node));
 }
 
 /**

@@ -47,7 +47,9 @@ export function failingChecks(
     const fails = (node: NodeName) => failures.some((each) => each.node === node);
     const hosts = locations(check.owner === "resource" ? current : view).get(check.id)?.active ?? [];
     const members = view.nodes.flatMap(({ name, online }) => (online ? name : []));
-    const failsEverywhere = (hosts.length > 0 ? hosts : members).every(fails);
+    // A node in standby may have had no trial, and cannot take the service.
+    const isInStandby = (node: NodeName) => view.nodes.some(({ name, standby }) => name === node && standby);
+    const failsEverywhere = (hosts.length > 0 ? hosts : members).every((node) => fails(node) || isInStandby(node));
     // A check that has no result yet stops its dependents only for a moment.
     const hasResults = view.settings.nodes.some(({ conditions }) => getOwn(conditions.checks, check.id));
     const isDown = (service: Service) => hasResults && locateService(service, view).nodes.length === 0;

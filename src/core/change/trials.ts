@@ -271,12 +271,16 @@ function checkTrials(redefined: readonly ConfiguredCheck[], current: ClusterView
   const checks = redefined.filter(({ id }) => !dependent.has(id));
   if (checks.length === 0) return [];
   const placed = locations(current);
+  const ofServers = checksOfServers(next);
+  const standbys = current.observation.nodes.flatMap(({ name, standby }) => (standby ? name : []));
   return next.nodes
     .filter(({ online }) => online)
     .flatMap(({ name: node }) => {
       // A mistake that is made in maintenance would take effect when that ends.
       const { targets } = eventualPlan(next, node);
       return checks.flatMap((check): Trial[] => {
+        // The cluster itself has stopped the server there, so a failure would prove nothing.
+        if (standbys.includes(node) && ofServers.has(check.id)) return [];
         const spec = getOwn(targets, check.id)?.spec;
         const isCheckOfResource = check.owner === "resource";
         const hasSubject = !isCheckOfResource || placed.get(check.id)?.active.includes(node);
@@ -287,6 +291,14 @@ function checkTrials(redefined: readonly ConfiguredCheck[], current: ClusterView
         ];
       });
     });
+}
+
+/** Returns the ids of the checks of those services that have more than addresses. */
+function checksOfServers(view: ClusterView): Set<ResourceId> {
+  const checks = findServices(view)
+    .filter(({ parts }) => parts.some(({ id }) => managedAddresses(view.settings, id).length === 0))
+    .flatMap(({ parts }) => checksOf(view, parts));
+  return new Set(checks.map(({ id }) => id));
 }
 
 /**

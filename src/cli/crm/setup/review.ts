@@ -12,7 +12,7 @@ import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { describeSuspension, unmonitoredNodes } from "../../../core/scheduler/suspension.js";
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { isAbsence } from "../../../core/services/faults.js";
-import { describeActivity } from "../../operations/activity.js";
+import { describeActivity, withoutDrainingStops } from "../../operations/activity.js";
 import { readState, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireServed } from "../../operations/changes/watch.js";
 import type { CommandContext, Session } from "../../operations/session.js";
@@ -76,22 +76,29 @@ function warnOfUnmonitored(session: Session, state: ClusterState, servers: reado
   }
 }
 
-/** Returns what these resources are waiting for. Work on other resources does not delay a set-up. */
+/** Returns what these resources are waiting for. Neither a drain nor work on other resources delays a set-up. */
 function describeOwnWork(watch: Watch, state: ClusterState, ids: readonly ResourceId[]): string | undefined {
   if (state.dc === undefined) return describeActivity(state);
   const verdict = firstVerdict(judgeEachService({ ...watch, awaitsOperations: true }, state, Date.now()), ["pending"]);
   if (verdict.kind === "pending") return verdict.reason;
-  return describeOwnActivity(state, ids) ?? describeTimingChange(state);
+  return describeOwnActivity(state, ids, "ignore") ?? describeTimingChange(state);
 }
 
 /**
  * Returns the cluster's activity while it concerns these resources, or else undefined. Also counts what a verdict ignores:
- * first monitors, which report the backends, and stops, even of deleted resources.
+ * first monitors, which report the backends, and stops, even of deleted resources. `drains` says whether the stops on a
+ * node that drains connections count.
  */
-export function describeOwnActivity(state: ClusterState, ids: readonly ResourceId[]): string | undefined {
+export function describeOwnActivity(
+  state: ClusterState,
+  ids: readonly ResourceId[],
+  drains: "await" | "ignore",
+): string | undefined {
   const activity = describeActivity(state);
   if (!activity) return undefined;
   const run = runScheduler(inputWithSecrets(state, Date.now()));
-  const subjects = unfinishedOperations(run).map(({ resource }) => primitiveId(resource));
+  const operations = unfinishedOperations(run);
+  const awaited = drains === "await" ? operations : withoutDrainingStops(state, operations);
+  const subjects = awaited.map(({ resource }) => primitiveId(resource));
   return subjects.some((id) => ids.includes(id) || !run.settings.resourcesById.has(id)) ? activity : undefined;
 }

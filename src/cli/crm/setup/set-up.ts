@@ -107,7 +107,7 @@ export async function remove(call: Invocation): Promise<number> {
   const steps = await approve(call, state, configuration, ids);
   if (paths.length > 0) await steps.request({ kind: "unregister-files", paths, comment: call.line });
   await steps.configure((latest) => removeSetup(latest, name));
-  await waitUntilQuiet(session, (latest) => describeOwnActivity(latest, ids));
+  await waitUntilQuiet(session, (latest) => describeOwnActivity(latest, ids, "await"));
   session.print([`Removed ${name}.`]);
   return ExitCode.ok;
 }
