@@ -15,11 +15,18 @@ const CANARY_TEXTS = {
   none: "they will stay even if they lose a listener, a backend or a check",
 };
 
+/** A directive in a proxy's configuration that closes the connections of a stopping process. */
+interface StopLimit {
+  readonly proxy: ResourceId;
+  readonly directive: string;
+  readonly limitMs: Millis;
+}
+
 /** The effect of a move on the open sessions. */
 export interface SessionOutcome {
   readonly keepsSessions: boolean;
   /** Set if a directive in the proxy's configuration closes the sessions before the drain would end. */
-  readonly stopLimit?: { readonly proxy: ResourceId; readonly directive: string; readonly limitMs: Millis };
+  readonly stopLimit?: StopLimit;
 }
 
 /** `resource` is a primitive. For a promotable one, `move` and `restart` are about the promoted instance. */
@@ -110,6 +117,13 @@ export type Consequence =
       readonly resource: ResourceId;
       readonly nodes: readonly NodeName[];
       readonly canary: keyof typeof CANARY_TEXTS;
+    }
+  /** A reload closes the connections to the address `resource` that `node` is draining, before the drain's deadline. */
+  | {
+      readonly kind: "shorten-drain";
+      readonly resource: ResourceId;
+      readonly node: NodeName;
+      readonly stopLimit: StopLimit;
     }
   /** `expiredOn` is a date, such as 2026-01-31. */
   | { readonly kind: "expired-certificate"; readonly path: string; readonly expiredOn: string }
@@ -209,6 +223,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `on ${consequence.node}, ${consequence.reason}`;
     case "load-files":
       return `the servers of ${subject} will be reloaded on ${nodes}. A dry run cannot know whether the files are valid and serve clients: ${CANARY_TEXTS[consequence.canary]}`;
+    case "shorten-drain":
+      return `the reload will end the drain of ${subject} on ${consequence.node} early: ${describeStopLimit(consequence.stopLimit)}`;
     case "expired-certificate":
       return `the valid certificate in ${consequence.path} will be replaced with one that expired on ${consequence.expiredOn}`;
     case "overwrite-file":
@@ -218,5 +234,9 @@ function describe(consequence: Consequence, subject: string): string {
 
 function describeSessions({ keepsSessions, stopLimit }: SessionOutcome): string {
   if (!stopLimit) return `sessions will ${keepsSessions ? "survive" : "end"}`;
-  return `sessions will end after ${formatDuration(stopLimit.limitMs)} (${stopLimit.directive} of ${stopLimit.proxy})`;
+  return describeStopLimit(stopLimit);
+}
+
+function describeStopLimit({ proxy, directive, limitMs }: StopLimit): string {
+  return `sessions will end after ${formatDuration(limitMs)} (${directive} of ${proxy})`;
 }

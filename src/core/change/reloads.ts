@@ -1,18 +1,25 @@
 /** Predicts which services a rollout or a reload touches. The scheduler sees neither. */
 import { planCanary } from "../canary/plan.js";
+import { traitsOf } from "../cib/agent-traits.js";
 import { findReloadTarget } from "../cib/files/file-changes.js";
 import { findFile } from "../cib/files/managed-files.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
+import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../handover/settings.js";
+import { stopLimitOf } from "../handover/stop-limit.js";
 import { memberNames } from "../membership/view.js";
-import type { ResourceId } from "../model/names.js";
+import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { currentView } from "../scheduler/current.js";
+import { type ClusterView, currentView } from "../scheduler/current.js";
 import { standbysFirst } from "../scheduler/reload-order.js";
+import type { Service } from "../scheduler/services.js";
 import { assessServices } from "../services/assessment.js";
 import type { Change } from "./change.js";
 import type { Impact } from "./consequence.js";
 
-/** Returns one consequence for each service that has a running server to reload. `now` is in milliseconds since 1970. */
+/**
+ * Returns one consequence for each service that has a running server to reload, and one for each drain that the reload
+ * shortens. `now` is in milliseconds since 1970.
+ */
 export function predictReloads(state: ClusterState, change: Change, now: number): Impact {
   const resources = reloadedResources(state, change);
   if (resources.length === 0) return [];
@@ -22,12 +29,13 @@ export function predictReloads(state: ClusterState, change: Change, now: number)
   const [first] = nodes;
   if (!first) return [];
   const hasCanary = change.kind === "roll-out-files" && !change.skipsCanary;
-  const services = assessServices(state, currentView(input), { maxSize: 0 }).filter(({ parts }) =>
+  const view = currentView(input);
+  const services = assessServices(state, view, { maxSize: 0 }).filter(({ parts }) =>
     parts.some(({ id }) => resources.includes(id)),
   );
   // A node that holds any of the services is no standby.
   const place = services.some((service) => service.nodes.includes(first)) ? "holder" : "standby";
-  return services.map((service) => {
+  const loads: Impact = services.map((service) => {
     const isTested = hasCanary && planCanary({ ...input, services: [service] }, first, resources);
     return {
       kind: "load-files",
@@ -36,6 +44,32 @@ export function predictReloads(state: ClusterState, change: Change, now: number)
       canary: isTested ? place : "none",
       severity: "harmless",
     };
+  });
+  const drains = services.flatMap((service) =>
+    nodes.flatMap((node) => shortenedDrains(view, service, resources, node)),
+  );
+  return [...loads, ...drains];
+}
+
+/** Returns the node's drains of this service that would last longer than the old workers of a `reloaded` proxy. */
+function shortenedDrains(
+  { input, settings }: ClusterView,
+  { parts }: Service,
+  reloaded: readonly ResourceId[],
+  node: NodeName,
+): Impact {
+  const attributes = input.status.nodes[node]?.attributes ?? {};
+  const ids = parts.map(({ id }) => id);
+  const proxies = settings.primitives.filter(({ id }) => reloaded.includes(id) && ids.includes(id));
+  return proxies.flatMap(({ id: proxy, agent }) => {
+    const { stopLimitDirective: directive, limitsOldWorkers } = traitsOf(agent);
+    const limitMs = stopLimitOf(attributes, proxy);
+    if (!directive || !limitsOldWorkers || limitMs === undefined) return [];
+    const stopLimit = { proxy, directive, limitMs };
+    return ids
+      .filter((id) => Number(attributes[HELD_CONNECTIONS_ATTRIBUTE + id]) > 0)
+      .filter((id) => 1000 * Number(attributes[DRAIN_DEADLINE_ATTRIBUTE + id]) > input.now + limitMs)
+      .map((resource) => ({ kind: "shorten-drain", resource, node, stopLimit, severity: "harmful" }) as const);
   });
 }
 

@@ -39,6 +39,8 @@ interface AgentTraits {
   readonly drain?: "holds" | "waits";
   /** The directive with which the proxy limits its own graceful stop (core/handover/stop-limit.ts). */
   readonly stopLimitDirective?: string;
+  /** That limit also ends the workers that a reload has replaced. */
+  readonly limitsOldWorkers?: true;
   /**
    * A reload adds and removes single addresses. The metadata does not call `ip` reloadable, because the agent must be told
    * the previous value, which Pacemaker would not do.
@@ -81,11 +83,17 @@ export const AGENT_TRAITS: ReadonlyMap<string, AgentTraits> = new Map<string, Ag
   ["ocf:quorate:routed-vip", { ...OWN_ADDRESS, isRouted: true }],
   [
     "ocf:quorate:haproxy",
-    { ...OWN_HTTP_PROXY, watchesMainProcess: true, servers: "controlled", stopLimitDirective: "hard-stop-after" },
+    {
+      ...OWN_HTTP_PROXY,
+      watchesMainProcess: true,
+      servers: "controlled",
+      stopLimitDirective: "hard-stop-after",
+      limitsOldWorkers: true,
+    },
   ],
   ["ocf:quorate:httpd", { ...OWN_HTTP_PROXY, watchesMainProcess: true, stopLimitDirective: "GracefulShutdownTimeout" }],
   // nginx replaces its main process during an upgrade of its binary.
-  ["ocf:quorate:nginx", { ...OWN_HTTP_PROXY, stopLimitDirective: "worker_shutdown_timeout" }],
+  ["ocf:quorate:nginx", { ...OWN_HTTP_PROXY, stopLimitDirective: "worker_shutdown_timeout", limitsOldWorkers: true }],
   ["ocf:quorate:lvs", { ...OWN_PROXY, watchesMainProcess: true, servers: "reported" }],
   ["ocf:quorate:check", { ...OBSERVER, requires: "quorum" }],
   ["ocf:quorate:ping", { ...OBSERVER, requires: "quorum" }],

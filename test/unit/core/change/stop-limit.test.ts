@@ -2,6 +2,7 @@
 /** The plan and the status give a proxy's own limit if it ends a drain early. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { describeImpact } from "../../../../src/core/change/consequence.js";
 import { predictImpact } from "../../../../src/core/change/predict.js";
 import type { OperationRecord } from "../../../../src/core/cib/status.js";
 import { applyChanges } from "../../../../src/core/cib/status-changes.js";
@@ -51,4 +52,18 @@ test("the limit shortens a drain only while the proxy of that address stops", ()
     remainingMs([record(HAPROXY, "stop", { outcome: "pending", lastRcChange: NOW })]),
     [300_000, 10_000],
   );
+});
+
+test("a reload warns if the limit would end a drain before its deadline", () => {
+  const drain = { "held-connections.vip": "1", "drain-deadline.vip": String(NOW / 1000 + 300) };
+  const warningsOf = (limitMs: number, attributes: object) => {
+    const state = stateWith(limitMs, { runs: ["haproxy"] }, attributes);
+    const impact = predictImpact(state, [{ kind: "reload", resource: "haproxy", node: "lb1" }], [], NOW);
+    return describeImpact(impact.filter(({ severity }) => severity === "harmful"));
+  };
+  assert.deepEqual(warningsOf(8000, drain), [
+    "the reload will end the drain of vip on lb1 early: sessions will end after 8s (hard-stop-after of haproxy)",
+  ]);
+  assert.deepEqual(warningsOf(3_600_000, drain), []);
+  assert.deepEqual(warningsOf(8000, {}), []);
 });
