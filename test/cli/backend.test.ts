@@ -70,6 +70,21 @@ test("--wait needs every node to report no sessions", async () => {
   await expect("backend drain app/one --wait", 0, /no sessions remain/);
 });
 
+test("--wait fails at once if maintenance has paused a monitor of the proxy", async () => {
+  await expect("node maintenance lb2", 0, /^/);
+  await expect(
+    "backend disable app/one --wait --timeout 5s",
+    1,
+    /made, but proxy is not monitored on lb2.*node ready lb2/,
+  );
+  assert.equal(stored(), "app/one=maint");
+  await expect("node ready lb2", 0, /^/);
+  // An unmanaged proxy keeps its monitors.
+  await expect("resource unmanage proxies", 0, /^/);
+  await expect("backend drain app/one --wait", 0, /no sessions remain/);
+  await expect("resource manage proxies", 0, /^/);
+});
+
 test("loading a file does not silently enable a server", async () => {
   const write = (text: string) => writeFileSync(join(runner.folder, "web.crm"), text);
   write(CONFIGURATION);

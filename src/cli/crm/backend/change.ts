@@ -9,10 +9,10 @@ import {
 } from "../../../core/cib/health/server-states.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { describeSuspension } from "../../../core/scheduler/suspension.js";
+import { describeSuspension, unmonitoredNodes } from "../../../core/scheduler/suspension.js";
 import { mayRunResources } from "../../../status/cluster/two-node.js";
 import { type BackendServer, backendServers, serverName } from "../../../status/health/backends.js";
-import { buildStatusModel } from "../../../status/model.js";
+import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import { CommandError, commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity } from "../../operations/activity.js";
@@ -104,7 +104,10 @@ function reportChange(session: Session, state: ClusterState, server: BackendServ
 
 // `crm backend ... --wait`: waits until every instance has applied a change, and drained servers have no session.
 
-/** Prints each change of progress. Throws CommandError (exit code 124) on timeout; the change stays in force. */
+/**
+ * Prints each change of progress. Throws CommandError: exit code 124 on timeout, and 1 if maintenance has paused a monitor
+ * of the proxy. The change stays in force.
+ */
 export async function waitForServers(
   session: Session,
   targets: readonly BackendServer[],
@@ -113,6 +116,7 @@ export async function waitForServers(
   let printed = "";
   const describeWork = (state: ClusterState) => {
     const model = buildStatusModel(state, Date.now());
+    for (const { resource } of targets) requireMonitored(resource, model);
     const servers = backendServers(model);
     const progress = mayRunResources(model)
       ? targets.flatMap((target) => remainingWork(target, servers, state) ?? []).join("; ")
@@ -129,6 +133,15 @@ export async function waitForServers(
       throw commandFailed(`${name} was changed by another command; see: crm backend list`);
     session.info(`${name}: ${target.override.state ? "no sessions remain" : "applied on all nodes"}`);
   }
+}
+
+/** Throws CommandError if a monitor of the proxy is paused. It is the monitor that applies a change and counts sessions. */
+function requireMonitored(proxy: string, { view }: StatusModel): void {
+  const nodes = unmonitoredNodes(view, proxy).join(", ");
+  if (nodes)
+    throw commandFailed(
+      `the change was made, but ${proxy} is not monitored on ${nodes}, and cannot apply or confirm it there; ${describeSuspension(view, proxy)}`,
+    );
 }
 
 function findServer(target: BackendServer, servers: readonly BackendServer[]): BackendServer | undefined {
