@@ -6,6 +6,7 @@ import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect, type NetConnectOpts, type Socket } from "node:net";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createServer as createTlsServer } from "node:tls";
 import { makeCertificate } from "../../unit/daemon/files/certificate.js";
 import { listChildPids, type Params } from "../../unit/resource-agents/agent-under-test.js";
@@ -17,6 +18,7 @@ import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js"
 
 const BACKEND_PORT = 18070;
 const DEGRADED = 190;
+const READ_HTACCESS = "<Directory />\nAllowOverride All\n</Directory>";
 
 /** A proxy with one backend server. The pseudo-parameter `level` sets OCF_CHECK_LEVEL. */
 class ProxyUnderTest extends ServerUnderTest {
@@ -207,23 +209,21 @@ await inLab(import.meta.url, () => {
     );
 
     proxyTest(httpd, `${mpm} workers that are blocked on a file fail the monitor`, async (subject) => {
-      // Apache opens .htaccess for every request, and the open of a FIFO waits for a writer.
-      subject.limitApache(mpm, "<Directory />\nAllowOverride All\n</Directory>");
-      execFileSync("mkfifo", [`${subject.directory}/own/.htaccess`]);
-      await subject.run("start");
-      for (let count = 0; count < 8; count++) void httpStatus(subject);
-      // A pause by `--stall` wakes every thread, which looks like work. Few monitors fall between two pauses.
-      await eventually(
-        "the monitor fails",
-        async () => {
-          const { rc, reason } = await subject.run("monitor", { url: subject.url });
-          assert.equal(rc, 1, reason);
-          assert.match(reason, /did not respond/);
-        },
-        300_000,
-      );
+      subject.limitApache(mpm, READ_HTACCESS);
+      await expectFailureWhileBlocked(subject, 8);
     });
   }
+
+  proxyTest(
+    httpd,
+    "an idle event worker that gets no connection does not hide that the others hang",
+    async (subject) => {
+      // A process is left with such a worker by chance, so the test needs many processes.
+      const processes = "ServerLimit 12\nStartServers 12\nMaxRequestWorkers 24";
+      subject.limitApache("event", `${processes}\n${READ_HTACCESS}`);
+      await expectFailureWhileBlocked(subject, 48);
+    },
+  );
 
   proxyTest(httpd, "occupied workers are recognized without CAP_SYS_PTRACE", async (subject) => {
     subject.limitApache("prefork");
@@ -250,6 +250,28 @@ function proxyTest(kind: ServerKind, title: string, body: (subject: ProxyUnderTe
       await subject.dispose();
     }
   });
+}
+
+/** Starts Apache, and sends `count` requests that each block a worker. The monitor must fail. */
+async function expectFailureWhileBlocked(subject: ProxyUnderTest, count: number): Promise<void> {
+  // Apache opens .htaccess for every request, and the open of a FIFO waits for a writer.
+  execFileSync("mkfifo", [`${subject.directory}/own/.htaccess`]);
+  await subject.run("start");
+  for (let sent = 0; sent < count; sent++) {
+    void httpStatus(subject);
+    // Apache's processes compete for a connection only if it arrives alone.
+    await sleep(20);
+  }
+  // A pause by `--stall` wakes every thread, which looks like work. Few monitors fall between two pauses.
+  await eventually(
+    "the monitor fails",
+    async () => {
+      const { rc, reason } = await subject.run("monitor", { url: subject.url });
+      assert.equal(rc, 1, reason);
+      assert.match(reason, /did not respond/);
+    },
+    300_000,
+  );
 }
 
 /** Holds `count` unfinished requests. The monitor must give the warning, and must fail once the workers are suspended. */

@@ -23,15 +23,16 @@ export function eventLoops(threads: readonly number[]): ThreadGroup {
 }
 
 /**
- * Returns the group for a process whose threads each serve one request at a time, and wait for its peer with poll(2). One
- * working thread is enough, because it takes the next request. If the process has several, one of them only accepts
- * connections, and the idle ones wait on a futex.
+ * Returns the group for a process whose threads each serve one request at a time, and wait for its peer with poll(2).
+ * If the process has several threads, one only supervises, one only accepts connections, and idle workers wait on a futex.
+ * Two workers must then be seen to work: Apache's event module can keep one idle, and never give it a connection.
  */
 export function threadPool(pid: number): ThreadGroup {
   const threads = listThreads(pid);
-  return threads.length > 1
-    ? { threads, needed: 2, waitsIn: POLL_OR_FUTEX }
-    : { threads, needed: 1, waitsIn: ANY_POLL };
+  if (threads.length <= 1) return { threads, needed: 1, waitsIn: ANY_POLL };
+  const workers = threads.length - 2;
+  // The thread that accepts connections always looks as if it works.
+  return { threads, needed: 1 + (workers > 1 ? 2 : 1), waitsIn: POLL_OR_FUTEX };
 }
 
 /**
