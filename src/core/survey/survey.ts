@@ -16,10 +16,17 @@ export interface HttpEndpoint extends Endpoint {
   readonly host?: Name;
 }
 
+interface SurveyedAddress {
+  readonly address: Name;
+  /** With these, the other ports of the address are of no interest. */
+  readonly ports: readonly number[] | undefined;
+  /** The ports of a program that is not among the servers, and whose processes are therefore unknown. */
+  readonly foreignPorts?: readonly number[];
+}
+
 export interface SurveyRequest {
   readonly servers: readonly ProbedServer[];
-  /** With `ports`, the other ports of the address are of no interest. */
-  readonly addresses: readonly { readonly address: Name; readonly ports: readonly number[] | undefined }[];
+  readonly addresses: readonly SurveyedAddress[];
   /** Where to ask for `/`. `configured`: wherever the configuration of a server says that it speaks HTTP. */
   readonly requests: readonly HttpEndpoint[] | "configured";
 }
@@ -34,6 +41,17 @@ export interface SurveyedReply extends HttpEndpoint {
   readonly grade: (typeof REPLY_GRADES)[number];
   /** For example `HTTP status 503`. */
   readonly description: string;
+}
+
+/** The certificate that a TLS handshake with the endpoint shows. `host` is the name that was asked for, if any. */
+export interface SurveyedCertificate extends Endpoint {
+  readonly host?: Name;
+  /** The DNS names and addresses for which it is valid, in lower case. A name may begin with `*.`. */
+  readonly names: readonly Name[];
+  /** Both in milliseconds since 1970. */
+  readonly validFrom: number;
+  readonly validTo: number;
+  readonly isSelfSigned: boolean;
 }
 
 export interface SurveyedBackend extends Pick<Backend, "resource" | "backend"> {
@@ -56,8 +74,12 @@ export interface FrontendReplies {
   readonly failed: number;
 }
 
-export interface Survey extends Pick<Inspection, "limits"> {
+/** What a node would serve. This part of a survey can be compared between two moments, and between two nodes. */
+export interface Offer {
+  /** TCP sockets on a service address or a wildcard. Those on the node's own address do not count. */
   readonly listeners: readonly Endpoint[];
+  /** The same for UDP. */
+  readonly udpListeners: readonly Endpoint[];
   /** The names of sites in the servers' configurations. */
   readonly hosts: readonly Name[];
   /** Omits the endpoints that this node cannot reach. */
@@ -65,11 +87,17 @@ export interface Survey extends Pick<Inspection, "limits"> {
   /** The proxies that have told the host about their backends and frontends. */
   readonly reporting: readonly ResourceId[];
   readonly backends: readonly SurveyedBackend[];
+  readonly certificates: readonly SurveyedCertificate[];
+}
+
+export interface Survey extends Offer, Pick<Inspection, "limits"> {
   readonly frontends: readonly FrontendReplies[];
 }
 
 export const EMPTY_SURVEY: Survey = {
   listeners: [],
+  udpListeners: [],
+  certificates: [],
   hosts: [],
   replies: [],
   reporting: [],

@@ -42,6 +42,8 @@ export async function surveyNode(request: SurveyRequest, host: ServerHost): Prom
   );
   return {
     listeners: listeners.map(({ address, port }) => ({ address, port })),
+    udpListeners: [],
+    certificates: [],
     hosts,
     replies: replies.filter((each) => each !== undefined),
     reporting: proxies.map(({ proxy }) => proxy.resource),

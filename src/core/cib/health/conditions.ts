@@ -9,6 +9,7 @@ import type { SkippedTest } from "../files/skipped-tests.js";
 import type { OperationRecord } from "../operations/operation-record.js";
 import type { BackendTrend } from "./backend-attributes.js";
 import type { CheckResults } from "./check-results.js";
+import type { Comparisons } from "./comparisons.js";
 import type { ProbeResults } from "./probe-results.js";
 import type { ReadinessProblems } from "./readiness.js";
 import type { AddressFindings } from "./two-node.js";
@@ -26,6 +27,8 @@ export interface NodeConditions {
   readonly backends?: Readonly<Record<string, BackendTrend>>;
   /** The results of the address probe for the services that the node holds. Placement never reads them. */
   readonly probes?: ProbeResults;
+  /** Set by the DC: how the node compares with the holder of each service. */
+  readonly comparisons?: Comparisons;
   /** Set by the DC: the failures that retries have removed from the history (operations/retried-failures.ts). */
   readonly retried?: Readonly<Record<ResourceId, OperationRecord>>;
   /** Absent until the node has examined its managed files. */

@@ -1,0 +1,58 @@
+/** How a standby compares with the holder of a service. The DC stores this. See docs/internals/standbys.md. */
+import type { Name, NodeName, ResourceId } from "../../model/names.js";
+import type { PublicText } from "../../model/public-text.js";
+
+/** What is compared. A cause can explain those after it. */
+export const ASPECTS = ["listeners", "firewall", "route", "backends", "sites", "certificates"] as const;
+export type Aspect = (typeof ASPECTS)[number];
+
+/** `experience`: a port was unreachable while the node held the address, and reachable on the next holder. */
+export const DIFFERENCE_KINDS = [...ASPECTS, "experience"] as const;
+
+/** Something that the holder serves, and that this node would not. */
+export interface Difference {
+  readonly kind: (typeof DIFFERENCE_KINDS)[number];
+  /** The primitive of the address. */
+  readonly resource: ResourceId;
+  /** What clients would lose, such as `port 443`, `UDP port 53`, `backend shop` or `https://shop.example.com:443/`. */
+  readonly subject: Name;
+  /** Why, as a phrase about this node, such as `blocked by its firewall`. */
+  readonly reason: PublicText;
+  /** When it was first seen, in milliseconds since 1970. */
+  readonly since: number;
+  /** It has lasted so long that no tool is still updating the nodes. Only then is it a warning. */
+  readonly isConfirmed: boolean;
+}
+
+/** An aspect that applies to the service, but could not be compared, or only in part. That is no alarm. */
+export interface UntestedAspect {
+  readonly aspect: Aspect;
+  /** A clause, such as `lb2 has no address of its own on that interface`. */
+  readonly reason: PublicText;
+}
+
+export interface Comparison {
+  /** The node with which this one was compared. That is the node itself only if `leavesFor` is set. */
+  readonly holder: NodeName;
+  readonly compared: readonly Aspect[];
+  readonly untested: readonly UntestedAspect[];
+  /** In the order of `DIFFERENCE_KINDS`. */
+  readonly differences: readonly Difference[];
+  /** The differences concern every port of the service. */
+  readonly servesNobody: boolean;
+  /**
+   * Why ARP may not move the address to this node, as a clause such as `the firmware names the cloud Hetzner`. Absent
+   * once two holders have passed the address probe.
+   */
+  readonly arpDoubt?: PublicText;
+  /** When the node last held the service and passed the address probe, in milliseconds since 1970. */
+  readonly servedAt?: number;
+  /** Only on a holder that no client reaches: the standbys that would serve, for which the address should leave. */
+  readonly leavesFor?: readonly NodeName[];
+}
+
+/**
+ * By the id of the service. There is no entry for the holder, for a node that may not run the service, and until the
+ * node has been compared.
+ */
+export type Comparisons = Readonly<Record<ResourceId, Comparison>>;
