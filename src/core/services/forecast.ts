@@ -10,6 +10,7 @@ import { OcfRc } from "../model/ocf.js";
 import { publicText } from "../model/public-text.js";
 import { getOwn, mapValues, memoize } from "../model/records.js";
 import { applyGraph } from "../planner/apply-graph.js";
+import { StatusEditor } from "../planner/status-editor.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView, observedView } from "../scheduler/current.js";
 import type { Action, ResourceAction } from "../scheduler/graph.js";
@@ -72,11 +73,43 @@ export function forecast(state: ClusterState, checks: readonly TrialFailure[], n
   };
 }
 
-/** Returns the cluster after it has recovered from the loss of a node, assuming that fencing works. */
+/**
+ * Returns the cluster after it has recovered from the loss of a node, assuming that fencing works. That includes the
+ * retries of failed resources, whose starts succeed unless a readiness test or one of `checks` says otherwise.
+ */
 export function afterLoss(state: ClusterState, node: NodeName, checks: readonly TrialFailure[], now: number) {
   const input = applyNodeEvents(inputWithSecrets(state, now), state, { fail: [node] });
-  const { view, failures } = settle(input, checks, "first-success");
-  return { view, failures };
+  let phase = settle(input, checks, "first-success");
+  const failures = [...phase.failures];
+  const hadBans = at(phase.runs, 0).observation.instances.some(({ retryable }) => retryable.length > 0);
+  if (!hadBans) return { view: phase.view, failures };
+  // A round lifts the bans of one node for each service, and the next round tries another node.
+  for (let round = 0; round < phase.view.nodes.length; round++) {
+    phase = settle(withRetries(phase.input, failures), checks);
+    failures.push(...phase.failures);
+    if (pendingRetries(at(phase.runs, phase.runs.length - 1), failures).length === 0) break;
+  }
+  return { view: phase.view, failures };
+}
+
+/** Returns the input after the retries that the scheduler plans for it, without waiting until they are due. */
+function withRetries(input: ScheduleInput, failures: readonly TrialFailure[]): ScheduleInput {
+  const editor = new StatusEditor(input);
+  for (const retry of pendingRetries(runScheduler(input), failures))
+    editor.clearHistory({ kind: "clear", ...retry, scope: "history" });
+  return editor.result();
+}
+
+/** Returns the retries that a run plans, except those that would repeat one of the simulated `failures`. */
+function pendingRetries({ plan, observation }: SchedulerRun, failures: readonly TrialFailure[]) {
+  return plan.retries
+    .map(({ instance, node }) => ({
+      resource: at(observation.instances, instance).historyId,
+      node: at(observation.nodes, node).name,
+    }))
+    .filter(
+      ({ resource, node }) => !failures.some((each) => each.resource === primitiveId(resource) && each.node === node),
+    );
 }
 
 /** Returns where each primitive runs, including deleted ones. Fence devices serve no clients, and are left out. */

@@ -18,7 +18,7 @@ import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
 import { isHelper, type Service } from "../scheduler/services.js";
 import { withAssumedResults } from "./assumed-results.js";
 import { describeFaults } from "./fault-texts.js";
-import { checksOf, type Fault, faultsOn, isAbsence } from "./faults.js";
+import { checksOf, type Fault, faultsOn, isAbsence, listNames } from "./faults.js";
 import { whyFencingFails } from "./fence-devices.js";
 import { afterLoss, locations, type TrialFailure } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
@@ -30,7 +30,7 @@ type LossOutcome =
   | { readonly outcome: "survives"; readonly nodes: readonly NodeName[] }
   /** `unmanaged`: the service is in maintenance, whose purpose is that the cluster does not react. */
   | { readonly outcome: "fails"; readonly reason: string; readonly unmanaged?: true }
-  /** `conditional`: it depends on the service's own failover or agent. `unknown`: the loss was not simulated. */
+  /** `conditional`: it depends on the service's own failover, its agent, or a retry. `unknown`: the loss was not simulated. */
   | { readonly outcome: "conditional" | "unknown"; readonly reason: string };
 
 export type NodeLoss = { readonly node: NodeName } & LossOutcome;
@@ -208,8 +208,26 @@ function outcomeOfRecovery(service: LocatedService, recovery: Recovery, context:
   const lostBackends = faults.filter((fault) => "backend" in fault && !impaired.includes(backendId(fault)));
   if (lostBackends.length > 0) return { outcome: "fails", reason: describeFaults(lostBackends) };
   const primary = checksOf(view, service.parts).find((check) => primaryChecks.includes(check));
-  if (primary) return { outcome: "conditional", reason: `${primary.id} then passes on another node` };
+  const conditions = [
+    ...(primary ? [`${primary.id} then passes on another node`] : []),
+    ...retryConditions(service, nodes, view),
+  ];
+  if (conditions.length > 0) return { outcome: "conditional", reason: conditions.join(", and ") };
   return { outcome: "survives", nodes };
+}
+
+/**
+ * Returns a condition if failures now ban the service from each of `nodes`. A passing readiness test does not show that
+ * a retry would succeed: if it could see the cause of the failure, the node would not be banned.
+ */
+function retryConditions({ parts }: Service, nodes: readonly NodeName[], view: ClusterView): string[] {
+  const conditions = view.observation.nodes
+    .filter(({ name }) => nodes.includes(name))
+    .flatMap((node) => {
+      const banned = parts.flatMap(({ id }) => (isBanned(id, node, view) ? id : []));
+      return banned.length > 0 ? `a retry of ${listNames(banned)} succeeds on ${node.name}` : [];
+    });
+  return conditions.length === nodes.length ? conditions.slice(0, 1) : [];
 }
 
 /**
@@ -251,10 +269,14 @@ function describePendingStop(id: ResourceId, { index, name }: ObservedNode, view
   return isStopping ? `${id} is still stopping on ${name}` : undefined;
 }
 
-function whyCannotStart(id: ResourceId, { index, name }: ObservedNode, view: ClusterView): string | undefined {
-  const problem = obstacleToStart(view.input.configuration, at(view.settings.nodes, index), id);
-  if (problem) return `${name} is not ready: ${problem.reason}`;
+function whyCannotStart(id: ResourceId, node: ObservedNode, view: ClusterView): string | undefined {
+  const problem = obstacleToStart(view.input.configuration, at(view.settings.nodes, node.index), id);
+  if (problem) return `${node.name} is not ready: ${problem.reason}`;
+  return isBanned(id, node, view) ? `${id} has failed on ${node.name}` : undefined;
+}
+
+/** Returns whether its failures keep the primitive from the node. */
+function isBanned(id: ResourceId, { index }: ObservedNode, view: ClusterView): boolean {
   const instances = view.observation.instancesOf.get(id) ?? [];
-  const isBanned = instances.some(({ bans }) => bans.some(({ node }) => node === index));
-  return isBanned ? `${id} has failed on ${name}` : undefined;
+  return instances.some(({ bans }) => bans.some(({ node }) => node === index));
 }

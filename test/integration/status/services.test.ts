@@ -224,3 +224,53 @@ test("every display shows a result with its reason, and the output only outside 
   assert.match(metrics, /^quorate_check_passing\{check="app",node="b"\} 1$/m);
   assert.match(metrics, /^quorate_service_state\{service="vip",state="up"\} 1$/m);
 });
+
+const RETRIES = "property failure-retry-max-delay=60s";
+const UNIT = [
+  "primitive app ocf:test:Dummy meta migration-threshold=1 op monitor interval=1s",
+  "primitive bmc stonith:fence_sim params pcmk_host_list=a,b,c",
+  "location home app 10: a",
+  "location never app -inf: c",
+  "location pull app rule inf: defined wanted",
+];
+
+for (const [name, resource, configuration, steps] of [
+  [
+    "a proxy that did not start",
+    "proxy",
+    [...ADDRESS, ...PROXY, "location never vip -inf: c"],
+    ["op-fail proxy start on b rc=1", "kill-resource proxy on b"],
+  ],
+  [
+    "an address that did not start",
+    "vip",
+    [...ADDRESS, "location never vip -inf: c", "location pull vip rule inf: defined wanted"],
+    ["op-fail vip migrate_from on b rc=1", "op-fail vip start on b rc=1", "attribute b wanted 1"],
+  ],
+  ["a unit that has reached its fail count", "app", UNIT, ["attribute b wanted 1", "kill-resource app on b"]],
+] as const) {
+  test(`the loss of the holder leads to a retry of ${name}`, () => {
+    const { world, model } = simulate([...configuration, RETRIES], ...steps);
+    assert.equal(
+      buildOverview(model).verdict.redundancy.text,
+      `Would survive losing a only if a retry of ${resource} succeeds on b`,
+    );
+    world.crash("a");
+    world.runFor(30_000);
+    const after = buildStatusModel(dcStates(world)[0] as ClusterState, world.machine("b").wall);
+    assert.deepEqual(assessServices(after.state, after.view)[0]?.nodes, ["b"]);
+  });
+}
+
+test("a retry is not expected if retries are off, or to succeed on a node that is not ready", () => {
+  const proxy = [...ADDRESS, ...PROXY, "location never vip -inf: c"];
+  const failure = ["op-fail proxy start on b rc=1", "kill-resource proxy on b"];
+  assert.equal(
+    verdict([...proxy, "property failure-retry-max-delay=0"], ...failure)[2],
+    "Would not survive losing a: proxy has failed on b",
+  );
+  assert.match(
+    verdict([...proxy, RETRIES], ...failure, "precondition proxy missing b", "run for=61s")[2] ?? "",
+    /^Would not survive losing a: b is not ready/,
+  );
+});
