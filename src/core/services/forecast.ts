@@ -96,7 +96,7 @@ export function afterLoss(state: ClusterState, node: NodeName, checks: readonly 
 function withRetries(input: ScheduleInput, failures: readonly TrialFailure[]): ScheduleInput {
   const editor = new StatusEditor(input);
   for (const retry of pendingRetries(runScheduler(input), failures))
-    editor.clearHistory({ kind: "clear", ...retry, scope: "history" });
+    editor.clearHistory({ kind: "clear", id: 0, after: [], ...retry, scope: "history" });
   return editor.result();
 }
 
