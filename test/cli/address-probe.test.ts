@@ -97,3 +97,35 @@ test("crm why probes at once, and also asks a proxy for a page", AS_ROOT, async 
   cluster.step("foreign-host add 198.18.0.80");
   assert.match(await crm("why web"), /another host .* also answers for 198.18.0.80/);
 });
+
+test("an outage goes on while no other node can try its port, and ends with evidence", async (context) => {
+  let untried: number[] = [];
+  const { cluster, crm, healthAfter } = await open(context, WEB, (input) => {
+    if (input.kind !== "ports-tried") return input;
+    const attempts = input.attempts.map((each) =>
+      untried.includes(each.port) ? { ...each, outcome: "untried" as const } : each,
+    );
+    return { ...input, attempts };
+  });
+  const lastKnown = /service down: web \(port 80 of 198.18.0.80 cannot be reached.*last known result/;
+  healthAfter("listen 80 443");
+  assert.match(healthAfter("listen 80"), /service degraded/);
+  untried = [443];
+  assert.match(healthAfter("listen 80"), /service degraded/);
+  untried = [];
+  healthAfter("listen 80 443");
+
+  assert.doesNotMatch(healthAfter("ports blocked lb1 lb2 lb3"), /last known/);
+  untried = [80, 443];
+  assert.match(healthAfter("ports open lb1"), lastKnown);
+  assert.doesNotMatch(await crm("history events"), /address probe of web on lb1 stopped/);
+  cluster.step("ports open lb2 lb3");
+  untried = [];
+  assert.doesNotMatch(healthAfter("listen 80 443"), /service down/);
+
+  healthAfter("ports blocked lb1 lb2 lb3");
+  untried = [80, 443];
+  assert.match(healthAfter("listen 80 443"), lastKnown);
+  await crm("resource meta vip set client-ports none");
+  assert.match(healthAfter("listen 80 443"), /OK/);
+});

@@ -1,11 +1,13 @@
 /**
  * The holder's knowledge of one service after some rounds of the address probe.
  *
- * Never: a failure that was seen once is reported; a port that has never answered is expected to, unless it is stated.
+ * Never: a failure that was seen once is reported; a port that has never answered is expected to, unless it is stated;
+ * a confirmed failure ends because no node has tried its port.
  */
 
 import {
   includesPort,
+  isFoundByHolder,
   isSamePort,
   PROBE_CAUSES,
   type ProbedPort,
@@ -69,8 +71,7 @@ export function startTracker(
   const sightings = failures
     .filter((failure) => failure.port === undefined || expected.some((port) => isSamePort(port, failure)))
     .map((failure) => ({ failure, isConfirmed: true }));
-  const isLocal = ({ failure }: Sighting) =>
-    ["duplicate", "limit", "not-accepting", "server-errors"].includes(failure.cause);
+  const isLocal = ({ failure }: Sighting) => isFoundByHolder(failure);
   return {
     plan,
     learned,
@@ -143,15 +144,23 @@ export function withAttempts(
   const next = { ...tracker, learned, search };
   if (attempts.every(({ outcome }) => outcome === "untried")) {
     const untriedRounds = tracker.untriedRounds + 1;
-    return { ...next, turn: turn + 1, untriedRounds, remote: untriedRounds < MAX_UNTRIED_ROUNDS ? tracker.remote : [] };
+    const remote = untriedRounds < MAX_UNTRIED_ROUNDS ? tracker.remote : untriedFailures(tracker, attempts);
+    return { ...next, turn: turn + 1, untriedRounds, remote };
   }
   const hasSucceeded = failures.length === 0 && passed.length > 0;
-  return { ...next, turn: hasSucceeded ? turn : turn + 1, untriedRounds: 0, remote: confirm(tracker.remote, failures) };
+  const remote = [...confirm(tracker.remote, failures), ...untriedFailures(tracker, attempts)];
+  return { ...next, turn: hasSucceeded ? turn : turn + 1, untriedRounds: 0, remote };
 }
 
 /** Returns the tracker after a round without another node. The search resumes as soon as there is one. */
 export function withoutProber(tracker: Tracker): Tracker {
-  return { ...tracker, untriedRounds: MAX_UNTRIED_ROUNDS, remote: [] };
+  return { ...tracker, untriedRounds: MAX_UNTRIED_ROUNDS, remote: untriedFailures(tracker, []) };
+}
+
+/** Returns the confirmed failures of the ports about which the attempts say nothing. */
+function untriedFailures({ remote }: Tracker, attempts: readonly PortAttempt[]): Sighting[] {
+  const tried = attempts.filter(({ outcome }) => outcome !== "untried");
+  return remote.filter(({ failure, isConfirmed }) => isConfirmed && !tried.some((each) => isSamePort(each, failure)));
 }
 
 export function resultOf({ plan, learned, local, remote, untriedRounds }: Tracker): ProbeResult {

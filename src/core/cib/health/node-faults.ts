@@ -7,13 +7,14 @@
 
 import { groupBy } from "../../model/collections.js";
 import type { ResourceId } from "../../model/names.js";
+import { publicText } from "../../model/public-text.js";
 import { getOwn, memoize } from "../../model/records.js";
 import type { Configuration, Values } from "../configuration.js";
 import { type BackendTrend, type EstimatedTime, publishedServerChange } from "./backend-attributes.js";
 import { type Backend, backendId, expectationOf, requiredBackends } from "./backend-states.js";
 import { checksAffecting, findCheck, isNeededBy, listChecks } from "./checks.js";
 import type { NodeConditions } from "./conditions.js";
-import { isUnreachable, type ProbeFailure } from "./probe-results.js";
+import { isFoundByHolder, isUnreachable, type ProbeFailure } from "./probe-results.js";
 import { type ReadinessProblem, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "./readiness.js";
 import { serversIn } from "./server-attributes.js";
 
@@ -260,6 +261,12 @@ function readinessFaults({ conditions }: NodeFacts): NodeFault[] {
 function probeFaults({ conditions }: NodeFacts): NodeFault[] {
   return Object.entries(conditions?.probes ?? {}).flatMap(([service, result]) => {
     const effect = isUnreachable(result) ? "serves-nobody" : "serves-some";
-    return result.failures.map((failure) => ({ ...failure, kind: "address-probe", service, effect }));
+    return result.failures.map((failure) => {
+      const isCurrent = result.isProbed || isFoundByHolder(failure);
+      const reason = isCurrent
+        ? failure.reason
+        : publicText`${failure.reason}; this is the last known result, because no other node can try the port`;
+      return { ...failure, kind: "address-probe", service, effect, reason };
+    });
   });
 }

@@ -47,7 +47,7 @@ export interface ProbeFailure {
 export interface ProbeResult {
   /** The ports that must answer. */
   readonly ports: readonly ProbedPort[];
-  /** Whether another node tries them. */
+  /** Whether another node tries them. If none does, the failures that other nodes have found are the last known ones. */
   readonly isProbed: boolean;
   /** Only confirmed ones, in the order of `PROBE_CAUSES`. */
   readonly failures: readonly ProbeFailure[];
@@ -64,6 +64,11 @@ export function isSamePort(a: Place, b: Place): boolean {
 
 export function includesPort(ports: readonly ProbedPort[], wanted: ProbedPort): boolean {
   return ports.some((each) => isSamePort(each, wanted) && each.method === wanted.method);
+}
+
+/** Returns whether the holder finds such a failure, and its end, without another node. */
+export function isFoundByHolder({ cause }: ProbeFailure): boolean {
+  return cause === "duplicate" || cause === "limit" || cause === "not-accepting" || cause === "server-errors";
 }
 
 /** Returns whether no port serves a new client. */
