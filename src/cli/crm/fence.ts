@@ -4,7 +4,7 @@ import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord } from "../../core/cib/status.js";
 import { fenceDevices } from "../../core/fencing/device.js";
 import { sbdFailure } from "../../core/fencing/sbd.js";
-import { fencingPlan, lastConfirmedFencing } from "../../core/fencing/summary.js";
+import { fencingPlan, findFailedTest, lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { formatDuration, parseDuration } from "../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -58,7 +58,12 @@ function formatNodeFencing(node: NodeName, state: ClusterState): string {
   ];
   const devices = methods.join(", then ");
   const lastTest = lastConfirmedFencing(status.fencing, node);
-  return `${node}: ${devices || "no fence device"}; ${lastTest ? `tested ${formatLastTest(lastTest)}` : "never tested"}`;
+  const failures = [...new Set([...levels.flat(), ...dynamic])].flatMap((device) => {
+    const test = findFailedTest(status, device, node);
+    return test ? `${device} failed to fence ${test.target} on ${formatDate(test.time)}` : [];
+  });
+  const result = failures.join("; ") || (lastTest ? `tested ${formatLastTest(lastTest)}` : "never tested");
+  return `${node}: ${devices || "no fence device"}; ${result}`;
 }
 
 /** Describes the node's watchdog, or returns undefined if the cluster does not rely on one. */

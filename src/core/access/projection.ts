@@ -254,7 +254,7 @@ function projectOperation(record: OperationRecord, { output }: Projection): Publ
 function projectFencing(record: FencingRecord, { output }: Projection): Public<FencingRecord> {
   return {
     ...pick(record, "id", "target", "action", "origin", "delegate", "device"),
-    ...pick(record, "state", "cause", "time", "until", "tookMs", "seen", "interrupted"),
+    ...pick(record, "state", "cause", "time", "until", "tookMs", "seen", "interrupted", "failedDevices"),
     reason: output(record.reason),
     progress: output(record.progress),
   };

@@ -2,7 +2,7 @@
 
 import type { NodeConditions } from "../cib/health/conditions.js";
 import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
-import type { ClusterStatus, NodeStatus } from "../cib/status.js";
+import type { ClusterStatus, FencingRecord, NodeStatus } from "../cib/status.js";
 import { primitiveId, type ResourceId } from "../model/names.js";
 
 export function visibleStatus(status: ClusterStatus, hidden: ReadonlySet<ResourceId>): ClusterStatus {
@@ -13,7 +13,15 @@ export function visibleStatus(status: ClusterStatus, hidden: ReadonlySet<Resourc
     oneShotRequests: status.oneShotRequests.filter(
       (request) => request.kind === "fence" || !hidden.has(request.resource),
     ),
-    fencing: status.fencing.map((record) => (hidden.has(record.device) ? { ...record, device: "" } : record)),
+    fencing: status.fencing.map((record) => visibleFencing(record, hidden)),
+  };
+}
+
+function visibleFencing(record: FencingRecord, hidden: ReadonlySet<ResourceId>): FencingRecord {
+  return {
+    ...record,
+    ...(hidden.has(record.device) && { device: "" }),
+    ...(record.failedDevices && { failedDevices: record.failedDevices.filter((id) => !hidden.has(id)) }),
   };
 }
 

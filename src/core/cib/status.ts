@@ -160,6 +160,11 @@ export interface FencingRecord {
   readonly until?: number;
   /** How long the device took, if fencing succeeded. */
   readonly tookMs?: Millis;
+  /**
+   * The devices that have failed to fence a node that was still a member, as in `crm fence test`. The loss of a node can
+   * take its device along, so such a failure says nothing about the next time, and has no entry.
+   */
+  readonly failedDevices?: readonly ResourceId[];
   /** It is recorded as failed only because the view changed before its result arrived. */
   readonly interrupted?: boolean;
   /** An administrator has cleared the record. It is hidden from status output but otherwise still applies. */

@@ -209,7 +209,7 @@ function verifyActionSuccess(context: FencerContext, attempt: FencingAttempt, co
   // The device reports having fenced this node, which is evidently still running. Nothing was recovered yet.
   if (attempt.request.target === env.members[0] && command.action !== "on") {
     const text = `${command.device} reported success, but its target (the DC) is still running; check the device's host map`;
-    return void failLevel(context, attempt, cause("false-success", [command.device], text));
+    return void failLevel(context, blame(attempt, command.device), cause("false-success", [command.device], text));
   }
   const hasRestarted = env.status.nodes[attempt.request.target]?.incarnation !== attempt.request.incarnation;
   const unmet = hasRestarted ? undefined : unmetPrecondition(context, attempt, command);
@@ -249,7 +249,8 @@ function planQueriedDevice(context: FencerContext, attempt: FencingAttempt, id: 
   const { target, action } = attempt.request;
   const device = findDevice(context, id);
   const canFence = device && checkTarget(device, target, context.state.answers[id]).kind === "yes";
-  advanceAttempt(context, { ...resetCommand(attempt), levels: canFence ? [planLevel(1, [id], action, [device])] : [] });
+  if (canFence) advanceAttempt(context, { ...resetCommand(attempt), levels: [planLevel(1, [id], action, [device])] });
+  else advanceAttempt(context, { ...resetCommand(blame(attempt, id)), levels: [] });
 }
 
 function handleActionSuccess(context: FencerContext, attempt: FencingAttempt): void {
@@ -277,7 +278,11 @@ function handleActionFailure(
   const failure = deviceFailure(command, result, `${command.device}: ${describeFailure(result)}`);
   if (!attempt.needed && !attempt.successReported) cancelAttempt(context, attempt, NOT_NEEDED);
   else if (canRetry(context, attempt, command, result)) retryCommand(context, attempt, command, failure);
-  else failLevel(context, attempt, failure);
+  else failLevel(context, result.silentNode ? attempt : blame(attempt, command.device), failure);
+}
+
+function blame(attempt: FencingAttempt, device: ResourceId): FencingAttempt {
+  return { ...attempt, failedDevices: [...attempt.failedDevices, device] };
 }
 
 function canRetry(

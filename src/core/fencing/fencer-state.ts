@@ -46,6 +46,8 @@ export interface FencingAttempt {
   readonly delayedDevices: readonly ResourceId[];
   /** The failures so far, for status and logs. */
   readonly failures: readonly Cause[];
+  /** The devices that were asked to fence the target, and have not done it. */
+  readonly failedDevices: readonly ResourceId[];
   /** False if the latest transition no longer requires this fencing. */
   readonly needed: boolean;
   /** The target is off and success has been reported. Only powering it on again remains. */

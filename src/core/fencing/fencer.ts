@@ -128,6 +128,7 @@ function startAttempt(context: FencerContext, request: FenceRequest): void {
     triedOn: [],
     delayedDevices: [],
     failures: [],
+    failedDevices: [],
     needed: true,
     successReported: false,
     phase: { kind: "deciding" },

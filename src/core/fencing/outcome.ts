@@ -95,7 +95,10 @@ export function failAttempt(context: FencerContext, attempt: FencingAttempt, cau
   const progress = `attempt ${count}; retrying after ${formatDuration(backoffMs)}, or run \`crm node fence ${shellQuote(target)}\``;
   const retryState = { ...state.retryState, [key]: { count, notBefore: now.mono + backoffMs } };
   context.state = { ...withoutAttempt(state, target), retryState };
-  context.effects.push({ kind: "record", record: fencingRecord(attempt, "failed", reason, progress, now) });
+  const record = fencingRecord(attempt, "failed", reason, progress, now);
+  const { failedDevices } = attempt;
+  const blamesDevices = attempt.request.action !== "on" && env.members.includes(target) && failedDevices.length > 0;
+  context.effects.push({ kind: "record", record: blamesDevices ? { ...record, failedDevices } : record });
   const text = `${target} could not be ${verb} (attempt ${count}): ${reason}; ${retryHint}`;
   context.trace("error", "fencing.failed", fields, text);
   context.effects.push({ kind: "ended", request: attempt.request, succeeded: false, reason });

@@ -36,6 +36,23 @@ export function lastConfirmedFencing(history: readonly FencingRecord[], node: No
   );
 }
 
+/**
+ * Returns the latest failed test that casts doubt on `device` fencing `node`, or undefined if there is none. The cause
+ * may be the device's password as well as one plug's name, so a failure counts for all nodes of the device. It ends for
+ * all when its own target has been fenced, or has been removed, and for any other node when that one has been fenced.
+ */
+export function findFailedTest(
+  { fencing, nodes }: ClusterStatus,
+  device: ResourceId,
+  node: NodeName,
+): FencingRecord | undefined {
+  return fencing.findLast(({ failedDevices, target }, index) => {
+    if (!failedDevices?.includes(device) || !Object.hasOwn(nodes, target)) return false;
+    const later = fencing.slice(index + 1);
+    return !lastConfirmedFencing(later, target) && !lastConfirmedFencing(later, node);
+  });
+}
+
 /** Returns the record of the fencing that made a node `fenced`. Undefined for a node in any other state. */
 export function currentFencing({ nodes, fencing }: ClusterStatus, node: NodeName): FencingRecord | undefined {
   if (nodes[node]?.state !== "fenced") return undefined;

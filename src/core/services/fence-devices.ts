@@ -1,5 +1,5 @@
 /**
- * Predicts whether the fence devices of a node would work, from the results of their starts and monitors.
+ * Predicts whether the fence devices of a node would work, from the results of their starts, monitors and tests.
  *
  * Never: this affects fencing itself, which tries every enabled device, or the protection of a resource.
  */
@@ -9,6 +9,7 @@ import { isFailedOperation } from "../cib/operations/operation-result.js";
 import { newestRecord } from "../cib/operations/retried-failures.js";
 import { NEW_NODE_STATUS, type OperationRecord } from "../cib/status.js";
 import { fenceDevices } from "../fencing/device.js";
+import { findFailedTest } from "../fencing/summary.js";
 import { WATCHDOG } from "../fencing/watchdog.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
@@ -27,7 +28,9 @@ export function whyFencingFails(view: ClusterView, target: NodeName, observed = 
   const problemOf = (id: ResourceId) => {
     if (id === WATCHDOG) return "the watchdog is not usable";
     if (!enabled.includes(id)) return `fence device ${id} is disabled`;
-    return hasFailed(observed, id, target) ? `fence device ${id} has failed` : undefined;
+    if (hasFailed(observed, id, target)) return `fence device ${id} has failed`;
+    const test = findFailedTest(observed.input.status, id, target);
+    return test && `fence device ${id} has failed to fence ${test.target}`;
   };
   const problems = usableDevices(view.input, target).levels.map((level) => level.map(problemOf).find(Boolean));
   return problems.includes(undefined) ? undefined : [...new Set(problems)].join(", and ");

@@ -13,7 +13,7 @@ import {
   describeUnprotectedPair,
   describeWaitForDevice,
 } from "../../core/cib/validation/fencing.js";
-import { lastConfirmedFencing } from "../../core/fencing/summary.js";
+import { findFailedTest, lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { groupBy } from "../../core/model/collections.js";
 import { formatRoundedDuration } from "../../core/model/duration.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
@@ -28,6 +28,7 @@ import {
   pairRemedies,
   protectionOf,
   survivesFencingIfPaused,
+  usableDevices,
 } from "../../core/scheduler/protection.js";
 import { needsFencing } from "../../core/scheduler/resolve/settings.js";
 import { whyFencingFails } from "../../core/services/fence-devices.js";
@@ -134,9 +135,17 @@ function describeGaps(nodes: readonly NodeName[], view: ClusterView): string {
     return cause === "no-device" ? `no device for ${names}` : `${names} cannot be fenced (${describeGap(cause)})`;
   });
   const failures = [...groupBy(nodes, (node) => whyFencingFails(view, node))].flatMap(([problem, names]) =>
-    problem ? `${names.join(" ")} cannot be fenced (${problem})` : [],
+    problem ? `${names.join(" ")} cannot be fenced (${problem}${adviseNewTest(names, view)})` : [],
   );
   return [...texts, ...failures].join("; ");
+}
+
+/** Names the command that repeats a failed test of the nodes' devices. Empty if no test has failed. */
+function adviseNewTest(nodes: readonly NodeName[], { input }: ClusterView): string {
+  const [test] = nodes.flatMap((node) =>
+    usableDevices(input, node).devices.flatMap((device) => findFailedTest(input.status, device, node) ?? []),
+  );
+  return test ? `; after the repair, run: crm fence test ${shellQuote(test.target)}` : "";
 }
 
 /** Assesses one node. Returns undefined if fencing is disabled or the cluster has no fence device. */

@@ -206,6 +206,7 @@ export const fencingRecord = record<FencingRecord>({
   tookMs: optional(number),
   interrupted: optional(flag),
   cause: optional(publicText),
+  failedDevices: optionalItems(list(text)),
 });
 
 export const oneShotRequest = union<OneShotRequest>({

@@ -134,6 +134,7 @@ function recordFalseSuccess(context: StepContext, node: NodeName): void {
     ...record,
     state: "failed",
     reason: traceCause(context, cause("target-alive", [source], text)),
+    ...(record.device !== "" && record.device !== WATCHDOG && { failedDevices: [record.device] }),
   };
   journalFencing(context, corrected);
   changeStatus(context, [{ kind: "fencing", record: corrected }], { kind: "nothing" });
