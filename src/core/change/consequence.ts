@@ -38,6 +38,8 @@ export type Consequence =
       readonly reason?: string | undefined;
       /** The set-up that takes over the address of a deleted one, as after a rename. */
       readonly successor?: string;
+      /** The new primitive that takes the place of a deleted one outside a set-up. */
+      readonly renamedTo?: ResourceId;
       /** An unmanaged address stops because nothing renews its lease. */
       readonly endsLease?: boolean;
       /** The resource stops because the change deletes it, and it is not a helper such as a check. */
@@ -172,6 +174,8 @@ function describe(consequence: Consequence, subject: string): string {
         return `${subject} will be deleted: it keeps running where the cluster found its systemd unit running, and stops elsewhere`;
       if (consequence.successor)
         return `${subject} will stop on ${nodes}, and the set-up ${consequence.successor} will take over; sessions will end`;
+      if (consequence.renamedTo)
+        return `${subject} will stop on ${nodes}, and start again as ${consequence.renamedTo}; sessions will end`;
       const outcome = consequence.kind === "stop" ? "stop" : "be demoted";
       return `${subject} will ${outcome} on ${nodes}, and no node will take over${consequence.reason ? `: ${consequence.reason}` : ""}`;
     }

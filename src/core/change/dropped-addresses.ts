@@ -3,6 +3,7 @@ import { traitsOf } from "../cib/agent-traits.js";
 import { type Configuration, primitivesOf } from "../cib/configuration.js";
 import { addressesOf, findSetup, listSetups, setupOf } from "../cib/setups/setups.js";
 import type { ClusterView } from "../scheduler/current.js";
+import { findRenamed } from "../scheduler/explain/outages.js";
 import { locations } from "../services/forecast.js";
 import type { Consequence } from "./consequence.js";
 
@@ -47,7 +48,10 @@ export function reassignedAddresses(current: ClusterView, before: Configuration,
     });
 }
 
-/** Names the successor in the stops of a deleted set-up, if another one serves all of its addresses in `future`. */
+/**
+ * Names the successor in the stops of a deleted set-up, if another one serves all of its addresses in `future`, and in
+ * the stop of a primitive that runs there under a new name.
+ */
 export function withSuccessors(
   consequences: readonly Consequence[],
   before: Configuration,
@@ -55,11 +59,13 @@ export function withSuccessors(
 ): Consequence[] {
   const after = future.input.configuration;
   const deleted = listSetups(before).filter(({ name, vips }) => vips.length > 0 && !findSetup(after, name));
+  const renamed = findRenamed(before, after);
+  const places = locations(future);
   return consequences.map((each) => {
     if (each.kind !== "stop") return each;
     const setup = deleted.find(({ resources }) => resources.some(({ id }) => id === each.resource));
-    if (!setup) return each;
-    const places = locations(future);
+    const renamedTo = renamed.get(each.resource);
+    if (!setup) return renamedTo && places.get(renamedTo)?.active.length ? { ...each, renamedTo } : each;
     const successor = listSetups(after).find(({ vips }) => {
       const served = vips.filter(({ id }) => places.get(id)?.active.length).flatMap(addressesOf);
       return setup.vips.flatMap(addressesOf).every((address) => served.includes(address));

@@ -274,3 +274,19 @@ test("a retry is not expected if retries are off, or to succeed on a node that i
     /^Would not survive losing a: b is not ready/,
   );
 });
+
+test("the review of a change knows that a renamed resource starts again", () => {
+  const { state, now } = simulate(UNIT).model;
+  const review = (lines: readonly string[]) => {
+    const { configuration } = simulate(lines).model.state.revision;
+    return describeImpact(
+      predictImpact(state, [{ kind: "replace-configuration", configuration, comment: "" }], [], now),
+    );
+  };
+  const renamed = UNIT.map((line) => line.replace(" app ", " shop "));
+  assert.match(review(renamed).join("\n"), /app will stop on a, and start again as shop/);
+  assert.match(
+    review([...renamed, "location off shop rule -inf: defined #uname"]).join("\n"),
+    /no node will take over/,
+  );
+});

@@ -77,7 +77,7 @@ export function outages(run: ExplainedRun, before = run.model.input.configuratio
 }
 
 /** Maps each deleted primitive to a new one with the same agent, and the same parameters or a common address. */
-function findRenamed(before: Configuration, after: Configuration): Map<ResourceId, ResourceId> {
+export function findRenamed(before: Configuration, after: Configuration): Map<ResourceId, ResourceId> {
   const onlyIn = (one: Configuration, other: Configuration) => {
     const ids = new Set(other.resources.flatMap(primitivesOf).map(({ id }) => id));
     return one.resources.flatMap(primitivesOf).filter(({ id }) => !ids.has(id));
