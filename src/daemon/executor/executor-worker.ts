@@ -12,6 +12,7 @@ import { closeDescriptorsOnExec } from "../../linux/process.js";
 import { unitOf } from "../../linux/programs.js";
 import { raiseThreadPriority } from "../../linux/scheduling.js";
 import { tryPorts } from "../address-probe/attempts.js";
+import { testFirewalls } from "../survey/firewalls.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
 import { Executor, type ExecutorCallbacks, type ExecutorPaths } from "./executor.js";
@@ -27,6 +28,7 @@ export interface ExecutorService extends Omit<Executor, "checks" | "checkedProgr
   runFenceAgent: typeof runFenceAgent;
   alert(run: AlertRun): void;
   tryPorts: typeof tryPorts;
+  testFirewalls: typeof testFirewalls;
   probeNetwork: NetworkProber["probe"];
 }
 
@@ -73,7 +75,9 @@ export function runExecutorWorker(): void {
     recoverCheck: (...args) => executor.checks.recover(...args),
     inspectServices: (requests) => executor.inspectServices(requests),
     surveyServers: (request) => executor.surveyServers(request),
+    surveyNode: (request) => executor.surveyNode(request),
     tryPorts,
+    testFirewalls,
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
     close: () => {

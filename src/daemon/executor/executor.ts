@@ -59,6 +59,7 @@ import type {
 } from "../../core/protocol/host-io.js";
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
+import type { NodeSurvey, NodeSurveyRequest } from "../../core/survey/node-survey.js";
 import type { Survey, SurveyRequest } from "../../core/survey/survey.js";
 import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
 import { inspectServices } from "../address-probe/inspection.js";
@@ -68,8 +69,9 @@ import { readUnitError } from "../diagnosis/units.js";
 import type { InView } from "../files/candidate-view.js";
 import { FileTasks } from "../files/file-tasks.js";
 import { type ValidationResult, validationOperation } from "../files/validator.js";
+import { NodeSurveyor } from "../survey/node-survey.js";
 import type { ServerHost } from "../survey/server-sockets.js";
-import { surveyNode } from "../survey/survey.js";
+import { surveyServers } from "../survey/survey.js";
 import { runHostTask } from "../takeover/host-tasks.js";
 import { writeActiveResource } from "./active-resources.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
@@ -150,6 +152,7 @@ export class Executor {
   private readonly files: FileTasks;
   private readonly traces: RunTraces;
   private readonly throttle = new AgentThrottle();
+  private readonly surveyor = new NodeSurveyor();
   private readonly pathAudit = new PathAudit();
   private readonly builtIns = new BuiltInAgents();
   private readonly attributes = new AgentAttributes(
@@ -248,7 +251,11 @@ export class Executor {
   }
 
   surveyServers(request: SurveyRequest): Promise<Survey> {
-    return surveyNode(request, this.serverHost());
+    return surveyServers(request, this.serverHost());
+  }
+
+  surveyNode(request: NodeSurveyRequest): Promise<NodeSurvey> {
+    return this.surveyor.survey(request, this.serverHost());
   }
 
   private serverHost(): ServerHost {

@@ -14,7 +14,7 @@ const MAX_REQUESTS = 32;
 const MAX_HOSTS = 1000;
 
 /** Resolves with the survey within a few seconds. Rejects if the kernel cannot be asked. */
-export async function surveyNode(request: SurveyRequest, host: ServerHost): Promise<Survey> {
+export async function surveyServers(request: SurveyRequest, host: ServerHost): Promise<Survey> {
   const { servers, addresses } = request;
   const all = await findListeners(request, host);
   const listeners = all.filter(({ address, port }) =>
@@ -56,9 +56,9 @@ export async function surveyNode(request: SurveyRequest, host: ServerHost): Prom
 async function findListeners({ servers, addresses }: SurveyRequest, host: ServerHost) {
   const sockets = await selectOwnSockets(servers, listListeners(addresses.map(({ address }) => address)), host);
   const network = new Network();
-  return addresses.flatMap(({ address }) => {
+  return addresses.flatMap(({ address, foreignPorts = [] }) => {
     const isHolder = network.holders([address]).length > 0;
-    return socketsByPort(address, sockets).map(([port, own]) => {
+    return socketsByPort(address, [...sockets, ...listListeners([address], [...foreignPorts])]).map(([port, own]) => {
       const onStandby = own.some(({ local }) => local.address === address) ? "loopback" : "node-address";
       const route: Route = isHolder ? "service-address" : onStandby;
       return { address, port, route };

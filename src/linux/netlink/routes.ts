@@ -8,6 +8,7 @@ import {
   decodeString,
   type Message,
   message,
+  NLM_F_ACK,
   NLM_F_CREATE,
   NLM_F_DUMP,
   NLM_F_EXCL,
@@ -31,6 +32,7 @@ const RTA_DST = 1;
 const RTA_OIF = 4;
 const RTA_GATEWAY = 5;
 const RTA_PRIORITY = 6;
+const RTA_PREFSRC = 7;
 const RTA_MULTIPATH = 9;
 const RTA_TABLE = 15;
 const RTA_VIA = 18;
@@ -55,6 +57,8 @@ export interface Route {
   readonly nextHops: readonly NextHop[];
   /** The route belongs to an address of its interface (`proto kernel`). */
   readonly isConnected: boolean;
+  /** The source address that the route prefers (`src`). */
+  readonly source?: string;
 }
 
 interface NextHop {
@@ -73,11 +77,21 @@ export function routes(family: Family, type: keyof typeof ROUTE_TYPES): Dump<Rou
   };
 }
 
+/** Returns a request for the route that a packet to the address would take. It fails if there is none. */
+export function routeTo(address: string): Dump<Route> {
+  const header = Buffer.from([familyOf(address), hostPrefix(address), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
+  // The acknowledgement ends the reply, as NLMSG_DONE ends a dump.
+  const request = message(RTM_GETROUTE, NLM_F_ACK, header, attribute(RTA_DST, addressBytes(address)));
+  return { request, decode: decodeRoute };
+}
+
 function decodeRoute(payload: Buffer): Route {
   const attributes = new Attributes(payload, HEADER_BYTES);
   const destination = attributes.get(RTA_DST);
   const multipath = attributes.get(RTA_MULTIPATH);
+  const source = attributes.get(RTA_PREFSRC);
   return {
+    ...(source && { source: addressText(source) }),
     table: attributes.get(RTA_TABLE)?.readUInt32LE() ?? payload.readUInt8(4),
     destination: destination ? addressText(destination) : payload[0] === AF_INET ? "0.0.0.0" : "::",
     prefix: payload.readUInt8(1),

@@ -116,9 +116,14 @@ export class Network {
     );
   }
 
+  /** Returns the default routes in the family of the address. */
+  defaultRoutes(address: string): Route[] {
+    return this.routes(address).filter(({ prefix }) => prefix === 0);
+  }
+
   /** Returns the default gateways that the interface has for the family of the address. */
   gateways(address: string, { index }: Link): string[] {
-    const hops = this.routes(address).flatMap(({ prefix, nextHops }) => (prefix === 0 ? nextHops : []));
+    const hops = this.defaultRoutes(address).flatMap(({ nextHops }) => nextHops);
     return hops.flatMap((hop) => (hop.index === index && hop.gateway ? [hop.gateway] : []));
   }
 

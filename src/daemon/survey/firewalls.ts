@@ -1,0 +1,37 @@
+/** Tests the firewalls of other nodes, with a SYN to each port of their own addresses. */
+import { ATTEMPT_TIMEOUT_MS } from "../../core/address-probe/tasks.js";
+import { unlessThrown } from "../../core/model/invariant.js";
+import type { FirewallResult, FirewallTest } from "../../core/survey/node-survey.js";
+import { tryHandshake } from "../../linux/half-open.js";
+import { LOOPBACK_INDEX } from "../../linux/netlink/links.js";
+import { routeTo } from "../../linux/netlink/routes.js";
+import { NETLINK_ROUTE, sharedSocket } from "../../linux/netlink/socket.js";
+
+/** For all addresses together. Each handshake needs two descriptors. */
+const MAX_HANDSHAKES = 256;
+
+/** Resolves with the results within about `ATTEMPT_TIMEOUT_MS`. Omits an address that is local or has no route. */
+export async function testFirewalls(tests: readonly FirewallTest[]): Promise<FirewallResult[]> {
+  const maxPorts = Math.floor(MAX_HANDSHAKES / tests.length);
+  const results = await Promise.all(tests.map(({ address, ports }) => testFirewall(address, ports.slice(0, maxPorts))));
+  return results.filter((each) => each !== undefined);
+}
+
+async function testFirewall(address: string, ports: readonly number[]): Promise<FirewallResult | undefined> {
+  const [route] = unlessThrown(() => sharedSocket(NETLINK_ROUTE).dump(routeTo(address))) ?? [];
+  const [hop] = route?.nextHops ?? [];
+  const source = route?.source;
+  if (!hop || !source || hop.index === LOOPBACK_INDEX) return undefined;
+  // A SYN that this node cannot send, as when its own firewall drops it, says nothing about the other node.
+  const outcomes = await Promise.all(
+    ports.map((port) => tryHandshake(source, { address, port }, ATTEMPT_TIMEOUT_MS).catch(() => undefined)),
+  );
+  const portsWith = (outcome: (typeof outcomes)[number]) => ports.filter((_, index) => outcomes[index] === outcome);
+  return {
+    address,
+    isRouted: hop.gateway !== undefined,
+    accepted: portsWith("accepted"),
+    refused: portsWith("refused"),
+    unanswered: portsWith("unanswered"),
+  };
+}
