@@ -27,6 +27,7 @@ const CORE = [
   "client",
   "services",
   "canary",
+  "standbys",
   "change",
   "access",
   "joining",

@@ -48,7 +48,8 @@
  *   segment detach|attach NODE...             the clients' network, which is separate from the cluster's links
  *   replug NODE                               the node loses its carrier on that network briefly, and is detached
  *   listen PORT...                            the ports of all servers, which enables the address probe
- *   ports blocked|open NODE...                whether the node's firewall admits connections to them
+ *   ports blocked|filtered|deaf NODE...       its firewall drops packets to them, or only those to a virtual address; nothing listens
+ *   ports busy|open NODE...                   some clients still get through; the end of all four
  *   foreign-host add|remove ADDRESS...        a host outside the cluster has these addresses too
  *   no-gateway                                that network has no gateway
  *   segment-loss 30% NODE                     the node loses packets on that network
@@ -434,7 +435,12 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
       world.segment.ports.listening = positional.map(Number);
     }),
   ports: ({ world }, { positional: [change = "", ...nodes] }) =>
-    setMembers(world.segment.ports.firewalled, nodes, oneOf(["blocked", "open"], change) === "blocked"),
+    withoutOutput(() => {
+      const { firewalled: blocked, filtered, deaf, busy } = world.segment.ports;
+      const damage = oneOf(["blocked", "filtered", "deaf", "busy", "open"], change);
+      for (const [name, members] of Object.entries({ blocked, filtered, deaf, busy }))
+        if (damage === "open" || damage === name) setMembers(members, nodes, damage !== "open");
+    }),
   "foreign-host": ({ world }, { positional: [change = "", ...addresses] }) =>
     setMembers(world.segment.ports.stolen, addresses, oneOf(["add", "remove"], change) === "add"),
   "no-gateway": ({ world }) =>

@@ -135,6 +135,20 @@ export class Effects<State> {
         this.world.queue.after(1, () => daemon.components.executor.runWhenReleased(deliver));
         return;
       }
+      case "survey-node": {
+        const survey = this.world.segment.ports.survey(daemon.node, effect.request);
+        const deliver = () => this.loop.deliver(daemon, { kind: "node-surveyed", origin: effect.origin, survey });
+        const delay = effect.request.watched.length > 0 ? ATTEMPT_TIMEOUT_MS : 1;
+        this.world.queue.after(delay, () => daemon.components.executor.runWhenReleased(deliver));
+        return;
+      }
+      case "test-firewalls": {
+        const results = this.world.segment.ports.testFirewalls(daemon.node, effect.tests);
+        const deliver = () => this.loop.deliver(daemon, { kind: "firewalls-tested", origin: effect.origin, results });
+        const delay = results.some(({ unanswered }) => unanswered.length > 0) ? ATTEMPT_TIMEOUT_MS : 1;
+        this.world.queue.after(delay, () => daemon.components.executor.runWhenReleased(deliver));
+        return;
+      }
       case "try-ports": {
         const { origin, requests } = effect;
         const attempts = this.world.segment.ports.attempt(daemon.node, requests);

@@ -1,14 +1,33 @@
 /** The ports behind the service addresses, as the address probe finds them. */
 import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../../src/core/address-probe/tasks.js";
+import { isHaproxy } from "../../src/core/cib/health/server-states.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { publicText } from "../../src/core/model/public-text.js";
+import { pick } from "../../src/core/model/records.js";
 import type { HostTask } from "../../src/core/protocol/host-tasks.js";
+import type {
+  FirewallResult,
+  FirewallTest,
+  NodeSurvey,
+  NodeSurveyRequest,
+  ServiceGroup,
+} from "../../src/core/survey/node-survey.js";
+import { EMPTY_SURVEY, type Offer } from "../../src/core/survey/survey.js";
+
+/** The core never parses a node's own address, so the node's name can stand for it. */
+const OWN_ADDRESS_PREFIX = "address-of-";
 
 export class Ports {
   /** The ports on which every server listens. While this is undefined, machines cannot be inspected. */
   listening: readonly number[] | undefined;
   /** The nodes whose firewall drops the packets to these ports. */
   readonly firewalled = new Set<NodeName>();
+  /** The nodes that drop only the packets to the virtual addresses, which no other node can find out in advance. */
+  readonly filtered = new Set<NodeName>();
+  /** The nodes on which nothing listens. */
+  readonly deaf = new Set<NodeName>();
+  /** The nodes that still accept some clients, although the other nodes cannot reach them. */
+  readonly busy = new Set<NodeName>();
   /** The addresses that a host outside the cluster has too. */
   readonly stolen = new Set<string>();
   /** By service, the node that has last inspected it. */
@@ -17,8 +36,8 @@ export class Ports {
   constructor(private readonly detached: ReadonlySet<NodeName>) {}
 
   inspect(node: NodeName, requests: readonly InspectionRequest[]): Inspection[] {
-    const { listening } = this;
-    if (!listening) return [];
+    if (!this.listening) return [];
+    const listening = this.#portsOn(node);
     return requests.map(({ service, addresses, exclusive, servers, ports, discovers }) => {
       this.#holders.set(service, node);
       const found = listening.filter((port) => ports.includes(port) || (discovers && servers.length > 0));
@@ -43,11 +62,55 @@ export class Ports {
   attempt(from: NodeName, requests: readonly PortRequest[]): PortAttempt[] {
     return requests.map(({ check: _, ...port }) => {
       const holder = this.#holders.get(port.service) ?? "";
-      const isCutOff = this.firewalled.has(holder) || this.detached.has(holder) || this.detached.has(from);
-      if (isCutOff) return { ...port, outcome: "failed", reason: publicText`no answer` };
-      return this.listening?.includes(port.port)
+      if (this.#isCutOff(from, holder) || this.filtered.has(holder))
+        return { ...port, outcome: "failed", reason: publicText`no answer` };
+      return this.#portsOn(holder).includes(port.port)
         ? { ...port, outcome: "passed", reason: publicText`accepted` }
         : { ...port, outcome: "failed", reason: publicText`connection refused` };
     });
+  }
+
+  survey(node: NodeName, { groups, addresses, watched }: NodeSurveyRequest): NodeSurvey | undefined {
+    if (!this.listening) return undefined;
+    const ownPorts = this.#portsOn(node);
+    const offerOf = ({ servers, addresses }: ServiceGroup): Offer => ({
+      ...pick(EMPTY_SURVEY, "udpListeners", "hosts", "replies", "backends", "certificates"),
+      reporting: servers.filter(isHaproxy).map(({ resource }) => resource),
+      listeners: addresses.flatMap(({ address, ports = ownPorts, foreignPorts = [] }) =>
+        ownPorts
+          .filter((port) => (servers.length > 0 ? ports : foreignPorts).includes(port))
+          .map((port) => ({ address, port })),
+      ),
+    });
+    const ownAddress = OWN_ADDRESS_PREFIX + node;
+    return {
+      groups: groups.map((group) => ({ services: group.services, offer: offerOf(group) })),
+      interfaces: [{ addresses: addresses.map(({ address }) => address), ownAddress, ownPorts, hasDefaultRoute: true }],
+      idle: this.busy.has(node) ? [] : watched,
+    };
+  }
+
+  testFirewalls(from: NodeName, tests: readonly FirewallTest[]): FirewallResult[] {
+    return tests.map(({ address, ports }) => {
+      const node = address.slice(OWN_ADDRESS_PREFIX.length);
+      const admitted = this.#isCutOff(from, node) ? [] : ports;
+      const accepted = admitted.filter((port) => this.#portsOn(node).includes(port));
+      const refused = admitted.filter((port) => !accepted.includes(port));
+      return {
+        address,
+        isRouted: false,
+        accepted,
+        refused,
+        unanswered: ports.filter((port) => !admitted.includes(port)),
+      };
+    });
+  }
+
+  #portsOn(node: NodeName): readonly number[] {
+    return this.deaf.has(node) ? [] : (this.listening ?? []);
+  }
+
+  #isCutOff(from: NodeName, to: NodeName): boolean {
+    return this.firewalled.has(to) || this.detached.has(to) || this.detached.has(from);
   }
 }

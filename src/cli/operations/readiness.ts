@@ -15,3 +15,11 @@ export async function stateWithFreshReadiness(session: SessionServices): Promise
   if (warning) session.warn(warning);
   return session.liveState();
 }
+
+/** Returns the state after the standbys have been compared again. If that fails, the state has the earlier results. */
+export async function refreshComparisons(session: SessionServices): Promise<ClusterState> {
+  const state = await session.liveState();
+  if (state.dc === undefined) return state;
+  await session.requestLive({ kind: "compare-standbys" }).catch(ignoring());
+  return session.liveState();
+}

@@ -208,7 +208,7 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
     reason: output(problem.reason),
   });
   return {
-    ...pick(conditions, "addresses", "installing", "backends", "probes", "slowness"),
+    ...pick(conditions, "addresses", "installing", "backends", "probes", "comparisons", "slowness"),
     checks: mapValues(conditions.checks, (result) => {
       const shown = output(result.output ?? "", EMPTY);
       return {
@@ -338,6 +338,8 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
       return pick(event, "kind", "service", "node", "failures", "isProbed");
     case "probed-ports":
       return { ...pick(event, "kind", "service", "ports"), digest: EMPTY };
+    case "holders":
+      return pick(event, "kind", "records");
     case "retry":
       return pick(event, "kind", "resource", "node", "attempt", "delayMs");
     case "rollout":

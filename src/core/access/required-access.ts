@@ -25,6 +25,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "get-journal":
     case "get-traffic":
     case "check-readiness":
+    case "compare-standbys":
       return "read";
     case "move": {
       const { resource, to, from = "" } = request;

@@ -49,6 +49,7 @@ interface Sighting {
 export interface Tracker {
   readonly plan: ProbePlan;
   readonly learned: readonly ProbedPort[];
+  readonly answered: readonly ProbedPort[];
   readonly search: Search;
   /** The failures of the latest inspection, and of the latest attempts. */
   readonly local: readonly Sighting[];
@@ -75,6 +76,7 @@ export function startTracker(
   return {
     plan,
     learned,
+    answered: [],
     search: { kind: isCurrent ? "ended" : "redefined" },
     streaks: [],
     local: sightings.filter(isLocal),
@@ -141,7 +143,7 @@ export function withAttempts(
   // A port that appears while another fails may be the mistake.
   const learned = failures.length > 0 ? tracker.learned : mergePorts(tracker.learned, passed);
   const search = failures.length > 0 ? tracker.search : advanceSearch(tracker.search, learned.length > 0);
-  const next = { ...tracker, learned, search };
+  const next = { ...tracker, learned, search, answered: mergePorts(tracker.answered, passed) };
   if (attempts.every(({ outcome }) => outcome === "untried")) {
     const untriedRounds = tracker.untriedRounds + 1;
     const remote = untriedRounds < MAX_UNTRIED_ROUNDS ? tracker.remote : untriedFailures(tracker, attempts);
@@ -163,14 +165,19 @@ function untriedFailures({ remote }: Tracker, attempts: readonly PortAttempt[]):
   return remote.filter(({ failure, isConfirmed }) => isConfirmed && !tried.some((each) => isSamePort(each, failure)));
 }
 
-export function resultOf({ plan, learned, local, remote, untriedRounds }: Tracker): ProbeResult {
+export function resultOf({ plan, learned, answered, local, remote, untriedRounds }: Tracker): ProbeResult {
   const ports = expectedPorts(plan, learned);
   const confirmed = remote.filter(({ isConfirmed }) => isConfirmed);
   // A local failure is the likely cause of a confirmed failure, so it need not wait for another round.
   const failures = [...local.filter(({ isConfirmed }) => isConfirmed || confirmed.length > 0), ...confirmed]
     .map(({ failure }) => failure)
     .sort((a, b) => PROBE_CAUSES.indexOf(a.cause) - PROBE_CAUSES.indexOf(b.cause));
-  return { ports, isProbed: ports.length > 0 && untriedRounds < MAX_UNTRIED_ROUNDS, failures };
+  return {
+    ports,
+    answered: ports.filter((port) => includesPort(answered, port)),
+    isProbed: ports.length > 0 && untriedRounds < MAX_UNTRIED_ROUNDS,
+    failures,
+  };
 }
 
 /**

@@ -8,17 +8,11 @@ import type { Configuration } from "../cib/configuration.js";
 import { backendId, expectationOf, reportedBackends } from "../cib/health/backend-states.js";
 import { formatClientPort } from "../cib/health/client-ports.js";
 import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
-import { isSamePort, type ProbeFailure } from "../cib/health/probe-results.js";
+import type { ProbeFailure } from "../cib/health/probe-results.js";
 import { groupBy } from "../model/collections.js";
 import { FAULT_TEXTS } from "../services/fault-texts.js";
-import {
-  type FrontendReplies,
-  REPLY_GRADES,
-  type Survey,
-  type SurveyedBackend,
-  type SurveyedReply,
-  urlOf,
-} from "../survey/survey.js";
+import { failingBackends, missingListeners, serves, worsenedReplies } from "../survey/compare.js";
+import { type FrontendReplies, type Survey, type SurveyedBackend, urlOf } from "../survey/survey.js";
 import type { CanaryPlan } from "./plan.js";
 
 /** Fewer replies say nothing about a frontend. */
@@ -113,13 +107,15 @@ export function silentProxies(before: Survey, after: Survey): Survey["reporting"
 }
 
 function lostListeners(before: Sample, after: Sample): Loss[] {
-  return before.listeners
-    .filter((listener) => !after.listeners.some((each) => isSamePort(each, listener)))
-    .map((listener) => ({
-      kind: "listener",
-      subject: formatClientPort(listener),
-      reason: describeMissingListener(listener),
-    }));
+  const tcp = missingListeners(before.listeners, after.listeners).map((listener) => ({
+    subject: formatClientPort(listener),
+    reason: describeMissingListener(listener),
+  }));
+  const udp = missingListeners(before.udpListeners, after.udpListeners).map((listener) => ({
+    subject: `udp ${formatClientPort(listener)}`,
+    reason: `nothing listens on UDP port ${listener.port} of ${listener.address}`,
+  }));
+  return [...tcp, ...udp].map((loss) => ({ ...loss, kind: "listener" }));
 }
 
 /**
@@ -132,23 +128,11 @@ function lostBackends(before: Sample, after: Sample): Loss[] {
     const later = after.backends.filter((each) => each.resource === resource);
     if (later.length === 0 && silentProxies(before, after).includes(resource)) return [];
     const lags = !after.reporting.includes(resource);
-    const earlierStates = new Map(earlier.map(({ backend, state }) => [backend, state]));
-    const laterNames = new Set(later.map(({ backend }) => backend));
-    const mayBeRenamed = earlier.some((each) => serves(each) && !laterNames.has(each.backend));
-    const lost = later.filter(({ backend, state }) => {
-      const earlierState = earlierStates.get(backend);
-      if (earlierState === undefined) return mayBeRenamed && state === "empty";
-      if (state === "backup-only") return earlierState === "up";
-      return serves({ state: earlierState }) && (state === "empty" || state === "serverless");
-    });
+    const lost = failingBackends(earlier, later);
     if (lost.length === 0 && earlier.some(serves) && !later.some(serves))
       return [{ kind: "backend", subject: resource, reason: `no backend of ${resource} has a usable server`, lags }];
     return lost.map((each) => ({ kind: "backend", subject: backendId(each), reason: describeBackend(each), lags }));
   });
-}
-
-function serves({ state }: Pick<SurveyedBackend, "state">): boolean {
-  return state === "up" || state === "backup-only" || state === "untested";
 }
 
 function describeBackend({ backend, state, detail }: SurveyedBackend): string {
@@ -164,26 +148,14 @@ function reachedLimits(before: Sample, after: Sample): Loss[] {
 
 /** Returns a loss for each request that gets a worse reply, unless the new configuration shows that this is meant. */
 export function worseReplies(before: Survey, after: Survey): Loss[] {
-  return after.replies.flatMap((reply): Loss | [] => {
-    const earlier = before.replies.find((each) => isSamePort(each, reply) && each.host === reply.host);
-    if (!earlier || REPLY_GRADES.indexOf(reply.grade) <= REPLY_GRADES.indexOf(earlier.grade)) return [];
-    if (isNoSite(reply, before, after)) return [];
-    const url = urlOf(reply);
+  return worsenedReplies(before, after).map(({ earlier, later }) => {
+    const url = urlOf(later);
     return {
       kind: "reply",
       subject: url,
-      reason: `${url} gives ${reply.description} instead of ${earlier.description}`,
+      reason: `${url} gives ${later.description} instead of ${earlier.description}`,
     };
   });
-}
-
-/**
- * Returns whether the request was for a site that the new configuration is not meant to serve. A proxy that names its
- * sites may reject the bare address. A name that is gone is retired, unless a new one may be its misspelling.
- */
-function isNoSite({ host, grade }: SurveyedReply, before: Survey, after: Survey): boolean {
-  if (host === undefined) return grade === "rejected" && after.hosts.length > 0;
-  return !after.hosts.includes(host) && after.hosts.every((each) => before.hosts.includes(each));
 }
 
 /** Returns the replies that the frontends have sent between two readings of their counters. */

@@ -124,6 +124,7 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
     case "read-node-file":
     case "query-device":
     case "check-readiness":
+    case "compare-standbys":
     case "check-resource":
     case "confirm-configuration":
       return state;

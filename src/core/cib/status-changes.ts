@@ -172,6 +172,7 @@ export function conditionsChange(
     slowness,
     backends = {},
     retried = {},
+    comparisons = {},
     ...others
   } = { ...(status.nodes[node]?.conditions ?? NO_CONDITIONS), ...changes };
   const conditions = {
@@ -181,6 +182,7 @@ export function conditionsChange(
     ...(installing !== undefined && { installing }),
     ...(Object.keys(backends).length > 0 && { backends }),
     ...(Object.keys(retried).length > 0 && { retried }),
+    ...(Object.keys(comparisons).length > 0 && { comparisons }),
   };
   return { kind: "conditions", node, conditions };
 }

@@ -8,6 +8,7 @@
  */
 
 import type { RolloutSummary } from "../cib/files/managed-files.js";
+import type { HolderRecord } from "../cib/health/comparisons.js";
 import type { ProbedPort, ProbeFailure } from "../cib/health/probe-results.js";
 import type { RevisionVersion } from "../cib/revisions/revision.js";
 import type { FencingRecord, OperationOutcome } from "../cib/status.js";
@@ -153,6 +154,8 @@ export type JournalEvent =
       readonly digest: string;
       readonly ports: readonly ProbedPort[];
     }
+  /** All that the DC remembers about the nodes that have held each service. It replaces the previous entry of this kind. */
+  | { readonly kind: "holders"; readonly records: readonly HolderRecord[] }
   /**
    * The daemon of `peer` has `forMs` to restart before the node counts as lost. Unless it has `announced` that, the only
    * evidence is that its connections were closed. A machine that boots after a power cut resets them too.

@@ -27,6 +27,7 @@ import { REPLICATION } from "./replication/subsystem.js";
 import { REQUESTS } from "./requests/subsystem.js";
 import { SERVING } from "./serving/subsystem.js";
 import { SHUTDOWN } from "./shutdown/subsystem.js";
+import { STANDBYS } from "./standbys/subsystem.js";
 import { TICKETS } from "./tickets/subsystem.js";
 
 /**
@@ -49,6 +50,7 @@ const SUBSYSTEMS = [
   READINESS,
   CONFIG,
   FILES,
+  STANDBYS,
   JOIN,
   REQUESTS,
   SHUTDOWN,

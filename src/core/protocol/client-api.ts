@@ -67,6 +67,7 @@ export const REQUEST_CLASSES: Readonly<
   "change-host": "idempotent",
   "query-device": "read",
   "check-readiness": "read",
+  "compare-standbys": "read",
   "check-resource": "read",
   "confirm-configuration": "read",
   "replace-configuration": "revision",
@@ -211,6 +212,8 @@ export type RequestBody =
     }
   /** Repeats the readiness tests of all members. Answered when the status has the results. */
   | { readonly kind: "check-readiness" }
+  /** Compares the standbys with the holders again. Answered when the status has the results. */
+  | { readonly kind: "compare-standbys" }
   /** Runs the readiness test of a resource that need not be configured, on one member. Answered with `operation`. */
   | { readonly kind: "check-resource"; readonly node: NodeName; readonly operation: OperationSpec }
   /** Runs a resource agent action on the receiving node, bypassing the scheduler. `level` is OCF_CHECK_LEVEL. */

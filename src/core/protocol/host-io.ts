@@ -36,6 +36,7 @@ import type { PublicText } from "../model/public-text.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
+import type { FirewallResult, FirewallTest, NodeSurvey, NodeSurveyRequest } from "../survey/node-survey.js";
 import type { Survey, SurveyRequest } from "../survey/survey.js";
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
 import type { Endpoint, RemovalNotice, SealedAnnouncement } from "./announcement.js";
@@ -85,6 +86,14 @@ export type NodeInput =
   | { readonly kind: "services-inspected"; readonly round: number; readonly inspections: readonly Inspection[] }
   /** `survey` is undefined if the node could not be surveyed. */
   | { readonly kind: "servers-surveyed"; readonly correlationId: number; readonly survey: Survey | undefined }
+  /** `survey` is undefined if the node could not be surveyed. */
+  | { readonly kind: "node-surveyed"; readonly origin: ComparisonOrigin; readonly survey: NodeSurvey | undefined }
+  /** An address to which this node cannot send is left out. */
+  | {
+      readonly kind: "firewalls-tested";
+      readonly origin: ComparisonOrigin;
+      readonly results: readonly FirewallResult[];
+    }
   | { readonly kind: "ports-tried"; readonly origin: ProbeOrigin; readonly attempts: readonly PortAttempt[] }
   | { readonly kind: "network-probed"; readonly correlationId: number; readonly result: NetworkProbeResult }
   | { readonly kind: "file-task-finished"; readonly correlationId: number; readonly result: FileTaskResult }
@@ -209,6 +218,10 @@ export type NodeEffect =
   | { readonly kind: "inspect-services"; readonly round: number; readonly requests: readonly InspectionRequest[] }
   /** Completed by `servers-surveyed`. */
   | { readonly kind: "survey-servers"; readonly correlationId: number; readonly request: SurveyRequest }
+  /** Completed by `node-surveyed`. */
+  | { readonly kind: "survey-node"; readonly origin: ComparisonOrigin; readonly request: NodeSurveyRequest }
+  /** Completed by `firewalls-tested`. */
+  | { readonly kind: "test-firewalls"; readonly origin: ComparisonOrigin; readonly tests: readonly FirewallTest[] }
   /** Completed by `ports-tried`. */
   | { readonly kind: "try-ports"; readonly origin: ProbeOrigin; readonly requests: readonly PortRequest[] }
   /** Completed by `network-probed`. */
@@ -334,6 +347,9 @@ interface ProbeOrigin {
   readonly view: ViewId;
   readonly round: number;
 }
+
+/** The round of the DC's comparison of standbys for which this node makes observations. */
+type ComparisonOrigin = Omit<ProbeOrigin, "holder">;
 
 export type HeartbeatDirection = "inbound" | "outbound";
 

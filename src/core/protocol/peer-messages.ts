@@ -23,6 +23,7 @@ import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
+import type { FirewallResult, FirewallTest, NodeSurvey, NodeSurveyRequest } from "../survey/node-survey.js";
 import type { Request, Response } from "./client-api.js";
 import type { Chunk, ChunkRef } from "./content-chunks.js";
 import type { HostTask } from "./host-tasks.js";
@@ -79,6 +80,11 @@ export type PeerMessage =
   /** The holder of some services asks another member to try their ports. */
   | InView<"try-ports", { round: number; ports: readonly ServicePort[] }>
   | InView<"ports-tried", { round: number; attempts: readonly PortAttempt[] }>
+  /** The two steps of a round in which the DC compares the standbys. */
+  | InView<"survey-node", { round: number; request: NodeSurveyRequest }>
+  | InView<"node-surveyed", { round: number; survey?: NodeSurvey }>
+  | InView<"test-firewalls", { round: number; tests: readonly FirewallTest[] }>
+  | InView<"firewalls-tested", { round: number; results: readonly FirewallResult[] }>
   | InView<"check-readiness", { round: number }>
   /** The DC relays a `check-resource` request, which `node` received as `id`, to the member that it names. */
   | InView<"check-resource", { node: NodeName; id: number; operation: OperationSpec }>

@@ -32,7 +32,7 @@ export interface ReadinessPlan {
 }
 
 /** Bans that express where the administrator wants a resource, as opposed to the current state of the cluster. */
-const LOCATION_BANS: readonly Source["kind"][] = ["constraint", "opt-in", "exclusive-discovery"];
+export const LOCATION_BANS: readonly Source["kind"][] = ["constraint", "opt-in", "exclusive-discovery"];
 
 /** `now` omits resources that are stopped, unmanaged or in maintenance. `eventually` includes them. */
 export type ReadinessScope = "now" | "eventually";
@@ -49,7 +49,8 @@ export function planReadiness(input: ScheduleInput, name: NodeName, scope: Readi
   const node = settings.nodesByName.get(name);
   const isNow = scope === "now";
   if (!node || (isNow && at(model.observation.nodes, node.index).maintenance)) return { targets: {}, expiresAt };
-  const allowed = allowedResources(model, node.index, isNow ? [...LOCATION_BANS, "target-role"] : LOCATION_BANS);
+  const bans = isNow ? [...LOCATION_BANS, "target-role"] : LOCATION_BANS;
+  const allowed = allowedResources(model, node.index, ({ kind }) => bans.includes(kind));
   const dependencies = directDependencies(model);
   const predecessors = linkPrimitives(model, startOrders(model));
   const targets = settings.primitives
@@ -65,11 +66,16 @@ export function planReadiness(input: ScheduleInput, name: NodeName, scope: Readi
   return { targets: Object.fromEntries(targets), expiresAt };
 }
 
-function allowedResources(model: Model, node: number, bans: readonly Source["kind"][]): ReadonlySet<PrimitiveSettings> {
+/** Returns the primitives that no ban keeps off the node, directly or through a colocation. `isBan` selects the bans that count. */
+export function allowedResources(
+  model: Model,
+  node: number,
+  isBan: (source: Source) => boolean,
+): ReadonlySet<PrimitiveSettings> {
   const { instances } = model.observation;
   const isBanned = (instance: number) =>
     at(model.instances, instance).undiscovered.has(node) ||
-    model.termsOf(instance, node, false).some((term) => term.score <= -INFINITY && bans.includes(term.source.kind));
+    model.termsOf(instance, node, false).some((term) => term.score <= -INFINITY && isBan(term.source));
   const local = instances.filter((each) => (each.node ?? node) === node).map(({ index }) => index);
   const allowed = new Set(local.filter((instance) => !isBanned(instance)));
   for (let previousSize = -1; previousSize !== allowed.size; ) {

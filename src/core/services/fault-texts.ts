@@ -2,6 +2,7 @@
 
 import { allResources, type Configuration } from "../cib/configuration.js";
 import { CLIENT_PORTS } from "../cib/health/client-ports.js";
+import type { Difference } from "../cib/health/comparisons.js";
 import type { ProbeFailure } from "../cib/health/probe-results.js";
 import { WHOLE_NODE } from "../cib/health/readiness.js";
 import { setupOf } from "../cib/setups/setups.js";
@@ -74,6 +75,10 @@ export const FAULT_TEXTS = {
     cure: (where) =>
       `reduce the load or the packet loss${where}, or raise the token timeout with \`crm cluster timing\``,
   },
+  difference: {
+    statement: (_names, where, { difference }) => `a failover would lose ${difference.subject}${where}`,
+    cure: (_where, { difference, node }, configuration) => adviseOnDifference(configuration, difference, node),
+  },
   "address-probe": {
     statement: (_names, where) => `the address probe fails${where}`,
     cure: (_where, fault, configuration) => adviseOnProbe(configuration, fault, fault.node),
@@ -142,6 +147,35 @@ export function adviseOnProbe(
       return `check the firewall and the routes of ${holder}; if only clients may connect, run ${command("none")}`;
     case "check":
       return `check the firewall of ${holder}, and that the server answers on that address; if only clients may ask, run ${command("none")}`;
+  }
+}
+
+/** Returns a phrase such as `port 443: blocked by its firewall`. */
+export function describeDifference({ subject, reason }: Difference): string {
+  return `${subject}: ${reason}`;
+}
+
+/** Returns the cure for a difference between the standby `node` and the holder. */
+export function adviseOnDifference(
+  configuration: Configuration,
+  { kind, resource, subject }: Difference,
+  node: NodeName,
+): string {
+  const unused = `if clients do not use it, name their ports with \`${portCommand(configuration, resource, "PORT")}\``;
+  switch (kind) {
+    case "listeners":
+      return `make the server on ${node} listen on ${subject} of the virtual address, or of all addresses; ${unused}`;
+    case "firewall":
+      return `open ${subject} in the firewall of ${node}, and save the rule; ${unused}`;
+    case "route":
+      return `add a default route on ${node}`;
+    case "backends":
+    case "sites":
+      return `give the proxy on ${node} the holder's configuration and files, for example with \`crm file push\`; reload it, and check that it reaches its servers`;
+    case "certificates":
+      return `install the current certificate on ${node} and reload its proxy, for example with \`crm file push\``;
+    case "experience":
+      return `check the firewall, the routes and the switch port of ${node}; then run \`crm resource cleanup ${shellQuote(resource)} ${shellQuote(node)}\` and \`crm cluster drill\``;
   }
 }
 

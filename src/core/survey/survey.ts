@@ -10,16 +10,21 @@ export interface Endpoint {
   readonly port: number;
 }
 
+export interface SurveyedListener extends Endpoint {
+  /** All its sockets are bound to this address, and none to a wildcard. */
+  readonly isBoundToAddress?: boolean;
+}
+
 export interface HttpEndpoint extends Endpoint {
   readonly scheme: "http" | "https";
   /** The name of the site. Without it, the request names the address. */
   readonly host?: Name;
 }
 
-interface SurveyedAddress {
+export interface SurveyedAddress {
   readonly address: Name;
   /** With these, the other ports of the address are of no interest. */
-  readonly ports: readonly number[] | undefined;
+  readonly ports?: readonly number[] | undefined;
   /** The ports of a program that is not among the servers, and whose processes are therefore unknown. */
   readonly foreignPorts?: readonly number[];
 }
@@ -54,9 +59,14 @@ export interface SurveyedCertificate extends Endpoint {
   readonly isSelfSigned: boolean;
 }
 
+/**
+ * Those of a `Backend`, and two more. `untested`: its servers count as up, but none has passed its check yet.
+ * `serverless`: it has no server.
+ */
+export const BACKEND_STATES = ["up", "backup-only", "empty", "disabled", "untested", "serverless"] as const;
+
 export interface SurveyedBackend extends Pick<Backend, "resource" | "backend"> {
-  /** `untested`: its servers count as up, but none has passed its check yet. `serverless`: it has no server. */
-  readonly state: Backend["state"] | "untested" | "serverless";
+  readonly state: (typeof BACKEND_STATES)[number];
   /** Why one of its servers is down. */
   readonly detail?: string | undefined;
 }
@@ -77,9 +87,9 @@ export interface FrontendReplies {
 /** What a node would serve. This part of a survey can be compared between two moments, and between two nodes. */
 export interface Offer {
   /** TCP sockets on a service address or a wildcard. Those on the node's own address do not count. */
-  readonly listeners: readonly Endpoint[];
+  readonly listeners: readonly SurveyedListener[];
   /** The same for UDP. */
-  readonly udpListeners: readonly Endpoint[];
+  readonly udpListeners: readonly SurveyedListener[];
   /** The names of sites in the servers' configurations. */
   readonly hosts: readonly Name[];
   /** Omits the endpoints that this node cannot reach. */

@@ -100,6 +100,14 @@ export class ExecutorProxy {
       const survey = await this.worker.call("surveyServers", request).catch(() => undefined);
       return { kind: "servers-surveyed", correlationId, survey };
     },
+    "survey-node": async ({ origin, request }) => {
+      const survey = await this.worker.call("surveyNode", request).catch(() => undefined);
+      return { kind: "node-surveyed", origin, survey };
+    },
+    "test-firewalls": async ({ origin, tests }) => {
+      const results = await this.worker.call("testFirewalls", tests).catch(() => []);
+      return { kind: "firewalls-tested", origin, results };
+    },
     "try-ports": async ({ origin, requests }) => {
       return { kind: "ports-tried", origin, attempts: await this.worker.call("tryPorts", requests).catch(() => []) };
     },

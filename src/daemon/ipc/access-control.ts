@@ -101,7 +101,7 @@ export class AccessControl {
     if (isWrite && user && !user.permissions.some(({ kind }) => kind === "write"))
       return denied(user, "change the configuration", "write");
     // These make other nodes work, and their results belong to the status.
-    if (["check-readiness", "get-traffic"].includes(request.kind) && user && !canReadStatus(user))
+    if (["check-readiness", "compare-standbys", "get-traffic"].includes(request.kind) && user && !canReadStatus(user))
       return denied(user, "see the status", "read status");
     const tooLarge = sizeError("the request", request);
     if (tooLarge) return refused(tooLarge, "invalid");

@@ -50,6 +50,7 @@ const FINDING_KINDS: Readonly<Record<ClusterFault["kind"], Finding["kind"]>> = {
   "server-down": "server",
   readiness: "not-ready",
   "slow-holder": "not-ready",
+  difference: "not-ready",
 };
 
 /**
@@ -137,6 +138,7 @@ function faultReport({ view }: StatusModel, fault: ClusterFault): Report {
   const time = kind === "not-ready" ? undefined : fault.since;
   const report = { kind, resource, node, time, fault, statement: textOf(fault).statement(subject, "", fault) };
   if (fault.kind === "slow-holder") return { ...report, reason: FAULT_TEXTS[fault.kind].cure("") };
+  if (fault.kind === "difference") return { ...report, reason: fault.difference.reason };
   if (!("backend" in fault)) return { ...report, reason: describeResult(fault) };
   // The advice is given once for each backend.
   const isLast =

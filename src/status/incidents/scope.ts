@@ -58,6 +58,7 @@ export function isInScope(group: EntryGroup, scope: IncidentScope, journal: read
       case "revision":
       case "quorum":
       case "probed-ports":
+      case "holders":
       case "serving":
         return false;
       default:

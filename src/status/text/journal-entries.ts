@@ -88,6 +88,8 @@ function summarize(entry: JournalEntry, findEntry: FindEntry): [text: string, st
       return [describeProbeEvent(event), event.failures.length > 0 ? "bad" : "good"];
     case "probed-ports":
       return [`${event.service} is probed on ${[...new Set(event.ports.map(formatClientPort))].join(", ")}`];
+    case "holders":
+      return ["the record of which nodes have served clients was updated"];
     case "stopping":
       return [`${node} requested shutdown`];
     case "serving":

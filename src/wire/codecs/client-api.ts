@@ -110,6 +110,7 @@ const requestBody = union<RequestBody>({
   "change-host": { node: text, task: enumeration(enums.HostTask, HOST_CHANGES), subject: text },
   "get-traffic": { resource: text, node: text, since: number },
   "check-readiness": {},
+  "compare-standbys": {},
   "check-resource": { node: text, operation: operationSpec },
   "change-credentials": { change: credentialChange, comment: text },
   "query-device": {

@@ -1,6 +1,7 @@
 /** Codecs for journal entries, on the wire and on disk (proto/journal.proto). */
 
 import * as enums from "#enums";
+import type { HolderRecord } from "../../core/cib/health/comparisons.js";
 import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
 import {
   type CommandSummary,
@@ -29,6 +30,7 @@ import {
 import { refusalCode, revisionVersion, viewId } from "./common.js";
 import { rolloutSummary } from "./managed-files.js";
 import { fencingRecord, operationOutcome, probedPorts, probeFailures } from "./status.js";
+import { endpoints } from "./survey.js";
 
 const summaryLine = record<SummaryLine>({
   change: enumeration(enums.Change, CHANGE_KINDS),
@@ -149,6 +151,26 @@ const event = union<JournalEvent>({
     hasStopped: optional(flag),
   },
   "address-probe": { service: text, node: text, failures: probeFailures, isProbed: flag },
+  holders: {
+    records: list(
+      record<HolderRecord>({
+        service: text,
+        address: text,
+        node: text,
+        servedAt: optional(number),
+        isServing: optional(flag),
+        wasLeft: optional(flag),
+        outage: optional(
+          record<NonNullable<HolderRecord["outage"]>>({
+            ports: endpoints,
+            since: number,
+            isWhole: flag,
+            isBlamed: flag,
+          }),
+        ),
+      }),
+    ),
+  },
   "probed-ports": { service: text, digest: text, ports: probedPorts },
   stopping: {},
   serving: { periods: list(servingPeriod) },

@@ -62,6 +62,7 @@ import {
   slowness,
   ticketStatus,
 } from "./status.js";
+import { firewallResult, firewallTest, nodeSurvey, nodeSurveyRequest } from "./survey.js";
 
 const ticketLeases = dictionary(record<RemainingTicketLeases[string]>({ nonce: text, remainingMs: number }));
 
@@ -151,6 +152,10 @@ const sentMessage = union<SentMessage>({
   },
   "try-ports": { view: viewId, round: count, ports: list(record<ServicePort>({ ...probedPortFields, service: text })) },
   "ports-tried": { view: viewId, round: count, attempts: list(portAttempt) },
+  "survey-node": { view: viewId, round: count, request: nodeSurveyRequest },
+  "node-surveyed": { view: viewId, round: count, survey: optional(nodeSurvey) },
+  "test-firewalls": { view: viewId, round: count, tests: list(firewallTest) },
+  "firewalls-tested": { view: viewId, round: count, results: list(firewallResult) },
   "check-readiness": { view: viewId, round: count },
   "check-resource": { view: viewId, node: name, id: count, operation: operationSpec },
   "read-file": { view: viewId, node: name, id: count, path: text },

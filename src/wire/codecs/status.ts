@@ -4,6 +4,7 @@ import * as enums from "#enums";
 import type { AddressHolder } from "../../core/cib/addresses/address-holders.js";
 import { BACKEND_TRENDS } from "../../core/cib/health/backend-attributes.js";
 import type { CheckEvidence, CheckResult } from "../../core/cib/health/check-results.js";
+import { ASPECTS, type Comparison, DIFFERENCE_KINDS, type Difference, type UntestedAspect } from "../../core/cib/health/comparisons.js";
 import {
   type AlertFailure,
   type FileReport,
@@ -156,8 +157,30 @@ export const probeFailures = list(
 );
 
 export const probeResults = optionalItems(
-  dictionary(shared(record<ProbeResult>({ ports: probedPorts, isProbed: flag, failures: probeFailures }))),
+  dictionary(shared(record<ProbeResult>({ ports: probedPorts, answered: probedPorts, isProbed: flag, failures: probeFailures }))),
 );
+
+const aspect = enumeration(enums.Aspect, ASPECTS);
+
+const difference = record<Difference>({
+  kind: enumeration(enums.DifferenceKind, DIFFERENCE_KINDS),
+  resource: text,
+  subject: text,
+  reason: publicText,
+  since: number,
+  isConfirmed: flag,
+});
+
+const comparison = record<Comparison>({
+  holder: text,
+  compared: list(aspect),
+  untested: list(record<UntestedAspect>({ aspect, reason: publicText })),
+  differences: list(difference),
+  servesNobody: flag,
+  arpDoubt: optional(publicText),
+  servedAt: optional(number),
+  leavesFor: optional(nameList),
+});
 
 export const nodeConditions = record<NodeConditions>({
   readiness: readinessProblems,
@@ -171,6 +194,7 @@ export const nodeConditions = record<NodeConditions>({
   machine: optional(machineFacts),
   alerts: alertFailures,
   probes: probeResults,
+  comparisons: optionalItems(dictionary(shared(comparison))),
   slowness,
 });
 

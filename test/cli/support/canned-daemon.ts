@@ -76,7 +76,7 @@ function respond(
         const response = { kind: "operation", timedOut: false, rc: 0, reason: "" } as const;
         return serverFrameCodec.encode({ kind: "response", id: frame.id, response });
       }
-      if (["check-readiness", "read-node-file"].includes(request.kind) || request.validateOnly)
+      if (["check-readiness", "compare-standbys", "read-node-file"].includes(request.kind) || request.validateOnly)
         return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("") });
       if (request.kind !== "get-state" && request.kind !== "confirm-configuration") requests.push(request);
       const response =

@@ -111,7 +111,7 @@ const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
       probes: {
         other: {
           ports: [],
-          isProbed: false,
+          answered: [], isProbed: false,
           failures: [{ cause: "limit", resource: "haproxy", reason: publicText`x`, since: NOW }],
         },
       },

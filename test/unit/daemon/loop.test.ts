@@ -41,6 +41,8 @@ function setUp(change: Partial<EffectHandlers> = {}) {
     "probe-network": noop,
     "inspect-services": noop,
     "try-ports": noop,
+    "survey-node": noop,
+    "test-firewalls": noop,
     "survey-servers": noop,
     "run-host-task": unexpected,
     "read-traffic": unexpected,

@@ -14,6 +14,7 @@ import type {
 } from "../../../src/core/cib/configuration.js";
 import type { Edit } from "../../../src/core/cib/editing/edits.js";
 import { SKIP_CAUSES } from "../../../src/core/cib/files/skipped-tests.js";
+import { ASPECTS, DIFFERENCE_KINDS } from "../../../src/core/cib/health/comparisons.js";
 import type { FileReport, NodeConditions } from "../../../src/core/cib/health/conditions.js";
 import { PROBE_CAUSES, PROBE_METHODS } from "../../../src/core/cib/health/probe-results.js";
 import type { ReadinessProblem } from "../../../src/core/cib/health/readiness.js";
@@ -41,6 +42,7 @@ import { type Announcement, REJECTION_REASONS } from "../../../src/core/protocol
 import type { ClusterState, CredentialChange, Request, Response } from "../../../src/core/protocol/client-api.js";
 import { HOST_CHANGES, HOST_QUERIES } from "../../../src/core/protocol/host-tasks.js";
 import type { MembershipEdit } from "../../../src/core/quorum/membership-edits.js";
+import { BACKEND_STATES, REPLY_GRADES } from "../../../src/core/survey/survey.js";
 import type { JoinFrame, JoinToken } from "../../../src/wire/codecs/join.js";
 import type { SentMessage } from "../../../src/wire/codecs/peer.js";
 import type { WitnessFrame } from "../../../src/wire/codecs/witness.js";
@@ -427,7 +429,97 @@ const probeFailures = fc.array(
   { maxLength: 2 },
 );
 const slowness = fc.constantFrom("stalled", "lapsing");
-const probes = dictionary(fc.record({ ports: probedPorts, isProbed: fc.boolean(), failures: probeFailures }));
+const some = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 2 });
+const aspect = fc.constantFrom(...ASPECTS);
+const comparison = withOptional(
+  {
+    holder: text,
+    compared: some(aspect),
+    untested: some(fc.record({ aspect, reason: text.map(assumePublic) })),
+    differences: some(
+      fc.record({
+        kind: fc.constantFrom(...DIFFERENCE_KINDS),
+        resource: text,
+        subject: text,
+        reason: text.map(assumePublic),
+        since: count,
+        isConfirmed: fc.boolean(),
+      }),
+    ),
+    servesNobody: fc.boolean(),
+  },
+  { arpDoubt: text.map(assumePublic), servedAt: count, leavesFor: some(name) },
+);
+const endpoint = { address: text, port: count };
+const endpoints = some(fc.record(endpoint));
+const holderRecord = withOptional(
+  { service: text, address: text, node: text },
+  {
+    servedAt: count,
+    isServing: fc.boolean(),
+    wasLeft: fc.boolean(),
+    outage: fc.record({ ports: endpoints, since: count, isWhole: fc.boolean(), isBlamed: fc.boolean() }),
+  },
+);
+const nodeSurveyRequest = fc.record({
+  groups: some(
+    fc.record({
+      services: some(text),
+      servers: some(fc.record({ resource: text, agent })),
+      addresses: some(withOptional({ address: text }, { ports: some(count), foreignPorts: some(count) })),
+    }),
+  ),
+  addresses: some(withOptional({ address: text }, { nic: text })),
+  isThorough: fc.boolean(),
+  watched: endpoints,
+});
+const listeners = some(withOptional(endpoint, { isBoundToAddress: fc.boolean() }));
+const offer = fc.record({
+  listeners,
+  udpListeners: listeners,
+  hosts: some(text),
+  replies: some(
+    withOptional(
+      {
+        ...endpoint,
+        scheme: fc.constantFrom("http", "https"),
+        grade: fc.constantFrom(...REPLY_GRADES),
+        description: text,
+      },
+      { host: text },
+    ),
+  ),
+  reporting: some(text),
+  backends: some(
+    withOptional({ resource: text, backend: text, state: fc.constantFrom(...BACKEND_STATES) }, { detail: text }),
+  ),
+  certificates: some(
+    withOptional(
+      { ...endpoint, names: some(text), validFrom: count, validTo: count, isSelfSigned: fc.boolean() },
+      { host: text },
+    ),
+  ),
+});
+const nodeSurvey = withOptional(
+  {
+    groups: some(fc.record({ services: some(text), offer })),
+    interfaces: some(
+      withOptional({ addresses: some(text), ownPorts: some(count), hasDefaultRoute: fc.boolean() }, { ownAddress: text }),
+    ),
+    idle: endpoints,
+  },
+  { cloud: text },
+);
+const firewallResult = fc.record({
+  address: text,
+  isRouted: fc.boolean(),
+  accepted: some(count),
+  refused: some(count),
+  unanswered: some(count),
+});
+const probes = dictionary(
+  fc.record({ ports: probedPorts, answered: probedPorts, isProbed: fc.boolean(), failures: probeFailures }),
+);
 const portAttempt = fc.record({
   ...probedPort,
   service: text,
@@ -444,6 +536,7 @@ const conditions: fc.Arbitrary<NodeConditions> = withOptional(
     machine: machineFacts,
     alerts,
     probes,
+    comparisons: dictionary(comparison),
     slowness,
     backends: dictionary(fc.constantFrom("up", "down", "changing")),
   },
@@ -589,6 +682,7 @@ const requestBody = oneOf<Request>({
   "change-host": fc.record({ node: text, task: fc.constantFrom(...HOST_CHANGES), subject: text }),
   "get-traffic": fc.record({ resource: text, node: text, since: number }),
   "check-readiness": fc.record({}),
+  "compare-standbys": fc.record({}),
   "check-resource": fc.record({ node: text, operation: operationSpec }),
   "change-credentials": fc.record({ change: credentialChange, comment: text }),
   "switch-ticket": fc.record({ ticket: text, site: text, force: fc.boolean() }),
@@ -741,6 +835,7 @@ const journalEvent = oneOf<JournalEvent>({
     tookMs: number,
   }),
   "address-probe": fc.record({ service: text, node: text, failures: probeFailures, isProbed: fc.boolean() }),
+  holders: fc.record({ records: some(holderRecord) }),
   "probed-ports": fc.record({ service: text, digest: text, ports: probedPorts }),
   check: withOptional(
     {
@@ -909,6 +1004,14 @@ export const peerMessage = oneOf<SentMessage>({
     ports: fc.array(fc.record({ ...probedPort, service: text }), { maxLength: 2 }),
   }),
   "ports-tried": fc.record({ view: viewId, round: count, attempts: fc.array(portAttempt, { maxLength: 2 }) }),
+  "survey-node": fc.record({ view: viewId, round: count, request: nodeSurveyRequest }),
+  "node-surveyed": withOptional({ view: viewId, round: count }, { survey: nodeSurvey }),
+  "test-firewalls": fc.record({
+    view: viewId,
+    round: count,
+    tests: some(fc.record({ address: text, ports: some(count) })),
+  }),
+  "firewalls-tested": fc.record({ view: viewId, round: count, results: some(firewallResult) }),
   "check-readiness": fc.record({ view: viewId, round: count }),
   "check-resource": fc.record({ view: viewId, node: name, id: count, operation: operationSpec }),
   "read-file": fc.record({ view: viewId, node: name, id: count, path: text }),

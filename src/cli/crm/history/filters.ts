@@ -9,6 +9,7 @@ export function isNotable({ event }: JournalEntry): boolean {
     case "ordered":
     case "serving":
     case "probed-ports":
+    case "holders":
       return false;
     case "operation":
       return isFailure(event);
@@ -78,6 +79,7 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
     case "awaited":
       return event.peer === nodeName;
     case "probed-ports":
+    case "holders":
     case "stall":
     case "disk":
     case "scheduler":

@@ -32,7 +32,7 @@ export interface UntestedAspect {
 }
 
 export interface Comparison {
-  /** The node with which this one was compared. That is the node itself only if `leavesFor` is set. */
+  /** The node with which this one was compared. It is the node itself if `compared` and `untested` are both empty. */
   readonly holder: NodeName;
   readonly compared: readonly Aspect[];
   readonly untested: readonly UntestedAspect[];
@@ -56,3 +56,23 @@ export interface Comparison {
  * node has been compared.
  */
 export type Comparisons = Readonly<Record<ResourceId, Comparison>>;
+
+/** What the address probe has shown while one node held one service. Times are in milliseconds since 1970. */
+export interface HolderRecord {
+  readonly service: ResourceId;
+  /** The first address of the service. The record says nothing about another. */
+  readonly address: Name;
+  readonly node: NodeName;
+  /** When the probe last passed there, or while `isServing`, when it first did. */
+  readonly servedAt?: number;
+  readonly isServing?: boolean;
+  /** The DC has asked the address to leave this node, and no probe has passed since. */
+  readonly wasLeft?: boolean;
+  /** `isWhole`: these were all ports. `isBlamed`: they have since answered on another holder. */
+  readonly outage?: {
+    readonly ports: readonly { readonly address: Name; readonly port: number }[];
+    readonly since: number;
+    readonly isWhole: boolean;
+    readonly isBlamed: boolean;
+  };
+}

@@ -25,7 +25,7 @@ export interface NodeConditions {
   readonly checks: CheckResults;
   /** Set by the DC, by `Backend.id`. A backend that has just appeared with servers has no entry yet. */
   readonly backends?: Readonly<Record<string, BackendTrend>>;
-  /** The results of the address probe for the services that the node holds. Placement never reads them. */
+  /** The results of the address probe for the services that the node holds. They move nothing by themselves. */
   readonly probes?: ProbeResults;
   /** Set by the DC: how the node compares with the holder of each service. */
   readonly comparisons?: Comparisons;

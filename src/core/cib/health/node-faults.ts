@@ -13,6 +13,7 @@ import type { Configuration, Values } from "../configuration.js";
 import { type BackendTrend, type EstimatedTime, publishedServerChange } from "./backend-attributes.js";
 import { type Backend, backendId, expectationOf, requiredBackends } from "./backend-states.js";
 import { checksAffecting, findCheck, isNeededBy, listChecks } from "./checks.js";
+import type { Difference } from "./comparisons.js";
 import type { NodeConditions } from "./conditions.js";
 import { isFoundByHolder, isUnreachable, type ProbeFailure } from "./probe-results.js";
 import { type ReadinessProblem, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "./readiness.js";
@@ -41,9 +42,11 @@ export type NodeFault = FaultBase &
         readonly reason: string;
         readonly isUnresolved: boolean;
       }
-    /** It is only reported, and never acted on: a firewall may treat a node differently from a client. */
+    /** It moves nothing by itself, because a firewall may treat a node differently from a client. */
     | ({ readonly kind: "address-probe"; readonly service: ResourceId } & ProbeFailure)
     | { readonly kind: "readiness"; readonly reason: string; readonly state: ReadinessProblem["state"] }
+    /** The node would serve less than the holder. */
+    | { readonly kind: "difference"; readonly service: ResourceId; readonly difference: Difference }
     /** The node's leases keep lapsing. `resource` is `WHOLE_NODE`. */
     | { readonly kind: "slow-holder" }
   );
@@ -71,6 +74,7 @@ export function nodeFaults(configuration: Configuration, node: NodeFacts): reado
     ...serverFaults(configuration, node),
     ...readinessFaults(node),
     ...probeFaults(node),
+    ...differenceFaults(node),
     ...(node.conditions?.slowness === "lapsing" ? [SLOW_HOLDER] : []),
   ];
   cache.set(node, { configuration, faults });
@@ -269,4 +273,16 @@ function probeFaults({ conditions }: NodeFacts): NodeFault[] {
       return { ...failure, kind: "address-probe", service, effect, reason };
     });
   });
+}
+
+/** Returns the confirmed differences of a standby. Those of a holder that is to be left explain its probe's failure. */
+function differenceFaults({ conditions }: NodeFacts): NodeFault[] {
+  return Object.entries(conditions?.comparisons ?? {}).flatMap(([service, { differences, leavesFor }]) =>
+    differences.flatMap((difference): NodeFault | [] => {
+      const { resource, since, isConfirmed } = difference;
+      return isConfirmed && !leavesFor
+        ? { kind: "difference", resource, effect: "warning", since, service, difference }
+        : [];
+    }),
+  );
 }

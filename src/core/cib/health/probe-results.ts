@@ -47,6 +47,8 @@ export interface ProbeFailure {
 export interface ProbeResult {
   /** The ports that must answer. */
   readonly ports: readonly ProbedPort[];
+  /** Those that have answered since this node took the service. */
+  readonly answered: readonly ProbedPort[];
   /** Whether another node tries them. If none does, the failures that other nodes have found are the last known ones. */
   readonly isProbed: boolean;
   /** Only confirmed ones, in the order of `PROBE_CAUSES`. */

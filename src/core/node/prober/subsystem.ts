@@ -1,7 +1,7 @@
 /**
  * The address probe: another node tries the ports of each service that this node holds. See docs/internals/service-health.md.
  *
- * Never: a result moves, stops or starts anything.
+ * Never: a result by itself moves, stops or starts anything.
  */
 
 import type { Subsystem } from "../context/subsystem.js";

@@ -24,6 +24,7 @@ import { changeFiles, reloadResource } from "../files/requests.js";
 import { checkReadiness } from "../readiness/dc.js";
 import { relayTrial } from "../readiness/trials.js";
 import { changeStatus } from "../replication/broadcast.js";
+import { compareStandbys } from "../standbys/schedule.js";
 import { switchTicket } from "../tickets/requests.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
 import { answerValidation, refuse, requestClient, runJournaled } from "./common.js";
@@ -61,6 +62,7 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
   else if (request.kind === "set-status-attributes" && !request.validateOnly && absorbAttributeUpdate(context, request))
     confirmAttributes(context, client, request.node);
   else if (request.kind === "check-readiness") checkReadiness(context, client);
+  else if (request.kind === "compare-standbys") compareStandbys(context, client);
   else if (request.kind === "check-resource")
     refuse(context, client, relayTrial(context, client, queued.author, request));
   else if (request.kind === "read-node-file" || request.kind === "get-traffic" || request.kind === "inspect-host")
@@ -122,7 +124,15 @@ function executeRequest(
     Request,
     | MoveRequest
     | ConfirmRequest
-    | { kind: "check-readiness" | "check-resource" | "read-node-file" | "get-traffic" | "inspect-host" }
+    | {
+        kind:
+          | "check-readiness"
+          | "compare-standbys"
+          | "check-resource"
+          | "read-node-file"
+          | "get-traffic"
+          | "inspect-host";
+      }
   >,
 ): Refusal | undefined {
   const client = requestClient(queued);

@@ -30,6 +30,7 @@ import { releaseLocks } from "../controller/shutdown-locks.js";
 import { keepsDeletedResource } from "../executor/deleted-resources.js";
 import { retestUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
+import { forgetOutages } from "../standbys/records.js";
 import {
   answerValidation,
   isNode,
@@ -158,6 +159,7 @@ export function clearResourceHistory(
   changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${scope}` });
   clearOperationBackoff(context);
   retestUnreadyNodes(context);
+  if (request.kind === "refresh" || !request.isAutomatic) forgetOutages(context, ids, nodes);
   abortTransition(context, cause(request.kind, [resource, node], `${request.kind} of ${scope}`));
   return undefined;
 }

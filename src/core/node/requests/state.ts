@@ -5,9 +5,10 @@ import type { QueuedRequest } from "../../protocol/client-api.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Files } from "../files/state.js";
+import type { NodeState as Standbys } from "../standbys/state.js";
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
-export type NodeState = Files & Slice<"requests", RequestsSlice> & DcSlice<"requests", RequestsDcSlice>;
+export type NodeState = Files & Standbys & Slice<"requests", RequestsSlice> & DcSlice<"requests", RequestsDcSlice>;
 export type StepContext = Context<NodeState>;
 
 export interface RequestsSlice {

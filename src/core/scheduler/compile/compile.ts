@@ -10,6 +10,7 @@ import { Candidates } from "./candidates.js";
 import { cloneLimits, cloneScope, groupOrders, groupRelations } from "./collectives.js";
 import { compileColocations } from "./colocations.js";
 import { type CompileContext, groupIn, instanceIndexes, instancesIn, leadsGroup } from "./context.js";
+import { withDifferences } from "./differences.js";
 import { type CompiledInstance, compileInstances } from "./instances.js";
 import { withRestoration } from "./lost-addresses.js";
 import type { Model } from "./model.js";
@@ -58,7 +59,7 @@ export function compile(
   const checked = withTwoNodeRules(context, withReadiness(context, balanced, relations));
   const dependencies = { served, relations, orders };
   const penalized = withReplicaPenalties(context, withSlowHolders(context, checked, dependencies), dependencies);
-  const steered = withSoundness(context, penalized.instances, served);
+  const steered = withDifferences(context, withSoundness(context, penalized.instances, served), dependencies);
   const { instances, recheckAt } = withAwaitedScores(context, steered, orders);
   const expiries = [penalized.recheckAt, recheckAt].filter((time) => time !== undefined);
   const candidates = new Candidates(context.observation.nodes, instances, relations);

@@ -15,10 +15,16 @@ import type { Source, Term } from "./source.js";
 const PENALTIES = {
   /** A check fails, or the proxy has no server. */
   "serves-nobody": { weight: 1000, group: "service" },
+  /** The standby would serve none of the holder's ports. A start that may fail is the better attempt. */
+  "lacks-all": { weight: 200, group: "service" },
   /** A readiness test fails. Outweighs the infinite preferences of all members of a group. */
   "not-ready": { weight: 100, group: "obstacle" },
   /** In availability mode, the node has lost its gateway, or is the one of two holders that clients do not use. */
   "cut-off": { weight: 50, group: "obstacle" },
+  /** No client reaches the holder. The weight doubles for a standby that has not passed in its place. */
+  unreachable: { weight: 40, group: "service" },
+  /** The standby lacks something that the holder serves. That would last longer than a restart of the holder's proxy. */
+  "lacks-some": { weight: 20, group: "service" },
   /** The proxy has failed, restarts, or is held down. */
   replica: { weight: 10, group: "obstacle" },
   /** The standby serves nobody, like the holder. */

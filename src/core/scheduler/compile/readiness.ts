@@ -91,7 +91,7 @@ function isHealthyOn({ active }: ObservedInstance, node: number): boolean {
 }
 
 /** Returns whether a penalty on this node would drive the instance away, or override an administrator's forced move. */
-function holdsNode({ observed, current, preferences }: CompiledInstance, node: number): boolean {
+export function holdsNode({ observed, current, preferences }: CompiledInstance, node: number): boolean {
   const wouldMove = observed.kind !== "anonymous" || current?.role === "Promoted";
   return (wouldMove && isHealthyOn(observed, node)) || termsOn(preferences, node, false).some(isRequestedMove);
 }
@@ -101,7 +101,7 @@ export function isRequestedMove({ source, score }: Term): boolean {
 }
 
 /** Returns, for each instance, those that a mandatory colocation ties it to, in either direction. */
-function colocatedPartners(relations: readonly Relation<Source>[]): ReadonlyMap<number, readonly number[]> {
+export function colocatedPartners(relations: readonly Relation<Source>[]): ReadonlyMap<number, readonly number[]> {
   const partners = new Map<number, number[]>();
   for (const relation of relations) {
     if (relation.kind !== "colocation" || relation.score < INFINITY) continue;
@@ -116,6 +116,6 @@ function colocatedPartners(relations: readonly Relation<Source>[]): ReadonlyMap<
 }
 
 /** Returns the instance and all its direct and indirect partners. */
-function colocatedSet(partners: ReadonlyMap<number, readonly number[]>, instance: number): number[] {
+export function colocatedSet(partners: ReadonlyMap<number, readonly number[]>, instance: number): number[] {
   return [...reachable([instance], (each) => partners.get(each) ?? [])];
 }

@@ -43,7 +43,7 @@ export function withSlowHolders(
 }
 
 /** Returns whether the move of these instances would restart anything but our own addresses, proxies and helpers. */
-function interruptsService(
+export function interruptsService(
   instances: readonly CompiledInstance[],
   moved: readonly CompiledInstance[],
   { orders, relations }: Dependencies,

@@ -1,4 +1,5 @@
 /** Sources: the part of the configuration or the cluster state from which a score, a ban or a relation comes. */
+import type { Difference } from "../../cib/health/comparisons.js";
 import type { Name, ResourceId } from "../../model/names.js";
 import type { Role } from "../../model/role.js";
 import type { Score } from "../../model/score.js";
@@ -34,6 +35,10 @@ export type Source =
   | ({ readonly kind: "replica" } & ReplicaProblem)
   /** The check or the proxy `id` suggests that the node would not serve the clients of the address. */
   | { readonly kind: "unsound"; readonly id: ResourceId; readonly problem: Unsoundness }
+  /** The node lacks something that the holder serves, or is a holder that no client reaches. */
+  | { readonly kind: "difference"; readonly difference: Difference }
+  /** No client reaches the holder, but nothing shows that this node would do better. */
+  | { readonly kind: "unproven" }
   /** The node's leases keep lapsing, or it has stalled while those of another node do. */
   | { readonly kind: "slow" }
   /** `symmetric-cluster` is false and no location constraint enables the node. */

@@ -143,6 +143,10 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       return describeReplica(context, subject, source);
     case "unsound":
       return describeUnsoundness(context, subject.node, source);
+    case "difference":
+      return { text: publicText`${node} does not serve ${source.difference.subject}: ${source.difference.reason}` };
+    case "unproven":
+      return { text: publicText`${node} has not shown that clients would reach it` };
     case "slow":
       return { text: publicText`${node} has recently been too slow to renew a lease reliably` };
     case "opt-in": {

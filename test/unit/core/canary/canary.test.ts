@@ -46,6 +46,8 @@ const SOUND: Sample = {
   ...reply("served"),
   ...traffic(0, {}),
   hosts: [],
+  udpListeners: [],
+  certificates: [],
   reporting: ["proxy"],
   limits: [],
   faults: [],

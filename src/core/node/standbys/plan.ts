@@ -1,0 +1,31 @@
+import { isAddressAgent } from "../../cib/agent-traits.js";
+import { primitivesOf } from "../../cib/configuration.js";
+import { NEW_NODE_STATUS } from "../../cib/status.js";
+import { memberNames } from "../../membership/view.js";
+import { unlessThrown } from "../../model/invariant.js";
+import { type ComparisonPlan, NOTHING_TO_COMPARE, planComparisons } from "../../standbys/plan.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "./state.js";
+import { setStandbysState } from "./writer.js";
+
+/** Returns the plan for the newest revision. `isForced` also takes in the changes of attributes and the expiry of bans. */
+export function currentPlan(context: StepContext, isForced = false): ComparisonPlan {
+  const revision = newestRevision(context.state);
+  if (isForced || context.dc.standbys.planned !== revision)
+    setStandbysState(context, { plan: computePlan(context), planned: revision });
+  return context.dc.standbys.plan;
+}
+
+function computePlan({ state, dc, now }: StepContext): ComparisonPlan {
+  const { configuration } = newestRevision(state);
+  if (!configuration.resources.flatMap(primitivesOf).some(({ agent }) => isAddressAgent(agent)))
+    return NOTHING_TO_COMPARE;
+  const nodes = memberNames(dc.view).map((name) => [
+    name,
+    { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[name]?.attributes ?? {} },
+  ]);
+  const status = { nodes: Object.fromEntries(nodes), fencing: [], oneShotRequests: [] };
+  const input = { configuration, status, nodeIds: state.nodeIds, quorate: true, now: now.wall };
+  // If this throws, the scheduler hits the same error and reports it.
+  return unlessThrown(() => planComparisons(input)) ?? NOTHING_TO_COMPARE;
+}

@@ -1,0 +1,273 @@
+/**
+ * Compares a standby with the holder, one aspect at a time.
+ *
+ * Never: something that only the standby has is a difference; a fault that the holder has too is one.
+ */
+
+import { traitsOf } from "../cib/agent-traits.js";
+import { backendId } from "../cib/health/backend-states.js";
+import type { Aspect, Difference } from "../cib/health/comparisons.js";
+import { clientFaults } from "../cib/health/node-faults.js";
+import { isHaproxy } from "../cib/health/server-states.js";
+import { NEW_NODE_STATUS } from "../cib/status.js";
+import type { Name, NodeName } from "../model/names.js";
+import { type PublicText, publicText } from "../model/public-text.js";
+import { getOwn } from "../model/records.js";
+import { failingBackends, isSameSite, missingListeners, removedBackends, worsenedReplies } from "../survey/compare.js";
+import { type Endpoint, type Offer, type SurveyedCertificate, type SurveyedListener, urlOf } from "../survey/survey.js";
+import { firewallOf, includesEndpoint, isKnownClosed, tcpPortsOf } from "./firewalls.js";
+import { interfaceOf, type Observations, probeOn, runsOn } from "./observations.js";
+import type { StandbyPlan } from "./plan.js";
+
+/** Two surveyed nodes. */
+export interface Pair {
+  readonly seen: Observations;
+  readonly plan: StandbyPlan;
+  readonly holder: NodeName;
+  readonly standby: NodeName;
+  readonly served: Offer;
+  readonly offered: Offer;
+}
+
+export interface Finding extends Pick<Difference, "subject" | "reason"> {
+  /** Set if clients would lose the whole port. */
+  readonly endpoint?: Endpoint;
+}
+
+export type Outcome =
+  /** The service has nothing of this kind. */
+  | { readonly kind: "inapplicable" }
+  /** `gap`: why a part could not be compared. */
+  | { readonly kind: "compared"; readonly findings: readonly Finding[]; readonly gap?: PublicText | undefined }
+  | { readonly kind: "untestable"; readonly reason: PublicText }
+  /** An observation is missing for the moment, so the earlier differences stand. */
+  | { readonly kind: "unobserved"; readonly reason: PublicText };
+
+export const COMPARATORS: Readonly<Record<Aspect, (pair: Pair) => Outcome>> = {
+  listeners: compareListeners,
+  firewall: compareFirewalls,
+  route: compareRoutes,
+  backends: (pair) => obstacleForProxy(pair) ?? compareBackends(pair),
+  sites: (pair) => obstacleForProxy(pair) ?? compareSites(pair),
+  certificates: (pair) => obstacleForProxy(pair) ?? compareCertificates(pair),
+};
+
+const INAPPLICABLE: Outcome = { kind: "inapplicable" };
+export const BLOCKED = publicText`blocked by its firewall`;
+export const NO_LISTENER = publicText`nothing listens there`;
+
+/** Returns a phrase such as `port 443`. It names the address if the service has several. */
+export function namePort({ addresses }: Pick<StandbyPlan, "addresses">, { address, port }: Endpoint): Name {
+  return addresses.length > 1 ? `port ${port} of ${address}` : `port ${port}`;
+}
+
+function withoutPorts({ addresses }: StandbyPlan): Outcome {
+  const isNone = addresses.every(({ statedPorts }) => statedPorts?.length === 0);
+  return { kind: "untestable", reason: isNone ? publicText`its port is set to none` : publicText`no port is known` };
+}
+
+/** Returns why the standby does not show what it would serve, or undefined if it does. */
+function obstacleForServers({ seen, plan, standby }: Pair): Outcome | undefined {
+  const [moving] = plan.movingParts;
+  if (moving) return { kind: "untestable", reason: publicText`${moving} starts only when it moves` };
+  const stopped = plan.replicas.find((id) => !runsOn(seen, standby, id));
+  return stopped ? { kind: "unobserved", reason: publicText`${stopped} does not run on ${standby}` } : undefined;
+}
+
+function proxiesOf({ servers }: StandbyPlan) {
+  return servers.filter(({ agent }) => traitsOf(agent).role === "proxy");
+}
+
+function obstacleForProxy(pair: Pair): Outcome | undefined {
+  return proxiesOf(pair.plan).length === 0 ? INAPPLICABLE : obstacleForServers(pair);
+}
+
+/** Returns the faults that the standby's own checks and monitors report. Their consequences need no second warning. */
+function ownFaults({ seen, plan, standby }: Pair) {
+  return clientFaults(seen.configuration, getOwn(seen.status.nodes, standby) ?? NEW_NODE_STATUS, plan.parts);
+}
+
+function compareListeners(pair: Pair): Outcome {
+  const { plan, served, offered, standby } = pair;
+  const obstacle = obstacleForServers(pair);
+  if (obstacle) return obstacle;
+  if (served.listeners.length + served.udpListeners.length === 0) return withoutPorts(plan);
+  const missing = [
+    ...missingListeners(served.listeners, offered.listeners).map((each) => ({ ...each, isUdp: false })),
+    ...missingListeners(served.udpListeners, offered.udpListeners).map((each) => ({ ...each, isUdp: true })),
+  ];
+  const isCheckFailing = ownFaults(pair).some(({ kind }) => kind === "check");
+  if (missing.length > 0 && isCheckFailing && !plan.mayListenLater)
+    return { kind: "unobserved", reason: publicText`a check fails on ${standby}` };
+  const doubtful = missing.filter((each) => mayOpenLater(pair, each));
+  const findings = missing
+    .filter((each) => !doubtful.includes(each))
+    .map(({ isUdp, address, port }) => {
+      const name = namePort(plan, { address, port });
+      return { subject: isUdp ? `UDP ${name}` : name, reason: NO_LISTENER, endpoint: { address, port } };
+    });
+  const gap = doubtful[0] && publicText`${standby} may open ${namePort(plan, doubtful[0])} only when it takes over`;
+  return { kind: "compared", findings, gap };
+}
+
+/**
+ * Returns whether a listener that the standby lacks may come with the address. Name servers bind each address when it
+ * appears. A server that already listens on the standby's own address will not widen that for a promotion or a script.
+ */
+function mayOpenLater({ seen, plan, standby }: Pair, { address, port, isBoundToAddress }: SurveyedListener): boolean {
+  if (proxiesOf(plan).length > 0) return false;
+  if (isBoundToAddress) return true;
+  return plan.mayListenLater && !interfaceOf(seen, standby, address)?.ownPorts.includes(port);
+}
+
+function compareFirewalls({ seen, plan, holder, standby, served }: Pair): Outcome {
+  const ports = tcpPortsOf(seen, plan, holder);
+  const udpGap = served.udpListeners[0] && publicText`a firewall cannot be tested for UDP`;
+  if (ports.length === 0) return udpGap ? { kind: "untestable", reason: udpGap } : withoutPorts(plan);
+  const unaddressed = [standby, holder].find((node) =>
+    ports.some(({ address }) => !interfaceOf(seen, node, address)?.ownAddress),
+  );
+  if (unaddressed)
+    return { kind: "untestable", reason: publicText`${unaddressed} has no address of its own in that network` };
+  const { ports: probed = [], failures = [] } = probeOn(seen, holder, plan.service) ?? {};
+  // A holder that no client reaches is no standard, but a standby that is blocked like it is still no way out.
+  const isComparable = (port: Endpoint) =>
+    includesEndpoint(failures, port) ||
+    !(isKnownClosed(seen, holder, port) || firewallOf(seen, holder, port) === "blocked");
+  const comparable = ports.filter(isComparable);
+  if (comparable.some((port) => [holder, standby].some((node) => firewallOf(seen, node, port) === "untried")))
+    return { kind: "unobserved", reason: publicText`no other node could try the ports` };
+  const closed = ports.find(
+    (port) => !comparable.includes(port) && (comparable.length === 0 || includesEndpoint(probed, port)),
+  );
+  const closedGap = closed && publicText`${holder} also blocks ${namePort(plan, closed)} at its own address`;
+  if (closedGap && comparable.length === 0) return { kind: "untestable", reason: closedGap };
+  const findings = comparable
+    .filter((port) => firewallOf(seen, standby, port) === "blocked")
+    .map((endpoint) => ({ subject: namePort(plan, endpoint), reason: BLOCKED, endpoint }));
+  return { kind: "compared", findings, gap: closedGap ?? udpGap };
+}
+
+function compareRoutes({ seen, plan, holder, standby }: Pair): Outcome {
+  const routed = plan.addresses.filter(({ address }) => interfaceOf(seen, holder, address)?.hasDefaultRoute);
+  if (routed.length === 0) return INAPPLICABLE;
+  const interfaces = routed.map(({ address }) => ({ address, found: interfaceOf(seen, standby, address) }));
+  if (interfaces.some(({ found }) => !found))
+    return { kind: "untestable", reason: publicText`${standby} has no interface for the address` };
+  const lacking = interfaces.filter(({ found }) => !found?.hasDefaultRoute);
+  if (lacking.length > 0 && plan.mayAddRoute)
+    return { kind: "untestable", reason: publicText`a takeover may add the default route` };
+  const families = new Set(lacking.map(({ address }) => (address.includes(":") ? "IPv6" : "IPv4")));
+  const findings = [...families].map((family) => ({
+    subject: `${family} clients in other networks`,
+    reason: publicText`it has no default route`,
+  }));
+  return { kind: "compared", findings };
+}
+
+function compareBackends(pair: Pair): Outcome {
+  const { plan, holder, standby, served, offered } = pair;
+  const proxies = proxiesOf(plan);
+  const silent = proxies.find(
+    (each) => isHaproxy(each) && ![served, offered].every(({ reporting }) => reporting.includes(each.resource)),
+  );
+  if (silent) return { kind: "unobserved", reason: publicText`${silent.resource} has not reported its backends` };
+  if (served.backends.length === 0) return INAPPLICABLE;
+  const reported = ownFaults(pair).flatMap((fault) => ("backend" in fault ? backendId(fault) : []));
+  const findings: Finding[] = [];
+  let gap: PublicText | undefined;
+  for (const { resource } of proxies) {
+    const required = ({ backends }: Offer) =>
+      backends.filter((each) => each.resource === resource && !plan.optionalBackends.includes(backendId(each)));
+    const [earlier, later] = [required(served), required(offered)];
+    for (const { backend, state } of failingBackends(earlier, later).filter(
+      (each) => !reported.includes(backendId(each)),
+    )) {
+      const reason =
+        state === "backup-only" ? publicText`it reaches only backup servers` : publicText`it reaches no server`;
+      findings.push({ subject: `backend ${backend}`, reason });
+    }
+    const removed = removedBackends(earlier, later);
+    // A template may give each node's backends other names.
+    if (removed.length > removedBackends(later, earlier).length)
+      findings.push(...removed.map(({ backend }) => ({ subject: `backend ${backend}`, reason: NOT_CONFIGURED })));
+    else if (removed[0]) gap = publicText`the backends have other names on ${standby} than on ${holder}`;
+  }
+  return { kind: "compared", findings, gap };
+}
+
+const NOT_CONFIGURED = publicText`its proxy has not loaded it`;
+
+function compareSites(pair: Pair): Outcome {
+  const { served, offered, standby } = pair;
+  if (served.hosts.length + served.replies.length === 0) return INAPPLICABLE;
+  const known = new Set(offered.hosts);
+  const removed = served.hosts.filter((host) => !known.has(host) && !namesHolder(pair, host));
+  const hasBackendFault = ownFaults(pair).some((fault) => "backend" in fault);
+  const worse = worsenedReplies(served, offered).filter(({ later }) => !(hasBackendFault && later.grade === "failed"));
+  const plain = served.replies.filter((each) =>
+    offered.replies.some((other) => isSameSite(each, other) && each.scheme !== other.scheme),
+  );
+  const findings = [
+    ...removed.map((host) => ({ subject: `site ${host}`, reason: NOT_CONFIGURED })),
+    ...plain.map((reply) => ({
+      subject: urlOf(reply),
+      reason: reply.scheme === "https" ? publicText`it does not speak TLS there` : publicText`it expects TLS there`,
+    })),
+    ...worse.map(({ later }) => ({ subject: urlOf(later), reason: WORSE_REPLIES[later.grade] })),
+  ];
+  const isUnasked = served.replies.length > 0 && offered.listeners.length > 0 && offered.replies.length === 0;
+  return {
+    kind: "compared",
+    findings,
+    gap: isUnasked ? publicText`${standby} cannot request its own sites` : undefined,
+  };
+}
+
+/** The description of a reply may quote the server, so it is not public. */
+const WORSE_REPLIES = {
+  served: publicText`it answers`,
+  rejected: publicText`it answers with a 4xx status`,
+  failed: publicText`it answers with a 5xx status, or not in time`,
+  broken: publicText`its reply is broken`,
+} as const;
+
+/** Returns whether the name is that of the holder's machine. No client expects another node to answer for it. */
+function namesHolder({ seen, plan, holder }: Pair, name: Name): boolean {
+  const firstLabel = (text: string) => text.toLowerCase().split(".")[0];
+  const isOwnAddress = plan.addresses.some(({ address }) => interfaceOf(seen, holder, address)?.ownAddress === name);
+  return isOwnAddress || firstLabel(name) === firstLabel(holder);
+}
+
+function compareCertificates(pair: Pair): Outcome {
+  const { served, offered, standby } = pair;
+  if (served.certificates.length === 0) return INAPPLICABLE;
+  const findings = served.certificates.flatMap((expected): Finding | [] => {
+    const shown = offered.certificates.find((each) => isSameSite(each, expected));
+    const reason = shown && certificateFault(pair, expected, shown);
+    return reason ? { subject: urlOf({ ...expected, scheme: "https" }), reason } : [];
+  });
+  const isUnseen = offered.certificates.length === 0;
+  return { kind: "compared", findings, gap: isUnseen ? publicText`${standby} shows no certificate` : undefined };
+}
+
+/** Returns why a client that accepts the holder's certificate would refuse the standby's. Each node may have its own. */
+function certificateFault(
+  pair: Pair,
+  expected: SurveyedCertificate,
+  shown: SurveyedCertificate,
+): PublicText | undefined {
+  const { now } = pair.seen;
+  const isValid = ({ validFrom, validTo }: SurveyedCertificate) => validFrom <= now && now <= validTo;
+  if (isValid(expected) && !isValid(shown))
+    return shown.validTo < now ? publicText`its certificate has expired` : publicText`its certificate is not valid yet`;
+  const names = expected.host === undefined ? expected.names : [expected.host.toLowerCase()];
+  const lacking = names.find((name) => covers(expected, name) && !covers(shown, name) && !namesHolder(pair, name));
+  if (lacking) return publicText`its certificate is not valid for ${lacking}`;
+  return shown.isSelfSigned && !expected.isSelfSigned ? publicText`its certificate is self-signed` : undefined;
+}
+
+/** Returns whether the certificate is valid for the name. A wildcard stands for one label (RFC 9525, section 6.3). */
+function covers({ names }: SurveyedCertificate, name: Name): boolean {
+  return names.includes(name) || names.includes(name.replace(/^[^.]+/, "*"));
+}

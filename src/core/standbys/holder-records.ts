@@ -1,0 +1,75 @@
+/** Learns from the address probe which nodes have served clients, and which have held an address without doing so. */
+
+import type { HolderRecord } from "../cib/health/comparisons.js";
+import { isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
+import type { NodeName } from "../model/names.js";
+import type { Endpoint } from "../survey/survey.js";
+import { includesEndpoint } from "./firewalls.js";
+import type { StandbyPlan } from "./plan.js";
+
+/**
+ * Returns the ports that no connection reaches. Returns none if overload, a second host or errors of the servers may
+ * be the cause, because those would follow the address.
+ */
+export function unreachablePorts({ failures }: ProbeResult): Endpoint[] {
+  if (failures.some(({ cause }) => cause === "duplicate" || cause === "limit" || cause === "not-accepting")) return [];
+  return failures.flatMap(({ cause, address, port }) =>
+    (cause === "blocked" || cause === "no-listener") && address && port ? { address, port } : [],
+  );
+}
+
+function reachablePorts({ answered, failures, isProbed }: ProbeResult): Endpoint[] {
+  return isProbed ? answered.filter((port) => !includesEndpoint(failures, port)) : [];
+}
+
+/** Returns the records of one service after a round. `holder` is undefined while the service does not run. */
+export function updateRecords(
+  before: readonly HolderRecord[],
+  { service, addresses }: StandbyPlan,
+  holder: { readonly node: NodeName; readonly probe: ProbeResult | undefined } | undefined,
+  now: number,
+): HolderRecord[] {
+  const address = addresses[0]?.address ?? "";
+  const reachable = holder?.probe ? reachablePorts(holder.probe) : [];
+  const current = before.filter((each) => each.address === address);
+  const others = current
+    .filter(({ node }) => node !== holder?.node)
+    .map((record) => afterHandover(record, reachable, now));
+  if (!holder) return others;
+  const own = current.find(({ node }) => node === holder.node);
+  const updated = holder.probe && whileHolding(own ?? { service, address, node: holder.node }, holder.probe, now);
+  return [...others, ...[updated ?? own].filter((each) => each !== undefined)];
+}
+
+/** Returns the record of a node that no longer holds the service. It is at fault for the ports that its successor serves. */
+function afterHandover(record: HolderRecord, reachable: readonly Endpoint[], now: number): HolderRecord {
+  const { isServing, wasLeft, outage, ...rest } = record;
+  const blamed = outage?.isBlamed === false ? outage.ports.filter((port) => includesEndpoint(reachable, port)) : [];
+  const isWhole = outage?.isWhole === true && blamed.length === outage.ports.length;
+  return {
+    ...rest,
+    ...(isServing && { servedAt: now }),
+    ...(wasLeft && reachable.length === 0 && { wasLeft }),
+    ...(outage && { outage: blamed.length > 0 ? { ...outage, ports: blamed, isWhole, isBlamed: true } : outage }),
+  };
+}
+
+function whileHolding(record: HolderRecord, probe: ProbeResult, now: number): HolderRecord {
+  const { isServing: wasServing = false, wasLeft, outage: earlier, ...rest } = record;
+  const reachable = reachablePorts(probe);
+  const unreachable = unreachablePorts(probe);
+  const isServing = reachable.length > 0;
+  const remaining = earlier?.ports.filter((port) => !includesEndpoint(reachable, port)) ?? [];
+  const since = Math.min(now, ...probe.failures.map((failure) => failure.since));
+  const outage =
+    unreachable.length > 0
+      ? { ports: unreachable, since, isWhole: isUnreachable(probe), isBlamed: earlier?.isBlamed ?? false }
+      : earlier && remaining.length > 0 && { ...earlier, ports: remaining, isWhole: earlier.isWhole && !isServing };
+  return {
+    ...rest,
+    ...(isServing !== wasServing && { servedAt: now }),
+    ...(isServing && { isServing }),
+    ...(wasLeft && !isServing && { wasLeft }),
+    ...(outage && { outage }),
+  };
+}

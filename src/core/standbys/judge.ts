@@ -1,0 +1,204 @@
+/** Turns the observations of a round into the comparisons of one service. See docs/internals/standbys.md. */
+
+import {
+  ASPECTS,
+  type Aspect,
+  type Comparison,
+  type Difference,
+  type HolderRecord,
+  type UntestedAspect,
+} from "../cib/health/comparisons.js";
+import { at } from "../model/collections.js";
+import type { Millis } from "../model/duration.js";
+import { type NodeName, sortedKeys } from "../model/names.js";
+import { type PublicText, publicText } from "../model/public-text.js";
+import { getOwn } from "../model/records.js";
+import type { Endpoint } from "../survey/survey.js";
+import { COMPARATORS, type Finding, namePort, type Outcome } from "./aspects.js";
+import { findDeparture } from "./departure.js";
+import { includesEndpoint, resultOf, tcpPortsOf } from "./firewalls.js";
+import { updateRecords } from "./holder-records.js";
+import { findHolder, type Observations, offerOf, probeOn } from "./observations.js";
+import type { StandbyPlan } from "./plan.js";
+
+/** Tools update one node after another, so a difference is a warning only after this time. */
+const CONFIRMATION_MS: Millis = 15_000;
+/** For each aspect. This bounds the size of the status. */
+const MAX_DIFFERENCES = 4;
+
+export interface Judgement {
+  readonly comparisons: ReadonlyMap<NodeName, Comparison>;
+  readonly records: readonly HolderRecord[];
+}
+
+/** Returns the new comparisons and records of a service. While it has no holder, the standbys keep their results. */
+export function judgeService(seen: Observations, plan: StandbyPlan, before: readonly HolderRecord[]): Judgement {
+  const node = findHolder(seen, plan);
+  const holder = node === undefined ? undefined : { node, probe: probeOn(seen, node, plan.service) };
+  const learned = updateRecords(before, plan, holder, seen.now);
+  const comparisons = new Map<NodeName, Comparison>();
+  const records: HolderRecord[] = [];
+  const standbys = sortedKeys(seen.status.nodes).filter(
+    (each) => each !== node && plan.nodes.includes(each) && seen.status.nodes[each]?.state === "member",
+  );
+  for (const standby of standbys) {
+    const result = node === undefined ? undefined : compareStandby(seen, plan, node, standby, learned);
+    const comparison = result?.comparison ?? earlierComparison(seen, plan, standby);
+    if (comparison) comparisons.set(standby, comparison);
+    if (result?.explainedRecord) records.push(result.explainedRecord);
+  }
+  const departure = node === undefined ? undefined : findDeparture(seen, plan, node, learned);
+  if (node !== undefined && departure) {
+    const earlier = earlierComparison(seen, plan, node)?.differences ?? [];
+    const differences = departure.findings.map((each) => ({
+      ...toDifference(seen, plan, each.kind, each, earlier),
+      isConfirmed: true,
+    }));
+    comparisons.set(node, { ...uncompared(node), differences, servesNobody: true, leavesFor: departure.targets });
+  }
+  const finalRecord = (record: HolderRecord) =>
+    departure && record.node === node
+      ? { ...record, wasLeft: true }
+      : (records.find((each) => each.node === record.node) ?? record);
+  return { comparisons, records: learned.map(finalRecord) };
+}
+
+function uncompared(holder: NodeName): Comparison {
+  return { holder, compared: [], untested: [], differences: [], servesNobody: false };
+}
+
+function earlierComparison({ status }: Observations, { service }: StandbyPlan, node: NodeName): Comparison | undefined {
+  return getOwn(getOwn(status.nodes, node)?.conditions?.comparisons, service);
+}
+
+/**
+ * Returns the comparison, or undefined if nothing is known about the standby. If a lasting difference explains an
+ * earlier outage, `explainedRecord` lacks that outage: the warning then ends with the repair, and needs no cleanup.
+ */
+function compareStandby(
+  seen: Observations,
+  plan: StandbyPlan,
+  holder: NodeName,
+  standby: NodeName,
+  records: readonly HolderRecord[],
+): { readonly comparison: Comparison; readonly explainedRecord?: HolderRecord } | undefined {
+  const earlier = earlierComparison(seen, plan, standby);
+  const record = records.find(({ node }) => node === standby);
+  const [served, offered] = [offerOf(seen, holder, plan), offerOf(seen, standby, plan)];
+  if (!(served && offered) && !earlier && !record?.outage?.isBlamed) return undefined;
+  const outcomeOf = (aspect: Aspect): Outcome => {
+    if (served && offered) return COMPARATORS[aspect]({ seen, plan, holder, standby, served, offered });
+    const applies = earlier?.compared.includes(aspect) || earlier?.untested.some((each) => each.aspect === aspect);
+    const reason = publicText`${served ? standby : holder} could not be surveyed`;
+    return applies || aspect === "firewall" ? { kind: "unobserved", reason } : { kind: "inapplicable" };
+  };
+  const outcomes = ASPECTS.map((aspect) => ({ aspect, outcome: outcomeOf(aspect) }));
+  const observed = outcomes.flatMap(({ aspect, outcome }) =>
+    differencesOf(seen, plan, aspect, outcome, earlier?.differences ?? []),
+  );
+  const { outage, ...withoutOutage } = record ?? {};
+  const unexplained = (outage?.isBlamed ? outage.ports : []).filter(
+    (port) => !observed.some(({ subject, isConfirmed }) => isConfirmed && subject === namePort(plan, port)),
+  );
+  const experience = unexplained.map((port) => experienceOf(plan, port, outage?.since ?? seen.now));
+  const differences = [...observed, ...experience.slice(0, MAX_DIFFERENCES)];
+  const lost = [...outcomes.flatMap(({ outcome }) => lostPorts(outcome)), ...unexplained];
+  const isStale = outcomes.some(
+    ({ aspect, outcome }) => outcome.kind === "unobserved" && observed.some(({ kind }) => kind === aspect),
+  );
+  const arpDoubt =
+    findArpDoubt(seen, plan, holder, standby, records) ?? (served && offered ? undefined : earlier?.arpDoubt);
+  const comparison: Comparison = {
+    holder,
+    compared: outcomes.flatMap(({ aspect, outcome }) => (outcome.kind === "compared" ? aspect : [])),
+    untested: outcomes.flatMap(({ aspect, outcome }) => untestedOf(aspect, outcome)),
+    differences,
+    servesNobody: coversService(seen, plan, holder, lost) || (isStale && earlier?.servesNobody === true),
+    ...(arpDoubt && { arpDoubt }),
+    ...(record?.servedAt !== undefined && { servedAt: record.servedAt }),
+  };
+  const isExplained = outage?.isBlamed && unexplained.length === 0;
+  return isExplained ? { comparison, explainedRecord: withoutOutage as HolderRecord } : { comparison };
+}
+
+function differencesOf(
+  seen: Observations,
+  plan: StandbyPlan,
+  aspect: Aspect,
+  outcome: Outcome,
+  earlier: readonly Difference[],
+): Difference[] {
+  if (outcome.kind === "unobserved") return earlier.filter(({ kind }) => kind === aspect);
+  if (outcome.kind !== "compared") return [];
+  return outcome.findings.slice(0, MAX_DIFFERENCES).map((each) => toDifference(seen, plan, aspect, each, earlier));
+}
+
+function toDifference(
+  { now }: Observations,
+  plan: StandbyPlan,
+  kind: Aspect,
+  { subject, reason, endpoint }: Finding,
+  earlier: readonly Difference[],
+): Difference {
+  const first = earlier.find((each) => each.kind === kind && each.subject === subject);
+  // The clock may have been set back, or may be that of another DC.
+  const since = Math.min(first?.since ?? now, now);
+  const isConfirmed = first?.isConfirmed === true || now - since >= CONFIRMATION_MS;
+  return { kind, resource: ownerOf(plan, endpoint), subject, reason, since, isConfirmed };
+}
+
+function ownerOf({ addresses }: StandbyPlan, endpoint: Endpoint | undefined) {
+  return (addresses.find(({ address }) => address === endpoint?.address) ?? at(addresses, 0)).resource;
+}
+
+function experienceOf(plan: StandbyPlan, port: Endpoint, since: number): Difference {
+  const reason = publicText`it was unreachable when this node last held the address`;
+  return {
+    kind: "experience",
+    resource: ownerOf(plan, port),
+    subject: namePort(plan, port),
+    reason,
+    since,
+    isConfirmed: true,
+  };
+}
+
+/** Returns what a node's record says, for the time until the node has been compared. Undefined if it has no fault. */
+export function recalledComparison(plan: StandbyPlan, { node, outage }: HolderRecord): Comparison | undefined {
+  if (!outage?.isBlamed) return undefined;
+  const differences = outage.ports.slice(0, MAX_DIFFERENCES).map((port) => experienceOf(plan, port, outage.since));
+  return { ...uncompared(node), differences, servesNobody: outage.isWhole };
+}
+
+function untestedOf(aspect: Aspect, outcome: Outcome): UntestedAspect[] {
+  if (outcome.kind === "inapplicable") return [];
+  const reason = outcome.kind === "compared" ? outcome.gap : outcome.reason;
+  return reason ? [{ aspect, reason }] : [];
+}
+
+function lostPorts(outcome: Outcome): Endpoint[] {
+  return outcome.kind === "compared" ? outcome.findings.flatMap(({ endpoint }) => endpoint ?? []) : [];
+}
+
+/** Returns whether these are all ports that clients are known to use. */
+function coversService(seen: Observations, plan: StandbyPlan, holder: NodeName, lost: readonly Endpoint[]): boolean {
+  const probed = probeOn(seen, holder, plan.service)?.ports ?? [];
+  const listeners = [...tcpPortsOf(seen, plan, holder), ...(offerOf(seen, holder, plan)?.udpListeners ?? [])];
+  const ports = probed.length > 0 ? probed : listeners;
+  return ports.length > 0 && ports.every((port) => includesEndpoint(lost, port));
+}
+
+/** Returns why the network may ignore the standby's claim to the address, unless a move has already worked. */
+function findArpDoubt(
+  seen: Observations,
+  plan: StandbyPlan,
+  holder: NodeName,
+  standby: NodeName,
+  records: readonly HolderRecord[],
+): PublicText | undefined {
+  if (plan.isRouted || records.filter(({ servedAt }) => servedAt !== undefined).length > 1) return undefined;
+  if (plan.addresses.some(({ address }) => resultOf(seen, holder, standby, address)?.isRouted))
+    return publicText`${holder} reaches ${standby} only through a gateway`;
+  const cloud = getOwn(seen.surveys, standby)?.cloud;
+  return cloud === undefined ? undefined : publicText`the firmware of ${standby} names the cloud ${cloud}`;
+}

@@ -1,0 +1,65 @@
+/** What one round has observed, and how a service reads it. */
+
+import type { Configuration } from "../cib/configuration.js";
+import type { ProbeResult } from "../cib/health/probe-results.js";
+import { latestRecords, showsRunning } from "../cib/operations/latest-records.js";
+import { isFailedOperation } from "../cib/operations/operation-result.js";
+import type { ClusterStatus } from "../cib/status.js";
+import { type Name, type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
+import { getOwn, memoize } from "../model/records.js";
+import type { FirewallResult, NodeSurvey, SurveyedInterface } from "../survey/node-survey.js";
+import type { Endpoint, Offer } from "../survey/survey.js";
+import type { StandbyPlan } from "./plan.js";
+
+export interface Observations {
+  readonly configuration: Configuration;
+  /** The status before the surveys, and now. A resource counts as running only if both say so. */
+  readonly initialStatus: ClusterStatus;
+  readonly status: ClusterStatus;
+  /** Omits the nodes that have not answered. */
+  readonly surveys: Readonly<Record<NodeName, NodeSurvey>>;
+  /** By the node that has sent the packets. */
+  readonly firewalls: Readonly<Record<NodeName, readonly FirewallResult[]>>;
+  /** Ports of holders' own addresses that an earlier round has found blocked, and that were not tried again. */
+  readonly closed: readonly Endpoint[];
+  /** In milliseconds since 1970. */
+  readonly now: number;
+}
+
+const recordsOf = memoize(latestRecords);
+
+export function runsOn({ initialStatus, status }: Observations, node: NodeName, id: ResourceId): boolean {
+  return [initialStatus, status].every(({ nodes }) => {
+    const own = getOwn(nodes, node);
+    const record = own?.state === "member" ? recordsOf(own).get(id) : undefined;
+    return record !== undefined && !isFailedOperation(record) && showsRunning(record, false);
+  });
+}
+
+/** Returns the only node that runs all parts of the service, or else undefined. */
+export function findHolder(seen: Observations, { parts }: StandbyPlan): NodeName | undefined {
+  const holders = sortedKeys(seen.status.nodes).filter((node) => parts.every(({ id }) => runsOn(seen, node, id)));
+  return holders.length === 1 ? holders[0] : undefined;
+}
+
+export function probeOn({ status }: Observations, node: NodeName, service: ResourceId): ProbeResult | undefined {
+  return getOwn(getOwn(status.nodes, node)?.conditions?.probes, service);
+}
+
+/** Returns what the node offers at the addresses of the service, or undefined if it has not been surveyed. */
+export function offerOf({ surveys }: Observations, node: NodeName, plan: StandbyPlan): Offer | undefined {
+  const offer = getOwn(surveys, node)?.groups.find(({ services }) => services.includes(plan.service))?.offer;
+  if (!offer) return undefined;
+  const isOwn = ({ address }: Endpoint) => plan.addresses.some((each) => each.address === address);
+  return {
+    ...offer,
+    listeners: offer.listeners.filter(isOwn),
+    udpListeners: offer.udpListeners.filter(isOwn),
+    replies: offer.replies.filter(isOwn),
+    certificates: offer.certificates.filter(isOwn),
+  };
+}
+
+export function interfaceOf({ surveys }: Observations, node: NodeName, address: Name): SurveyedInterface | undefined {
+  return getOwn(surveys, node)?.interfaces.find(({ addresses }) => addresses.includes(address));
+}

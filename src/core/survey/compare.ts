@@ -1,0 +1,75 @@
+/**
+ * Finds what one offer serves and another does not. The canary test compares two moments of a node, and the forecast two nodes.
+ *
+ * Never: a fault that both have is a loss.
+ */
+import { formatClientPort } from "../cib/health/client-ports.js";
+import { isSamePort } from "../cib/health/probe-results.js";
+import type { Name } from "../model/names.js";
+import { type Endpoint, type Offer, REPLY_GRADES, type SurveyedBackend, type SurveyedReply } from "./survey.js";
+
+export function missingListeners<Listener extends Endpoint>(
+  before: readonly Listener[],
+  after: readonly Endpoint[],
+): Listener[] {
+  const remaining = new Set(after.map(formatClientPort));
+  return before.filter((listener) => !remaining.has(formatClientPort(listener)));
+}
+
+export function serves({ state }: Pick<SurveyedBackend, "state">): boolean {
+  return state === "up" || state === "backup-only" || state === "untested";
+}
+
+/**
+ * Returns those of `later` that have lost their usable servers, or have only backup servers left. Both lists are of one
+ * proxy. A new backend without a server counts if it may have replaced one that served.
+ */
+export function failingBackends(
+  earlier: readonly SurveyedBackend[],
+  later: readonly SurveyedBackend[],
+): SurveyedBackend[] {
+  const earlierStates = new Map(earlier.map(({ backend, state }) => [backend, state]));
+  const mayBeRenamed = removedBackends(earlier, later).length > 0;
+  return later.filter(({ backend, state }) => {
+    const earlierState = earlierStates.get(backend);
+    if (earlierState === undefined) return mayBeRenamed && state === "empty";
+    if (state === "backup-only") return earlierState === "up";
+    return serves({ state: earlierState }) && (state === "empty" || state === "serverless");
+  });
+}
+
+/** Returns those of `earlier` that serve, and whose names are not in `later`. */
+export function removedBackends(
+  earlier: readonly SurveyedBackend[],
+  later: readonly SurveyedBackend[],
+): SurveyedBackend[] {
+  const laterNames = new Set(later.map(({ backend }) => backend));
+  return earlier.filter((each) => serves(each) && !laterNames.has(each.backend));
+}
+
+/** Returns each request that gets a worse reply, unless the configuration of `after` shows that this is meant. */
+export function worsenedReplies(
+  before: Offer,
+  after: Offer,
+): { readonly earlier: SurveyedReply; readonly later: SurveyedReply }[] {
+  return after.replies.flatMap((later) => {
+    const earlier = before.replies.find((each) => isSameSite(each, later));
+    if (!earlier || REPLY_GRADES.indexOf(later.grade) <= REPLY_GRADES.indexOf(earlier.grade)) return [];
+    return isNoSite(later, before, after) ? [] : { earlier, later };
+  });
+}
+
+type Site = Endpoint & { readonly host?: Name };
+
+export function isSameSite(a: Site, b: Site): boolean {
+  return isSamePort(a, b) && a.host === b.host;
+}
+
+/**
+ * Returns whether the request was for a site that the new configuration is not meant to serve. A proxy that names its
+ * sites may reject the bare address. A name that is gone is retired, unless a new one may be its misspelling.
+ */
+function isNoSite({ host, grade }: SurveyedReply, before: Offer, after: Offer): boolean {
+  if (host === undefined) return grade === "rejected" && after.hosts.length > 0;
+  return !after.hosts.includes(host) && after.hosts.every((each) => before.hosts.includes(each));
+}
