@@ -75,6 +75,9 @@ export const connect = systemCall<[fd: number, address: Buffer, length: number]>
 export const sendto = systemCall<
   [fd: number, data: Buffer, length: number, flags: number, address: Buffer | null, addressLength: number]
 >("long sendto(int, const void *, size_t, int, const void *, uint)");
+export const getsockopt = systemCall<
+  [fd: number, level: number, name: number, value: Uint32Array, length: Uint32Array]
+>("int getsockopt(int, int, int, void *, void *)");
 const setsockopt = systemCall<[fd: number, level: number, name: number, value: Int32Array, length: number]>(
   "int setsockopt(int, int, int, const void *, uint)",
 );

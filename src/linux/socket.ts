@@ -1,13 +1,9 @@
 /** The features of Unix sockets (unix(7)) that Node.js lacks: the credentials of a peer, and datagrams. */
 import type { Socket } from "node:net";
-import { close, MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, SOL_SOCKET, sendto, socket, systemCall } from "./libc.js";
+import { close, getsockopt, MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, SOL_SOCKET, sendto, socket } from "./libc.js";
 
 const AF_UNIX = 1;
 const SO_PEERCRED = 17;
-
-const getsockopt = systemCall<[fd: number, level: number, name: number, value: Uint32Array, length: Uint32Array]>(
-  "int getsockopt(int, int, int, void *, void *)",
-);
 
 /** Returns the descriptor of a socket, or undefined if it is destroyed. Node.js has no public way to get it. */
 export function descriptorOf(socket: Socket): number | undefined {

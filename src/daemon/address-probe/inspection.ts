@@ -37,7 +37,7 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
   for (const request of requests) {
     const sockets = [
       ...known.filter(({ local }) => request.ports.includes(local.port)),
-      ...(request.discovers ? await selectOwnSockets(request.servers, all, host) : []),
+      ...(request.discovers ? (await selectOwnSockets(request.servers, all, host)).sockets : []),
     ];
     const own = proxies.filter(({ resource }) => request.servers.some((server) => server.resource === resource));
     inspections.push({

@@ -13,8 +13,6 @@ const NAMES = [
   "Requisite",
   "BindsTo",
   "Wants",
-  "ConsistsOf",
-  "ControlGroup",
   "EnvironmentFiles",
   "WorkingDirectory",
   "RootDirectory",

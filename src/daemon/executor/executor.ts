@@ -144,6 +144,8 @@ export class Executor {
   private readonly sbin: AgentSbin;
   private readonly tools: ToolProcess | undefined;
   private readonly processes: ProcessWatch;
+  /** The resources whose processes `processes` knows: an operation has shown their state, and none has exited since. */
+  private readonly observed = new Set<ResourceId>();
   private readonly addresses: AddressWatch;
   /** For each resource with watched addresses: the addresses, and the operation that reported them. */
   private readonly announced = new Map<ResourceId, { spec: OperationSpec; addresses: readonly WatchedAddress[] }>();
@@ -190,9 +192,10 @@ export class Executor {
       validate: (spec, inView) => this.validateCandidates(spec, inView),
     });
     this.traces = new RunTraces(join(stateDirectory, "trace"), callbacks.warn);
-    this.processes = new ProcessWatch(async (resource) =>
-      callbacks.processGone(resource, await this.builtIns.mayBeRestarting(resource)),
-    );
+    this.processes = new ProcessWatch(async (resource) => {
+      this.observed.delete(resource);
+      callbacks.processGone(resource, await this.builtIns.mayBeRestarting(resource));
+    });
     this.addresses = new AddressWatch({
       removed: callbacks.addressGone,
       linkDown: (resource) => callbacks.carrierLost?.(resource),
@@ -259,7 +262,11 @@ export class Executor {
   }
 
   private serverHost(): ServerHost {
-    return { directory: this.directories.temporary, watchedProcesses: (resource) => this.processes.pidsOf(resource) };
+    return {
+      directory: this.directories.temporary,
+      units: this.systemd.units,
+      watchedProcesses: (resource) => (this.observed.has(resource) ? this.processes.pidsOf(resource) : undefined),
+    };
   }
 
   readTraffic(resource: ResourceId, since: number): Traffic | undefined {
@@ -532,6 +539,7 @@ export class Executor {
     const succeeded = result.kind === "exited" && RUNNING_CODES.has(result.rc);
     if (releasesResource(spec)) rmSync(file, { force: true });
     else if (succeeded) this.watchAll(spec, file);
+    if (succeeded || (result.kind === "exited" && result.rc === OcfRc.notRunning)) this.observed.add(spec.resource);
   }
 
   private watchAll(spec: OperationSpec, file: string): void {
@@ -544,6 +552,7 @@ export class Executor {
   }
 
   private async unwatch(resource: ResourceId): Promise<void> {
+    this.observed.delete(resource);
     this.processes.unwatch(resource);
     this.addresses.unwatch(resource);
     this.announced.delete(resource);

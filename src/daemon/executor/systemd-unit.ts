@@ -60,7 +60,7 @@ export interface UnitResult {
 type UnitAction = (unit: string, limit: TimeLimit, params: Values) => Promise<UnitResult>;
 
 export class SystemdExecutor {
-  private readonly units = new SystemdUnits();
+  readonly units = new SystemdUnits();
   /** The latest `activatedAt` among each unit and its essential parts when it was last started or monitored. */
   private readonly activations = new Map<string, number>();
   private readonly actions: Readonly<Record<string, UnitAction>> = {

@@ -21,10 +21,10 @@ import { countServers } from "../../agents/builtin/servers/server-attributes.js"
 import type { Inspection, ProbedServer } from "../../core/address-probe/tasks.js";
 import { backendState } from "../../core/cib/health/backend-states.js";
 import { groupBy } from "../../core/model/collections.js";
-import type { Millis } from "../../core/model/duration.js";
 import { printable } from "../../core/model/printable.js";
-import type { Endpoint, Survey, SurveyedBackend } from "../../core/survey/survey.js";
-import { sourceAddress, tryHandshake } from "../../linux/half-open.js";
+import type { Survey, SurveyedBackend } from "../../core/survey/survey.js";
+import { parseAlternativeNames } from "./certificates.js";
+import { isClosed, MAX_HANDSHAKES } from "./handshakes.js";
 import { lastUnit, stateFile } from "./state-files.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 2: backends), and all servers. */
@@ -32,9 +32,8 @@ const SHOW_STATISTICS = { sections: "show stat -1 3 -1", servers: "show stat" };
 /** A worker, which is not root, chooses the number of rows and the addresses in them. */
 const MAX_SECTIONS = 2000;
 const MAX_NAME_LENGTH = 100;
-const MAX_HANDSHAKES = 64;
+const MAX_CERTIFICATES = 32;
 const MAX_DETAIL_LENGTH = 200;
-const HANDSHAKE_MS: Millis = 1000;
 /** The values of `check_status` for a check that has passed: L4OK, L6OK, L7OK, L7OKC and PROCOK. */
 const PASSED = /OKC?$/;
 
@@ -160,15 +159,19 @@ async function findObstacles(table: readonly HaproxyServer[]): Promise<Map<strin
   return obstacles;
 }
 
-/**
- * Returns whether a TCP handshake with the server fails. A server without a fixed address and port, or one to which
- * this node cannot send, counts as open.
- */
-async function isClosed({ address, port }: Endpoint): Promise<boolean> {
-  if (!isIP(address) || ["0.0.0.0", "::"].includes(address) || !port) return false;
-  try {
-    return (await tryHandshake(sourceAddress(address), { address, port }, HANDSHAKE_MS)) !== "accepted";
-  } catch {
-    return false;
-  }
+/** Resolves with one DNS name of each certificate that the current worker has loaded, in alphabetical order. */
+export async function listCertificateNames(proxy: ProbedServer, directory: string): Promise<string[]> {
+  // A semicolon or a space in a file's name would end the command.
+  const files = (await askWorker(proxy, directory, "show ssl cert")).match(/^[\w/][\w/.*@+-]*$/gm) ?? [];
+  if (files.length === 0) return [];
+  const commands = files.slice(0, MAX_CERTIFICATES).map((file) => `show ssl cert ${file}`);
+  const details = await askWorker(proxy, directory, commands.join("; @1 "));
+  const lists = details.match(/^Subject Alternative Name: .*/gm) ?? [];
+  return lists
+    .flatMap((list) =>
+      parseAlternativeNames(list)
+        .filter((name) => !isIP(name))
+        .slice(0, 1),
+    )
+    .sort();
 }

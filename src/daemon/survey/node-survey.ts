@@ -1,22 +1,127 @@
 /** Surveys this node for the comparison of standbys (core/survey/node-survey.ts). */
-import { Network } from "../../agents/builtin/vip/network.js";
-import type { NodeSurvey, NodeSurveyRequest } from "../../core/survey/node-survey.js";
+import { readProcess } from "../../agents/builtin/processes.js";
+import { listWorkers } from "../../agents/builtin/servers/control.js";
+import { isHaproxy } from "../../core/cib/health/server-states.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
+import type { ResourceId } from "../../core/model/names.js";
+import type { NodeSurvey, NodeSurveyRequest, ServiceGroup } from "../../core/survey/node-survey.js";
+import type { Offer } from "../../core/survey/survey.js";
+import { findCloud } from "./cloud.js";
+import { listCertificateNames } from "./haproxy.js";
+import { IdlePorts } from "./idle-ports.js";
 import { surveyInterfaces } from "./interfaces.js";
+import { type Snapshot, takeSnapshot } from "./listeners.js";
+import { listNginxBackends, type NginxBackend, rateNginxBackends } from "./nginx.js";
+import { listServingBlocks } from "./nginx-configuration.js";
 import type { ServerHost } from "./server-sockets.js";
-import { surveyServers } from "./survey.js";
+import { isNginx, type LoadedServer, type SiteContext, type Sites, visitComparableSites } from "./sites.js";
+import { observeServers } from "./survey.js";
+
+/** What the groups of one survey share. */
+interface Round extends Pick<NodeSurveyRequest, "isThorough"> {
+  readonly snapshot: Snapshot;
+  readonly host: ServerHost;
+  readonly isOwnAddress: (address: string) => boolean;
+}
+
+/** What a group's proxies have loaded. It holds for as long as `basis` stays the same. */
+interface Loaded {
+  readonly basis: unknown;
+  readonly sites: Promise<Sites>;
+  readonly nginxBackends: Promise<(readonly [ResourceId, readonly NginxBackend[]])[]>;
+}
 
 export class NodeSurveyor {
+  private readonly idlePorts = new IdlePorts();
+  /** By `keyOf` the group. */
+  private readonly loaded = new Map<string, Loaded>();
+  private machine: Pick<NodeSurvey, "cloud"> | undefined;
+
   /** Resolves with the survey within a few seconds. Rejects if the kernel cannot be asked. */
-  async survey(request: NodeSurveyRequest, host: ServerHost): Promise<NodeSurvey> {
-    const interfaces = surveyInterfaces(request.addresses, new Network());
-    const groups = await Promise.all(
-      request.groups.map((group) =>
-        surveyServers({ ...group, requests: "configured" }, host).then(
-          ({ frontends: _frontends, limits: _limits, ...offer }) => [{ services: group.services, offer }],
-          () => [],
-        ),
-      ),
-    );
-    return { groups: groups.flat(), interfaces, idle: [] };
+  async survey({ groups, addresses, isThorough, watched }: NodeSurveyRequest, host: ServerHost): Promise<NodeSurvey> {
+    const snapshot = takeSnapshot(groups);
+    const interfaces = surveyInterfaces(addresses, snapshot.network);
+    const isOwnAddress = (address: string) =>
+      snapshot.network.holders([address]).length > 0 && !addresses.some((each) => each.address === address);
+    const keys = new Set(groups.map(keyOf));
+    for (const key of this.loaded.keys()) if (!keys.has(key)) this.loaded.delete(key);
+    const surveyGroup = async (group: ServiceGroup) => {
+      const offer = await this.findOffer(group, { snapshot, host, isThorough, isOwnAddress }).catch(() => {
+        this.loaded.delete(keyOf(group));
+      });
+      return offer ? [{ services: group.services, offer }] : [];
+    };
+    const [surveyed, idle] = await Promise.all([Promise.all(groups.map(surveyGroup)), this.idlePorts.find(watched)]);
+    this.machine ??= describeMachine();
+    return { groups: surveyed.flat(), interfaces, idle, ...this.machine };
   }
+
+  /** Resolves with undefined if it is unknown what a server does. An empty offer would claim that it serves nothing. */
+  private async findOffer(group: ServiceGroup, round: Round): Promise<Offer | undefined> {
+    const { state, context } = await observeServers(group, round.snapshot, round.host);
+    const proxies = context.servers.filter(
+      (each) => (isHaproxy(each) || isNginx(each)) && round.host.watchedProcesses(each.resource)?.length !== 0,
+    );
+    if (!context.listeners.isComplete || proxies.some(({ configuration }) => configuration === "")) return undefined;
+    const { listeners, udpListeners, reporting, backends } = state;
+    // Without its frontends, it is unknown on which ports HAProxy speaks HTTP.
+    const isSilent = proxies.some((each) => isHaproxy(each) && !reporting.includes(each.resource));
+    const loaded = this.recall(keyOf(group), { ...context, servers: proxies }, round, isSilent);
+    const [sites, rated] = await Promise.all([
+      loaded.sites,
+      loaded.nginxBackends.then((lists) => Promise.all(lists.map((each) => rateNginxBackends(...each)))),
+    ]);
+    return {
+      listeners,
+      udpListeners,
+      reporting: [...reporting, ...proxies.filter(isNginx).map(({ resource }) => resource)],
+      backends: [...backends, ...rated.flat()],
+      ...sites,
+    };
+  }
+
+  /** Returns what is remembered about the proxies, or else begins to find it out. The routes tell who holds an address. */
+  private recall(key: string, context: SiteContext, round: Round, isSilent: boolean): Loaded {
+    const basis = {
+      proxies: context.servers.map((proxy) => [identifyLoad(proxy, round.host), proxy.configuration]),
+      addresses: context.addresses,
+      listeners: context.listeners,
+    };
+    const known = this.loaded.get(key);
+    if (known && deepEqual(known.basis, basis) && (isSilent || !round.isThorough)) return known;
+    const listBackends = async ({ resource, configuration }: LoadedServer) => {
+      const blocks = listServingBlocks(configuration, context.addresses);
+      return [resource, await listNginxBackends(blocks, round.isOwnAddress)] as const;
+    };
+    const loaded = {
+      basis,
+      sites: findSites(isSilent ? { ...context, listeners: { ...context.listeners, tcp: [] } } : context, round.host),
+      nginxBackends: Promise.all(context.servers.filter(isNginx).map(listBackends)),
+    };
+    if (!isSilent) this.loaded.set(key, loaded);
+    return loaded;
+  }
+}
+
+function keyOf({ services }: ServiceGroup): string {
+  return services.join();
+}
+
+function describeMachine(): Pick<NodeSurvey, "cloud"> {
+  const cloud = findCloud();
+  return cloud ? { cloud } : {};
+}
+
+/** Returns a text that changes whenever the proxy starts or reloads, because both start new workers. */
+function identifyLoad({ resource }: LoadedServer, host: ServerHost): string {
+  const mains = host.watchedProcesses(resource)?.flatMap((pid) => readProcess(pid) ?? []) ?? [];
+  const newest = mains.map((main) => listWorkers(main).at(-1) ?? main);
+  return newest.map(({ pid, startTicks }) => `${pid} ${startTicks}`).join();
+}
+
+async function findSites(context: SiteContext, { directory }: ServerHost): Promise<Sites> {
+  const secure = context.servers.filter((each) => isHaproxy(each) && /\sssl\s/.test(each.configuration));
+  const asked = context.listeners.tcp.length > 0 ? secure : [];
+  const names = await Promise.all(asked.map((proxy) => listCertificateNames(proxy, directory)));
+  return visitComparableSites(context, [...new Set(names.flat())]);
 }

@@ -1,15 +1,25 @@
-/** Asks the proxy on this node for `/`, as a client of its service address would. */
+/** Asks the proxy on this node for `/` or for its certificate, as a client of its service address would. */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { Duplex } from "node:stream";
+import type { SecureVersion } from "node:tls";
 import { AttemptLimit } from "../../agents/builtin/attempt-limit.js";
 import { type HttpReply, httpGet } from "../../agents/builtin/http-client.js";
 import { startTimer } from "../../agents/builtin/servers/requests.js";
 import { ATTEMPT_TIMEOUT_MS } from "../../core/address-probe/tasks.js";
 import { urlPort } from "../../core/cib/health/check-settings.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
-import { type Endpoint, type HttpEndpoint, type SurveyedReply, urlOf } from "../../core/survey/survey.js";
+import { unlessThrown } from "../../core/model/invariant.js";
+import {
+  type Endpoint,
+  type HttpEndpoint,
+  type SurveyedCertificate,
+  type SurveyedReply,
+  urlOf,
+} from "../../core/survey/survey.js";
 import { sourceAddress } from "../../linux/half-open.js";
 import { connectOverLoopback } from "../../linux/loopback-connection.js";
+import { describeCertificate, type Site } from "./certificates.js";
 
 /** A standby reaches a wildcard listener at the node's own address, and any other over the loopback interface. */
 export type Route = "service-address" | "node-address" | "loopback";
@@ -24,6 +34,12 @@ interface RequestContext {
   readonly limitsRates: boolean;
 }
 
+/** A part is absent if the attempt says nothing about what clients would get. */
+export interface Visit {
+  readonly reply?: SurveyedReply;
+  readonly certificate?: SurveyedCertificate | undefined;
+}
+
 type Grade = Pick<SurveyedReply, "grade" | "description">;
 
 const NO_REPLY: HttpReply = { kind: "cut-off" };
@@ -31,23 +47,71 @@ const FORBIDDEN = 403;
 /** A request for a password, and a rate limit, come from a site that works. */
 const SOUND_CLIENT_ERRORS = [401, 429];
 
-/** Resolves with the graded reply, or with undefined if the attempt says nothing about what clients would get. */
-export async function requestRoot(endpoint: HttpEndpoint, context: RequestContext): Promise<SurveyedReply | undefined> {
+/** Resolves with the graded reply, and with the certificate of an HTTPS endpoint. */
+export async function requestRoot(endpoint: HttpEndpoint, context: RequestContext): Promise<Visit> {
   const url = new URL(urlOf(endpoint));
+  const visit = await withConnection(endpoint, context.route, async (socket, limit, timeout): Promise<Visit> => {
+    const tls = endpoint.scheme === "https" ? await startTls(endpoint, socket) : undefined;
+    const connection = tls?.connection ?? socket;
+    const request = { url, connection, headers: { "User-Agent": "quorate-canary" }, needsBody: () => false };
+    const reply = await Promise.race([httpGet(request, limit).catch(() => NO_REPLY), timeout]);
+    const certificate = tls?.certificate();
+    if (!isRepresentative(reply, context)) return { certificate };
+    return { certificate, reply: { ...endpoint, ...gradeReply(reply, url, endpoint, context.listeners) } };
+  });
+  return visit ?? {};
+}
+
+/**
+ * Resolves with the certificate of a port that speaks another protocol within TLS. Only the ClientHello is sent, which is
+ * enough in TLS 1.3. After a whole handshake the proxy would connect to a server, which may count that as an attack.
+ */
+export async function peekAtCertificate(site: Site, route: Route): Promise<Visit> {
+  const certificate = await withConnection(site, route, async (socket, limit, timeout) => {
+    const tls = await startTls(site, passFirstWrite(socket), "TLSv1.3");
+    limit.onEnd(() => tls.connection.destroy());
+    const ended = new Promise((resolve) => tls.connection.on("secureConnect", resolve).on("close", resolve));
+    await Promise.race([ended, timeout]);
+    return tls.certificate();
+  });
+  return { certificate };
+}
+
+/** Returns a stream that receives all that the socket does, but discards every write after the first. */
+function passFirstWrite(socket: Socket): Duplex {
+  const stream = new Duplex({
+    read: () => socket.resume(),
+    write(chunk, _encoding, done) {
+      if (socket.bytesWritten === 0) socket.write(chunk);
+      done();
+    },
+  });
+  socket.on("data", (chunk) => stream.push(chunk) || socket.pause()).on("close", () => stream.push(null));
+  return stream;
+}
+
+/** Returns whether clients would get the same reply. */
+function isRepresentative(reply: HttpReply | undefined, context: RequestContext): boolean {
+  const isForbidden = reply?.kind === "complete" && reply.status === FORBIDDEN;
+  if (isForbidden && context.limitsRates) return false;
+  const isTurnedAway = isForbidden || reply?.kind !== "complete";
+  // A list of allowed networks rarely includes 127.0.0.1. The holder asks from the clients' network.
+  return !(isTurnedAway && context.route === "loopback" && context.filtersBySource);
+}
+
+/** Resolves with the result of `use`, or with undefined if there is no connection. `use` must end at `timeout`. */
+async function withConnection<T>(
+  endpoint: Endpoint,
+  route: Route,
+  use: (socket: Socket, limit: AttemptLimit, timeout: Promise<undefined>) => Promise<T>,
+): Promise<T | undefined> {
   const limit = new AttemptLimit();
   const timeout = new Promise<undefined>((resolve) =>
     limit.onEnd(startTimer(ATTEMPT_TIMEOUT_MS, () => resolve(undefined))),
   );
   try {
-    const socket = await Promise.race([open(endpoint, context.route, limit).catch(() => undefined), timeout]);
-    if (!socket) return undefined;
-    const reply = await Promise.race([get(url, endpoint.host, socket, limit).catch(() => NO_REPLY), timeout]);
-    const isForbidden = reply?.kind === "complete" && reply.status === FORBIDDEN;
-    if (isForbidden && context.limitsRates) return undefined;
-    const isTurnedAway = isForbidden || reply?.kind !== "complete";
-    // A list of allowed networks rarely includes 127.0.0.1. The holder asks from the clients' network.
-    if (isTurnedAway && context.route === "loopback" && context.filtersBySource) return undefined;
-    return { ...endpoint, ...gradeReply(reply, url, endpoint, context.listeners) };
+    const socket = await Promise.race([open(endpoint, route, limit).catch(() => undefined), timeout]);
+    return socket && (await use(socket, limit, timeout));
   } finally {
     limit.end();
   }
@@ -65,14 +129,19 @@ async function open({ address, port }: Endpoint, route: Route, limit: AttemptLim
 }
 
 /**
- * Returns the reply to a GET request over the socket. The certificate is not verified: the request neither has a secret
- * nor leaves the node.
+ * Begins a TLS handshake. `certificate` returns undefined until that has ended. The certificate is not verified: the
+ * request neither has a secret nor leaves the node.
  */
-async function get(url: URL, servername: string | undefined, socket: Socket, limit: AttemptLimit): Promise<HttpReply> {
-  const tls = url.protocol === "https:" ? await import("node:tls") : undefined;
-  const connection =
-    tls?.connect({ socket, servername, ca: [], rejectUnauthorized: false }).on("error", () => undefined) ?? socket;
-  return httpGet({ url, connection, headers: { "User-Agent": "quorate-canary" }, needsBody: () => false }, limit);
+async function startTls(site: Site, socket: Duplex, minVersion?: SecureVersion) {
+  const tls = await import("node:tls");
+  const connection = tls.connect({ socket, servername: site.host, minVersion, ca: [], rejectUnauthorized: false });
+  let certificate: SurveyedCertificate | undefined;
+  connection.on("error", () => undefined);
+  connection.once("secureConnect", () => {
+    const shown = connection.getPeerX509Certificate();
+    certificate = shown && unlessThrown(() => describeCertificate(site, shown));
+  });
+  return { connection, certificate: () => certificate };
 }
 
 function gradeReply(

@@ -6,57 +6,69 @@ import { listChildren } from "../../agents/builtin/processes.js";
 import { type Bind, listBinds, listStatisticsSections } from "../../agents/builtin/servers/haproxy-configuration.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
+import type { SystemdUnits } from "../../agents/systemd/units.js";
 import type { ProbedServer } from "../../core/address-probe/tasks.js";
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
 import { groupBy } from "../../core/model/collections.js";
+import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
-import { readUnitProperties } from "../diagnosis/unit-properties.js";
 import { loadedConfiguration } from "./state-files.js";
 
 const MAX_LISTENERS_PER_USER = 256;
 /** A unit's listener on such a port was probably given it by the kernel, and gets another after a restart. */
-const FIRST_EPHEMERAL_PORT = 32768;
+export const FIRST_EPHEMERAL_PORT = 32768;
 const MAX_PROCESSES = 32;
 const MAX_PARTS = 8;
+const SYSTEMD_TIMEOUT_MS: Millis = 2000;
 /** Where systemd's hierarchy is with cgroup v2, and with v1. */
 const CGROUP_ROOTS = ["/sys/fs/cgroup", "/sys/fs/cgroup/systemd"];
+
+/** A UDP socket that is not connected has the state `closed`. */
+export const LISTENING_STATES = { tcp: "listening", udp: "closed" } as const;
+export type Protocol = keyof typeof LISTENING_STATES;
 
 export interface ServerHost {
   /** Has the state files of the built-in agents. */
   readonly directory: string;
-  /** Returns the processes that the agent of a primitive has named. */
-  watchedProcesses(resource: ResourceId): readonly number[];
+  readonly units: SystemdUnits;
+  /** Returns the processes that the agent of a primitive has named, or undefined while its state is unknown. */
+  watchedProcesses(resource: ResourceId): readonly number[] | undefined;
 }
 
 /** Returns the listeners on these addresses and on the wildcards. Without `ports`, returns those of all ports. */
-export function listListeners(addresses: readonly string[], ports?: number[]): TcpSocket[] {
+export function listListeners(addresses: readonly string[], ports?: number[], protocol: Protocol = "tcp"): TcpSocket[] {
   return listTcpSockets({
-    states: ["listening"],
+    isUdp: protocol === "udp",
+    states: [LISTENING_STATES[protocol]],
     addresses: ["0.0.0.0", "::", ...addresses],
     ports,
     maxPerUser: MAX_LISTENERS_PER_USER,
   });
 }
 
-/** Returns those of the sockets on which the service's own servers wait for clients. */
+/**
+ * Returns those of the sockets on which the service's own servers wait for clients. `isComplete` is false if the processes
+ * of a server are unknown.
+ */
 export async function selectOwnSockets(
   servers: readonly ProbedServer[],
   sockets: readonly TcpSocket[],
   host: ServerHost,
-) {
+): Promise<{ readonly sockets: readonly TcpSocket[]; readonly isComplete: boolean }> {
   const found: TcpSocket[] = [];
+  let isComplete = true;
   for (const server of servers) {
-    const inodes = await findServerSockets(server, host);
+    const pids = await findProcesses(server, host);
+    isComplete &&= pids !== undefined;
     const isStable = ({ local }: TcpSocket) => !mayBeUnit(server.agent) || local.port < FIRST_EPHEMERAL_PORT;
     const ignored = isHaproxy(server) ? statisticsPorts(loadedConfiguration(server, host.directory)) : [];
-    found.push(
-      ...sockets.filter((each) => inodes.has(each.inode) && isStable(each) && !ignored.includes(each.local.port)),
-    );
+    const candidates = sockets.filter((each) => isStable(each) && !ignored.includes(each.local.port));
+    found.push(...(await selectOpenSockets(pids ?? [], candidates)));
   }
-  return found;
+  return { sockets: found, isComplete };
 }
 
 /** Returns the sockets that get the clients of an address, by port. A port can have several, as during a reload. */
@@ -82,26 +94,39 @@ function statisticsPorts(text: string): number[] {
   return portsOf(binds).filter((port) => !serving.includes(port));
 }
 
-/** Resolves with the inodes of the sockets. */
-async function findServerSockets({ resource, agent }: ProbedServer, host: ServerHost): Promise<Set<number>> {
+/** Resolves with the server's processes, of which a stopped one has none, or with undefined if they are unknown. */
+async function findProcesses({ resource, agent }: ProbedServer, host: ServerHost): Promise<number[] | undefined> {
   const watched = host.watchedProcesses(resource);
-  const others = mayBeUnit(agent) ? await unitProcesses(unitName(agent.type)) : watched.flatMap(listChildren);
-  const inodes = new Set<number>();
-  for (const pid of [...new Set([...watched, ...others])].slice(0, MAX_PROCESSES)) {
-    for (const inode of socketsOf(pid)) inodes.add(inode);
-    await yieldToEvents();
-  }
-  return inodes;
+  if (!mayBeUnit(agent)) return watched && [...watched, ...watched.flatMap(listChildren)];
+  const members = await findUnitProcesses(unitName(agent.type), host.units).catch(() => undefined);
+  return members && [...(watched ?? []), ...members];
 }
 
-/** Includes the parts of an umbrella, such as postgresql.service. */
-async function unitProcesses(unit: string | undefined): Promise<number[]> {
+/**
+ * Includes the parts of an umbrella, such as postgresql.service. Resolves with undefined while the unit starts or stops,
+ * and rejects if systemd does not answer.
+ */
+async function findUnitProcesses(unit: string | undefined, units: SystemdUnits): Promise<number[] | undefined> {
   if (!unit || !isSystemdRunning()) return [];
-  const main = await readUnitProperties(unit);
-  const names = main("ConsistsOf").flatMap((list) => list.split(" "));
-  const parts = await Promise.all(names.slice(0, MAX_PARTS).map(readUnitProperties));
-  const groups = [main, ...parts].flatMap((properties) => properties("ControlGroup"));
-  const files = groups.flatMap((group) => CGROUP_ROOTS.map((root) => `${root}${group}/cgroup.procs`));
+  const deadline = performance.now() + SYSTEMD_TIMEOUT_MS;
+  const main = await units.summary(unit, deadline);
+  if (main.active === "activating" || main.active === "deactivating") return undefined;
+  if (main.load === "not-found") return [];
+  const names = (await units.consistsOf(main.path, deadline)).slice(0, MAX_PARTS);
+  const parts = await Promise.all(names.map((name) => units.summary(name, deadline)));
+  const groups = await Promise.all([main, ...parts].map(({ path }) => units.controlGroup(path, deadline)));
+  const files = groups.filter(Boolean).flatMap((group) => CGROUP_ROOTS.map((root) => `${root}${group}/cgroup.procs`));
   const lists = await Promise.all(files.map((file) => readFile(file, "latin1").catch(() => "")));
   return lists.flatMap((list) => list.split("\n", MAX_PROCESSES).filter(Boolean).map(Number));
+}
+
+/** Resolves with those of the sockets that one of the processes has open. */
+async function selectOpenSockets(pids: readonly number[], sockets: readonly TcpSocket[]): Promise<TcpSocket[]> {
+  const missing = new Set(sockets.map(({ inode }) => inode));
+  for (const pid of [...new Set(pids)].slice(0, MAX_PROCESSES)) {
+    if (missing.size === 0) break;
+    for (const inode of socketsOf(pid)) missing.delete(inode);
+    await yieldToEvents();
+  }
+  return sockets.filter(({ inode }) => !missing.has(inode));
 }

@@ -9,6 +9,11 @@ const IPPROTO_TCP = 6;
 const IPPROTO_UDP = 17;
 const SOCKET_ID_BYTES = 48;
 const REPLY_BYTES = 72;
+const INET_DIAG_INFO = 2;
+/** Offsets in struct tcp_info. */
+const TCPI_LAST_DATA_SENT = 44;
+const TCPI_LAST_DATA_RECV = 52;
+const TIME_WAIT_MS = 60_000;
 const INET_DIAG_SKV6ONLY = 11;
 const INET_DIAG_REQ_BYTECODE = 1;
 /** INET_DIAG_BC_JMP, _S_GE, _S_LE, _S_COND and _D_COND. The source is the local end. */
@@ -45,6 +50,8 @@ export interface TcpSocket {
   readonly inode: number;
   /** For a listener, the number of connections that wait to be accepted. */
   readonly queued: number;
+  /** With `asksForAge`, a lower bound for the age of a connection. The kernel does not keep the age itself. */
+  readonly minAgeMs: number;
   /** A listener on `::` that accepts no IPv4 connections. */
   readonly isIpv6Only: boolean;
   /** The request that aborts the socket, and resets its connection. It needs CONFIG_INET_DIAG_DESTROY. */
@@ -63,6 +70,8 @@ export interface SocketQuery {
   readonly exceptPeers?: readonly { readonly address: string; readonly prefix: number }[];
   /** Lists UDP sockets instead. One that is not connected has the state `closed`. */
   readonly isUdp?: boolean;
+  /** Fills in `minAgeMs`, for which the kernel sends some hundred bytes more for each socket. */
+  readonly asksForAge?: boolean;
   /** The most sockets of one user other than root. All such users together get 16 times as many. */
   readonly maxPerUser?: number;
 }
@@ -79,8 +88,10 @@ export function listTcpSockets(query: SocketQuery): TcpSocket[] {
 
 export function tcpSockets(family: Family, query: SocketQuery): Dump<TcpSocket> {
   const mask = query.states.reduce((bits, state) => bits | (2 << STATES.indexOf(state)), 0);
+  const extensions = query.asksForAge ? 1 << (INET_DIAG_INFO - 1) : 0;
+  const header = Buffer.from([family, query.isUdp ? IPPROTO_UDP : IPPROTO_TCP, extensions, 0]);
   const request = (type: number, flags: number, ...parts: Buffer[]) =>
-    message(type, flags, Buffer.from([family, query.isUdp ? IPPROTO_UDP : IPPROTO_TCP, 0, 0]), uint32(mask), ...parts);
+    message(type, flags, header, uint32(mask), ...parts);
   const addresses = query.addresses && new Set(query.addresses);
   const peers = query.peers && new Set(query.peers);
   const ranges = query.ports?.map((port) => (typeof port === "number" ? ([port, port] as const) : port));
@@ -113,6 +124,7 @@ export function tcpSockets(family: Family, query: SocketQuery): Dump<TcpSocket> 
         uid,
         queued: payload.readUInt32LE(56),
         inode: payload.readUInt32LE(68),
+        minAgeMs: query.asksForAge ? decodeMinAge(state, payload) : 0,
         isIpv6Only:
           (state === "listening" || state === "closed") &&
           new Attributes(payload, REPLY_BYTES).get(INET_DIAG_SKV6ONLY)?.[0] === 1,
@@ -120,6 +132,13 @@ export function tcpSockets(family: Family, query: SocketQuery): Dump<TcpSocket> 
       };
     },
   };
+}
+
+/** Returns the longest time for which the connection has not sent or not received, or for which it has been closed. */
+function decodeMinAge(state: TcpState, payload: Buffer): number {
+  if (state === "time-wait") return Math.max(0, TIME_WAIT_MS - payload.readUInt32LE(52));
+  const info = new Attributes(payload, REPLY_BYTES).get(INET_DIAG_INFO);
+  return info ? Math.max(info.readUInt32LE(TCPI_LAST_DATA_SENT), info.readUInt32LE(TCPI_LAST_DATA_RECV)) : 0;
 }
 
 /** Returns the state of a socket in a dump of `tcpSockets`. */

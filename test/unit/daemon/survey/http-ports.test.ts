@@ -9,6 +9,7 @@ import {
   nginxPorts,
   schemeOf,
 } from "../../../../src/daemon/survey/http-ports.js";
+import { listNginxServers } from "../../../../src/daemon/survey/nginx-configuration.js";
 
 function schemes(configured: readonly ConfiguredPort[]) {
   return [80, 443, 8443, 3306, 25].map((port) => schemeOf({ address: "198.18.0.100", port }, configured));
@@ -39,7 +40,8 @@ test("complete host names are sites, and patterns are not", () => {
 acl script path_end index.php
 use_backend api if { req.hdr(Host),lower api.example.com }`;
   assert.deepEqual(haproxyHosts(text), ["www.example.com", "api.example.com"]);
-  assert.deepEqual(nginxHosts("server { server_name _ *.example.org www.example.com; }"), ["www.example.com"]);
+  const servers = listNginxServers("http { server { server_name _ *.example.org www.example.com; } }");
+  assert.deepEqual(nginxHosts(servers), ["www.example.com"]);
 });
 
 test("a section that shows statistics beside its site has clients", () => {

@@ -1,0 +1,35 @@
+/** Reduces a certificate to the facts by which a client accepts or refuses it. */
+import type { X509Certificate } from "node:crypto";
+import { isIP } from "node:net";
+import { canonicalAddress } from "../../core/model/ip-address.js";
+import type { SurveyedCertificate } from "../../core/survey/survey.js";
+
+const MAX_NAMES = 256;
+/** Every reader of the status may see the names, so any other text is dropped. */
+const DNS_NAME = /^(?=.{1,253}$)(\*\.)?[a-z\d_][a-z\d_.-]*$/;
+
+export type Site = Pick<SurveyedCertificate, "address" | "port" | "host">;
+
+export function describeCertificate({ address, port, host }: Site, certificate: X509Certificate): SurveyedCertificate {
+  const { subject = "", issuer = "", subjectAltName, validFrom, validTo } = certificate;
+  // Some clients still read the common name of a certificate that has no other.
+  const names = parseAlternativeNames(subjectAltName ?? `DNS:${/^CN=(.*)/m.exec(subject)?.[1] ?? ""}`);
+  return {
+    address,
+    port,
+    ...(host !== undefined && { host }),
+    names: names.slice(0, MAX_NAMES),
+    validFrom: Math.max(0, Date.parse(validFrom) || 0),
+    validTo: Math.max(0, Date.parse(validTo) || 0),
+    isSelfSigned: subject === issuer,
+  };
+}
+
+/** Returns the sorted names and addresses in a list as OpenSSL prints it: `DNS:example.com, IP Address:192.0.2.1`. */
+export function parseAlternativeNames(list: string): string[] {
+  const names = [...list.toLowerCase().matchAll(/\b(dns|ip address):([^,]*)/g)].flatMap(([, kind, value = ""]) => {
+    if (kind === "dns") return DNS_NAME.test(value) ? value : [];
+    return isIP(value) ? canonicalAddress(value) : [];
+  });
+  return [...new Set(names)].sort();
+}

@@ -1,0 +1,138 @@
+/** Finds the TCP and UDP ports on which a node would get the clients of a service address. */
+import { readFileSync } from "node:fs";
+import { parseListener } from "../../agents/builtin/servers/ports.js";
+import { Network } from "../../agents/builtin/vip/network.js";
+import { unlessThrown } from "../../core/model/invariant.js";
+import type { Endpoint, SurveyRequest } from "../../core/survey/survey.js";
+import { LOOPBACK_INDEX } from "../../linux/netlink/links.js";
+import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";
+import { isRoot, isSystemUser } from "../../linux/programs.js";
+import { readSetting } from "../../linux/sysctl.js";
+import type { Route } from "./request.js";
+import {
+  FIRST_EPHEMERAL_PORT,
+  LISTENING_STATES,
+  listListeners,
+  type Protocol,
+  type ServerHost,
+  selectOwnSockets,
+  socketsByPort,
+} from "./server-sockets.js";
+import { loadedConfiguration } from "./state-files.js";
+
+/** The endpoints of `listen` in nginx, and of `bind` and `dgram-bind` in HAProxy. */
+const LISTEN_DIRECTIVE = /\b(?:listen|bind)[ \t]+([^\s;]+)/g;
+
+export type Subject = Pick<SurveyRequest, "servers" | "addresses">;
+
+/** What the kernel has listed, once for all subjects of a survey. Each list has the sockets of both protocols. */
+export interface Snapshot {
+  readonly network: Network;
+  /** On the addresses of the subjects that have servers, and on the wildcards. */
+  readonly sockets: readonly TcpSocket[];
+  /** Only on the `foreignPorts`. */
+  readonly foreignSockets: readonly TcpSocket[];
+  /** The kernel gives a socket that asks for no port this one, or a higher one. */
+  readonly firstEphemeralPort: number;
+}
+
+export interface FoundListener extends Endpoint {
+  /** All its sockets are bound to this address, and none to a wildcard. */
+  readonly isBoundToAddress: boolean;
+  readonly route: Route;
+}
+
+export interface Listeners extends Readonly<Record<Protocol, readonly FoundListener[]>> {
+  /** Includes the TCP ports that the stated ones exclude. */
+  readonly allTcp: readonly Endpoint[];
+  /** The processes of all servers are known. */
+  readonly isComplete: boolean;
+}
+
+/** Throws if the kernel cannot be asked. */
+export function takeSnapshot(subjects: readonly Subject[]): Snapshot {
+  const list = (wanted: Subject["addresses"], ports?: number[]) => {
+    const addresses = [...new Set(wanted.map(({ address }) => address))];
+    if (addresses.length === 0) return [];
+    // The kernel may lack the module udp_diag.
+    return [...listListeners(addresses, ports), ...(unlessThrown(() => listListeners(addresses, ports, "udp")) ?? [])];
+  };
+  const all = subjects.flatMap(({ addresses }) => addresses);
+  const range = unlessThrown(() => readFileSync("/proc/sys/net/ipv4/ip_local_port_range", "latin1"));
+  return {
+    network: new Network(),
+    sockets: list(subjects.flatMap(({ servers, addresses }) => (servers.length > 0 ? addresses : []))),
+    foreignSockets: list(all, [...new Set(all.flatMap(({ foreignPorts = [] }) => foreignPorts))]),
+    firstEphemeralPort: Math.min(Number.parseInt(range ?? "", 10) || Infinity, FIRST_EPHEMERAL_PORT),
+  };
+}
+
+/** Resolves with the listeners, sorted by address as in `subject`, and then by port. */
+export async function findListeners(subject: Subject, snapshot: Snapshot, host: ServerHost): Promise<Listeners> {
+  const { servers, addresses } = subject;
+  const isIntended = intentionTest(subject, snapshot, host);
+  const own = await selectOwnSockets(servers, snapshot.sockets.filter(isIntended), host);
+  const found = addresses.map(({ address, ports, foreignPorts = [] }) => {
+    const copies = snapshot.network.holders([address]);
+    const isHolder = copies.some(({ index }) => index !== LOOPBACK_INDEX);
+    const foreign = socketsByPort(address, snapshot.foreignSockets)
+      .filter(([port]) => foreignPorts.includes(port))
+      // What a standby has in addition raises no alarm, but a socket that it omits would.
+      .flatMap(([port, sockets]) => (isHolder ? withoutImpostors(port, sockets) : sockets));
+    const listenersOf = (protocol: Protocol) => {
+      const sockets = [...own.sockets, ...foreign].filter(({ state }) => state === LISTENING_STATES[protocol]);
+      return socketsByPort(address, sockets)
+        .sort(([a], [b]) => a - b)
+        .map(([port, reached]) => describeListener({ address, port }, reached, copies.length > 0));
+    };
+    const isWanted = ({ port }: Endpoint) => ports?.includes(port) ?? true;
+    const allTcp = listenersOf("tcp");
+    return { allTcp, tcp: allTcp.filter(isWanted), udp: listenersOf("udp").filter(isWanted) };
+  });
+  return {
+    allTcp: found.flatMap(({ allTcp }) => allTcp),
+    tcp: found.flatMap(({ tcp }) => tcp),
+    udp: found.flatMap(({ udp }) => udp),
+    isComplete: own.isComplete,
+  };
+}
+
+function describeListener(endpoint: Endpoint, sockets: readonly TcpSocket[], isLocal: boolean): FoundListener {
+  const bound = sockets.filter(({ local }) => local.address === endpoint.address);
+  const onStandby = bound.length > 0 ? "loopback" : "node-address";
+  return {
+    ...endpoint,
+    isBoundToAddress: bound.length === sockets.length,
+    route: isLocal ? "service-address" : onStandby,
+  };
+}
+
+/**
+ * Returns a test of whether a socket may be meant for clients. A UDP socket for a resolver or for syslog looks like a
+ * server's, except for its ephemeral port. Tuning can widen that range, so a port that is stated or configured counts too.
+ */
+function intentionTest({ servers, addresses }: Subject, snapshot: Snapshot, host: ServerHost) {
+  const stated = addresses.flatMap(({ ports }) => ports ?? []);
+  const configured = servers
+    .flatMap((server) => [...loadedConfiguration(server, host.directory).matchAll(LISTEN_DIRECTIVE)])
+    .flatMap(([, endpoints = ""]) => endpoints.split(","))
+    .flatMap((endpoint) => parseListener(endpoint.replace(/^\w+@/, "")));
+  return ({ state, local: { port } }: TcpSocket) =>
+    state === LISTENING_STATES.tcp ||
+    port < snapshot.firstEphemeralPort ||
+    stated.includes(port) ||
+    configured.some(({ ports: [first, last] }) => first <= port && port <= last);
+}
+
+/**
+ * Returns the sockets of one port without those that a local user may have added in the other protocol, to make the
+ * standbys look worse. If two users have a protocol each, only the more privileged one counts, and of equals neither.
+ */
+function withoutImpostors(port: number, sockets: readonly TcpSocket[]): readonly TcpSocket[] {
+  if (port < (readSetting("net/ipv4/ip_unprivileged_port_start") ?? 1024)) return sockets;
+  const rank = ({ uid }: TcpSocket) => Number(isRoot(uid)) + Number(isSystemUser(uid));
+  return sockets.filter((socket) => {
+    const rivals = sockets.filter(({ state }) => state !== socket.state);
+    return rivals.some(({ uid }) => uid === socket.uid) || rivals.every((rival) => rank(rival) < rank(socket));
+  });
+}

@@ -1,0 +1,137 @@
+/** nginx keeps no state of its backends, so the survey tries a handshake with the servers in its configuration. */
+import { lookup } from "node:dns/promises";
+import { isIP } from "node:net";
+import { setTimeout as delay } from "node:timers/promises";
+import { formatClientPort } from "../../core/cib/health/client-ports.js";
+import type { Millis } from "../../core/model/duration.js";
+import { canonicalAddress } from "../../core/model/ip-address.js";
+import type { ResourceId } from "../../core/model/names.js";
+import { getOwn } from "../../core/model/records.js";
+import type { Endpoint, SurveyedBackend } from "../../core/survey/survey.js";
+import { isClosed, MAX_HANDSHAKES } from "./handshakes.js";
+import type { NginxServer } from "./nginx-configuration.js";
+
+const MAX_BACKENDS = 256;
+const MAX_ADDRESSES_PER_NAME = 4;
+const LOOKUP_MS: Millis = 500;
+/** Every reader of the status may see the name of a backend. */
+const BACKEND_NAME = /^[\w.:[\]-]{1,100}$/;
+const DEFAULT_PORTS: Readonly<Record<string, number>> = { https: 443, grpcs: 443 };
+
+export interface NginxBackend {
+  readonly name: string;
+  readonly servers: readonly {
+    readonly isBackup: boolean;
+    /** Empty if it cannot be tried: a Unix socket, or a name that has not been resolved. */
+    readonly endpoints: readonly Endpoint[];
+  }[];
+}
+
+interface WrittenBackend {
+  /** Absent for a server that a directive such as `proxy_pass` names itself. */
+  readonly upstream?: string;
+  readonly servers: readonly { readonly host: string; readonly port: number; readonly isBackup: boolean }[];
+}
+
+/**
+ * Resolves with the upstream blocks and the literal targets that these blocks use. A literal target is named `HOST:PORT`.
+ * One on this node is named `localhost:PORT`, so that it has the same name on all nodes.
+ */
+export async function listNginxBackends(
+  blocks: readonly NginxServer[],
+  isOwnAddress: (address: string) => boolean,
+): Promise<NginxBackend[]> {
+  const written = [...new Map(blocks.flatMap(readBackends))].map(([, backend]) => backend).slice(0, MAX_BACKENDS);
+  const addresses = await resolveHosts(written.flatMap(({ servers }) => servers.map(({ host }) => host)));
+  const nameTarget = ({ host, port }: WrittenBackend["servers"][number]) => {
+    if (host === "") return "localhost";
+    const isLocal = addresses.get(host)?.some((address) => address.startsWith("127.") || isOwnAddress(address));
+    return formatClientPort({ address: isLocal ? "localhost" : host, port });
+  };
+  const backends = written.map(({ upstream, servers }) => ({
+    name: upstream ?? servers.map(nameTarget).join(),
+    servers: servers.map(({ host, port, isBackup }) => ({
+      isBackup,
+      endpoints: addresses.get(host)?.map((address) => ({ address, port })) ?? [],
+    })),
+  }));
+  return [...new Map(backends.map((each) => [each.name, each])).values()].filter(({ name }) => BACKEND_NAME.test(name));
+}
+
+/** Returns the backends of a block, each with a key that is the same wherever it is used. */
+function readBackends({ module, listens, passes, upstreams }: NginxServer): [string, WrittenBackend][] {
+  // A handshake says nothing about a server that gets UDP.
+  if (module === "stream" && listens.every(({ isUdp }) => isUdp)) return [];
+  const readUpstream = (upstream: string): [string, WrittenBackend] => {
+    const lines = upstreams.get(upstream)?.filter((words) => !words.includes("down")) ?? [];
+    const servers = lines.map(([target = "", ...options]) => ({
+      ...parseTarget(target, 80),
+      isBackup: options.includes("backup"),
+    }));
+    return [upstream, { upstream, servers }];
+  };
+  return passes.flatMap((pass): [string, WrittenBackend][] => {
+    const [, scheme = "", target = ""] = /^(?:(\w+):\/\/)?([^/$]*)/.exec(pass) ?? [];
+    // A variable may select any upstream block.
+    if (target === "") return [...upstreams.keys()].map(readUpstream);
+    if (upstreams.has(target)) return [readUpstream(target)];
+    // Before a variable, only a port shows that the name of the server is complete.
+    if (pass.includes(`${target}$`) && !/:\d+$/.test(target)) return [];
+    const server = { ...parseTarget(target, getOwn(DEFAULT_PORTS, scheme) ?? 80), isBackup: false };
+    return [[`${server.host} ${server.port}`, { servers: [server] }]];
+  });
+}
+
+/** The host of a Unix socket is empty. */
+function parseTarget(target: string, defaultPort: number): { readonly host: string; readonly port: number } {
+  const [, host = "", port = defaultPort] = /^(?!unix:)(\[[^\]]*\]|[^:]*)(?::(\d{1,5}))?$/.exec(target) ?? [];
+  return { host: host.replace(/[[\]]/g, "").toLowerCase(), port: Number(port) };
+}
+
+/** Resolves with the addresses of each host. It looks up one name at a time, because each lookup occupies a thread. */
+async function resolveHosts(hosts: readonly string[]): Promise<Map<string, readonly string[]>> {
+  const addresses = new Map(hosts.filter(isIP).map((host) => [host, [canonicalAddress(host)]]));
+  const timeout = delay(LOOKUP_MS, undefined, { ref: false });
+  for (const host of new Set(hosts.filter((each) => each !== "" && !isIP(each)))) {
+    const found = await Promise.race([lookup(host, { all: true }).catch(() => []), timeout]);
+    if (!found) break;
+    addresses.set(
+      host,
+      found
+        .map(({ address }) => address)
+        .sort()
+        .slice(0, MAX_ADDRESSES_PER_NAME),
+    );
+  }
+  return addresses;
+}
+
+/** Resolves with the state of each backend. A server that is not tried counts as usable. */
+export async function rateNginxBackends(
+  resource: ResourceId,
+  backends: readonly NginxBackend[],
+): Promise<SurveyedBackend[]> {
+  const endpoints = backends.flatMap(({ servers }) => servers.flatMap((server) => server.endpoints));
+  const tried = [...new Map(endpoints.map((each) => [formatClientPort(each), each]))].slice(0, MAX_HANDSHAKES);
+  const closed = new Map(await Promise.all(tried.map(async ([key, each]) => [key, await isClosed(each)] as const)));
+  return backends.map(({ name, servers }) => {
+    const results = (isBackup: boolean) =>
+      servers
+        .filter((server) => server.isBackup === isBackup)
+        .flatMap(({ endpoints }) =>
+          endpoints.length > 0 ? endpoints.map((each) => closed.get(formatClientPort(each))) : undefined,
+        );
+    return { resource, backend: name, state: rateBackend(results(false), results(true)) };
+  });
+}
+
+/** Each list says for each address of a server whether it is closed, or has undefined if it was not tried. */
+function rateBackend(
+  regular: readonly (boolean | undefined)[],
+  backups: readonly (boolean | undefined)[],
+): SurveyedBackend["state"] {
+  if (regular.length + backups.length === 0) return "serverless";
+  if (regular.includes(false)) return "up";
+  if (regular.includes(undefined)) return "untested";
+  return backups.every((each) => each === true) ? "empty" : "backup-only";
+}
