@@ -90,6 +90,14 @@ groups:
           summary: "{{ $labels.node }} cannot take over {{ $labels.service }}"
           description: "Run `crm cluster health` for the reason."
 
+      - alert: QuorateStandbyDiffers
+        expr: max by (job, service, node) (quorate_standby_difference)
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} would not serve all clients of {{ $labels.service }}"
+          description: "Run `crm why {{ $labels.service }}`."
+
       - alert: QuorateLinkDown
         expr: quorate_link_up == 0
         for: 5m

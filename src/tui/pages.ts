@@ -3,6 +3,7 @@ import { formatScore } from "../core/model/score.js";
 import { DEFAULT_DISPLAY, withSections } from "../status/display-options.js";
 import { type Assessment, assessmentOf } from "../status/health/assessment.js";
 import type { FileRow, NodeRow, ResourceRow, ServerRow } from "../status/overview/overview.js";
+import { describeFailover } from "../status/overview/service-rows.js";
 import { formatDate } from "../status/text/date.js";
 import { statusText } from "../status/text/status-text.js";
 import { problemSpan } from "./header.js";
@@ -144,9 +145,8 @@ function takeovers({ name }: NodeRow, services: Assessment): Span[] {
     if (loss?.outcome === "fails") return labelSpan({ text: `${id} stops: ${loss.reason}`, tone: "warning" });
     if (!loss || !nodes.includes(name)) return [];
     if (loss.outcome === "unknown") return labelSpan({ text: `${id}: ${loss.reason}`, tone: "quiet" });
-    if (loss.outcome !== "survives") return labelSpan({ text: `${id} moves if ${loss.reason}`, tone: "quiet" });
-    const outcome = nodes.length > 1 ? "keeps running elsewhere" : `moves to ${loss.nodes.join(" ")}`;
-    return labelSpan({ text: `${id} ${outcome}`, tone: "good" });
+    const { text, tone } = describeFailover(loss, nodes);
+    return labelSpan({ text: `${id} ${text}`, tone });
   });
 }
 

@@ -11,6 +11,7 @@ import { summarize, transitionSummary } from "../core/scheduler/explain/summary.
 import type { ScheduleInput } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
 import { applyNodeEvents } from "../core/services/node-events.js";
+import { describeRisk } from "../core/services/node-loss.js";
 import { type Action, nodeActions, resourceActions } from "../status/actions.js";
 import { assessmentOf, risksOfLosing } from "../status/health/assessment.js";
 import { statusJson } from "../status/json/json.js";
@@ -41,9 +42,14 @@ function analyse({ kind, subject, state, time }: AnalysisJob): object {
   const input = inputWithSecrets(state, time);
   if (kind === "explanation")
     return { ...explain(input, subject), actions: resourceActions(subject, model).map(toCommand) };
-  const unrecovered = risksOfLosing(subject, assessmentOf(model)).flatMap(({ id: resource, outcome, reason }) => {
-    if (outcome === "unknown") return [];
-    return { resource, reason, ...(outcome === "conditional" && { isConditional: true }) };
+  const unrecovered = risksOfLosing(subject, assessmentOf(model)).flatMap((loss) => {
+    if (loss.outcome === "unknown") return [];
+    return {
+      resource: loss.id,
+      reason: describeRisk(loss),
+      ...(loss.outcome === "conditional" && { isConditional: true }),
+      ...(loss.outcome === "impaired" && !loss.servesNobody && { isPartial: true }),
+    };
   });
   return {
     ...simulateFailure(input, state, subject),

@@ -23,6 +23,7 @@ import { checkRows } from "../status/health/checks.js";
 import { listFaults } from "../status/health/faults.js";
 import { checkHealth } from "../status/health/problems.js";
 import { readinessProblems } from "../status/health/readiness.js";
+import { standbyDifferences } from "../status/health/standbys.js";
 import type { StatusModel } from "../status/model.js";
 import { failureBans, nodeHistory } from "../status/resources/history.js";
 
@@ -55,13 +56,21 @@ const METRICS: Readonly<Record<string, Metric>> = {
     samples: (_, services) => services.flatMap(({ id, state }) => stateSamples({ service: id }, SERVICE_STATES, state)),
   },
   service_survives_loss: {
-    help: "Whether a service would survive the loss of an online node. Absent if it is down, or if the cluster cannot tell",
+    help: "Whether a service would survive the loss of an online node for all its clients. Absent if it is down, or if the cluster cannot tell",
     samples: (_, services) =>
       services.flatMap(({ id: service, losses }) =>
         losses
-          .filter(({ outcome }) => outcome === "survives" || outcome === "fails")
+          .filter(({ outcome }) => outcome !== "conditional" && outcome !== "unknown")
           .map(({ node, outcome }): Sample => [{ service, node }, outcome === "survives"]),
       ),
+  },
+  standby_difference: {
+    help: "Always 1, while a standby would not serve something that the holder of a service does",
+    samples: ({ view }) =>
+      standbyDifferences(view).map(({ service, node, kind, subject, reason }) => [
+        { service, node, kind, subject, reason },
+        1,
+      ]),
   },
   service_probed: {
     help: "Whether another node tries the ports of a service through its address",

@@ -60,6 +60,7 @@ export const FAILURE_SIMULATION = z.object({
         resource: z.string(),
         reason: z.string(),
         isConditional: z.boolean().optional().describe("It recovers if `reason` comes true."),
+        isPartial: z.boolean().optional().describe("It recovers, but not for all clients."),
       }),
     )
     .describe("The services that would stay down, also considering quorum, fence devices, readiness and checks."),

@@ -89,7 +89,7 @@ test("crm why probes at once, and also asks a proxy for a page", AS_ROOT, async 
   });
   healthAfter("listen 80");
   cluster.stopClock();
-  assert.match(await crm("why"), /is up on lb1.*lb2 reaches port 80 of 198.18.0.80\. $/);
+  assert.match(await crm("why"), /is up on lb1.*lb2 reaches port 80 of 198.18.0.80\. Standbys:/);
   hasServers = false;
   assert.match(await crm("why web"), /its request for http:..198.18.0.80. fails \(HTTP status 502\)/);
   cluster.step("ports blocked lb1");

@@ -56,13 +56,17 @@ export async function simulate({ options, session }: Invocation): Promise<void> 
  * fencing and starts succeed. The assessment also knows when they would not help.
  */
 async function describeLoss(state: ClusterState, node: string): Promise<string[]> {
-  const [{ assessmentOf, risksOfLosing }, { buildStatusModel }] = await Promise.all([
+  const [{ assessmentOf, risksOfLosing }, { buildStatusModel }, { describeRisk, isFatalLoss }] = await Promise.all([
     import("../../status/health/assessment.js"),
     import("../../status/model.js"),
+    import("../../core/services/node-loss.js"),
   ]);
-  return risksOfLosing(node, assessmentOf(buildStatusModel(state, Date.now()))).map(({ id, outcome, reason }) => {
+  return risksOfLosing(node, assessmentOf(buildStatusModel(state, Date.now()))).map((loss) => {
+    const { id, outcome } = loss;
+    const reason = describeRisk(loss);
+    if (outcome === "impaired" && !isFatalLoss(loss)) return `${id} would survive only in part: ${reason}.`;
     if (outcome === "conditional") return `${id} would survive only if ${reason}.`;
-    return `${id} ${outcome === "fails" ? "would" : "may"} not survive: ${reason}.`;
+    return `${id} ${outcome === "unknown" ? "may" : "would"} not survive: ${reason}.`;
   });
 }
 

@@ -79,7 +79,7 @@ async function status({ args, options, session }: Invocation): Promise<number> {
   const request = { display, form: options.json ? "json" : form, colour: session.options.colour, withVerdict } as const;
   // Load the renderer while waiting for the daemon.
   const [state, { renderStatus }] = await Promise.all([session.state(), import("../operations/render-status.js")]);
-  const output = renderStatus(state, Date.now(), request);
+  const output = renderStatus(state, Date.now(), { ...request, columns: process.stdout.columns || undefined });
   session.print(output.lines);
   return output.exitCode;
 }

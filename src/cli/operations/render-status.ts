@@ -31,6 +31,8 @@ export interface StatusRequest {
   readonly refreshMs?: number;
   /** Whether the text begins with the verdict. */
   readonly withVerdict?: boolean;
+  /** The width of the terminal, if it is known. */
+  readonly columns?: number | undefined;
 }
 
 export interface StatusOutput {
@@ -64,7 +66,7 @@ function statusLines(model: StatusModel, request: StatusRequest): readonly Outpu
     case "html":
       return [multiLine(statusHtml(statusText(model, display), checkHealth(model), page, refreshMs))];
     case "services":
-      return serviceLines(model).map((line) => (colour ? line : plainText(line)));
+      return serviceLines(model, request.columns).map((line) => (colour ? line : plainText(line)));
     case "text": {
       const verdict = request.withVerdict ? verdictLines(model) : [];
       const lines = joinSections([verdict, statusText(model, { ...display, followsVerdict: verdict.length > 0 })]);

@@ -5,6 +5,7 @@ import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
 import { assessServices, type ServiceAssessment } from "../services/assessment.js";
 import { isAbsence } from "../services/faults.js";
 import { type Forecast, locations, type TrialFailure } from "../services/forecast.js";
+import { describeRisk, isFatalLoss } from "../services/node-loss.js";
 import type { Consequence } from "./consequence.js";
 
 /** Every change waits for its review, so it simulates less than the status does. */
@@ -58,8 +59,8 @@ export function lostService(
           kind: "no-failover",
           resource,
           node: loss.node,
-          reason: loss.reason,
-          unmanaged: loss.unmanaged === true,
+          reason: describeRisk(loss),
+          unmanaged: loss.outcome === "fails" && loss.unmanaged === true,
         }));
     const isNew = wereServed.includes(parts[0] ?? "");
     return isNew ? [{ kind: "unsound", resource: service.id, reason: service.cause ?? "" }] : [];
@@ -77,7 +78,7 @@ function isUnsound({ state, nodes, faults }: ServiceAssessment): boolean {
 /** Returns the loss of the node that provides the service, if the service would not survive it. */
 function fatalLoss({ nodes, losses }: ServiceAssessment) {
   const loss = losses.find(({ node }) => nodes.includes(node));
-  return loss?.outcome === "fails" ? loss : undefined;
+  return loss && loss.outcome !== "survives" && isFatalLoss(loss) ? loss : undefined;
 }
 
 /**

@@ -169,7 +169,7 @@ function isExplainedByLoss(
   );
   const outcome = assessed?.losses.find((loss) => loss.node === node)?.outcome;
   // A service that runs again has met its conditions, such as fencing.
-  return outcome === "fails" || (outcome !== "survives" && isStopped);
+  return outcome === "fails" || outcome === "impaired" || (outcome !== "survives" && isStopped);
 }
 
 /** Returns a clause to append if a command without a user fails. The checks of a new unit or proxy have had no trial. */

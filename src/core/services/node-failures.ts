@@ -3,6 +3,7 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import { StatusEditor } from "../planner/status-editor.js";
 import { assessServices } from "./assessment.js";
 import { afterLoss, type Forecast, forecast, type Location, locations } from "./forecast.js";
+import { describeRisk } from "./node-loss.js";
 
 export interface NodeEvent {
   readonly kind: "loss" | "standby";
@@ -10,7 +11,7 @@ export interface NodeEvent {
 }
 
 export interface NodeFailure extends NodeEvent {
-  /** The services that stop, or that survive only on a condition. */
+  /** The services that stop for all or some clients, or that survive only on a condition. */
   readonly risks: readonly { readonly service: ResourceId; readonly isCertain: boolean; readonly reason: string }[];
   /** Where the primitives run afterwards. */
   readonly placement: ReadonlyMap<ResourceId, Location>;
@@ -30,7 +31,7 @@ export function forecastNodeFailures({ state, view, observed }: Forecast): NodeF
     const risks = served.flatMap(({ id: service, losses }) =>
       losses.flatMap((each) =>
         each.node === node && each.outcome !== "survives"
-          ? { service, isCertain: each.outcome === "fails", reason: each.reason }
+          ? { service, isCertain: each.outcome === "fails" || each.outcome === "impaired", reason: describeRisk(each) }
           : [],
       ),
     );

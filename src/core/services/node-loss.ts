@@ -23,15 +23,35 @@ import { whyFencingFails } from "./fence-devices.js";
 import { afterLoss, locations, type TrialFailure } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
+import {
+  type Caveat,
+  caveatsOf,
+  comparedServices,
+  comparisonOf,
+  confirmedDifferences,
+  describeShortfall,
+  mergeCaveats,
+  type Shortfall,
+  shortfallOf,
+} from "./standbys.js";
 
 type LocatedService = Service & ServiceLocation;
 
 type LossOutcome =
-  | { readonly outcome: "survives"; readonly nodes: readonly NodeName[] }
+  | { readonly outcome: "survives"; readonly nodes: readonly NodeName[]; readonly caveat?: Caveat }
+  /** The service moves to `nodes`, which are known to serve less than the holder. It may do so only on a `condition`. */
+  | (Shortfall & {
+      readonly outcome: "impaired";
+      readonly nodes: readonly NodeName[];
+      readonly servesNobody: boolean;
+      readonly condition?: string;
+    })
   /** `unmanaged`: the service is in maintenance, whose purpose is that the cluster does not react. */
   | { readonly outcome: "fails"; readonly reason: string; readonly unmanaged?: true }
-  /** `conditional`: it depends on the service's own failover, its agent, or a retry. `unknown`: the loss was not simulated. */
-  | { readonly outcome: "conditional" | "unknown"; readonly reason: string };
+  /** It depends on the service's own failover, its agent, a retry or the network. `reason` completes "only if". */
+  | { readonly outcome: "conditional"; readonly reason: string; readonly caveat?: Caveat }
+  /** The loss was not simulated. */
+  | { readonly outcome: "unknown"; readonly reason: string };
 
 export type NodeLoss = { readonly node: NodeName } & LossOutcome;
 
@@ -63,6 +83,7 @@ interface LossContext extends LossInput {
   readonly primaryChecks: readonly ConfiguredCheck[];
 }
 
+const ARP_WORKS = "ARP works here (untested)";
 const UNMANAGED: LossOutcome = { outcome: "fails", reason: "it is not managed", unmanaged: true };
 const QUORUM_LOST: LossOutcome = { outcome: "fails", reason: "quorum would be lost" };
 
@@ -192,7 +213,7 @@ function simulatedOutcome(service: LocatedService, simulation: Simulation, conte
 }
 
 function outcomeOfRecovery(service: LocatedService, recovery: Recovery, context: LossContext): LossOutcome {
-  const { view, lost, keepsQuorum, primaryChecks } = context;
+  const { view, lost, keepsQuorum } = context;
   const { nodes, faults } = locateService(service, recovery.view);
   const awaited = faults.find(
     ({ kind, resource }) => kind === "unpromoted" && hasNewInstance(resource, view, recovery.view),
@@ -207,13 +228,39 @@ function outcomeOfRecovery(service: LocatedService, recovery: Recovery, context:
   const impaired = service.faults.flatMap((fault) => ("backend" in fault ? backendId(fault) : []));
   const lostBackends = faults.filter((fault) => "backend" in fault && !impaired.includes(backendId(fault)));
   if (lostBackends.length > 0) return { outcome: "fails", reason: describeFaults(lostBackends) };
+  return outcomeOfTakeover(service, nodes, context);
+}
+
+/** Returns the outcome for a service that the scheduler would then run on `nodes`. */
+function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], context: LossContext): LossOutcome {
+  const { view, observed, survivors, primaryChecks } = context;
+  const compare = (node: NodeName) => comparisonOf(view, service.id, node);
+  const isSound = (node: NodeName) => confirmedDifferences(compare(node)).length === 0;
   const primary = checksOf(view, service.parts).find((check) => primaryChecks.includes(check));
-  const conditions = [
-    ...(primary ? [`${primary.id} then passes on another node`] : []),
+  const targets = nodes.filter((node) => !service.nodes.includes(node));
+  // The address follows the primary to whichever standby the service elects.
+  const electable = primary && targets.length > 0 ? survivors.map(({ name }) => name).filter(compare) : [];
+  const candidates = [...new Set([...targets, ...electable])];
+  const sound = candidates.filter(isSound);
+  const elected = sound.length > 0 && sound.length < candidates.length ? listNames(sound, " or ") : "another node";
+  const condition = [
+    ...(primary ? [`${primary.id} then passes on ${elected}`] : []),
     ...retryConditions(service, nodes, view),
-  ];
-  if (conditions.length > 0) return { outcome: "conditional", reason: conditions.join(", and ") };
-  return { outcome: "survives", nodes };
+    ...(candidates.some((node) => compare(node)?.arpDoubt) ? [ARP_WORKS] : []),
+  ].join(", and ");
+  if (candidates.length > 0 && sound.length === 0)
+    return {
+      outcome: "impaired",
+      nodes,
+      ...shortfallOf(targets.map(compare).flatMap(confirmedDifferences)),
+      servesNobody: nodes.every((node) => compare(node)?.servesNobody),
+      ...(condition && { condition }),
+    };
+  // A forecast lacks the comparisons that would follow its moves and starts.
+  const caveat =
+    view === observed && comparedServices(view).has(service.id) && mergeCaveats(sound.map(compare).flatMap(caveatsOf));
+  if (condition) return { outcome: "conditional", reason: condition, ...(caveat && { caveat }) };
+  return { outcome: "survives", nodes, ...(caveat && { caveat }) };
 }
 
 /**
@@ -279,4 +326,17 @@ function whyCannotStart(id: ResourceId, node: ObservedNode, view: ClusterView): 
 function isBanned(id: ResourceId, { index }: ObservedNode, view: ClusterView): boolean {
   const instances = view.observation.instancesOf.get(id) ?? [];
   return instances.some(({ bans }) => bans.some(({ node }) => node === index));
+}
+
+/** Returns whether the service would serve no client after the loss. */
+export function isFatalLoss(loss: NodeLoss): boolean {
+  return loss.outcome === "fails" || (loss.outcome === "impaired" && loss.servesNobody);
+}
+
+/** A loss that the service is not certain to survive in full. */
+export type RiskyLoss = Exclude<NodeLoss, { readonly outcome: "survives" }>;
+
+/** Returns the reason of the outcome as a clause that can stand alone. */
+export function describeRisk(loss: RiskyLoss): string {
+  return loss.outcome === "impaired" ? describeShortfall(loss.nodes, loss) : loss.reason;
 }

@@ -3,6 +3,8 @@
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { assessServices, type ServiceAssessment } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
+import { describeRisk, isFatalLoss, type NodeLoss } from "../../core/services/node-loss.js";
+import { mergeCaveats, withCaveat } from "../../core/services/standbys.js";
 import { isUnreachable } from "../cluster/membership.js";
 import type { StatusModel } from "../model.js";
 import type { Verdict } from "../overview/schema.js";
@@ -30,7 +32,7 @@ export function essentialServices(services: Assessment): Assessment {
 /** Returns the services that are not certain to survive the loss of a node. */
 export function risksOfLosing(node: string, services: Assessment) {
   return services.flatMap(({ id, losses }) =>
-    losses.flatMap((loss) => (loss.node === node && "reason" in loss ? { id, ...loss } : [])),
+    losses.flatMap((loss) => (loss.node === node && loss.outcome !== "survives" ? { id, ...loss } : [])),
   );
 }
 
@@ -41,8 +43,8 @@ export function describeRedundancy({ state, view }: StatusModel, services: Asses
   const where = view.nodes.some(isUnreachable) ? " on the reachable nodes" : "";
   if (served.length === 0) return noPromise("quiet", `No service is up${where}`);
   const risks = view.nodes.flatMap(({ name }) => risksOfLosing(name, served));
-  const worst = risks.find(({ outcome }) => outcome === "fails") ?? risks[0];
-  const alike = risks.filter(({ reason }) => reason === worst?.reason);
+  const worst = worstLoss(risks);
+  const alike = risks.filter((each) => worst && describeRisk(each) === describeRisk(worst));
   const nodes = listNames(
     alike.map(({ node }) => node),
     " or ",
@@ -50,10 +52,28 @@ export function describeRedundancy({ state, view }: StatusModel, services: Asses
   const ids = [...new Set(alike.map(({ id }) => id))];
   const would = ids.length === essential.length ? "Would" : `${listNames(ids)} would`;
   if (worst?.outcome === "fails") return noPromise("warning", `${would} not survive losing ${nodes}: ${worst.reason}`);
+  if (worst?.outcome === "impaired") {
+    // The warning about the standby has the reason.
+    const outcome = worst.servesNobody ? `not survive losing ${nodes}` : `survive losing ${nodes} only in part`;
+    return noPromise("warning", `${would} ${outcome}: ${listNames(worst.nodes)} would not serve ${worst.lacks}`);
+  }
   if (state.dc === undefined) return noPromise("warning", "Unknown: there is no DC");
   if (worst?.outcome === "unknown") return noPromise("quiet", `Unknown: ${worst.reason}`);
   if (worst) return noPromise("quiet", `${would} survive losing ${nodes} only if ${worst.reason}`);
   if (served.length < essential.length)
     return noPromise("quiet", "Only the services that are up survive the loss of a node");
-  return { survives: true, tone: "good", text: "Survives the loss of any one node" };
+  const caveats = served.flatMap(({ losses }) => losses.flatMap((loss) => ("caveat" in loss && loss.caveat) || []));
+  return { survives: true, tone: "good", text: withCaveat("Survives the loss of any one node", mergeCaveats(caveats)) };
+}
+
+/** Returns the loss with the worst outcome, or undefined if there is none. */
+export function worstLoss<Loss extends NodeLoss>(losses: readonly Loss[]): Loss | undefined {
+  return (
+    losses.find(({ outcome }) => outcome === "fails") ??
+    losses.find(isFatalLoss) ??
+    losses.find(({ outcome }) => outcome === "impaired") ??
+    losses.find(({ outcome }) => outcome !== "survives") ??
+    losses.find((loss) => "caveat" in loss) ??
+    losses[0]
+  );
 }

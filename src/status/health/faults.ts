@@ -18,7 +18,8 @@ export function listFaults<Kind extends ClusterFault["kind"]>(view: ClusterView,
 
 /**
  * Returns all faults. A primary check is expected to fail on the other nodes while it passes on one. A backend that needs
- * only one server may run on its backups, unless another node reaches a regular server.
+ * only one server may run on its backups, unless another node reaches a regular server. A node in standby
+ * mode may differ from the holder, because it takes over nothing.
  */
 export const clusterFaults = memoize(({ input, nodes, settings }: ClusterView): readonly ClusterFault[] => {
   const online = nodes.flatMap(({ name, online }) => (online && settings.nodesByName.get(name)) || []);
@@ -41,6 +42,7 @@ export const clusterFaults = memoize(({ input, nodes, settings }: ClusterView): 
     ...online
       .flatMap((facts) => nodeFaults(input.configuration, facts).map((fault) => ({ ...fault, node: facts.name })))
       .filter((fault) => !isExpectedBackup(fault))
+      .filter(({ kind, node }) => kind !== "difference" || !nodes.some(({ name, standby }) => name === node && standby))
       .filter(({ kind, resource }) => kind !== "check" || countPrimaries(resource) === 0),
     ...primaries
       .filter(({ resource }) => countPrimaries(resource) > 1)

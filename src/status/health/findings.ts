@@ -41,7 +41,10 @@ interface Report extends Pick<Finding, "kind" | "resource" | "fault"> {
   readonly time?: number;
 }
 
-const FINDING_KINDS: Readonly<Record<ClusterFault["kind"], Finding["kind"]>> = {
+/** The differences of standbys are listed with their comparisons instead. */
+type ReportedFault = Exclude<ClusterFault, { readonly kind: "difference" }>;
+
+const FINDING_KINDS: Readonly<Record<ReportedFault["kind"], Finding["kind"]>> = {
   check: "check",
   "several-primaries": "check",
   "address-probe": "address-probe",
@@ -50,7 +53,6 @@ const FINDING_KINDS: Readonly<Record<ClusterFault["kind"], Finding["kind"]>> = {
   "server-down": "server",
   readiness: "not-ready",
   "slow-holder": "not-ready",
-  difference: "not-ready",
 };
 
 /**
@@ -60,7 +62,9 @@ const FINDING_KINDS: Readonly<Record<ClusterFault["kind"], Finding["kind"]>> = {
 export function listFindings(model: StatusModel, ids: readonly ResourceId[], onlyOn?: NodeName): Finding[] {
   const operations = operationReports(model);
   const isNew = ({ node, reason }: Report) => !operations.some((each) => each.node === node && each.reason === reason);
-  const faults = clusterFaults(model.view).map((fault) => faultReport(model, fault));
+  const faults = clusterFaults(model.view).flatMap((fault) =>
+    fault.kind === "difference" ? [] : faultReport(model, fault),
+  );
   const reports = [
     ...operations,
     ...faults.filter(({ kind }) => kind !== "not-ready"),
@@ -129,7 +133,7 @@ function describeOutcome(record: OperationRecord): string {
   return record.operation === "monitor" ? "failed" : `failed to ${record.operation.replace(/[_-].*/, "")}`;
 }
 
-function faultReport({ view }: StatusModel, fault: ClusterFault): Report {
+function faultReport({ view }: StatusModel, fault: ReportedFault): Report {
   const { configuration } = view.input;
   const { resource, node } = fault;
   const kind = FINDING_KINDS[fault.kind];
@@ -138,7 +142,6 @@ function faultReport({ view }: StatusModel, fault: ClusterFault): Report {
   const time = kind === "not-ready" ? undefined : fault.since;
   const report = { kind, resource, node, time, fault, statement: textOf(fault).statement(subject, "", fault) };
   if (fault.kind === "slow-holder") return { ...report, reason: FAULT_TEXTS[fault.kind].cure("") };
-  if (fault.kind === "difference") return { ...report, reason: fault.difference.reason };
   if (!("backend" in fault)) return { ...report, reason: describeResult(fault) };
   // The advice is given once for each backend.
   const isLast =

@@ -11,6 +11,7 @@ export type Topic =
   | "clocks"
   | "fencing"
   | "readiness"
+  | "standbys"
   | "services"
   | "checks"
   | "files"

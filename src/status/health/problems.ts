@@ -59,6 +59,7 @@ import {
 } from "./problem.js";
 import { describeReadinessProblem, type NodeReadinessProblem, readinessProblems } from "./readiness.js";
 import { type Explainer, serviceProblems } from "./service-problems.js";
+import { differenceWarnings, standbyDifferences } from "./standbys.js";
 
 export interface Health {
   /** 0 is OK, 1 WARN, 2 CRIT. */
@@ -336,6 +337,7 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
   const witness = witnessWarning(model.state);
   return [
     ...about("readiness", readinessProblems(model.view).map(readinessWarning)),
+    ...about("standbys", differenceWarnings(model.view, standbyDifferences(model.view))),
     ...about(
       "fencing",
       fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)],

@@ -44,10 +44,22 @@ const VERDICT = z.object({
 const NODE_LOSS = z.object({
   node: z.string(),
   outcome: z
-    .enum(["survives", "fails", "conditional", "unknown"])
-    .describe("`conditional`: it depends on the service's own failover, or on its agent."),
-  nodes: STRINGS.optional().describe("Where the service would survive."),
+    .enum(["survives", "impaired", "fails", "conditional", "unknown"])
+    .describe(
+      "`impaired`: it would move to a node that serves less than the holder. `conditional`: it depends on the service's own failover, its agent, a retry or the network.",
+    ),
+  nodes: STRINGS.optional().describe("Where the service would run."),
   reason: z.string().optional(),
+  lacks: z.string().optional().describe("What an impaired service would lose, such as `port 443`."),
+  servesNobody: z.boolean().optional().describe("An impaired service would lose all its ports."),
+  condition: z.string().optional().describe("An impaired service would move only if this comes true."),
+  caveat: z
+    .object({
+      kind: z.enum(["not-compared", "unconfirmed", "untested"]),
+      aspects: STRINGS.optional().describe("What could not be tested, such as `firewall`."),
+    })
+    .optional()
+    .describe("The standby has no known fault, but its comparison with the holder is incomplete."),
   unmanaged: z.boolean().optional().describe("The service would fail because it is in maintenance."),
 });
 

@@ -10,6 +10,7 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import { INFINITY } from "../../core/model/score.js";
 import { type ActiveView, type InstanceView, instanceFlags, instanceViews } from "../../core/scheduler/current.js";
 import type { PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
+import { describeRisk } from "../../core/services/node-loss.js";
 import { passiveResources } from "../../core/services/passive-resources.js";
 import { mayRunElsewhere } from "../cluster/membership.js";
 import type { Assessment } from "../health/assessment.js";
@@ -176,6 +177,8 @@ function standbyOf(id: string, serving: readonly string[], services: Assessment)
   const loss = losses.find(({ outcome }) => outcome === "survives") ?? losses[0];
   if (!loss) return undefined;
   if (loss.outcome === "fails") return { ready: false, text: "none", tone: "warning", reason: loss.reason };
+  if (loss.outcome === "impaired")
+    return { ready: false, text: "impaired", tone: "warning", reason: describeRisk(loss) };
   if (loss.outcome !== "survives") return { ready: false, text: loss.outcome, tone: "quiet", reason: loss.reason };
   const node = loss.nodes[0] ?? "";
   return { ready: true, text: `${node} ready`, tone: "good", node };

@@ -22,7 +22,12 @@ export interface ServiceRow {
   /** The nodes that serve clients or, if none does, those on which its resource or its whole group still runs. */
   readonly nodes: readonly string[];
   /** The outcome if one of `nodes` fails. Absent unless clients are served. */
-  readonly failover?: Label;
+  readonly failover?: Failover;
+}
+
+export interface Failover extends Label {
+  /** Replaces `text` where that does not fit. */
+  readonly brief?: string;
 }
 
 export interface NodeRow {

@@ -3,6 +3,7 @@
 import { listChecks } from "../../core/cib/health/checks.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
+import { isFatalLoss } from "../../core/services/node-loss.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import type { Assessment } from "../health/assessment.js";
 import { clusterFaults } from "../health/faults.js";
@@ -46,7 +47,7 @@ function severityOf(
   troubled: ReadonlySet<ResourceId>,
 ): Severity {
   if (state !== "up" && state !== "passive") return state;
-  if (losses.some(({ node, outcome }) => outcome === "fails" && nodes.includes(node))) return "no failover";
+  if (losses.some((loss) => isFatalLoss(loss) && nodes.includes(loss.node))) return "no failover";
   return troubled.has(id) || parts.some((part) => troubled.has(part.id)) ? "warning" : "none";
 }
 

@@ -7,11 +7,13 @@ import { primitivesIn, type ResourceSettings } from "../../core/scheduler/resolv
 import { isHelper } from "../../core/scheduler/services.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
+import type { NodeLoss } from "../../core/services/node-loss.js";
+import { withCaveat } from "../../core/services/standbys.js";
 import { unprobedServices } from "../health/address-probe.js";
-import type { Assessment } from "../health/assessment.js";
+import { type Assessment, worstLoss } from "../health/assessment.js";
 import type { HealthProblem } from "../health/problem.js";
 import type { StatusModel } from "../model.js";
-import type { Label, ResourceRow, ServiceRow, Tone } from "./schema.js";
+import type { Failover, Label, ResourceRow, ServiceRow, Tone } from "./schema.js";
 import { serviceRanker } from "./service-order.js";
 
 const TONES: Partial<Record<ServiceAssessment["state"], Tone>> = { up: "good", passive: "quiet", down: "bad" };
@@ -79,26 +81,31 @@ function stateOf(services: Assessment, unprobed: readonly string[]): Label {
 }
 
 /** Returns the worst outcome of losing a node that serves clients. */
-function failoverOf(services: Assessment): Label | undefined {
+function failoverOf(services: Assessment): Failover | undefined {
   const serving = services.flatMap(({ nodes }) => nodes);
-  const losses = services.flatMap(({ nodes, losses }) => losses.filter(({ node }) => nodes.includes(node)));
-  const worst =
-    losses.find(({ outcome }) => outcome === "fails") ??
-    losses.find(({ outcome }) => outcome !== "survives") ??
-    losses[0];
-  switch (worst?.outcome) {
-    case undefined:
-      return undefined;
+  const worst = worstLoss(services.flatMap(({ nodes, losses }) => losses.filter(({ node }) => nodes.includes(node))));
+  return worst && describeFailover(worst, serving);
+}
+
+/** Returns the outcome of a loss as a predicate, such as `moves to lb2`. `serving` are the nodes that serve clients now. */
+export function describeFailover(loss: NodeLoss, serving: readonly string[]): Failover {
+  switch (loss.outcome) {
     case "fails":
-      return { text: `goes down: ${worst.reason}`, tone: "warning" };
-    case "conditional":
-      return { text: `moves only if ${worst.reason}`, tone: "quiet" };
+      return { text: `goes down: ${loss.reason}`, tone: "warning" };
+    case "impaired": {
+      const brief = `moves to ${listNames(loss.nodes)}, but loses ${loss.lacks}`;
+      return { text: `${brief}: ${loss.reason}`, brief, tone: "warning" };
+    }
+    case "conditional": {
+      const brief = `moves only if ${loss.reason}`;
+      return { text: withCaveat(brief, loss.caveat), ...(loss.caveat && { brief }), tone: "quiet" };
+    }
     case "unknown":
-      return { text: `unknown: ${worst.reason}`, tone: "quiet" };
+      return { text: `unknown: ${loss.reason}`, tone: "quiet" };
     case "survives": {
-      const targets = worst.nodes.filter((node) => !serving.includes(node));
-      const isReplicated = targets.length < worst.nodes.length;
-      return { text: isReplicated ? "continues on the others" : `moves to ${listNames(targets)}`, tone: "good" };
+      const targets = loss.nodes.filter((node) => !serving.includes(node));
+      const text = targets.length < loss.nodes.length ? "continues on the others" : `moves to ${listNames(targets)}`;
+      return { text: withCaveat(text, loss.caveat), tone: "good" };
     }
   }
 }

@@ -1,5 +1,6 @@
 /** The output of `crm status` on a terminal: one line for each service, and then the problems. */
 
+import { at, sum } from "../../core/model/collections.js";
 import { isHelper } from "../../core/scheduler/services.js";
 import { listNames } from "../../core/services/faults.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
@@ -13,14 +14,17 @@ import { maintenanceNotes } from "../resources/maintenance.js";
 import { joinSections, type Line, line, pluralize, type Span, styled } from "./lines.js";
 import { levelSpan } from "./verdict-lines.js";
 
-const TITLES = ["SERVICE", "ADDRESS", "STATE", "ON", "IF THAT NODE FAILS"];
+const TITLES = ["SERVICE", "ADDRESS", "STATE", "ON"];
+const FAILOVER_TITLE = "IF THAT NODE FAILS";
+const GAP = 2;
 
-export function serviceLines(model: StatusModel): readonly Line[] {
+/** `columns` is the width of the terminal. */
+export function serviceLines(model: StatusModel, columns = Infinity): readonly Line[] {
   const overview = buildOverview(model);
   const { services, verdict } = overview;
   return joinSections([
     [titleLine(overview)],
-    services.length > 0 ? tableLines(services) : [line(verdict.service.text)],
+    services.length > 0 ? tableLines(services, columns) : [line(verdict.service.text)],
     problemLines(overview),
     notes(model, overview).map((note) => line(note)),
   ]);
@@ -35,23 +39,24 @@ function titleLine({ cluster, verdict, nodes }: Overview): Line {
   return line(styled(`${cluster}: `, "heading"), levelSpan(verdict.level), ` (${facts.join("; ")})`);
 }
 
-function tableLines(services: readonly ServiceRow[]): Line[] {
+function tableLines(services: readonly ServiceRow[], columns: number): Line[] {
   const rows = [TITLES.map((title) => styled(title, "heading")), ...services.map(cellsOf)];
-  const widths = TITLES.map((_, column) => Math.max(...rows.map((row) => row[column]?.text.length ?? 0)));
-  const pad = (cell: Span, column: number) =>
-    column === TITLES.length - 1 ? cell : { ...cell, text: `${cell.text.padEnd(widths[column] ?? 0)}  ` };
-  return rows.map((row) => row.map(pad));
+  const widths = TITLES.map((_, column) => Math.max(...rows.map((row) => row[column]?.text.length ?? 0)) + GAP);
+  const room = columns - sum(widths);
+  const lastCells = [styled(FAILOVER_TITLE, "heading"), ...services.map((service) => failoverCell(service, room))];
+  const pad = (cell: Span, column: number) => ({ ...cell, text: cell.text.padEnd(at(widths, column)) });
+  return rows.map((row, index) => line(...row.map(pad), at(lastCells, index)));
 }
 
 function cellsOf(service: ServiceRow): Line {
-  const { name, state, nodes, failover } = service;
-  return line(
-    name,
-    abbreviateAddresses(service) || "-",
-    styled(state.text, state.tone),
-    nodes.join(" ") || "-",
-    failover?.tone === "warning" ? styled(failover.text, "warning") : (failover?.text ?? "-"),
-  );
+  const { name, state, nodes } = service;
+  return line(name, abbreviateAddresses(service) || "-", styled(state.text, state.tone), nodes.join(" ") || "-");
+}
+
+function failoverCell({ failover }: ServiceRow, room: number): Span | string {
+  if (!failover) return "-";
+  const text = failover.text.length > room ? (failover.brief ?? failover.text) : failover.text;
+  return failover.tone === "warning" ? styled(text, "warning") : text;
 }
 
 function problemLines({ verdict: { problems, redundancy }, services }: Overview): Line[] {

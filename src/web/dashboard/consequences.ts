@@ -8,6 +8,7 @@ export function describeConsequences({ outages, unrecovered }: FailureSimulation
   const stopped = outages.filter(({ resource, duration }) => duration === "indefinite" && !known.has(resource));
   const losses = [...new Set(unrecovered.map(({ reason }) => reason))].map((reason) => {
     const alike = unrecovered.filter((each) => each.reason === reason);
+    if (alike[0]?.isPartial) return `${listNames(alike)} would be recovered only in part: ${reason}.`;
     return `${listNames(alike)} would ${alike[0]?.isConditional ? "be recovered only if" : "not be recovered:"} ${reason}.`;
   });
   if (stopped.length > 0) losses.push(`${listNames(stopped)} would stay down.`);

@@ -71,12 +71,14 @@ function verdict(configuration: readonly string[], ...steps: readonly string[]):
 
 const UP = "Up: 198.18.0.100 on a";
 const SURVIVES = "Survives the loss of any one node";
+/** The simulated machines have no ports, so the standbys of an address are never compared. */
+const SURVIVES_UNTESTED = `${SURVIVES} (not tested yet)`;
 const FAILS_ON = (nodes: string) => `check app fails on ${nodes} (simulated failure)`;
 
 for (const rule of [REQUIRED, PREFERRED]) {
   test(`a check that fails on standbys ends only the promise of failover: ${rule}`, () => {
-    assert.deepEqual(verdict(withCheck(rule)), ["ok", UP, SURVIVES]);
-    assert.deepEqual(verdict(withCheck(rule), "health app fails b"), ["warning", UP, SURVIVES]);
+    assert.deepEqual(verdict(withCheck(rule)), ["ok", UP, SURVIVES_UNTESTED]);
+    assert.deepEqual(verdict(withCheck(rule), "health app fails b"), ["warning", UP, SURVIVES_UNTESTED]);
     const [level, service, redundancy] = verdict(withCheck(rule), "health app fails b c");
     assert.deepEqual([level, service], ["warning", UP]);
     assert.match(redundancy ?? "", /^Would not survive losing a: check app fails on b/);

@@ -15,6 +15,7 @@ import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projec
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { NO_FILES } from "../../../src/core/cib/files/managed-files.js";
 import { backendAttributes } from "../../../src/core/cib/health/backend-attributes.js";
+import type { Comparison } from "../../../src/core/cib/health/comparisons.js";
 import { NO_CONDITIONS, type NodeConditions } from "../../../src/core/cib/health/conditions.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import { publicText } from "../../../src/core/model/public-text.js";
@@ -88,6 +89,15 @@ function site(
 const LINK = { peer: "lb2", link: 1, address: "198.18.1.2", up: false, since: NOW };
 const APP = { id: "haproxy.app", up: 1, down: 1, backup: 0, disabled: 0 };
 const DRIFT = { installed: { [PATH]: "r" }, drift: { [PATH]: "modified" } };
+const COMPARISON: Comparison = {
+  holder: "lb1",
+  compared: ["firewall"],
+  untested: [],
+  differences: [
+    { kind: "firewall", resource: "vip", subject: "port 443", reason: publicText`x`, since: NOW, isConfirmed: true },
+  ],
+  servesNobody: false,
+};
 
 /** Each state, with the alerts that must fire. No other may, except the summary of warnings. */
 const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
@@ -96,6 +106,7 @@ const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
   [site({}, undefined, { quorate: false }), "NoQuorum Critical"],
   [FAILING_CLUSTER, "Critical NodeOffline NodeUnclean ResourceFailed"],
   [site({ readiness: { vip: { state: "unready", since: 1, reason: "no carrier" } } }), "StandbyNotReady Warning"],
+  [site({ comparisons: { "g-web": COMPARISON } }), "StandbyDiffers Warning"],
   [site({}, undefined, { links: [{ ...LINK, link: 0, up: true }, LINK] }), "LinkDown Warning"],
   [
     site({}, undefined, { mismatches: [{ node: "lb2", setting: "key", message: publicText`x` }] }),
@@ -111,7 +122,8 @@ const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
       probes: {
         other: {
           ports: [],
-          answered: [], isProbed: false,
+          answered: [],
+          isProbed: false,
           failures: [{ cause: "limit", resource: "haproxy", reason: publicText`x`, since: NOW }],
         },
       },

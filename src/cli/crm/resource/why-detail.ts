@@ -19,6 +19,8 @@ export interface Detail {
   readonly quoteLength: number;
   /** `brief`: the state of each resource, its first reason, and the reasons that have a command. `cures`: only the last. */
   readonly placement: "all" | "brief" | "cures";
+  /** `problems`: only the differences and doubts, without what was compared. */
+  readonly standbys: "all" | "problems";
   readonly incidents: number;
   readonly incidentLength: number;
   readonly hasBlankLines: boolean;
@@ -35,6 +37,7 @@ export const FULL_DETAIL: Detail = {
   quotedLines: Number.POSITIVE_INFINITY,
   quoteLength: Number.POSITIVE_INFINITY,
   placement: "all",
+  standbys: "all",
   incidents: 5,
   incidentLength: Number.POSITIVE_INFINITY,
   hasBlankLines: true,
@@ -46,6 +49,7 @@ const REDUCTIONS: readonly Partial<Detail>[] = [
   { incidents: 3, quotedLines: 6, similarFindings: 6 },
   { incidents: 1 },
   { placement: "brief", quotesEveryNode: false },
+  { standbys: "problems" },
   { quotedLines: 4, similarFindings: 3 },
   { placement: "cures" },
   { quotedLines: 3, incidentLength: 90 },

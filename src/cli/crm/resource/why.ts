@@ -21,12 +21,15 @@ import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { isImpaired, type ServiceAssessment } from "../../../core/services/assessment.js";
 import { adviseOnFaults, FAULT_TEXTS, textOf } from "../../../core/services/fault-texts.js";
 import { isAbsence } from "../../../core/services/faults.js";
+import { isFatalLoss, type NodeLoss } from "../../../core/services/node-loss.js";
+import { comparedServices } from "../../../core/services/standbys.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
 import { suggestPrimaryCheck } from "../../../status/health/checks.js";
 import { listFaults } from "../../../status/health/faults.js";
 import { type Finding, listFindings } from "../../../status/health/findings.js";
 import { describeProblem, splitAdvice } from "../../../status/health/problem.js";
 import { findProblems } from "../../../status/health/problems.js";
+import { standbyDifferences } from "../../../status/health/standbys.js";
 import { describeWithheldRetry } from "../../../status/health/withheld-retries.js";
 import type { IncidentScope } from "../../../status/incidents/scope.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
@@ -35,10 +38,12 @@ import { failureBans } from "../../../status/resources/history.js";
 import { maintenanceNotes } from "../../../status/resources/maintenance.js";
 import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { definitionOf, primitivesIn } from "../../operations/object-names.js";
+import { refreshComparisons } from "../../operations/readiness.js";
 import type { Session } from "../../operations/session.js";
 import { excerptLines, readExcerpts } from "./excerpts.js";
 import { type Observation, observeFromNetwork } from "./reachability.js";
 import { incidentLines, readRecentIncidents } from "./recent-incidents.js";
+import { standbyLines } from "./standby-lines.js";
 import { adviseOnStartPeriod } from "./start-period-advice.js";
 import { suspectLines } from "./suspect.js";
 import { type Answer, type Detail, FULL_DETAIL } from "./why-detail.js";
@@ -62,16 +67,30 @@ interface Subject {
  */
 export async function explainService(
   session: Session,
-  state: ClusterState,
+  current: ClusterState,
   resource: ResourceId,
   node?: NodeName,
 ): Promise<Answer> {
-  const model = buildStatusModel(state, Date.now());
+  const model = await withFreshComparisons(session, current, (each) => findSubject(each, resource).services);
+  const { state } = model;
   const subject = findSubject(model, resource, node);
   const incidents = node ? [] : await readRecentIncidents(session, model.now, incidentScope(state, subject));
   const answer = await explainSubject(session, model, subject, await scheduleCurrentState(state));
   const absences = state.quorate ? absentNodeLines(model, subject) : missingVotesLines(state);
   return (detail) => [...answer(detail), absences, incidentLines(incidents, model.now, detail)];
+}
+
+/** Returns the model after the standbys have been compared again. The answer about an outage does not wait for that. */
+async function withFreshComparisons(
+  session: Session,
+  state: ClusterState,
+  servicesOf: (model: StatusModel) => readonly ServiceAssessment[],
+): Promise<StatusModel> {
+  const model = buildStatusModel(state, Date.now());
+  const services = servicesOf(model);
+  const isCompared = services.some(({ id }) => comparedServices(model.view).has(id));
+  if (!session.isLive || !isCompared || services.some(isImpaired)) return model;
+  return buildStatusModel(await refreshComparisons(session), Date.now());
 }
 
 function incidentScope({ revision }: ClusterState, { ids, services }: Subject): IncidentScope {
@@ -82,7 +101,7 @@ function incidentScope({ revision }: ClusterState, { ids, services }: Subject): 
 /** Names the absent nodes and how to bring them back, if the service is down or would not survive another loss. */
 function absentNodeLines(model: StatusModel, { services }: Subject): string[] {
   const absent = model.view.nodes.filter(({ online }) => !online).map(({ name }) => name);
-  const isAtRisk = services.some((each) => isImpaired(each) || each.losses.some(({ outcome }) => outcome === "fails"));
+  const isAtRisk = services.some((each) => isImpaired(each) || each.losses.some(isFatalLoss));
   if (absent.length === 0 || !isAtRisk) return [];
   const lines = findProblems(model)
     .filter(({ subject }) => subject?.kind === "node" && absent.includes(subject.id))
@@ -93,14 +112,17 @@ function absentNodeLines(model: StatusModel, { services }: Subject): string[] {
 /** Prints the cluster's problems, explains each service that has one, and tries the others through their addresses. */
 export async function explainAllServices(
   session: Session,
-  state: ClusterState,
+  current: ClusterState,
   format: (answer: Answer, name: string) => string[],
 ): Promise<void> {
-  const model = buildStatusModel(state, Date.now());
+  const model = await withFreshComparisons(session, current, assessmentOf);
+  const { state } = model;
   const subjects = listSubjects(model);
   const broken = subjects.filter(hasProblem);
   const impaired = broken.filter(({ services }) => services.some(isImpaired));
-  const ordered = [...new Set([...impaired, ...broken, ...subjects])];
+  const differing = standbyDifferences(model.view).map(({ service }) => service);
+  const atRisk = subjects.filter(({ resource }) => differing.includes(resource));
+  const ordered = [...new Set([...impaired, ...broken, ...atRisk, ...subjects])];
   session.print(
     clusterLines(
       model,
@@ -157,7 +179,7 @@ function hasProblem({ services, findings }: Subject): boolean {
 function clusterLines(model: StatusModel, explained: readonly ResourceId[]): string[] {
   const lines = findProblems(model).flatMap(({ topic, subject, text, advice }) => {
     const isCovered = subject?.kind === "resource" ? explained.includes(primitiveId(subject.id)) : explained.length > 0;
-    const isExplained = isCovered && (topic === "services" || topic === "checks");
+    const isExplained = topic === "standbys" || (isCovered && (topic === "services" || topic === "checks"));
     return [`  * ${text}`, ...(isExplained ? [] : splitAdvice(advice).map((sentence) => `      ${sentence}`))];
   });
   return lines.length > 0 ? ["The cluster reports:", ...lines] : ["The cluster's own monitors report no problem now."];
@@ -197,6 +219,7 @@ async function explainSubject(
     findingLines(findings, model.now, detail),
     problems.length > 0 ? ["Seen from the network:", ...problems] : [],
     excerptLines(excerpts, detail),
+    standbyLines(model, services, node, detail.standbys),
     paragraphs ? explanationLines(paragraphs[detail.placement]) : [],
     recentChange,
     detail.advisesBesideSuspect || recentChange.length === 0 ? adviceLines(model, findings) : [],
@@ -219,10 +242,22 @@ function serviceLines(cluster: ClusterState, { id, state, nodes, cause, losses }
   const where = nodes.length > 0 ? ` on ${nodes.join(", ")}` : "";
   return [
     `${name}${addresses && ` (${addresses})`} is ${state}${where}${cause ? `: ${cause}` : ""}.`,
-    ...losses.flatMap((loss) =>
-      loss.outcome === "fails" ? `It would not survive losing ${loss.node}: ${loss.reason}.` : [],
-    ),
+    ...losses.flatMap(describeLoss),
   ];
+}
+
+/** Returns a sentence if the service is not certain to survive the loss. The section on standbys has the differences. */
+function describeLoss(loss: NodeLoss): string | [] {
+  switch (loss.outcome) {
+    case "fails":
+      return `It would not survive losing ${loss.node}: ${loss.reason}.`;
+    case "impaired":
+      return `It would ${loss.servesNobody ? `not survive losing ${loss.node}` : `survive losing ${loss.node} only in part`}.`;
+    case "conditional":
+      return `It would survive losing ${loss.node} only if ${loss.reason}.`;
+    default:
+      return [];
+  }
 }
 
 function findingLines(findings: readonly Finding[], now: number, detail: Detail): string[] {

@@ -18,6 +18,7 @@ import { requireServed } from "../../operations/changes/watch.js";
 import type { CommandContext, Session } from "../../operations/session.js";
 import { describeTimingChange } from "../../operations/timing.js";
 import { reviewBackends } from "./backends.js";
+import { compareStandbys } from "./first-comparison.js";
 import { probeServices } from "./first-probe.js";
 
 export interface SetupResult {
@@ -28,7 +29,7 @@ export interface SetupResult {
 }
 
 /**
- * Waits for the set-ups, warns of those that serve nobody, tries their addresses, calls `report`, and shows their backends.
+ * Waits for the set-ups, warns of those that serve nobody, tries their addresses and standbys, calls `report`, and shows their backends.
  * Throws CommandError (exit code 1) if one has not started as predicted. With `report`, all of them must run.
  */
 export function reviewSetups(
@@ -57,7 +58,10 @@ export function reviewSetups(
     });
     const servers = setups.flatMap(({ server }) => server?.id ?? []);
     warnOfUnmonitored(session, state, servers);
-    const probed = await probeServices(session, state, services);
+    const probed = [
+      ...(await probeServices(session, state, services)),
+      ...(await compareStandbys(session, state, services)),
+    ];
     if (report) await report({ state, services, probed });
     else session.print(probed);
     await reviewBackends(call, state, servers);

@@ -53,11 +53,11 @@ test("five healthy services fit in ten lines, under the names of their set-ups",
     `web: healthy (3 of 3 nodes online)
 
 SERVICE  ADDRESS         STATE           ON   IF THAT NODE FAILS
-lb       198.18.0.10 +1  up, not probed  lb1  moves to lbN
-grafana  198.18.0.30     up, not probed  lb1  moves to lbN
-dns      198.18.0.50     up, not probed  lb1  moves to lbN
-ntp      198.18.0.51     up, not probed  lb1  moves to lbN
-mail     198.18.0.52     up, not probed  lb1  moves to lbN
+lb       198.18.0.10 +1  up, not probed  lb1  moves to lbN (not tested yet)
+grafana  198.18.0.30     up, not probed  lb1  moves to lbN (not tested yet)
+dns      198.18.0.50     up, not probed  lb1  moves to lbN (not tested yet)
+ntp      198.18.0.51     up, not probed  lb1  moves to lbN (not tested yet)
+mail     198.18.0.52     up, not probed  lb1  moves to lbN (not tested yet)
 
 May run twice when a node is lost: grafana-unit`,
   );

@@ -1,0 +1,78 @@
+/** The part of `crm why` that says how each standby compares with the holder. */
+
+import type { Comparison } from "../../../core/cib/health/comparisons.js";
+import { at, groupBy } from "../../../core/model/collections.js";
+import { formatRoundedDuration } from "../../../core/model/duration.js";
+import type { NodeName } from "../../../core/model/names.js";
+import type { ServiceAssessment } from "../../../core/services/assessment.js";
+import { adviseOnDifference } from "../../../core/services/fault-texts.js";
+import { listNames } from "../../../core/services/faults.js";
+import { comparedServices, comparisonOf, shortfallOf } from "../../../core/services/standbys.js";
+import { describeArpDoubt, describeUntested } from "../../../status/health/standbys.js";
+import type { StatusModel } from "../../../status/model.js";
+import type { Detail } from "./why-detail.js";
+
+const DRILL_NOTE = "  Some faults show only in a real move. `crm cluster drill` tries each standby.";
+
+/**
+ * Returns the section for these services, optionally for one node only. Empty if they have no standby to compare.
+ * Services that share a proxy mostly have the same results, which are then stated once.
+ */
+export function standbyLines(
+  model: StatusModel,
+  services: readonly ServiceAssessment[],
+  onlyOn: NodeName | undefined,
+  detail: Detail["standbys"],
+): string[] {
+  const { view } = model;
+  const compared = services.filter(({ id, nodes }) => nodes.length > 0 && comparedServices(view).has(id));
+  const entries = view.nodes
+    .filter(({ name, online }) => online && name === (onlyOn ?? name))
+    .flatMap(({ name }) =>
+      compared
+        .filter(({ nodes }) => !nodes.includes(name))
+        .map(({ id }) => ({ id, lines: entryLines(model, name, comparisonOf(view, id, name), detail) })),
+    )
+    .filter(({ lines }) => lines.length > 0);
+  const lines = [...groupBy(entries, (entry) => entry.lines.join()).values()].flatMap((alike) => {
+    const label = compared.length > 1 ? `For ${listNames(alike.map(({ id }) => id))}: ` : "";
+    return at(alike, 0).lines.map((text, index) => (index === 0 ? `  * ${label}${text}` : `    ${text}`));
+  });
+  return lines.length > 0 ? ["Standbys:", ...lines, ...(detail === "all" ? [DRILL_NOTE] : [])] : [];
+}
+
+function entryLines(
+  model: StatusModel,
+  node: NodeName,
+  comparison: Comparison | undefined,
+  detail: Detail["standbys"],
+): string[] {
+  const problems = comparison ? problemLines(model, node, comparison) : [];
+  if (detail === "problems") return problems;
+  if (!comparison) return [`${node} has not been compared yet, or may not run the service.`];
+  return [...summarize(node, comparison, model.now), ...problems, ...describeUntested(comparison.untested)];
+}
+
+function summarize(node: NodeName, { holder, compared, servedAt }: Comparison, now: number): string[] {
+  const comparison =
+    compared.length > 0
+      ? `was compared with ${holder}: ${compared.join(", ")}`
+      : `could not be compared with ${holder}`;
+  const history =
+    servedAt === undefined
+      ? "It has never served clients, as far as the cluster knows"
+      : `It last served clients ${formatRoundedDuration(Math.max(0, now - servedAt))} ago`;
+  return [`${node} ${comparison}.`, `${history}.`];
+}
+
+function problemLines({ view }: StatusModel, node: NodeName, { differences, arpDoubt }: Comparison): string[] {
+  const byCure = groupBy(differences, (each) => adviseOnDifference(view.input.configuration, each, node));
+  return [
+    ...[...byCure].map(([cure, group]) => {
+      const { lacks, reason } = shortfallOf(group);
+      const age = group.some(({ isConfirmed }) => isConfirmed) ? "" : " (just found)";
+      return `${node} would not serve ${lacks}: ${reason}${age}; ${cure}.`;
+    }),
+    ...(arpDoubt ? [`${describeArpDoubt(arpDoubt)}.`] : []),
+  ];
+}

@@ -1,0 +1,49 @@
+/** Compares the standbys of a set-up with its holder, while the administrator is still there to repair them. */
+import { at, groupBy } from "../../../core/model/collections.js";
+import { sortedNames } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import type { ServiceAssessment } from "../../../core/services/assessment.js";
+import { comparedServices } from "../../../core/services/standbys.js";
+import { describeProblem } from "../../../status/health/problem.js";
+import {
+  describeArpDoubt,
+  describeUntested,
+  differencesOf,
+  differenceWarnings,
+  listComparisons,
+  type StandbyComparison,
+} from "../../../status/health/standbys.js";
+import { buildStatusModel } from "../../../status/model.js";
+import { refreshComparisons } from "../../operations/readiness.js";
+import type { Session } from "../../operations/session.js";
+
+/** Returns sentences about the standbys that match the holder, and warns about the others. */
+export async function compareStandbys(
+  session: Session,
+  state: ClusterState,
+  services: readonly ServiceAssessment[],
+): Promise<string[]> {
+  const { view: before } = buildStatusModel(state, Date.now());
+  const ids = services.flatMap(({ id, nodes }) => (nodes.length > 0 && comparedServices(before).has(id) ? id : []));
+  if (ids.length === 0 || before.nodes.filter(({ online, standby }) => online && !standby).length < 2) return [];
+  const { view } = buildStatusModel(await session.interruption.race(() => refreshComparisons(session)), Date.now());
+  const comparisons = listComparisons(view).filter(({ service }) => ids.includes(service));
+  if (comparisons.length === 0) return ["No standby has been compared with the holder yet."];
+  for (const { text, advice } of differenceWarnings(view, comparisons.flatMap(differencesOf)))
+    session.warn(describeProblem(text, advice));
+  const doubt = comparisons.find(({ arpDoubt }) => arpDoubt)?.arpDoubt;
+  if (doubt) session.warn(describeArpDoubt(doubt));
+  const matching = comparisons.filter(({ differences }) => differences.length === 0);
+  return [...groupBy(matching, ({ holder, compared }) => `${holder} ${compared}`).values()].map(describeMatch);
+}
+
+/** Returns one line for comparisons that have the same holder and aspects. */
+function describeMatch(comparisons: readonly StandbyComparison[]): string {
+  const { holder, compared } = at(comparisons, 0);
+  const nodes = sortedNames(new Set(comparisons.map(({ node }) => node))).join(", ");
+  const summary =
+    compared.length > 0
+      ? `Compared ${nodes} with ${holder}: no difference in ${compared.join(", ")}.`
+      : `${nodes} could not be compared with ${holder}.`;
+  return [summary, ...describeUntested(comparisons.flatMap(({ untested }) => untested))].join(" ");
+}

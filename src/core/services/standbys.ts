@@ -1,0 +1,87 @@
+/** Reads the comparisons of the standbys with the holder (cib/health/comparisons.ts) for the forecast and the displays. */
+
+import { planAddressProbes } from "../address-probe/plan.js";
+import { ASPECTS, type Aspect, type Comparison, type Difference } from "../cib/health/comparisons.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { getOwn, memoize } from "../model/records.js";
+import type { ClusterView } from "../scheduler/current.js";
+import { findServices } from "../scheduler/services.js";
+import { listNames } from "./faults.js";
+
+/** Why a standby without a known fault is not proven either. That is no warning. */
+export type Caveat =
+  /** `unconfirmed`: it differs from the holder, but a tool may still be updating the nodes. */
+  | { readonly kind: "not-compared" | "unconfirmed" }
+  | { readonly kind: "untested"; readonly aspects: readonly Aspect[] };
+
+/** What a standby would not serve. */
+export interface Shortfall {
+  /** Such as `port 443, backend shop`. */
+  readonly lacks: string;
+  /** Phrases about the standby, such as `blocked by its firewall`. */
+  readonly reason: string;
+}
+
+/** Returns how a standby compares with the holder of a service. Undefined for the holder, and before the first comparison. */
+export function comparisonOf({ settings }: ClusterView, service: ResourceId, node: NodeName): Comparison | undefined {
+  const comparison = getOwn(settings.nodesByName.get(node)?.conditions.comparisons, service);
+  return comparison?.leavesFor ? undefined : comparison;
+}
+
+export function confirmedDifferences(comparison: Comparison | undefined): Difference[] {
+  return comparison?.differences.filter(({ isConfirmed }) => isConfirmed) ?? [];
+}
+
+/** Returns the ids of the services whose standbys the DC compares. A CIB file has no DC, and so none. */
+export const comparedServices = memoize((view: ClusterView): ReadonlySet<ResourceId> => {
+  const { configuration, status } = view.input;
+  return new Set(
+    status.imported ? [] : planAddressProbes(configuration, findServices(view)).map(({ service }) => service),
+  );
+});
+
+/** Returns the gaps in a comparison, or the lack of one. */
+export function caveatsOf(comparison: Comparison | undefined): Caveat[] {
+  if (!comparison) return [{ kind: "not-compared" }];
+  if (comparison.differences.some(({ isConfirmed }) => !isConfirmed)) return [{ kind: "unconfirmed" }];
+  return comparison.untested.map(({ aspect }) => ({ kind: "untested", aspects: [aspect] }));
+}
+
+/** Returns the one caveat that stands for all of these, or undefined if there is none. */
+export function mergeCaveats(caveats: readonly Caveat[]): Caveat | undefined {
+  const general =
+    caveats.find(({ kind }) => kind === "unconfirmed") ?? caveats.find(({ kind }) => kind === "not-compared");
+  if (general || caveats.length === 0) return general;
+  const untested = caveats.flatMap((each) => (each.kind === "untested" ? each.aspects : []));
+  return { kind: "untested", aspects: ASPECTS.filter((aspect) => untested.includes(aspect)) };
+}
+
+/** Returns the statement, followed by its caveat in parentheses if it has one. */
+export function withCaveat(statement: string, caveat: Caveat | undefined): string {
+  switch (caveat?.kind) {
+    case undefined:
+      return statement;
+    case "not-compared":
+      return `${statement} (not tested yet)`;
+    case "unconfirmed":
+      return `${statement} (checking a difference)`;
+    case "untested":
+      return `${statement} (${caveat.aspects.join(", ")} not tested)`;
+  }
+}
+
+/** Returns the subjects and the reasons of these differences. Long lists are abbreviated. */
+export function shortfallOf(differences: readonly Difference[]): Shortfall {
+  return {
+    lacks: listNames(differences.map(({ subject }) => subject)),
+    reason: listNames(
+      differences.map(({ reason }) => reason),
+      "; ",
+    ),
+  };
+}
+
+/** Returns a clause such as `lb2 would not serve port 443: blocked by its firewall`. */
+export function describeShortfall(nodes: readonly NodeName[], { lacks, reason }: Shortfall): string {
+  return `${listNames(nodes)} would not serve ${lacks}: ${reason}`;
+}

@@ -1,0 +1,72 @@
+/** The comparisons of the standbys with the holders, as warnings and sentences. */
+
+import type { Comparison, Difference, UntestedAspect } from "../../core/cib/health/comparisons.js";
+import { at, groupBy } from "../../core/model/collections.js";
+import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
+import type { ClusterView } from "../../core/scheduler/current.js";
+import { adviseOnDifference } from "../../core/services/fault-texts.js";
+import { listNames } from "../../core/services/faults.js";
+import { comparisonOf, shortfallOf } from "../../core/services/standbys.js";
+import { listFaults } from "./faults.js";
+import { advise, type HealthProblem, nodeProblem } from "./problem.js";
+
+interface Standby {
+  readonly service: ResourceId;
+  readonly node: NodeName;
+}
+
+export type StandbyComparison = Standby & Comparison;
+type StandbyDifference = Standby & Difference;
+
+/** Returns the comparisons of the online nodes that are not in standby mode, ordered by node and service. */
+export function listComparisons(view: ClusterView): StandbyComparison[] {
+  return view.nodes
+    .filter(({ online, standby }) => online && !standby)
+    .flatMap(({ name: node }) =>
+      sortedKeys(view.settings.nodesByName.get(node)?.conditions.comparisons ?? {}).flatMap((service) => {
+        const comparison = comparisonOf(view, service, node);
+        return comparison ? { ...comparison, service, node } : [];
+      }),
+    );
+}
+
+/** Returns all differences of a comparison, including the unconfirmed ones. */
+export function differencesOf({ service, node, differences }: StandbyComparison): StandbyDifference[] {
+  return differences.map((each) => ({ ...each, service, node }));
+}
+
+/** Returns the differences that are warnings. */
+export function standbyDifferences(view: ClusterView): StandbyDifference[] {
+  return listFaults(view, "difference").map(({ difference, service, node }) => ({ ...difference, service, node }));
+}
+
+/** Returns one warning for each node and cause, however many services and ports that cause affects. */
+export function differenceWarnings(view: ClusterView, differences: readonly StandbyDifference[]): HealthProblem[] {
+  const groups = groupBy(differences, ({ node, kind, reason }) => `${node} ${kind} ${reason}`);
+  return [...groups.values()].map((group) => {
+    const { node, service } = at(group, 0);
+    const { lacks, reason } = shortfallOf(group);
+    const services = listNames(group.map((each) => each.service));
+    const [cure = "", ...others] = new Set(
+      group.map((each) => adviseOnDifference(view.input.configuration, each, node)),
+    );
+    return advise(
+      nodeProblem(`${services} would lose ${lacks} on ${node}: ${reason}`, node),
+      others.length > 0 ? `${cure}; likewise for the others: see \`crm why ${shellQuote(service)}\`` : cure,
+    );
+  });
+}
+
+/** Returns a sentence that names the aspects with their reasons, or nothing if there is none. */
+export function describeUntested(untested: readonly UntestedAspect[]): string[] {
+  const phrases = [...groupBy(untested, ({ reason }) => reason)].map(
+    ([reason, group]) => `${[...new Set(group.map(({ aspect }) => aspect))].join(", ")} (${reason})`,
+  );
+  return phrases.length > 0 ? [`Not tested: ${listNames(phrases, "; ")}.`] : [];
+}
+
+/** Returns the consequence of a `Comparison.arpDoubt`, and the next step, without a final full stop. */
+export function describeArpDoubt(doubt: string): string {
+  return `ARP may not move the address here, because ${doubt}; test a move with \`crm cluster drill\`, and if it fails, see docs/how-to/cloud.md`;
+}

@@ -1,0 +1,38 @@
+// Tags: full
+/** The comparison of standbys, from the core to the commands. The simulator stands in for the network. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { NodeInput } from "../../src/core/protocol/host-io.js";
+import { openFixture } from "./support/cluster-fixture.js";
+
+const AS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };
+const EMPTY = "property cluster-name=sim";
+const SETUP = "setup address --yes --prefer lb1 --vip 198.18.0.53 --port 53";
+
+test("a set-up warns of a standby at once, and crm why ends the warning after the repair", AS_ROOT, async (context) => {
+  const { cluster, crm, run } = await openFixture(EMPTY, {}, context);
+  cluster.step("listen 53");
+  cluster.step("ports blocked lb2");
+  const output = await crm(SETUP);
+  assert.match(output, /WARNING: address-vip would lose port 53 on lb2: blocked by its firewall; open port 53/);
+  assert.match(output, /^Compared lb3 with lb1: no difference in listeners, firewall, route\.$/m);
+  cluster.runFor(30_000);
+  assert.match(await run("crm_mon -s", 1), /^CLUSTER WARN: address-vip would lose port 53 on lb2/);
+  assert.match(await crm("why address"), /lb2 would not serve port 53: blocked by its firewall; open port 53/);
+  cluster.step("ports open lb2");
+  assert.doesNotMatch(await crm("why address"), /would not serve/);
+  await run("crm_mon -s");
+});
+
+test("a set-up in a cloud warns, and the status promises nothing", AS_ROOT, async (context) => {
+  const mapInput = (input: NodeInput): NodeInput =>
+    input.kind === "node-surveyed" && input.survey
+      ? { ...input, survey: { ...input.survey, cloud: "Hetzner" } }
+      : input;
+  const { cluster, crm, run } = await openFixture(EMPTY, { mapInput }, context);
+  cluster.step("listen 53");
+  assert.match(await crm(SETUP), /WARNING: ARP may not move the address here, because .* Hetzner; .*crm cluster drill/);
+  assert.match(await crm("status"), /Would survive losing lb1 only if ARP works here \(untested\)/);
+  assert.match(await crm("why address"), /Hetzner.*cloud\.md/);
+  await run("crm_mon -s");
+});
