@@ -17,7 +17,7 @@ import type { Configuration } from "../../core/cib/configuration.js";
 import { includesPort, isSamePort, type ProbedPort, type ProbeFailure } from "../../core/cib/health/probe-results.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import type { Millis } from "../../core/model/duration.js";
-import type { NodeName } from "../../core/model/names.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { memoize } from "../../core/model/records.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 import { findServices } from "../../core/scheduler/services.js";
@@ -52,6 +52,11 @@ export interface ProbeRound {
 
 const plansOf = memoize((view: ClusterView) => planAddressProbes(view.input.configuration, findServices(view)));
 
+/** Returns undefined if the service has no address to probe. */
+export function probePlanOf(view: ClusterView, service: ResourceId): ProbePlan | undefined {
+  return plansOf(view).find((each) => each.service === service);
+}
+
 /** Returns undefined if the service does not run, or has no address to probe. Throws CommandError if a node cannot be asked. */
 export async function probeNow(
   session: SessionServices,
@@ -60,7 +65,7 @@ export async function probeNow(
   alsoExpected: (plan: ProbePlan) => readonly ProbedPort[] = () => [],
 ): Promise<ProbeRound | undefined> {
   const { configuration, status } = view.input;
-  const plan = plansOf(view).find((each) => each.service === service.id);
+  const plan = probePlanOf(view, service.id);
   const [holder] = service.nodes;
   if (!plan || !holder) return undefined;
   const expected = expectedPorts(plan, [...alsoExpected(plan), ...(probeResultOf(view, service)?.ports ?? [])]);
@@ -158,6 +163,14 @@ export function describeRound(
   return [
     `${address} is not probed. To name the port that its clients use: ${portCommand(configuration, resource, "PORT")}`,
   ];
+}
+
+/** Returns a clause that says why a round without failures proves nothing. */
+export function whyNotProbed(configuration: Configuration, { plan, prober, expected }: ProbeRound): string {
+  const { address, resource, statedPorts } = at(plan.addresses, 0);
+  if (statedPorts?.length === 0) return `the port of ${address} is set to none`;
+  if (!prober || expected.length > 0) return `no other node can try ${address}`;
+  return `no port of ${address} has ever answered; to name the port that its clients use, run \`${portCommand(configuration, resource, "PORT")}\``;
 }
 
 /** Returns what to say about one of `doubts`, without a final full stop. */

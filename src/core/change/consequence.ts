@@ -101,6 +101,8 @@ export type Consequence =
   | { readonly kind: "broken-setup"; readonly setup: string; readonly reason: string }
   /** The service runs, but serves no client there. `resource` is the service. */
   | { readonly kind: "unsound"; readonly resource: ResourceId; readonly reason: string }
+  /** The service `resource` moves to a node that would serve less than its holder. `losses` includes the cure. */
+  | { readonly kind: "worse-node"; readonly resource: ResourceId; readonly node: NodeName; readonly losses: string }
   /** `protection` is what remains. */
   | { readonly kind: "unprotected"; readonly resource: ResourceId; readonly protection: Protection }
   | { readonly kind: "fence"; readonly node: NodeName }
@@ -213,6 +215,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `${consequence.setup}: ${consequence.reason}`;
     case "unsound":
       return `${subject} will serve no client: ${consequence.reason}`;
+    case "worse-node":
+      return `${subject} will move to ${consequence.node}, and lose ${consequence.losses}`;
     case "unprotected":
       if (consequence.protection.kind === "not-needed")
         return `${subject} will no longer be protected against running twice`;

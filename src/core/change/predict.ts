@@ -21,6 +21,7 @@ import { withCheckResults } from "./check-results.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
 import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
 import { failingChecks } from "./health-checks.js";
+import { movesToWorseNodes } from "./moves.js";
 import { predictReloads } from "./reloads.js";
 import { lostProtection, lostService } from "./resilience.js";
 import { deferredStops, serviceChanges, unmanagedPrimitives, withReasons } from "./services.js";
@@ -87,6 +88,7 @@ export function predictImpact(
     ...failedChecks,
     ...failingChecks(state, current, future, unhealthy),
     ...withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view).map(rate),
+    ...movesToWorseNodes(current, services).map(rate),
     ...droppedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...reassignedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...[...new Set(unmanagedPrimitives(next))]

@@ -1,5 +1,8 @@
 /** Simulated clusters that serve an address, alone or in front of a proxy. */
 import type { TestContext } from "node:test";
+import { inputWithSecrets } from "../../../src/core/client/scheduler-input.js";
+import { currentView } from "../../../src/core/scheduler/current.js";
+import { locations } from "../../../src/core/services/forecast.js";
 import { SimulatedCluster } from "./simulated-cluster.js";
 
 export const ADDRESS =
@@ -15,6 +18,22 @@ export async function openCluster(context: TestContext, configuration: string): 
   context.after(() => cluster.close());
   cluster.stopClock();
   return cluster;
+}
+
+/** Returns a cluster like `openCluster`, whose servers listen on port 80, once the address probe has found that out. */
+export async function openProbedCluster(context: TestContext, configuration: string): Promise<SimulatedCluster> {
+  const cluster = await openCluster(context, configuration);
+  cluster.step("listen 80");
+  cluster.runFor(7000);
+  return cluster;
+}
+
+/** Returns the node on which the primitive is active, once the cluster is idle. */
+export function nodeOf(cluster: SimulatedCluster, id: string): string | undefined {
+  cluster.settle();
+  return locations(currentView(inputWithSecrets(cluster.state, Date.now())))
+    .get(id)
+    ?.serving.join();
 }
 
 /** Reports the only server of a backend as up (1) or down (0) on these nodes. */

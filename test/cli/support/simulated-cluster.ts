@@ -145,8 +145,11 @@ export class SimulatedCluster {
     this.settle();
   }
 
-  /** Returns both output streams of `crm --yes LINE`, which runs in this process, and asserts its exit code. */
-  async crm(line: string, expectedCode = 0): Promise<string> {
+  /**
+   * Returns both output streams of `crm --yes LINE`, which runs in this process, and asserts its exit code.
+   * With `answerQuestion`, the command has a terminal in place of `--yes`.
+   */
+  async crm(line: string, expectedCode = 0, answerQuestion?: () => string): Promise<string> {
     const { runCrm } = await import("./run-crm.js");
     process.env.QUORATE_SOCKET = this.socket;
     const clock = { now: () => this.now, sleep: async (ms: number) => void (await this.sleep(ms)) };
@@ -154,7 +157,9 @@ export class SimulatedCluster {
     const offsetMs = START_WALL_MS + (this.scenario.world.machines[0]?.wallOffsetMs ?? 0);
     const { now } = Date;
     Date.now = () => Math.round(offsetMs + this.now);
-    const { exitCode, output } = await runCrm(line, { clock }).finally(() => Object.assign(Date, { now }));
+    const { exitCode, output } = await runCrm(line, { clock, answerQuestion }).finally(() =>
+      Object.assign(Date, { now }),
+    );
     assert.equal(exitCode, expectedCode, output);
     return output;
   }

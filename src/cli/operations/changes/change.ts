@@ -7,6 +7,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { checksToStartFirst } from "../../../core/change/health-checks.js";
+import { addressMoves } from "../../../core/change/moves.js";
 import { applyChanges } from "../../../core/change/predict.js";
 import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../../core/change/undo-cleanup.js";
 import { describeWork, newFailures } from "../../../core/change/verdict.js";
@@ -18,6 +19,7 @@ import {
   setupsToReview,
   type Watch,
 } from "../../../core/change/watch.js";
+import { describeWaysBack } from "../../../core/change/way-back.js";
 import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { type Configuration, primitivesOf, type Resource } from "../../../core/cib/configuration.js";
 import { findCheck } from "../../../core/cib/health/checks.js";
@@ -35,6 +37,7 @@ import {
   type Request,
   type RequestOf,
 } from "../../../core/protocol/client-api.js";
+import { currentView } from "../../../core/scheduler/current.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { asCommandError, ChangeStands, CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -219,7 +222,15 @@ class WatchedCommit {
     const problem = await this.recover(watch).catch((error: unknown) => asCommandError(error).message);
     this.session.noteUndone();
     const remark = problem === undefined ? "" : `\nthe services are not back yet (${problem}): check \`crm status\``;
-    throw new CommandError(ExitCode.undone, `${outage}; the change was undone${remark}\n${HOW_TO_INSIST}`);
+    const lines = [`${outage}; the change was undone${remark}`, ...(await this.describeWaysBack(watch)), HOW_TO_INSIST];
+    throw new CommandError(ExitCode.undone, lines.join("\n"));
+  }
+
+  /** An address that the change has moved stays on its new node after the undo, unless it prefers the old one. */
+  private async describeWaysBack({ before }: Watch): Promise<string[]> {
+    const moves = addressMoves(currentView(inputWithSecrets(before, Date.now())), this.session.impact);
+    const after = moves.length > 0 ? await readState(this.session).catch(() => undefined) : undefined;
+    return after ? describeWaysBack(moves, [], before, after, Date.now()) : [];
   }
 
   /**

@@ -8,6 +8,7 @@ import { isSystemdRunning } from "../../../agents/systemd/unit-name.js";
 import { isInertTrial } from "../../../core/access/trial-effects.js";
 import type { Change } from "../../../core/change/change.js";
 import type { Impact } from "../../../core/change/consequence.js";
+import { addressMoves, describeArpDoubts } from "../../../core/change/moves.js";
 import { applyChanges, isInterruption, predictImpact } from "../../../core/change/predict.js";
 import { brokenSetups, unfencedSetups } from "../../../core/change/setup-trials.js";
 import {
@@ -22,18 +23,21 @@ import { isAddressAgent, traitsOf } from "../../../core/cib/agent-traits.js";
 import { haproxyResources, serverStatesOf } from "../../../core/cib/health/server-states.js";
 import { listPrivilegedPaths, type PrivilegedPath } from "../../../core/cib/privileged-paths.js";
 import { setupContaining } from "../../../core/cib/setups/setups.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { groupBy } from "../../../core/model/collections.js";
 import { deepEqual } from "../../../core/model/deep-equal.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { type NodeName, sortedNames } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { type ClusterView, currentView } from "../../../core/scheduler/current.js";
+import { describeUnseenBackends } from "../../../core/services/backend-advice.js";
 import { type BackendServer, backendServers } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity } from "../activity.js";
-import { stateWithFreshReadiness } from "../readiness.js";
+import { refreshComparisons, stateWithFreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
 import { runTrials } from "./trials.js";
 import { waitUntilQuiet } from "./wait.js";
@@ -119,6 +123,7 @@ async function predict(
     if (isUnplannedStop && describeActivity(state) !== undefined)
       await waitUntilQuiet(session, describeActivity, SETTLE_TIMEOUT_MS).catch(ignoring());
     state = await stateWithFreshReadiness(session);
+    if (addressMoves(viewOf(initial), impact).length > 0) state = await refreshComparisons(session);
     if (!deepEqual(state, initial)) impact = predictImpact(state, changes, [], Date.now());
   }
   const changed = applyChanges(state, changes, Date.now());
@@ -149,6 +154,20 @@ async function predict(
     ],
     trials: { before: state, after: changed, results, withheld: wanted.filter((trial) => !mayRun(trial)), deferred },
   };
+}
+
+function viewOf(state: ClusterState): ClusterView {
+  return currentView(inputWithSecrets(state, Date.now()));
+}
+
+/** Returns the warnings about what the prediction cannot know. They need no confirmation. */
+export function describeDoubts({ impact, trials }: Prediction): string[] {
+  if (!trials) return [];
+  const { before, after } = trials;
+  return [
+    ...describeUnseenBackends(before.revision.configuration, after.revision.configuration),
+    ...(impact.some(({ kind }) => kind === "move") ? describeArpDoubts(viewOf(before), impact) : []),
+  ];
 }
 
 function isSameTrial(one: Trial, other: Trial): boolean {

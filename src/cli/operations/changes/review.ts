@@ -10,13 +10,12 @@ import { type Consequence, describeImpact, type Impact, type Severity } from "..
 import { applyChanges } from "../../../core/change/predict.js";
 import type { Trial } from "../../../core/change/trials.js";
 import type { Request } from "../../../core/protocol/client-api.js";
-import { describeUnseenBackends } from "../../../core/services/backend-advice.js";
 import { CommandEnded, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
 import { reportDeclined, type SessionServices } from "../session-services.js";
 import { changedSetups, describeChanges } from "./plan-text.js";
-import { type Prediction, predictChange } from "./prediction.js";
+import { describeDoubts, type Prediction, predictChange } from "./prediction.js";
 import { describePrediction, describeUntried, printTrials } from "./preview.js";
 
 export const DRY_RUN_NOTE = "This was a dry run; nothing was changed.";
@@ -81,7 +80,7 @@ export async function review(session: SessionServices, subject: Review): Promise
   const mayRunCommands = session.options.runChecks === true || !(isPreview || asks(mode));
   const policy = { ...policyOf(subject), isPreview, mayRunCommands };
   const prediction = isLive ? await predictChange(session, changes, policy) : { impact: [] };
-  warnOfUnseenBackends(session, prediction);
+  for (const doubt of describeDoubts(prediction)) session.warn(doubt);
   const { results = [], withheld = [] } = prediction.trials ?? {};
   // Even a harmless configuration runs its commands once it is committed, so `--no` always gets a question to decline.
   const declinesConfiguration =
@@ -103,7 +102,7 @@ export async function preview(
 ): Promise<void> {
   const policy = { ...policyOf(subject), isPreview: true, mayRunCommands: session.options.runChecks === true };
   const prediction = await predictChange(session, subject.changes, policy);
-  warnOfUnseenBackends(session, prediction);
+  for (const doubt of describeDoubts(prediction)) session.warn(doubt);
   const impact = withoutExplained(prediction.impact, subject);
   const isRefused = impact.some(({ severity }) => severity === "dangerous") && !acceptsDanger(modeOf(session));
   const findings = impact.filter(({ kind, severity }) => TRIAL_FINDINGS.includes(kind) && severity !== "harmless");
@@ -114,13 +113,6 @@ export async function preview(
   }
   for (const line of describeImpact(findings)) session.warn(line);
   if (impact.some(needsConsent)) session.info("this change needs a confirmation, or --yes in a script");
-}
-
-function warnOfUnseenBackends(session: SessionServices, { trials }: Prediction): void {
-  if (!trials) return;
-  const { before, after } = trials;
-  for (const warning of describeUnseenBackends(before.revision.configuration, after.revision.configuration))
-    session.warn(warning);
 }
 
 function policyOf({ explained, confirmation }: Pick<Review, "explained" | "confirmation">) {
@@ -205,8 +197,9 @@ async function printPrediction(
   ]);
 }
 
-/** Returns whether a script must accept the consequence with `--yes`, because it is easy to cause by an omission. */
+/** Returns whether a script must accept the consequence with `--yes`, because it is easy to cause unawares. */
 function needsConsent(consequence: Consequence): boolean {
+  if (consequence.kind === "worse-node") return true;
   if (consequence.kind === "stop") return consequence.deletesService === true && consequence.successor === undefined;
   if (consequence.kind === "deferred-stop") return consequence.deletesService;
   if (consequence.kind === "drop-address") return consequence.isInSetup;
