@@ -49,10 +49,7 @@ async function run(site: Site): Promise<void> {
 
   await site.step("crm cluster drill lb1", "planned", async () => {
     const output = await cluster.crm("--yes", "cluster", "drill", "lb1");
-    site.expect("the drill reports", output.trim().split("\n").slice(-2), [
-      "No service was interrupted by putting lb1 in standby.",
-      "No service was interrupted by bringing lb1 back online.",
-    ]);
+    site.expect("the drill reports", output.trim().split("\n").slice(-1), ["No service was interrupted."]);
   });
   const before = await cluster.crm("configure", "show");
   const version = (await cluster.crm("configure", "history")).match(/\d+\.\d+/g)?.at(-1) ?? "";

@@ -24,7 +24,7 @@ const QUESTIONS: readonly (readonly [command: string, question: RegExp])[] = [
   ["node delete lb3", /remove lb3 from the cluster/],
   ["cluster remove lb3", /remove lb3 from the cluster/],
   ["cluster quorum cancel-wait", /all missing nodes are powered off/],
-  ["cluster drill", /in standby and then bring it back/],
+  ["cluster drill", /to each standby and back/],
   ["cluster crash_test --fence-node lb2", /want to fence lb2/],
   ["fence test lb2", /want to fence lb2/],
   ["configure erase", /delete all resources, constraints and options/],
@@ -34,7 +34,7 @@ const QUESTIONS: readonly (readonly [command: string, question: RegExp])[] = [
   ["site ticket remove automatic", /Remove ticket automatic/],
 ];
 
-const QUERIES = ["get-state", "query-device"];
+const QUERIES = ["get-state", "query-device", "check-readiness"];
 
 const crm = (line: string) => runner.run("crm", line.split(" "));
 

@@ -1,15 +1,9 @@
 // Tags: full
-/** How a command judges an optional service, a lost backend, a drain and a lost quorum. */
+/** How a command judges a lost backend, a drain and a lost quorum. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
-import { ADDRESS, LOAD_BALANCER, openCluster, setBackend } from "./support/served-cluster.js";
-
-test("a drill only warns of an optional service", async (context) => {
-  const optional = "primitive job ocf:quorate:Dummy meta requires=quorum critical=false";
-  const cluster = await openCluster(context, `${ADDRESS}\n${optional}\nlocation only job rule -inf: #uname ne lb1`);
-  assert.match(await cluster.crm("cluster drill lb1"), /WARNING: job is down/);
-});
+import { LOAD_BALANCER, openCluster, setBackend } from "./support/served-cluster.js";
 
 test("--wait fails if a move loses one of two backends, but not if that was lost before", async (context) => {
   const cluster = await openCluster(context, LOAD_BALANCER);

@@ -88,6 +88,8 @@ export const ExitCode = {
   notYetInEffect: 111,
   /** The change may or may not take effect, in whole or in part. No other failure uses this code. */
   outcomeUnknown: 112,
+  /** A drill has found no fault, but could not test everything (CRM_EX_UNSATISFIED). */
+  untested: 113,
   timeout: 124,
 } as const;
 

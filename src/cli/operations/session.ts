@@ -51,6 +51,8 @@ import type { CommonOptions, SessionServices } from "./session-services.js";
 
 /** A state that was read this recently is good enough for a prediction. */
 const MAX_STATE_AGE_MS = 500;
+/** The exit codes that describe what came of a change, so that they may follow its commit. */
+const ACTION_FAILURES: readonly number[] = [ExitCode.error, ExitCode.untested, ExitCode.timeout];
 
 export { reportDeclined } from "./session-services.js";
 export type { CommonOptions, Environment };
@@ -340,8 +342,7 @@ export class Session implements SessionServices {
     } catch (error) {
       if (error instanceof Interrupted) throw commandFailed(`interrupted; ${this.describeOutcome()}`);
       const { exitCode, message } = asCommandError(error);
-      const isActionFailure =
-        !(error instanceof RequestError) && (exitCode === ExitCode.error || exitCode === ExitCode.timeout);
+      const isActionFailure = !(error instanceof RequestError) && ACTION_FAILURES.includes(exitCode);
       if (!this.changed || isActionFailure || exitCode === ExitCode.outcomeUnknown) throw error;
       throw new RequestError("outcome-unknown", `the command failed after it had committed a change: ${message}`);
     }

@@ -108,7 +108,8 @@ function judgeRunning(service: JudgedService, run: SchedulerRun): ServiceVerdict
   return { kind: awaitsConfirmation(service, run) ? "pending" : "unserved", reason };
 }
 
-function isNoWorse(fault: Fault, old: Fault): boolean {
+/** Returns whether `old` already costs the clients what `fault` does, on whichever node. */
+export function isNoWorse(fault: Fault, old: Fault): boolean {
   const isSameSubject = fault.resource === old.resource && subjectOf(fault) === subjectOf(old);
   return isSameSubject && (fault.kind === old.kind || old.kind === "empty-backend");
 }

@@ -78,7 +78,7 @@ await inLab(import.meta.url, () => {
     for (let attempt = 1; ; attempt++) {
       const holder = await cluster.waitUntilActive("vip");
       const output = await crm("--yes", "cluster", "drill", holder);
-      if (output.match(/^No service was interrupted/gm)?.length === 2) break;
+      if (/^No service was interrupted/m.test(output)) break;
       const downtimeMs = 1000 * Number(/^web: down for ([\d.]+) s$/m.exec(output)?.[1]);
       assert.ok(downtimeMs >= MAX_MIGRATION_PAUSE_MS, `a quick handover was reported as an outage:\n${output}`);
       assert.ok(attempt < MAX_DRILLS, `all ${MAX_DRILLS} drills reported an outage. The last one:\n${output}`);

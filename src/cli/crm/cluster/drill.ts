@@ -1,156 +1,304 @@
-import { applyChange, type Change } from "../../../core/change/change.js";
-import { describeImpact } from "../../../core/change/consequence.js";
-import { deferredRequests } from "../../../core/change/shortfalls.js";
-import { includesAny, planResult, type Watch, type WatchedService } from "../../../core/change/watch.js";
+/**
+ * `crm cluster drill`: tries every standby through the address. See docs/internals/changes.md.
+ *
+ * Never: the command ends without an attempt to take the services back, or exits with 0 although one was not tested.
+ */
+
+import { holderOf, isDrillConstraint, type Placement } from "../../../core/change/drill-constraints.js";
+import { type DrillPlan, type DrillResult, planDrill } from "../../../core/change/drill-plan.js";
+import { portsToCarry } from "../../../core/change/moves.js";
+import { hasExpired } from "../../../core/cib/constraints/constraint-expiry.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
-import { errorMessage } from "../../../core/model/invariant.js";
-import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/names.js";
-import { shellQuote } from "../../../core/model/shell.js";
+import { groupBy } from "../../../core/model/collections.js";
+import type { Millis } from "../../../core/model/duration.js";
+import type { NodeName } from "../../../core/model/names.js";
+import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { type ClusterView, instanceViews } from "../../../core/scheduler/current.js";
-import { findServices } from "../../../core/scheduler/services.js";
-import { forecast } from "../../../core/services/forecast.js";
+import type { ClusterView } from "../../../core/scheduler/current.js";
+import { findServices, type Service } from "../../../core/scheduler/services.js";
+import { describeSuspension } from "../../../core/scheduler/suspension.js";
+import { listNames } from "../../../core/services/faults.js";
+import { locateService } from "../../../core/services/service-location.js";
 import { mayRunResources } from "../../../status/cluster/two-node.js";
 import { findOutages, type Outage } from "../../../status/incidents/availability.js";
 import { buildStatusModel } from "../../../status/model.js";
-import { CommandError, commandFailed, Interrupted, unsafe } from "../../common/command-error.js";
+import {
+  asCommandError,
+  CommandError,
+  commandFailed,
+  Interrupted,
+  ignoring,
+  unsafe,
+} from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivity } from "../../operations/activity.js";
-import { requireCarriedOut } from "../../operations/changes/result.js";
-import { waitFor, waitUntilQuiet } from "../../operations/changes/wait.js";
-import { requireServed } from "../../operations/changes/watch.js";
-import { standbyRequest } from "../../operations/node-attributes.js";
+import { describeActivity, describeActivityExceptDrains } from "../../operations/activity.js";
+import { probeAll, probeNow, probePlanOf } from "../../operations/address-probe.js";
+import { readState, waitFor, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireNode } from "../../operations/object-names.js";
+import { refreshComparisons, stateWithFreshReadiness } from "../../operations/readiness.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
+import { DrillMoves } from "./drill-moves.js";
 
 /** Nodes report the end of an outage a moment after it. */
-const REPORT_TIMEOUT_MS = 10_000;
-/** Clients may be waiting for the node's return, so a service gets no more than the default `start_period` of a check. */
-const VERDICT_TIMEOUT_MS = 30_000;
+const REPORT_TIMEOUT_MS: Millis = 10_000;
+const OUTCOME_TEXTS = { passed: "passed", failed: "FAILED", untested: "not tested", skipped: "skipped" } as const;
 
 export const DRILL: Command = {
   arguments: "[node]",
-  summary: "Rehearse a failover: put a node (default: the busiest) in standby and back, and report the downtime.",
+  summary:
+    "Move each service (default: all; with a node, those that it holds) to every standby and back. Test it through its address there, and report the downtime.",
   run: drill,
 };
 
 async function drill({ args, session, line }: Invocation): Promise<void> {
-  const state = await session.state();
-  const node = args[0] === undefined ? busiestNode(state) : requireNode(state, args[0]);
-  const services = servicesOn(clusterView(state), node);
-  checkReady(state, node, services);
-  const notice = `${services.join(" ")} will move off ${node} and be briefly unavailable.`;
-  const request = standbyRequest(node, true, line);
-  const deferred = deferredRequests([request], forecast(applyChange(state, request, Date.now()), [], Date.now()).view);
-  if (deferred.length > 0) throw unsafe([...describeImpact(deferred), "the drill was not started"].join("\n"));
-  const question = `Do you want to put ${node} in standby and then bring it back online`;
-  await session.approve([request], { question, notice: [notice] });
-  // Ending the standby is part of what the user has agreed to.
-  session.beginCommand({ ...session.options, force: true });
-  // Services on other nodes may depend on those that move.
-  const ids = findServices(clusterView(state)).map(({ id }) => id);
-  const all = planResult(state, state, { ids }, Date.now());
-  const isAtStake = (service: WatchedService) => includesAny(service, services) || service.previous?.state === "up";
-  const watch = { ...all, services: all.services.filter(isAtStake) };
-  const known = [...findOutages(await session.journal()).outages];
-  const report = async (phase: string, ...changes: Change[]) =>
-    known.push(...(await reportPhase(session, watch, phase, changes, known)));
+  const initial = await session.state();
+  const node = args[0] === undefined ? undefined : requireNode(initial, args[0]);
+  requireReady(initial);
+  const state = await stateWithFreshFindings(session);
+  const view = viewOf(state);
+  const plan = planDrill(state, node, Date.now());
+  requireSubjects(view, plan, node);
+  if (plan.rounds.length === 0) {
+    session.print(plan.results.map(describeResult));
+    return requirePassed(plan.results);
+  }
 
-  const departure = `putting ${node} in standby`;
-  const comeback = `bringing ${node} back online`;
-  const failures: unknown[] = [];
-  const leave = async () => {
-    session.info(departure);
-    await session.request(request);
-    await report(departure, request);
-  };
-  await session.interruption.catching(leave).catch((error) => failures.push(error));
-  session.info(comeback);
-  await session.request({ kind: "set-status-attributes", node, set: {}, remove: ["standby"] });
-  if (failures[0] instanceof Interrupted) throw commandFailed("the drill was interrupted");
-  await report(comeback).catch((error) => failures.push(error));
-  if (failures.length > 0) throw commandFailed(failures.map(errorMessage).join("\n"));
+  session.print(describePlan(plan));
+  await session.approveLocal("move the services to their standbys and back", {
+    question: "Do you want to move the services to each standby and back",
+    notice: ["If a standby does not work, its clients are not served for several seconds."],
+  });
+  const send = await session.approveSteps([], []);
+  const known = findOutages(await session.journal()).outages;
+  const moves = new DrillMoves({ session, line, send, view, ports: await findAnsweringPorts(session, plan) });
+  const run = new Drill(session, plan, moves);
+  // The administrator may be connected through an address that a standby does not serve.
+  await session.interruption.ignoringHangup(() => session.interruption.catching(() => run.run()));
+  await reportDowntime(session, known, run);
+  if (run.errors.length > 0) throw commandFailed([...run.errors, ...summarize(run.results, "failed")].join("\n"));
+  requirePassed(run.results);
 }
 
-/**
- * Prints and returns the outages that are not among `known`, once the journal has caught up with the cluster. Throws
- * CommandError unless the changes were carried out, and all services but the optional ones serve their clients.
- */
-async function reportPhase(
-  session: Session,
-  watch: Watch,
-  phase: string,
-  changes: readonly Change[],
-  known: readonly Outage[],
-): Promise<readonly Outage[]> {
-  await waitUntilQuiet(session, describeActivity);
-  const { state: after, services } = await requireServed(session, watch, `after ${phase},`, {
-    mustServe: ({ kind }) => kind !== "optional",
-    softTimeoutMs: VERDICT_TIMEOUT_MS,
+function viewOf(state: ClusterState): ClusterView {
+  return buildStatusModel(state, Date.now()).view;
+}
+
+function requireReady(state: ClusterState): void {
+  if (!mayRunResources(buildStatusModel(state, Date.now())))
+    throw new CommandError(ExitCode.noQuorum, "this partition has no quorum; see `crm status`");
+  const activity = describeActivity(state);
+  if (activity)
+    throw new CommandError(ExitCode.temporary, `the cluster is busy (${activity}); try again when it is idle`);
+  const other = state.revision.configuration.constraints
+    .filter(isDrillConstraint)
+    .find((each) => !hasExpired(each, Date.now()));
+  if (other)
+    throw new CommandError(
+      ExitCode.temporary,
+      `another drill is running; if it was killed, try again after ${other.until}, when its constraints expire`,
+    );
+}
+
+async function stateWithFreshFindings(session: Session): Promise<ClusterState> {
+  const state = await stateWithFreshReadiness(session);
+  const view = viewOf(state);
+  return findServices(view).some(({ id }) => probePlanOf(view, id)) ? refreshComparisons(session) : state;
+}
+
+function requireSubjects(view: ClusterView, { subjects, homes }: DrillPlan, node: NodeName | undefined): void {
+  if (subjects.length === 0)
+    throw commandFailed(
+      node ? `${node} holds no service that could move; specify another node` : "there is no service that could move",
+    );
+  const suspensions = subjects.map(({ parts }) => parts.map(({ id }) => describeSuspension(view, id)).find(Boolean));
+  if (suspensions.every(Boolean)) throw unsafe([...new Set(suspensions), "the drill was not started"].join("\n"));
+  const available = view.observation.nodes.filter((each) => each.available);
+  if (available.length < 2 && subjects.some((each) => homes.has(each)))
+    throw unsafe("no other node can take over; start one, or take it out of standby or maintenance");
+}
+
+function describePlan({ rounds, homes, restarts }: DrillPlan): string[] {
+  const visits = groupBy(
+    rounds.flatMap((round) => [...round]),
+    ([service]) => service,
+  );
+  const routes = groupBy(
+    [...visits],
+    ([service, own]) => `${own.map(([, node]) => node).join(", then to ")}, and back to ${homes.get(service)}`,
+  );
+  return [
+    ...[...routes].map(([route, same]) => `${same.map(([{ id }]) => id).join(", ")} will move to ${route}.`),
+    ...[...restarts].map(
+      ([{ id }, count]) =>
+        `${id} will restart ${count} times, which ends its sessions. A standby that fails can add a restart.`,
+    ),
+  ];
+}
+
+/** Returns the ports that answer now. For a user who may not probe on request, the status has them. */
+async function findAnsweringPorts(session: Session, { subjects }: DrillPlan) {
+  const model = buildStatusModel(await readState(session), Date.now());
+  const entries = await probeAll(session, subjects, async (service) => {
+    const { passed = [] } = (await probeNow(session, model, service).catch(ignoring())) ?? {};
+    const ports = passed.length > 0 ? passed : portsToCarry(model.view, service.id, service.nodes[0] ?? "");
+    return [service as Service, ports] as const;
   });
-  requireCarriedOut({ changes }, after, `after ${phase},`);
-  const down = services.flatMap(({ id, state }) => (state === "down" ? id : []));
+  return new Map(entries);
+}
+
+class Drill {
+  readonly results: DrillResult[] = [];
+  /** What has gone wrong besides the failures of standbys. */
+  readonly errors: string[] = [];
+
+  constructor(
+    private readonly session: Session,
+    private readonly plan: DrillPlan,
+    private readonly moves: DrillMoves,
+  ) {}
+
+  async run(): Promise<void> {
+    this.report(this.plan.results);
+    try {
+      for (const round of this.plan.rounds) if (this.errors.length === 0) await this.testRound(round);
+    } catch (error) {
+      this.errors.push(error instanceof Interrupted ? "the drill was interrupted" : asCommandError(error).message);
+    }
+    await this.session.interruption
+      .deferring(() => this.finish())
+      .catch((error: unknown) => {
+        const advice = "check `crm status`; any constraint of the drill expires within a minute";
+        this.errors.push(`the services may not be back: ${asCommandError(error).message}; ${advice}`);
+      });
+  }
+
+  private async testRound(round: Placement): Promise<void> {
+    this.announce("moving", round);
+    const results = await this.moves.test(round, this.plan.homes);
+    this.report(results);
+    const failed = results.flatMap(({ service, outcome }) => (outcome === "failed" ? service : []));
+    await this.bringBack(failed);
+  }
+
+  /** Takes all services back, removes the constraints, and tests each service that then moves again. */
+  private async finish(): Promise<void> {
+    const { session, plan, moves } = this;
+    const displacedIn = (view: ClusterView, from: Placement) =>
+      [...from].flatMap(([service, node]) => (holderOf(service, view) === node ? [] : service));
+    try {
+      // A service that is still at home may be about to leave.
+      const away = displacedIn(viewOf(await readState(session)), plan.homes);
+      await this.bringBack([...new Set([...away, ...moves.placedAwayFrom(plan.homes)])]);
+    } finally {
+      await moves.release();
+    }
+    const view = viewOf(await waitUntilQuiet(session, describeActivityExceptDrains));
+    for (const service of displacedIn(view, plan.homes)) {
+      const holder = holderOf(service, view);
+      const hasPassed = this.passedStandbys(service).includes(holder ?? "");
+      const place = holder ? `on ${holder}` : "down";
+      const problem = `${service.id} is ${place} after the drill, not on ${plan.homes.get(service)}; see \`${shellLine(["crm", "why", service.id])}\``;
+      if (hasPassed || service.kind === "optional") session.warn(problem);
+      else this.errors.push(problem);
+    }
+  }
+
+  /** Returns the services to where they began. One that no longer works there goes to a standby that has passed. */
+  private async bringBack(services: readonly Service[]): Promise<void> {
+    const homes = new Map([...this.plan.homes].filter(([service]) => services.includes(service)));
+    if (homes.size === 0) return;
+    this.announce("returning", homes);
+    const refuges = new Map(
+      services.flatMap((service) => this.passedStandbys(service).map((node) => [service, node] as const)),
+    );
+    const failures = await this.testReturn(homes, refuges);
+    await this.testReturn(new Map([...refuges].filter(([service]) => failures.includes(service))));
+  }
+
+  /** Returns the services that do not work on their nodes, and notes the errors. */
+  private async testReturn(placement: Placement, refuges?: Placement): Promise<Service[]> {
+    if (placement.size === 0) return [];
+    const failures = (await this.moves.test(placement, refuges)).filter(({ outcome }) => outcome === "failed");
+    for (const { service, node, reason } of failures)
+      this.errors.push(`${service.id} does not work after its return to ${node}: ${reason}`);
+    return failures.map(({ service }) => service);
+  }
+
+  private passedStandbys(wanted: Service): NodeName[] {
+    return this.results.flatMap(({ service, node, outcome }) =>
+      service === wanted && outcome === "passed" ? (node ?? []) : [],
+    );
+  }
+
+  private announce(verb: string, placement: Placement): void {
+    for (const [node, same] of groupBy([...placement], ([, node]) => node))
+      this.session.info(`${verb} ${listNames(same.map(([{ id }]) => id))} to ${node}`);
+  }
+
+  private report(results: readonly DrillResult[]): void {
+    this.results.push(...results);
+    for (const result of results) this.session.terminal.print(describeResult(result));
+  }
+}
+
+function describeSubject({ service, node }: DrillResult): string {
+  return node ? `${service.id} on ${node}` : service.id;
+}
+
+function describeResult(result: DrillResult): string {
+  return `${describeSubject(result)}: ${OUTCOME_TEXTS[result.outcome]}: ${result.reason}`;
+}
+
+/** Returns a line about the results with this outcome, if any. An optional service counts only if all are optional. */
+function summarize(results: readonly DrillResult[], wanted: "failed" | "untested"): string[] {
+  const critical = results.filter(({ service }) => service.kind !== "optional");
+  const subjects = (critical.length > 0 ? critical : results)
+    .filter(({ outcome }) => outcome === wanted)
+    .map(describeSubject);
+  if (subjects.length === 0) return [];
+  return [
+    `the drill ${wanted === "failed" ? "has failed for" : "has found no fault, but could not test"} ${listNames(subjects)}`,
+  ];
+}
+
+function requirePassed(results: readonly DrillResult[]): void {
+  for (const failure of summarize(results, "failed")) throw commandFailed(failure);
+  for (const gap of summarize(results, "untested")) throw new CommandError(ExitCode.untested, gap);
+}
+
+/** Prints the outages that are not among `known`, once the journal has caught up with the cluster. */
+async function reportDowntime(session: Session, known: readonly Outage[], { results, errors }: Drill): Promise<void> {
   const isNews = ({ service, start }: Outage) =>
-    !down.includes(service) && !known.some((each) => each.service === service && each.start === start);
+    !known.some((each) => each.service === service && each.start === start);
   let outages: readonly Outage[] = [];
   const describeLag = async (state: ClusterState) => {
     const entries = await session.journal();
     outages = findOutages(entries).outages.filter(isNews);
-    const open = outages.find(({ end }) => end === undefined);
-    if (open)
-      return `the outage of ${open.service} has not ended; for the reason, run: crm why ${shellQuote(open.service)}`;
-    return namesStoppedService(entries, clusterView(state)) ? "the nodes have not reported the downtime" : undefined;
+    const isBehind = outages.some(({ end }) => end === undefined) || namesStoppedService(entries, viewOf(state));
+    return isBehind ? "the nodes have not reported the downtime" : undefined;
   };
-  await waitFor(session, describeLag, { timeoutMs: REPORT_TIMEOUT_MS });
+  const isComplete = await waitFor(session, describeLag, { timeoutMs: REPORT_TIMEOUT_MS }).then(() => true, ignoring());
   session.print(
-    outages.map(({ service, start, end = start }) => `${service}: down for ${((end - start) / 1000).toFixed(2)} s`),
+    outages.map(({ service, start, end }) =>
+      end === undefined ? `${service}: still down` : `${service}: down for ${((end - start) / 1000).toFixed(2)} s`,
+    ),
   );
-  if (outages.length === 0 && down.length === 0) session.print([`No service was interrupted by ${phase}.`]);
-  return outages;
+  if (!isComplete) return session.warn("the downtime may be incomplete; see `crm history`");
+  if (outages.length > 0 || errors.length > 0 || results.some(({ outcome }) => outcome === "failed")) return;
+  const isProven = results.every(({ outcome }) => outcome !== "untested");
+  session.print([isProven ? "No service was interrupted." : "The nodes have recorded no downtime."]);
 }
 
 /** Returns true if the last report of an online node names a service that no longer runs there. */
 function namesStoppedService(entries: readonly JournalEntry[], view: ClusterView): boolean {
+  const services = findServices(view);
   return view.nodes.some(({ name, online }) => {
     const report = entries.findLast(({ node, event }) => node === name && event.kind === "serving")?.event;
     if (!online || report?.kind !== "serving") return false;
     return report.periods.some(({ service, end }) => {
-      const resources = view.resources.filter(({ id }) => id === service);
-      return end === undefined && servicesOn({ ...view, resources }, name).length === 0;
+      const current = services.find(({ id }) => id === service);
+      return end === undefined && current !== undefined && !locateService(current, view).nodes.includes(name);
     });
   });
-}
-
-/** Returns the resource IDs (`historyId`) of the primitives that are active on `node`, sorted. Omits fence devices. */
-function servicesOn({ resources }: ClusterView, node: NodeName): readonly string[] {
-  const onNode = resources
-    .flatMap(instanceViews)
-    .filter(({ agent, on }) => agent.class !== "stonith" && on.some((location) => location.node === node));
-  return sortedNames(new Set(onNode.map(({ historyId }) => historyId)));
-}
-
-function busiestNode(state: ClusterState): NodeName {
-  const view = clusterView(state);
-  const [first = state.self, ...others] = sortedKeys(state.membership.nodes);
-  const serviceCount = (node: NodeName) => servicesOn(view, node).length;
-  return others.reduce((busiest, node) => (serviceCount(node) > serviceCount(busiest) ? node : busiest), first);
-}
-
-function checkReady(state: ClusterState, node: NodeName, services: readonly string[]): void {
-  if (!mayRunResources(buildStatusModel(state, Date.now())))
-    throw new CommandError(ExitCode.noQuorum, "this partition has no quorum; see `crm status`");
-  if (services.length === 0) throw commandFailed(`no resources are running on ${node}; specify another node`);
-  const activity = describeActivity(state);
-  if (activity)
-    throw new CommandError(ExitCode.temporary, `the cluster is busy (${activity}); try again when it is idle`);
-  const takeoverNodes = clusterView(state).nodes.filter(
-    ({ name, online, standby }) => name !== node && online && !standby,
-  );
-  if (takeoverNodes.length === 0)
-    throw unsafe(`no other node can take over the resources of ${node}; start one or take it out of standby`);
-}
-
-function clusterView(state: ClusterState) {
-  return buildStatusModel(state, Date.now()).view;
 }
