@@ -1,8 +1,10 @@
 /** Surveys this node for the comparison of standbys (core/survey/node-survey.ts). */
+import { setTimeout as delay } from "node:timers/promises";
 import { readProcess } from "../../agents/builtin/processes.js";
 import { listWorkers } from "../../agents/builtin/servers/control.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
+import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import type { NodeSurvey, NodeSurveyRequest, ServiceGroup } from "../../core/survey/node-survey.js";
 import type { Offer } from "../../core/survey/survey.js";
@@ -16,6 +18,9 @@ import { listServingBlocks } from "./nginx-configuration.js";
 import type { ServerHost } from "./server-sockets.js";
 import { isNginx, type LoadedServer, type SiteContext, type Sites, visitComparableSites } from "./sites.js";
 import { observeServers } from "./survey.js";
+
+/** The groups begin one after another, so that an operation of this worker need not wait for all of them. */
+const STAGGER_MS: Millis = 20;
 
 /** What the groups of one survey share. */
 interface Round extends Pick<NodeSurveyRequest, "isThorough"> {
@@ -45,7 +50,8 @@ export class NodeSurveyor {
       snapshot.network.holders([address]).length > 0 && !addresses.some((each) => each.address === address);
     const keys = new Set(groups.map(keyOf));
     for (const key of this.loaded.keys()) if (!keys.has(key)) this.loaded.delete(key);
-    const surveyGroup = async (group: ServiceGroup) => {
+    const surveyGroup = async (group: ServiceGroup, index: number) => {
+      await delay(index * STAGGER_MS);
       const offer = await this.findOffer(group, { snapshot, host, isThorough, isOwnAddress }).catch(() => {
         this.loaded.delete(keyOf(group));
       });
