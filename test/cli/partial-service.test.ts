@@ -41,7 +41,12 @@ test("a set-up neither waits for a drain, nor tries its check on the node in sta
 
 test("a restart does not wait for a quorum that is lost during its watch", async (context) => {
   const cluster = await openCluster(context, LOAD_BALANCER);
-  // Each poll takes half a second.
-  cluster.duringWait[7] = () => cluster.step("crash lb2 lb3");
+  const hasPassed = () => cluster.state.status.nodes.lb1?.conditions?.restarts?.proxies?.state === "passed";
+  // Each poll takes half a second, and the watch begins when the cluster has been idle for one.
+  const crashDuringWatch = () => {
+    if (hasPassed()) cluster.duringWait[3] = () => cluster.step("crash lb2 lb3");
+    else cluster.duringWait.push(crashDuringWatch);
+  };
+  cluster.duringWait.push(crashDuringWatch);
   assert.match(await cluster.crm("resource restart proxy", ExitCode.error), /vip is unknown: lb1 has no quorum/);
 });

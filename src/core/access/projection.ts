@@ -223,6 +223,12 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
     ...(conditions.alerts && {
       alerts: conditions.alerts.map(({ alert, reason }) => ({ alert: output(alert, EMPTY), reason: output(reason) })),
     }),
+    ...(conditions.restarts && {
+      restarts: mapValues(conditions.restarts, (result) => ({
+        ...pick(result, "test", "state", "skippedTests"),
+        ...(result.loss !== undefined && { loss: output(result.loss) }),
+      })),
+    }),
     // The paths of sbd's disks are public, as in the configuration.
     ...(conditions.machine && { machine: assumePublic(conditions.machine) }),
     ...(conditions.files && { files: projectFileReport(conditions.files, output) }),

@@ -47,5 +47,6 @@ function visibleConditions(conditions: NodeConditions, hidden: ReadonlySet<Resou
     outdated: visible(outdated),
     addresses: visible(addresses),
     checks: visible(checks),
+    ...(conditions.restarts && { restarts: visible(conditions.restarts) }),
   };
 }

@@ -173,6 +173,7 @@ export function conditionsChange(
     backends = {},
     retried = {},
     comparisons = {},
+    restarts = {},
     ...others
   } = { ...(status.nodes[node]?.conditions ?? NO_CONDITIONS), ...changes };
   const conditions = {
@@ -183,6 +184,7 @@ export function conditionsChange(
     ...(Object.keys(backends).length > 0 && { backends }),
     ...(Object.keys(retried).length > 0 && { retried }),
     ...(Object.keys(comparisons).length > 0 && { comparisons }),
+    ...(Object.keys(restarts).length > 0 && { restarts }),
   };
   return { kind: "conditions", node, conditions };
 }

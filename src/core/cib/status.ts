@@ -180,13 +180,25 @@ export type OneShotRequest =
       readonly to?: NodeName;
       readonly from?: NodeName;
     }
-  | {
-      readonly kind: "restart";
-      readonly resource: ResourceId;
-      /** Each node's call id at the time of the request. An instance with a later start has been restarted. */
-      readonly after: Readonly<Record<NodeName, number>>;
-    }
+  | RestartRequest
   | { readonly kind: "fence"; readonly node: NodeName; readonly action?: Exclude<FencingAction, "on"> };
+
+export interface RestartRequest {
+  readonly kind: "restart";
+  readonly resource: ResourceId;
+  /** Each node's call id at the time of the request. An instance with a later start has been restarted. */
+  readonly after: Readonly<Record<NodeName, number>>;
+  /** Present if each node must pass a test before the next one restarts (health/restart-results.ts). */
+  readonly test?: {
+    /** The time of the request, in milliseconds since 1970. */
+    readonly id: number;
+    readonly clone: ResourceId;
+    /** The primitives that restart. */
+    readonly resources: readonly ResourceId[];
+    /** The daemon of each node that is tested. Only that daemon has the node's baseline. */
+    readonly incarnations: Readonly<Record<NodeName, number>>;
+  };
+}
 
 /** Returns Pacemaker's key for an operation in a node's history, such as `vip_monitor_10000`. */
 export function operationKey(resource: ResourceId, operation: string, interval: Millis): string {

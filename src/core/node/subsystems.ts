@@ -25,6 +25,7 @@ import { QUORUM } from "./quorum/subsystem.js";
 import { READINESS } from "./readiness/subsystem.js";
 import { REPLICATION } from "./replication/subsystem.js";
 import { REQUESTS } from "./requests/subsystem.js";
+import { RESTARTS } from "./restarts/subsystem.js";
 import { SERVING } from "./serving/subsystem.js";
 import { SHUTDOWN } from "./shutdown/subsystem.js";
 import { STANDBYS } from "./standbys/subsystem.js";
@@ -51,6 +52,7 @@ const SUBSYSTEMS = [
   CONFIG,
   FILES,
   STANDBYS,
+  RESTARTS,
   JOIN,
   REQUESTS,
   SHUTDOWN,

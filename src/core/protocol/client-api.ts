@@ -143,7 +143,8 @@ export type RequestBody =
   | ({ readonly kind: "change-secret"; readonly comment: string } & SecretChange)
   /** Moves a resource once, to `to` or away from `from`, without leaving a location constraint. */
   | { readonly kind: "move"; readonly resource: ResourceId; readonly to?: NodeName; readonly from?: NodeName }
-  | { readonly kind: "restart"; readonly resource: ResourceId }
+  /** With `skipsCanary`, the restart of a clone goes on although a node has come back worse. */
+  | { readonly kind: "restart"; readonly resource: ResourceId; readonly skipsCanary?: boolean }
   /**
    * Runs the agent's `reload` action and then a monitor on each active instance, or only on `node`: one node at a time,
    * standbys first. Answered when all have finished, or refused with the exit reason of the first that fails.

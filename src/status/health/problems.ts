@@ -200,6 +200,7 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
       ),
     ),
     ...resourceWarnings,
+    ...about("services", restartWarnings(model)),
     ...readinessWarnings(model),
     ...about("checks", incompleteChecks(model)),
     ...alertWarnings(model),
@@ -403,5 +404,20 @@ function slowHolderWarnings({ view }: StatusModel) {
   const { statement, cure } = FAULT_TEXTS["slow-holder"];
   return listFaults(view, "slow-holder").map(({ node }) =>
     advise(nodeProblem(`slow node: ${node} (${statement("", "")})`, node), cure(` on ${node}`)),
+  );
+}
+
+/** Reports the nodes that a rolling restart has made worse. Its command may have ended before that was known. */
+function restartWarnings({ state }: StatusModel): HealthProblem[] {
+  const members = Object.entries(state.status.nodes).filter(([, each]) => each.state === "member");
+  return members.flatMap(([node, { conditions }]) =>
+    Object.entries(conditions?.restarts ?? {}).flatMap(([clone, { loss }]) => {
+      if (loss === undefined) return [];
+      const command = `resource restart ${shellQuote(clone)}`;
+      return advise(
+        nodeProblem(`worse after a restart: ${clone} on ${node} (${loss})`, node),
+        `repair that and run \`crm ${command}\`; if the loss is intended, run \`crm --no-undo ${command}\``,
+      );
+    }),
   );
 }

@@ -85,7 +85,7 @@ const requestBody = union<RequestBody>({
     comment: text,
   },
   move: { resource: text, to: optional(text), from: optional(text) },
-  restart: { resource: text },
+  restart: { resource: text, skipsCanary: optional(flag) },
   reload: { resource: text, node: optional(text) },
   "roll-out-files": { id: text, files: list(fileUpdate), comment: text, skipsCanary: optional(flag) },
   "unregister-files": { paths: list(text), comment: text },

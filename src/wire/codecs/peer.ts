@@ -59,6 +59,7 @@ import {
   probeResults,
   quorumStatus,
   readinessProblems,
+  restartResults,
   slowness,
   ticketStatus,
 } from "./status.js";
@@ -147,6 +148,7 @@ const sentMessage = union<SentMessage>({
     checks: checkResults,
     alerts: alertFailures,
     probes: probeResults,
+    restarts: restartResults,
     slowness,
     round: count,
   },

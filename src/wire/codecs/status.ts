@@ -4,12 +4,20 @@ import * as enums from "#enums";
 import type { AddressHolder } from "../../core/cib/addresses/address-holders.js";
 import { BACKEND_TRENDS } from "../../core/cib/health/backend-attributes.js";
 import type { CheckEvidence, CheckResult } from "../../core/cib/health/check-results.js";
-import { ASPECTS, type Comparison, DIFFERENCE_KINDS, type Difference, type UntestedAspect } from "../../core/cib/health/comparisons.js";
+import {
+  ASPECTS,
+  type Comparison,
+  DIFFERENCE_KINDS,
+  type Difference,
+  type UntestedAspect,
+} from "../../core/cib/health/comparisons.js";
 import {
   type AlertFailure,
   type FileReport,
   type MachineFacts,
   type NodeConditions,
+  RESTART_STATES,
+  type RestartResult,
   type RolloutVerdict,
   type SbdDaemon,
   SLOWNESSES,
@@ -32,6 +40,7 @@ import type {
   OperationRecord,
   QuorumStatus,
   RestartGrace,
+  RestartRequest,
 } from "../../core/cib/status.js";
 import type { TicketArbitration, TicketStatus } from "../../core/cib/tickets.js";
 import {
@@ -157,7 +166,9 @@ export const probeFailures = list(
 );
 
 export const probeResults = optionalItems(
-  dictionary(shared(record<ProbeResult>({ ports: probedPorts, answered: probedPorts, isProbed: flag, failures: probeFailures }))),
+  dictionary(
+    shared(record<ProbeResult>({ ports: probedPorts, answered: probedPorts, isProbed: flag, failures: probeFailures })),
+  ),
 );
 
 const aspect = enumeration(enums.Aspect, ASPECTS);
@@ -181,6 +192,16 @@ const comparison = record<Comparison>({
   servedAt: optional(number),
   leavesFor: optional(nameList),
 });
+export const restartResults = optionalItems(
+  dictionary(
+    record<RestartResult>({
+      test: number,
+      state: enumeration(enums.RestartState, RESTART_STATES),
+      loss: optional(text),
+      skippedTests: optionalItems(list(skippedTest)),
+    }),
+  ),
+);
 
 export const nodeConditions = record<NodeConditions>({
   readiness: readinessProblems,
@@ -191,6 +212,7 @@ export const nodeConditions = record<NodeConditions>({
   retried: optionalItems(dictionary(operationRecord)),
   files: optional(fileReport),
   installing: optional(text),
+  restarts: restartResults,
   machine: optional(machineFacts),
   alerts: alertFailures,
   probes: probeResults,
@@ -235,7 +257,18 @@ export const fencingRecord = record<FencingRecord>({
 
 export const oneShotRequest = union<OneShotRequest>({
   move: { resource: text, to: optional(text), from: optional(text) },
-  restart: { resource: text, after: dictionary(count) },
+  restart: {
+    resource: text,
+    after: dictionary(count),
+    test: optional(
+      record<NonNullable<RestartRequest["test"]>>({
+        id: number,
+        clone: text,
+        resources: list(text),
+        incarnations: dictionary(count),
+      }),
+    ),
+  },
   fence: { node: text, action: optional(enumeration(enums.FencingAction, ["reboot", "off"])) },
 });
 

@@ -68,7 +68,8 @@ export const RESOURCE: Commands = {
   },
   restart: {
     arguments: "<rsc...>",
-    summary: "Stop and start resources, and wait for the result. A clone restarts on one node at a time.",
+    summary:
+      "Stop and start resources, and wait for the result. A clone restarts on one node at a time, until one comes back worse.",
     run: restart,
   },
   reload: {

@@ -1,8 +1,17 @@
 /** `crm resource restart`: requests a restart and reports its progress until it has finished. */
 
 import { planResult } from "../../../core/change/watch.js";
+import type { NodeSkippedTest } from "../../../core/cib/files/skipped-tests.js";
+import {
+  findRestartHalt,
+  hasPassedEverywhere,
+  isTestedRestart,
+  type RestartHalt,
+  type TestedRestart,
+} from "../../../core/cib/health/restart-results.js";
 import type { OperationRecord } from "../../../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
+import { getOwn } from "../../../core/model/records.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed } from "../../common/command-error.js";
@@ -12,8 +21,9 @@ import { requireServed } from "../../operations/changes/watch.js";
 import { primitivesIn } from "../../operations/object-names.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
+import { describeSkippedTests } from "../file/skipped-tests.js";
 
-/** Throws CommandError if the resource is not running in `before`, does not stop or start again, or serves no client afterwards. */
+/** Throws CommandError if the resource is not running in `before`, does not stop or start again, comes back worse on a node, or serves no client afterwards. */
 export async function restartResource(
   id: string,
   before: ClusterState,
@@ -23,16 +33,31 @@ export async function restartResource(
   const previousNodes = findActiveNodes(id, before, Date.now());
   if (previousNodes.length === 0)
     throw commandFailed(`${id} is not running; to start it, run: crm resource start ${shellQuote(id)}`);
-  session.info(await session.request({ kind: "restart", resource: id }));
+  const skipsCanary = session.options.force || session.options.noUndo === true;
+  session.info(await session.request({ kind: "restart", resource: id, ...(skipsCanary && { skipsCanary }) }));
   const progress = new RestartProgress(id, before);
+  let request: TestedRestart | undefined;
+  let halt: RestartHalt | undefined;
+  let hasPassed = false;
   const after = await waitUntilQuiet(
     session,
     (state) => {
       for (const step of progress.newSteps(state)) session.info(step);
+      const pending = state.status.oneShotRequests.filter(isTestedRestart).find(({ resource }) => resource === id);
+      request = pending ?? request;
+      hasPassed ||= request !== undefined && hasPassedEverywhere(state.status, request);
+      // A halt may end while the request lasts, as when a node returns at once.
+      halt = (request && findRestartHalt(state.status, request)) ?? (pending ? undefined : halt);
       return describePendingRestart(id, state) ?? describeActivityExceptDrains(state);
     },
     timeoutMs,
   );
+  const ids = primitivesIn(before, id).map((primitive) => primitive.id);
+  if (halt && !hasPassed) {
+    const untouched = previousNodes.filter((node) => !ids.some((part) => progress.hasActed(part, node)));
+    throw commandFailed(describeHalt(id, halt, untouched));
+  }
+  if (request) for (const line of describeSkippedTests(skippedTestsOf(request, after))) session.warn(line);
   const nodes = findActiveNodes(id, after, Date.now());
   if (nodes.length === 0)
     throw commandFailed(`${id} did not start again; for the reason, run: crm why ${shellQuote(id)}`);
@@ -41,7 +66,6 @@ export async function restartResource(
     throw commandFailed(
       `${id} did not start again on ${missing.join(" ")}, so the restart went no further; for the reason, run: crm why ${shellQuote(id)}`,
     );
-  const ids = primitivesIn(before, id).map((primitive) => primitive.id);
   // The cluster drops a request that it cannot carry out, as when an unmanaged resource depends on this one.
   for (const part of ids) {
     const skipped = findActiveNodes(part, after, Date.now()).filter(
@@ -60,6 +84,20 @@ export async function restartResource(
         describeWork: describeActivityExceptDrains,
       });
   session.info(`${id} is running on ${findActiveNodes(id, state, Date.now()).join(" ")}`);
+}
+
+function describeHalt(id: string, halt: RestartHalt, untouched: readonly NodeName[]): string {
+  const rest = untouched.length > 0 ? `; ${id} was not restarted on ${untouched.join(" ")}` : "";
+  if (halt.kind === "left")
+    return `the restart has ended, because ${halt.node} has left the cluster or restarted its daemon${rest}; see \`crm status\`, and then run the command again`;
+  return `${id} is worse on ${halt.node} after its restart (${halt.loss})${rest}; repair that and run the command again, or run it with --no-undo if the loss is intended`;
+}
+
+function skippedTestsOf({ test }: TestedRestart, { status }: ClusterState): NodeSkippedTest[] {
+  return sortedKeys(test.incarnations).flatMap((node) => {
+    const { skippedTests = [] } = getOwn(status.nodes[node]?.conditions?.restarts, test.clone) ?? {};
+    return skippedTests.map((each) => ({ ...each, node }));
+  });
 }
 
 function describePendingRestart(id: string, state: ClusterState): string | undefined {

@@ -35,6 +35,8 @@ export interface NodeConditions {
   readonly files?: FileReport;
   /** Set by the DC: the id of the rollout whose files the node is to install. */
   readonly installing?: Name;
+  /** The node's tests in rolling restarts. */
+  readonly restarts?: RestartResults;
   readonly machine?: MachineFacts;
   /** The alerts whose agents fail on the node. */
   readonly alerts?: readonly AlertFailure[];
@@ -90,3 +92,22 @@ export interface RolloutVerdict {
   /** Absent if there are none. */
   readonly skippedTests?: readonly SkippedTest[];
 }
+
+/**
+ * `ready`: the node has its baseline, and has not restarted yet. `testing`: it runs the resources again. `passed`: it
+ * serves all that it did before. `worse`: it does not.
+ */
+export const RESTART_STATES = ["ready", "testing", "passed", "worse"] as const;
+
+export interface RestartResult {
+  /** The `test.id` of the request. */
+  readonly test: number;
+  readonly state: (typeof RESTART_STATES)[number];
+  /** What the node has lost in this restart or the one before, as a clause. Absent once it has passed. */
+  readonly loss?: string;
+  /** Absent if there are none. */
+  readonly skippedTests?: readonly SkippedTest[];
+}
+
+/** By the id of the clone. */
+export type RestartResults = Readonly<Record<ResourceId, RestartResult>>;

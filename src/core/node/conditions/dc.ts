@@ -1,6 +1,7 @@
 /** The DC stores the conditions that a member reports. */
 
-import type { Slowness } from "../../cib/health/conditions.js";
+import type { RestartResults, Slowness } from "../../cib/health/conditions.js";
+import { isTestedRestart } from "../../cib/health/restart-results.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
@@ -15,7 +16,7 @@ import type { StepContext } from "./state.js";
 export function storeConditions(
   context: StepContext,
   node: NodeName,
-  { problems, addresses, checks, alerts = [], probes = {}, slowness, round }: MessageOf<"conditions">,
+  { problems, addresses, checks, alerts = [], probes = {}, restarts = {}, slowness, round }: MessageOf<"conditions">,
 ): void {
   const status = context.state.status.nodes[node];
   if (context.dc.phase === "gathering" || !status) return;
@@ -25,8 +26,20 @@ export function storeConditions(
     changeStatus(context, [conditionsChange(context.state.status, node, { alerts })], { kind: "nothing" });
   if (!deepEqual(status.conditions?.probes ?? {}, probes))
     changeStatus(context, [conditionsChange(context.state.status, node, { probes })], { kind: "nothing" });
+  storeRestartResults(context, node, restarts);
   storeSlowness(context, node, slowness);
   finishRound(context, node, round);
+}
+
+function storeRestartResults(context: StepContext, node: NodeName, restarts: RestartResults): void {
+  const { status } = context.state;
+  const stored = status.nodes[node]?.conditions?.restarts ?? {};
+  if (deepEqual(stored, restarts)) return;
+  changeStatus(context, [conditionsChange(status, node, { restarts })], { kind: "nothing" });
+  // The expiry of a result that has passed changes nothing for the scheduler.
+  const havePassed = [stored, restarts].flatMap((each) => Object.values(each)).every(({ state }) => state === "passed");
+  if (context.dc.phase !== "ready" || (havePassed && !status.oneShotRequests.some(isTestedRestart))) return;
+  context.abortTransition(cause("restart-test", [node], `the test of the restart on ${node} has advanced`));
 }
 
 function storeSlowness(context: StepContext, node: NodeName, slowness: Slowness | undefined): void {

@@ -33,11 +33,13 @@ export function reportConditions(context: StepContext): void {
   const storedAlerts = stored.alerts ?? [];
   const alerts = ownAlertFailures(state, storedAlerts);
   const probes = state.prober.results;
+  const restarts = state.restarts.results;
   const { slowness } = state.leases;
   const isSame =
     sent?.problems === problems &&
     sent.addresses === addresses &&
     sent.probes === probes &&
+    sent.restarts === restarts &&
     sent.slowness === slowness &&
     deepEqual(sent.checks, checks) &&
     deepEqual(sent.alerts, alerts);
@@ -49,6 +51,7 @@ export function reportConditions(context: StepContext): void {
       deepEqual(stored.readiness, problems) &&
       deepEqual(stored.addresses, addresses) &&
       deepEqual(stored.probes ?? {}, probes) &&
+      deepEqual(stored.restarts ?? {}, restarts) &&
       stored.slowness === slowness &&
       deepEqual(storedAlerts, alerts);
     if (!isSuperseding && isStored && showsCheckResults(status, checks)) {
@@ -57,7 +60,9 @@ export function reportConditions(context: StepContext): void {
     }
     if (isSent) return;
   }
-  setConditionsState(context, { sent: { problems, addresses, checks, alerts, probes, slowness, view, at: now.mono } });
+  setConditionsState(context, {
+    sent: { problems, addresses, checks, alerts, probes, restarts, slowness, view, at: now.mono },
+  });
   context.send([view.node], {
     kind: "conditions",
     view,
@@ -66,6 +71,7 @@ export function reportConditions(context: StepContext): void {
     checks,
     ...(alerts.length > 0 && { alerts }),
     ...(Object.keys(probes).length > 0 && { probes }),
+    ...(Object.keys(restarts).length > 0 && { restarts }),
     ...(slowness && { slowness }),
     round: round ?? 0,
   });

@@ -7,9 +7,11 @@ import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Prober } from "../prober/state.js";
 import type { NodeState as Readiness } from "../readiness/state.js";
+import type { NodeState as Restarts } from "../restarts/state.js";
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = Readiness &
+  Restarts &
   Prober &
   Slice<"conditions", ConditionsSlice> &
   DcSlice<"conditions", ConditionsDcSlice>;
@@ -24,6 +26,7 @@ export interface ConditionsSlice {
         readonly checks: NodeConditions["checks"];
         readonly alerts: NodeConditions["alerts"];
         readonly probes: NodeConditions["probes"];
+        readonly restarts: NodeConditions["restarts"];
         readonly slowness: NodeConditions["slowness"];
         readonly view: ViewId;
         readonly at: number;

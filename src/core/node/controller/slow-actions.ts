@@ -7,12 +7,14 @@
  */
 
 import { isDrainingStop } from "../../cib/agent-traits.js";
+import { awaitsRestartResult, isTestedRestart } from "../../cib/health/restart-results.js";
 import type { OneShotRequest } from "../../cib/status.js";
 import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { cause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { belongsTo } from "../../scheduler/compile/policy.js";
 import type { Action, TransitionGraph } from "../../scheduler/graph.js";
+import { describeSuspension } from "../../scheduler/suspension.js";
 import {
   actionEnded,
   actionStarted,
@@ -81,13 +83,25 @@ function isDraining(context: StepContext, action: Action): boolean {
 /** Returns the requests that the graph may still have to carry out. */
 export function unfinishedRequests(context: StepContext, { actions }: TransitionGraph): readonly OneShotRequest[] {
   const requests = context.state.status.oneShotRequests;
-  if (actions.length === 0 || requests.length === 0) return [];
+  const testing = requests.filter((request) => awaitsTest(context, request));
+  if (actions.length === 0 || requests.length === 0) return testing;
   const instances = tryView(currentSchedulerInput(context))?.observation.instances;
   if (!instances) return requests;
   const changing = new Set(actions.flatMap((action) => (action.kind === "resource" ? [action.resource] : [])));
   return requests.filter(
     (request) =>
       request.kind === "fence" ||
+      testing.includes(request) ||
       instances.some((instance) => belongsTo(instance, request.resource) && changing.has(instance.historyId)),
   );
+}
+
+/** Returns whether a restart waits for a node's test. Maintenance may pause the checks that the test waits for. */
+function awaitsTest(context: StepContext, request: OneShotRequest): boolean {
+  if (!isTestedRestart(request) || !awaitsRestartResult(context.state.status, request)) return false;
+  const view = tryView(currentSchedulerInput(context));
+  const exists = view?.observation.instances.some(
+    (instance) => instance.resource.clone?.id === request.test.clone && belongsTo(instance, request.resource),
+  );
+  return view !== undefined && exists === true && describeSuspension(view, request.resource) === undefined;
 }

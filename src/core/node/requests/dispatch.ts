@@ -162,7 +162,7 @@ function executeRequest(
     case "unregister-files":
       return changeFiles(context, queued, request);
     case "restart":
-      return restartResource(context, client, request.resource);
+      return restartResource(context, client, request);
     case "cleanup":
     case "refresh":
       return clearResourceHistory(context, client, request);

@@ -30,6 +30,7 @@ import { releaseLocks } from "../controller/shutdown-locks.js";
 import { keepsDeletedResource } from "../executor/deleted-resources.js";
 import { retestUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
+import { planRequestTest } from "../restarts/plan.js";
 import { forgetOutages } from "../standbys/records.js";
 import {
   answerValidation,
@@ -107,14 +108,20 @@ function describeMove({ resource, to, from }: OneShotMove): string {
   return `${resource} moves ${to === undefined ? `away from ${from}` : `to ${to}`}`;
 }
 
-export function restartResource(context: StepContext, client: RequestOrigin, id: ResourceId): Refusal | undefined {
+export function restartResource(
+  context: StepContext,
+  client: RequestOrigin,
+  { resource: id, skipsCanary }: RequestOf<"restart">,
+): Refusal | undefined {
   const exists = allResources(context.dc.replication.revision.configuration).some((resource) => resource.id === id);
   if (!exists) return resourceNotFound(id);
   const obstacle = findRestartObstacle(context, id);
   if (obstacle) return obstacle;
   const nodes = sortedKeys(context.state.status.nodes);
   const lastCallIds = Object.fromEntries(nodes.map((node) => [node, lastCallId(context.state.status.nodes[node])]));
-  addOneShotRequest(context, client, { kind: "restart", resource: id, after: lastCallIds }, `${id} will be restarted`);
+  const test = skipsCanary ? undefined : planRequestTest(context, id);
+  const request = { kind: "restart", resource: id, after: lastCallIds, ...(test && { test }) } as const;
+  addOneShotRequest(context, client, request, `${id} will be restarted`);
   return undefined;
 }
 

@@ -5,18 +5,19 @@
  * progress is read from the operation history, so a new DC continues where the previous one stopped.
  *
  * Never: the restart goes on to another node while an instance that it has stopped is not running again. If that
- * instance cannot start, nothing is left to do, and the request ends.
+ * instance cannot start, nothing is left to do, and the request ends. The same holds for a node that has not passed
+ * its test (cib/health/restart-results.ts).
  */
 
 import { implementsLease } from "../../cib/agent-traits.js";
-import type { OneShotRequest } from "../../cib/status.js";
+import { isTestedRestart, mayRestartOn } from "../../cib/health/restart-results.js";
+import type { RestartRequest } from "../../cib/status.js";
+import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import { type CompileContext, instancesIn, isActiveOn, isPromoted, isRunning } from "./context.js";
 import { lastCallId, lastStartCallId } from "./history.js";
 import { belongsTo, findFixedReason } from "./policy.js";
-
-type RestartRequest = Extract<OneShotRequest, { kind: "restart" }>;
 
 export const requestedRestarts = memoize(
   (context: CompileContext): ReadonlySet<ObservedInstance> =>
@@ -46,7 +47,8 @@ function dueNow(context: CompileContext, request: RestartRequest): ObservedInsta
   const next = usable
     .filter((node) => movable.some((each) => awaitsRestartOn(each, node)))
     .sort((a, b) => disruption(context, movable, a) - disruption(context, movable, b))
-    .slice(0, 1);
+    .slice(0, 1)
+    .filter((node) => !isTestedRestart(request) || mayRestartOn(context.input.status, request, at(nodes, node).name));
   const current = unfinished.length > 0 ? unfinished : next;
   return movable.filter((each) => current.some((node) => awaitsRestartOn(each, node)));
 }

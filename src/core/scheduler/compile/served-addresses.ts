@@ -5,12 +5,14 @@
  * An address moves much faster than a service restarts. So when that replica fails, the address leaves for a node whose
  * replica is running. A node is avoided for a hold-down time after each failure, so that a failure that follows the
  * clients, such as a request that crashes every proxy, does not drive the address around the cluster.
- * The address also leaves a replica whose turn has come in a requested restart.
+ * The address also leaves a replica whose turn has come in a requested restart, and does not go there until the node
+ * has passed its test.
  *
  * Never: these rules stop an address, or move one whose replica keeps running. They yield only penalties.
  */
 
 import { implementsLease } from "../../cib/agent-traits.js";
+import { restartDoubt } from "../../cib/health/restart-results.js";
 import { at } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import { INFINITY } from "../../model/score.js";
@@ -82,13 +84,18 @@ function nodesToAvoid(
 ): (readonly [node: number, problem: ReplicaProblem])[] {
   const { address, clone, servers, mandatory } = served;
   const members = instancesIn(context, clone);
-  const replicas = context.observation.nodes.flatMap(({ index: node, available }) => {
+  const replicas = context.observation.nodes.flatMap(({ index: node, name, available }) => {
     const server = servers.find((each) => each.node === node);
     if (!available || !server) return [];
     const managed = members.filter((each) => each.node === node && !at(instances, each.index).fixed);
     const restarting = managed.find(({ index }) => at(instances, index).restart === "requested");
     const problem = findProblem(server, managed, restarting, context.settings.now);
-    return { node, server, problem };
+    const isMoveTarget = termsOn(at(instances, address.index).preferences, node, false).some(
+      ({ source, score }) => source.kind === "move" && score > 0,
+    );
+    const isExempt = isActiveOn(address, node) || isMoveTarget || (problem && problem.state !== "held-down");
+    const doubt = isExempt ? undefined : restartDoubt(context.input.status, clone.id, name);
+    return { node, server, problem: doubt ? { state: doubt, instance: server.index } : problem };
   });
   // A replica that died while no daemon watched it has no failure. An optional colocation allows its absence.
   // An unmanaged one that has failed still satisfies the colocation, so only a lasting penalty keeps the address away.
@@ -106,7 +113,8 @@ function nodesToAvoid(
   const honorsPins = !sound.some(({ node }) => isPinnedTo(node));
   return replicas.flatMap(({ node, server, problem }) => {
     // Like a standby, a planned restart overrides a preference.
-    if (problem?.state === "restarting") return [[node, problem] as const];
+    if (problem?.state === "restarting" || problem?.state === "untested" || problem?.state === "worse")
+      return [[node, problem] as const];
     if (!problem || (honorsPins && isPinnedTo(node))) return [];
     const mayRun = problem.state !== "failed" && (isRunning(server) || !isProbed(server));
     return mayRun && companions.some(({ observed }) => isActiveOn(observed, node)) ? [] : [[node, problem] as const];

@@ -12,6 +12,8 @@ export type CloneOption = "clone-max" | "clone-node-max" | "promoted-max" | "pro
 /** Why a clone's replica is no place for an address. `until` is wall-clock time in ms. */
 export type ReplicaProblem = { readonly instance: number } & (
   | { readonly state: "failed" | "stopped" | "restarting" }
+  /** It has not passed the test of a rolling restart yet, or has failed it. */
+  | { readonly state: "untested" | "worse" }
   | { readonly state: "held-down"; readonly until: number }
 );
 

@@ -188,6 +188,10 @@ function describeReplica(context: ExplainContext, subject: Assignment, problem: 
   const server = context.name(problem.instance);
   const node = context.nodeName(subject.node);
   const code = causeCode(`replica-${problem.state}`, publicText`${server}@${node}`);
+  if (problem.state === "untested" || problem.state === "worse") {
+    const state = problem.state === "worse" ? publicText`is worse` : publicText`has not been tested`;
+    return { code, text: publicText`${server} ${state} on ${node} after its restart, so ${address} avoids that node` };
+  }
   if (problem.state !== "held-down") {
     const state = ({ failed: "has failed", stopped: "is not running", restarting: "restarts" } as const)[problem.state];
     return { code, text: publicText`${server} ${state} on ${node}, and ${address} prefers a node where it is running` };

@@ -1,0 +1,50 @@
+/** Decides whether a restart is tested, and what each node measures. */
+
+import { planRestartTest } from "../../canary/restart-test.js";
+import { allResources, type Configuration, descendantsOf, primitivesOf } from "../../cib/configuration.js";
+import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
+import type { RestartRequest } from "../../cib/status.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import { findServices } from "../../scheduler/services.js";
+import { idleView } from "../context/idle-view.js";
+import { newestRevision } from "../context/queries.js";
+import type { Context } from "../context/step-context.js";
+
+/** Returns the ID of the clone that is or contains the resource, or undefined if there is none. */
+export function findClone({ resources }: Configuration, id: ResourceId): ResourceId | undefined {
+  return resources.find(
+    (each) => each.kind === "clone" && (each.id === id || descendantsOf(each).some((child) => child.id === id)),
+  )?.id;
+}
+
+/** Returns the plan of a node, or undefined if nothing can be measured there. */
+export function planOn(context: Context, node: NodeName, resources: readonly ResourceId[]) {
+  const view = idleView(context);
+  if (!view) return undefined;
+  const { configuration } = view.input;
+  return planRestartTest(
+    { configuration, status: context.state.status, services: findServices(view) },
+    node,
+    resources,
+  );
+}
+
+/** Returns the test for a new request to restart the resource, or undefined if it is no clone or cannot be measured. */
+export function planRequestTest(context: Context, id: ResourceId): RestartRequest["test"] {
+  const { configuration } = newestRevision(context.state);
+  const clone = findClone(configuration, id);
+  if (clone === undefined) return undefined;
+  const resources = allResources(configuration)
+    .filter((each) => each.id === id)
+    .flatMap(primitivesOf)
+    .map((each) => each.id);
+  const tested = Object.entries(context.state.status.nodes).filter(([node, status]) => {
+    const runs = [...latestRecords(status)].some(
+      ([each, last]) => resources.includes(each) && showsRunning(last, false),
+    );
+    return status.state === "member" && runs && planOn(context, node, resources) !== undefined;
+  });
+  if (tested.length === 0) return undefined;
+  const incarnations = Object.fromEntries(tested.map(([node, { incarnation }]) => [node, incarnation]));
+  return { id: context.now.wall, clone, resources, incarnations };
+}

@@ -1,0 +1,35 @@
+/** State of this node's tests in rolling restarts. All times are monotonic. */
+
+import type { RestartTest } from "../../canary/restart-test.js";
+import type { RestartResults } from "../../cib/health/conditions.js";
+import type { ResourceId } from "../../model/names.js";
+import type { Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Files } from "../files/state.js";
+
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
+export type NodeState = Files & Slice<"restarts", RestartsSlice>;
+export type StepContext = Context<NodeState>;
+
+export interface Run {
+  readonly clone: ResourceId;
+  /** The `test.id` of the request. */
+  readonly id: number;
+  /** Undefined if this node has found nothing to measure. */
+  readonly test: RestartTest | undefined;
+  /** `dueAt` is Infinity while the test needs no sample. */
+  readonly sampling:
+    | { readonly kind: "waiting"; readonly dueAt: number }
+    | { readonly kind: "surveying"; readonly correlationId: number };
+  /** Infinity while the request lasts. */
+  readonly expiresAt: number;
+}
+
+export interface RestartsSlice {
+  /** At most one for each clone. */
+  readonly runs: readonly Run[];
+  /** The results that the status should show for `runs`. */
+  readonly results: RestartResults;
+}
+
+export const INITIAL_RESTARTS_STATE: RestartsSlice = { runs: [], results: {} };
