@@ -29,6 +29,12 @@ import { simulatePreflight, testEtcd } from "./preflight.js";
 import type { WorldState } from "./state.js";
 import { transmit } from "./wire.js";
 
+const COMPARISON_MESSAGES: readonly PeerMessage["kind"][] = [
+  "survey-node",
+  "node-surveyed",
+  "test-firewalls",
+  "firewalls-tested",
+];
 /** For speed, only one in this many heartbeats is encoded and decoded. They are most of the traffic, and all alike. */
 const HEARTBEAT_SAMPLING = 16;
 /** For speed, only one seed in this many encodes and decodes messages between nodes. Scenarios use seed 1 by default. */
@@ -340,6 +346,7 @@ export class Effects<State> {
           this.loop.deliver(peer, { kind: "message", from, incarnation, message }),
         ),
       message,
+      COMPARISON_MESSAGES.includes(message.kind) ? this.world.comparisonRandom : undefined,
     );
   }
 

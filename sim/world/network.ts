@@ -197,8 +197,8 @@ export class Network {
   }
 
   /** Stalls the stream if the link loses the segment. */
-  #sendSegment(from: Endpoint, to: Endpoint, link: Link): void {
-    if (!this.random.chance(link.loss) || link.lossAffects === "udp") return;
+  #sendSegment(from: Endpoint, to: Endpoint, link: Link, random = this.random): void {
+    if (!random.chance(link.loss) || link.lossAffects === "udp") return;
     const stream = this.#stream(from, to);
     if (stream.isStalled) return;
     stream.isStalled = true;
@@ -242,10 +242,10 @@ export class Network {
   /**
    * Sends a message, which arrives in order and at most once. `deliver` is called only while the receiver still runs.
    */
-  message(from: Endpoint, to: Endpoint, deliver: () => void, content?: unknown): void {
+  message(from: Endpoint, to: Endpoint, deliver: () => void, content?: unknown, random = this.random): void {
     if (to.lifecycle !== "running") return;
     const isLarge = this.link(from.node, to.node).dropsLargeMessages && JSON.stringify(content).length > LARGE_MESSAGE;
-    this.#enqueue(this.#session(from, to), deliver, isLarge);
+    this.#enqueue(this.#session(from, to), deliver, isLarge, random);
   }
 
   /**
@@ -278,12 +278,12 @@ export class Network {
     if (session.hangUp) this.#enqueue(session, session.hangUp);
   }
 
-  #enqueue(session: Session, deliver: () => void, isLarge = false): void {
+  #enqueue(session: Session, deliver: () => void, isLarge = false, random = this.random): void {
     const { from, to } = session;
     const link = this.link(from.node, to.node, this.#sessionLink(from, to) ?? 0);
-    this.#sendSegment(from, to, link);
+    this.#sendSegment(from, to, link, random);
     session.inFlight.push({
-      readyAt: this.queue.now + this.#transitTime(link) + link.messageDelayMs,
+      readyAt: this.queue.now + this.#transitTime(link, random) + link.messageDelayMs,
       deliver,
       isLarge,
     });

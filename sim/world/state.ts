@@ -31,6 +31,8 @@ export class WorldState<State> {
   readonly random: Random;
   /** Separate, so that announcements do not change the fate of heartbeats and messages. */
   readonly announcementRandom: Random;
+  /** The same for the periodic messages of the comparison of standbys. */
+  readonly comparisonRandom: Random;
   readonly network: Network;
   readonly witness: Witness;
   readonly operationChecks = new OperationChecks();
@@ -61,6 +63,7 @@ export class WorldState<State> {
     this.etcd = environment.etcd;
     this.random = new Random(seed, "world");
     this.announcementRandom = new Random(seed, "announcements");
+    this.comparisonRandom = new Random(seed, "comparisons");
     this.#allNodes = membershipConfig(options, nodes);
     this.membership = membershipConfig(options, options.initialNodes ?? nodes);
     this.network = new Network(this.queue, new Random(seed, "network"), nodes, options.links, options.tokenMs);
