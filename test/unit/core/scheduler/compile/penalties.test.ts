@@ -4,8 +4,11 @@ import { type PenaltyKind, penaltyOn } from "../../../../../src/core/scheduler/c
 
 const WORST_FIRST: readonly PenaltyKind[] = [
   "serves-nobody",
+  "lacks-all",
   "not-ready",
   "cut-off",
+  "unreachable",
+  "lacks-some",
   "replica",
   "no-better",
   "unconfirmed",
