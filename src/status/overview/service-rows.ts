@@ -105,7 +105,8 @@ export function describeFailover(loss: NodeLoss, serving: readonly string[]): Fa
     case "survives": {
       const targets = loss.nodes.filter((node) => !serving.includes(node));
       const text = targets.length < loss.nodes.length ? "continues on the others" : `moves to ${listNames(targets)}`;
-      return { text: withCaveat(text, loss.caveat), tone: "good" };
+      const brief = loss.caveat?.kind === "untested" && `${text} (not all tested)`;
+      return { text: withCaveat(text, loss.caveat), ...(brief && { brief }), tone: "good" };
     }
   }
 }

@@ -112,6 +112,11 @@ test("what was not tested is said, and is no warning", () => {
   assert.deepEqual(both({ ...SOUND, arpDoubt: publicText`a cloud` }), ["moves only if ARP works here (untested)", 0]);
 });
 
+test("a narrow table abbreviates what was not tested", () => {
+  const model = withComparisons({ b: UNTESTED, c: UNTESTED });
+  assert.match(serviceLines(model, 72).map(plainText).join("\n"), /moves to b \(not all tested\)$/m);
+});
+
 test("neither a node in standby mode nor a holder that is being left is a warning", () => {
   assert.equal(checkHealth(withComparisons({ a: { ...CLOSED, leavesFor: ["b"] }, b: SOUND })).exitCode, 0);
   assert.equal(checkHealth(simulate(address("vip", 100), "crm node standby c")({ b: SOUND, c: WORSE })).exitCode, 0);
