@@ -50,6 +50,7 @@ test("an outage that another node sees reaches the status and the history with i
 test("a port that has never answered is no alarm until it is stated", AS_ROOT, async (context) => {
   const { cluster, crm, healthAfter } = await open(context, "property cluster-name=sim");
   cluster.step("listen 53");
+  cluster.step("ports busy lb1");
   cluster.step("ports blocked lb1");
   assert.match(
     await crm("setup address --yes --prefer lb1 --vip 198.18.0.53 --check tcp://127.0.0.1:53"),
@@ -92,6 +93,7 @@ test("crm why probes at once, and also asks a proxy for a page", AS_ROOT, async 
   assert.match(await crm("why"), /is up on lb1.*lb2 reaches port 80 of 198.18.0.80\. Standbys:/);
   hasServers = false;
   assert.match(await crm("why web"), /its request for http:..198.18.0.80. fails \(HTTP status 502\)/);
+  cluster.step("ports busy lb1");
   cluster.step("ports blocked lb1");
   assert.match(await crm("why web"), /is up.*port 80 of 198.18.0.80 cannot be reached: no answer.*firewall/);
   cluster.step("foreign-host add 198.18.0.80");

@@ -179,7 +179,8 @@ function compareBackends(pair: Pair): Outcome {
   for (const { resource } of proxies) {
     const required = ({ backends }: Offer) =>
       backends.filter((each) => each.resource === resource && !plan.optionalBackends.includes(backendId(each)));
-    const [earlier, later] = [required(served), required(offered)];
+    const earlier = required(served);
+    const later = required(offered);
     for (const { backend, state } of failingBackends(earlier, later).filter(
       (each) => !reported.includes(backendId(each)),
     )) {

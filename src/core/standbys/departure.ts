@@ -33,6 +33,7 @@ export function findDeparture(
   const probe = probeOn(seen, holder, plan.service);
   if (!probe?.isProbed || !isUnreachable(probe) || plan.movingParts.length > 0) return undefined;
   if (records.some(({ node, wasLeft }) => wasLeft && node !== holder)) return undefined;
+  if (records.some(({ node, isRequested }) => isRequested && node === holder)) return undefined;
   const ports = unreachablePorts(probe);
   const idle = getOwn(seen.surveys, holder)?.idle ?? [];
   if (!probe.ports.every((port) => includesEndpoint(ports, port) && includesEndpoint(idle, port))) return undefined;

@@ -2,9 +2,11 @@
 
 import type { HolderRecord } from "../cib/health/comparisons.js";
 import { isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
-import type { NodeName } from "../model/names.js";
+import { at } from "../model/collections.js";
+import type { Name, NodeName } from "../model/names.js";
 import type { Endpoint } from "../survey/survey.js";
 import { includesEndpoint } from "./firewalls.js";
+import { type Observations, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 
 /**
@@ -25,20 +27,37 @@ function reachablePorts({ answered, failures, isProbed }: ProbeResult): Endpoint
 /** Returns the records of one service after a round. `holder` is undefined while the service does not run. */
 export function updateRecords(
   before: readonly HolderRecord[],
-  { service, addresses }: StandbyPlan,
-  holder: { readonly node: NodeName; readonly probe: ProbeResult | undefined } | undefined,
-  now: number,
+  seen: Observations,
+  plan: StandbyPlan,
+  holder: NodeName | undefined,
 ): HolderRecord[] {
-  const address = addresses[0]?.address ?? "";
-  const reachable = holder?.probe ? reachablePorts(holder.probe) : [];
-  const current = before.filter((each) => each.address === address);
+  const probe = holder === undefined ? undefined : probeOn(seen, holder, plan.service);
+  const reachable = probe ? reachablePorts(probe) : [];
+  const current = before.filter(({ address }) => address === firstAddress(plan));
+  const isMoving = holder === undefined || seen.status.oneShotRequests.some(({ kind }) => kind === "move");
   const others = current
-    .filter(({ node }) => node !== holder?.node)
-    .map((record) => afterHandover(record, reachable, now));
-  if (!holder) return others;
-  const own = current.find(({ node }) => node === holder.node);
-  const updated = holder.probe && whileHolding(own ?? { service, address, node: holder.node }, holder.probe, now);
-  return [...others, ...[updated ?? own].filter((each) => each !== undefined)];
+    .filter(({ node }) => node !== holder)
+    .map((record) => afterHandover(isMoving ? record : withoutRequest(record), reachable, seen.now));
+  if (holder === undefined) return others;
+  const own = current.find(({ node }) => node === holder);
+  const updated = probe ? whileHolding(own ?? newRecord(plan, holder), probe, seen.now) : own;
+  return updated ? [...others, updated] : others;
+}
+
+function firstAddress({ addresses }: StandbyPlan): Name {
+  return at(addresses, 0).address;
+}
+
+export function newRecord(plan: StandbyPlan, node: NodeName): HolderRecord {
+  return { service: plan.service, address: firstAddress(plan), node };
+}
+
+export function withoutOutage({ outage: _, ...record }: HolderRecord): HolderRecord {
+  return record;
+}
+
+function withoutRequest({ isRequested: _, ...record }: HolderRecord): HolderRecord {
+  return record;
 }
 
 /** Returns the record of a node that no longer holds the service. It is at fault for the ports that its successor serves. */
@@ -55,7 +74,7 @@ function afterHandover(record: HolderRecord, reachable: readonly Endpoint[], now
 }
 
 function whileHolding(record: HolderRecord, probe: ProbeResult, now: number): HolderRecord {
-  const { isServing: wasServing = false, wasLeft, outage: earlier, ...rest } = record;
+  const { isServing: wasServing = false, wasLeft, isRequested, outage: earlier, ...rest } = record;
   const reachable = reachablePorts(probe);
   const unreachable = unreachablePorts(probe);
   const isServing = reachable.length > 0;
@@ -70,6 +89,7 @@ function whileHolding(record: HolderRecord, probe: ProbeResult, now: number): Ho
     ...(isServing !== wasServing && { servedAt: now }),
     ...(isServing && { isServing }),
     ...(wasLeft && !isServing && { wasLeft }),
+    ...(isRequested && !isServing && { isRequested }),
     ...(outage && { outage }),
   };
 }

@@ -10,14 +10,14 @@ import {
 } from "../cib/health/comparisons.js";
 import { at } from "../model/collections.js";
 import type { Millis } from "../model/duration.js";
-import { type NodeName, sortedKeys } from "../model/names.js";
+import type { NodeName } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
 import type { Endpoint } from "../survey/survey.js";
 import { COMPARATORS, type Finding, namePort, type Outcome } from "./aspects.js";
-import { findDeparture } from "./departure.js";
+import { type Departure, findDeparture } from "./departure.js";
 import { includesEndpoint, resultOf, tcpPortsOf } from "./firewalls.js";
-import { updateRecords } from "./holder-records.js";
+import { updateRecords, withoutOutage } from "./holder-records.js";
 import { findHolder, type Observations, offerOf, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 
@@ -33,34 +33,37 @@ export interface Judgement {
 
 /** Returns the new comparisons and records of a service. While it has no holder, the standbys keep their results. */
 export function judgeService(seen: Observations, plan: StandbyPlan, before: readonly HolderRecord[]): Judgement {
-  const node = findHolder(seen, plan);
-  const holder = node === undefined ? undefined : { node, probe: probeOn(seen, node, plan.service) };
-  const learned = updateRecords(before, plan, holder, seen.now);
+  const holder = findHolder(seen, plan);
+  const records = updateRecords(before, seen, plan, holder);
   const comparisons = new Map<NodeName, Comparison>();
-  const records: HolderRecord[] = [];
-  const standbys = sortedKeys(seen.status.nodes).filter(
-    (each) => each !== node && plan.nodes.includes(each) && seen.status.nodes[each]?.state === "member",
-  );
-  for (const standby of standbys) {
-    const result = node === undefined ? undefined : compareStandby(seen, plan, node, standby, learned);
-    const comparison = result?.comparison ?? earlierComparison(seen, plan, standby);
-    if (comparison) comparisons.set(standby, comparison);
-    if (result?.explainedRecord) records.push(result.explainedRecord);
+  for (const node of plan.nodes.filter((each) => each !== holder)) {
+    const comparison = holder ? compareStandby(seen, plan, holder, node, records) : earlierComparison(seen, plan, node);
+    if (comparison) comparisons.set(node, comparison);
   }
-  const departure = node === undefined ? undefined : findDeparture(seen, plan, node, learned);
-  if (node !== undefined && departure) {
-    const earlier = earlierComparison(seen, plan, node)?.differences ?? [];
-    const differences = departure.findings.map((each) => ({
-      ...toDifference(seen, plan, each.kind, each, earlier),
-      isConfirmed: true,
-    }));
-    comparisons.set(node, { ...uncompared(node), differences, servesNobody: true, leavesFor: departure.targets });
-  }
-  const finalRecord = (record: HolderRecord) =>
-    departure && record.node === node
-      ? { ...record, wasLeft: true }
-      : (records.find((each) => each.node === record.node) ?? record);
-  return { comparisons, records: learned.map(finalRecord) };
+  if (!holder) return { comparisons, records };
+  const departure = findDeparture(seen, plan, holder, records);
+  if (departure) comparisons.set(holder, explainDeparture(seen, plan, holder, departure));
+  const concluded = records.map((record) => {
+    if (record.node === holder) return departure ? { ...record, wasLeft: true } : record;
+    // If a lasting difference explains the outage, the warning ends with the repair, and needs no cleanup.
+    const isExplained = comparisons.get(record.node)?.differences.every(({ kind }) => kind !== "experience");
+    return record.outage?.isBlamed && isExplained ? withoutOutage(record) : record;
+  });
+  return { comparisons, records: concluded };
+}
+
+function explainDeparture(
+  seen: Observations,
+  plan: StandbyPlan,
+  holder: NodeName,
+  { findings, targets }: Departure,
+): Comparison {
+  const earlier = earlierComparison(seen, plan, holder)?.differences ?? [];
+  const differences = findings.map((each) => ({
+    ...toDifference(seen, plan, each.kind, each, earlier),
+    isConfirmed: true,
+  }));
+  return { ...uncompared(holder), differences, servesNobody: true, leavesFor: targets };
 }
 
 function uncompared(holder: NodeName): Comparison {
@@ -71,20 +74,18 @@ function earlierComparison({ status }: Observations, { service }: StandbyPlan, n
   return getOwn(getOwn(status.nodes, node)?.conditions?.comparisons, service);
 }
 
-/**
- * Returns the comparison, or undefined if nothing is known about the standby. If a lasting difference explains an
- * earlier outage, `explainedRecord` lacks that outage: the warning then ends with the repair, and needs no cleanup.
- */
+/** Returns the comparison, or undefined if nothing is known about the standby. */
 function compareStandby(
   seen: Observations,
   plan: StandbyPlan,
   holder: NodeName,
   standby: NodeName,
   records: readonly HolderRecord[],
-): { readonly comparison: Comparison; readonly explainedRecord?: HolderRecord } | undefined {
+): Comparison | undefined {
   const earlier = earlierComparison(seen, plan, standby);
   const record = records.find(({ node }) => node === standby);
-  const [served, offered] = [offerOf(seen, holder, plan), offerOf(seen, standby, plan)];
+  const served = offerOf(seen, holder, plan);
+  const offered = offerOf(seen, standby, plan);
   if (!(served && offered) && !earlier && !record?.outage?.isBlamed) return undefined;
   const outcomeOf = (aspect: Aspect): Outcome => {
     if (served && offered) return COMPARATORS[aspect]({ seen, plan, holder, standby, served, offered });
@@ -96,7 +97,7 @@ function compareStandby(
   const observed = outcomes.flatMap(({ aspect, outcome }) =>
     differencesOf(seen, plan, aspect, outcome, earlier?.differences ?? []),
   );
-  const { outage, ...withoutOutage } = record ?? {};
+  const outage = record?.outage;
   const unexplained = (outage?.isBlamed ? outage.ports : []).filter(
     (port) => !observed.some(({ subject, isConfirmed }) => isConfirmed && subject === namePort(plan, port)),
   );
@@ -108,7 +109,7 @@ function compareStandby(
   );
   const arpDoubt =
     findArpDoubt(seen, plan, holder, standby, records) ?? (served && offered ? undefined : earlier?.arpDoubt);
-  const comparison: Comparison = {
+  return {
     holder,
     compared: outcomes.flatMap(({ aspect, outcome }) => (outcome.kind === "compared" ? aspect : [])),
     untested: outcomes.flatMap(({ aspect, outcome }) => untestedOf(aspect, outcome)),
@@ -117,8 +118,6 @@ function compareStandby(
     ...(arpDoubt && { arpDoubt }),
     ...(record?.servedAt !== undefined && { servedAt: record.servedAt }),
   };
-  const isExplained = outage?.isBlamed && unexplained.length === 0;
-  return isExplained ? { comparison, explainedRecord: withoutOutage as HolderRecord } : { comparison };
 }
 
 function differencesOf(

@@ -160,6 +160,7 @@ const event = union<JournalEvent>({
         servedAt: optional(number),
         isServing: optional(flag),
         wasLeft: optional(flag),
+        isRequested: optional(flag),
         outage: optional(
           record<NonNullable<HolderRecord["outage"]>>({
             ports: endpoints,

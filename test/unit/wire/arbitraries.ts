@@ -458,6 +458,7 @@ const holderRecord = withOptional(
     servedAt: count,
     isServing: fc.boolean(),
     wasLeft: fc.boolean(),
+    isRequested: fc.boolean(),
     outage: fc.record({ ports: endpoints, since: count, isWhole: fc.boolean(), isBlamed: fc.boolean() }),
   },
 );
@@ -504,7 +505,10 @@ const nodeSurvey = withOptional(
   {
     groups: some(fc.record({ services: some(text), offer })),
     interfaces: some(
-      withOptional({ addresses: some(text), ownPorts: some(count), hasDefaultRoute: fc.boolean() }, { ownAddress: text }),
+      withOptional(
+        { addresses: some(text), ownPorts: some(count), hasDefaultRoute: fc.boolean() },
+        { ownAddress: text },
+      ),
     ),
     idle: endpoints,
   },

@@ -68,6 +68,8 @@ export interface HolderRecord {
   readonly isServing?: boolean;
   /** The DC has asked the address to leave this node, and no probe has passed since. */
   readonly wasLeft?: boolean;
+  /** An administrator has moved the service to this node, and no probe has passed there since. */
+  readonly isRequested?: boolean;
   /** `isWhole`: these were all ports. `isBlamed`: they have since answered on another holder. */
   readonly outage?: {
     readonly ports: readonly { readonly address: Name; readonly port: number }[];

@@ -31,7 +31,7 @@ import { keepsDeletedResource } from "../executor/deleted-resources.js";
 import { retestUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { planRequestTest } from "../restarts/plan.js";
-import { forgetOutages } from "../standbys/records.js";
+import { forgetOutages, noteRequestedMove } from "../standbys/records.js";
 import {
   answerValidation,
   isNode,
@@ -98,9 +98,10 @@ export function handleMoveChecked(context: StepContext, correlationId: number, r
     return;
   }
   runJournaled(context, queued, () => {
-    if (!refusal)
-      addOneShotRequest(context, requestClient(queued), move, describeMove(move), recordRequest(queued.request));
-    return refusal;
+    if (refusal) return refusal;
+    addOneShotRequest(context, requestClient(queued), move, describeMove(move), recordRequest(queued.request));
+    noteRequestedMove(context, move);
+    return undefined;
   });
 }
 

@@ -12,7 +12,9 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn, mapValues } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
+import type { OneShotMove } from "../../planner/scheduler-job.js";
 import { describeDifference } from "../../services/fault-texts.js";
+import { newRecord, withoutOutage } from "../../standbys/holder-records.js";
 import { recalledComparison } from "../../standbys/judge.js";
 import { newestRevision } from "../context/queries.js";
 import { requestRevalidation } from "../controller/revalidation.js";
@@ -54,7 +56,8 @@ export function storeComparisons(context: StepContext, node: NodeName, compariso
   changeStatus(context, [conditionsChange(context.state.status, node, { comparisons })], { kind: "nothing" });
   const changed: ResourceId[] = [];
   for (const service of Object.keys({ ...stored, ...comparisons })) {
-    const [before, after] = [getOwn(stored, service), getOwn(comparisons, service)];
+    const before = getOwn(stored, service);
+    const after = getOwn(comparisons, service);
     logChange(context, node, service, before, after);
     if (!deepEqual(steeringOf(before), steeringOf(after))) changed.push(service);
   }
@@ -79,8 +82,10 @@ function logChange(
   const differences = confirmed(after);
   if (!after || deepEqual(confirmed(before), differences)) return;
   const fields = { service, node, differences: differences.map(({ kind }) => kind) };
-  const text = differences.map(describeDifference).join("; ") || "nothing any more";
-  context.trace(differences[0] ? "warn" : "info", "dc.standby-compared", fields, `on ${node}, ${service} loses ${text}`);
+  const text = differences[0]
+    ? `${node} cannot serve all of ${service}: ${differences.map(describeDifference).join("; ")}`
+    : `${node} no longer lacks anything for ${service}`;
+  context.trace(differences[0] ? "warn" : "info", "dc.standby-compared", fields, text);
 }
 
 /** Puts the recorded outages of the members that have just joined into the status, before the scheduler prefers one. */
@@ -109,7 +114,6 @@ export function forgetOutages(
   if (!records.some(({ outage }) => outage)) return;
   const needing = currentPlan(context).services.filter(({ parts }) => parts.some(({ id }) => ids?.includes(id)));
   const isNamed = (id: ResourceId) => !ids || ids.includes(id) || needing.some(({ service }) => service === id);
-  const withoutOutage = ({ outage: _, ...record }: HolderRecord) => record;
   saveRecords(
     context,
     records.map((each) => (isNamed(each.service) && nodes.includes(each.node) ? withoutOutage(each) : each)),
@@ -125,4 +129,20 @@ export function forgetOutages(
     storeComparisons(context, node, comparisons);
   }
   setStandbysState(context, { due: context.now.mono });
+}
+
+/** Notes where an administrator has sent a service. A move leaves no constraint, but the DC must not undo it. */
+export function noteRequestedMove(context: StepContext, { resource, to, from }: OneShotMove): void {
+  const records = holderRecords(context);
+  const requested = currentPlan(context)
+    .services.filter(({ service, parts }) => service === resource || parts.some(({ id }) => id === resource))
+    .flatMap((plan) =>
+      plan.nodes.flatMap((node) => (node === (to ?? node) && node !== from ? newRecord(plan, node) : [])),
+    );
+  if (requested.length === 0) return;
+  const isSame = (a: HolderRecord, b: HolderRecord) => a.service === b.service && a.node === b.node;
+  saveRecords(context, [
+    ...records.filter((each) => !requested.some((other) => isSame(each, other))),
+    ...requested.map((each) => ({ ...each, ...records.find((other) => isSame(each, other)), isRequested: true })),
+  ]);
 }

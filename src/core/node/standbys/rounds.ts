@@ -3,7 +3,7 @@
 import { ATTEMPT_TIMEOUT_MS } from "../../address-probe/tasks.js";
 import type { Comparison, Difference } from "../../cib/health/comparisons.js";
 import { isUnreachable } from "../../cib/health/probe-results.js";
-import type { NodeStatus } from "../../cib/status.js";
+import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import { groupBy } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
@@ -42,7 +42,6 @@ export function startRound(context: StepContext): void {
   const isThorough = now.mono >= thoroughAt + pause;
   const plan = currentPlan(context, isThorough);
   const waitingFor = plan.services.length > 0 ? members : [];
-  const hasOutage = members.some((node) => deadPorts(state.status.nodes[node]).length > 0);
   const round: Round = {
     number: lastNumber + 1,
     step: "surveying",
@@ -52,7 +51,7 @@ export function startRound(context: StepContext): void {
     initialStatus: state.status,
     surveys: {},
     firewalls: {},
-    closed: isThorough || hasOutage ? [] : context.dc.standbys.closed,
+    closed: isThorough || hasFailingProbe(state.status.nodes) ? [] : context.dc.standbys.closed,
   };
   setStandbysState(context, { lastNumber: round.number, clients: [], due: Infinity, dueIfIdle: Infinity });
   if (isThorough) setStandbysState(context, { thoroughAt: now.mono });
@@ -62,6 +61,12 @@ export function startRound(context: StepContext): void {
     context.send([node], { kind: "survey-node", view: dc.view.id, round: round.number, request });
   }
   continueRound(context, round);
+}
+
+export function hasFailingProbe(nodes: ClusterStatus["nodes"]): boolean {
+  return Object.values(nodes).some(({ conditions }) =>
+    Object.values(conditions?.probes ?? {}).some(({ failures }) => failures.length > 0),
+  );
 }
 
 /** Returns the ports of the node's services that no client seems to reach. */

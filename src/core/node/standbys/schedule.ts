@@ -5,7 +5,7 @@ import type { Millis } from "../../model/duration.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
 import { recallOutages } from "./records.js";
-import { advanceRound, INTERVAL_MS, startRound } from "./rounds.js";
+import { advanceRound, hasFailingProbe, INTERVAL_MS, startRound } from "./rounds.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setStandbysState } from "./writer.js";
 
@@ -49,10 +49,4 @@ function noticeChanges(context: StepContext): void {
   // An outage does not wait for the operations of other services.
   const latest = hasNewProbe && hasFailingProbe(nodes) ? soon : now.mono + INTERVAL_MS;
   setStandbysState(context, { due: Math.min(due, latest), dueIfIdle: Math.min(dueIfIdle, soon) });
-}
-
-function hasFailingProbe(nodes: ClusterStatus["nodes"]): boolean {
-  return Object.values(nodes).some(({ conditions }) =>
-    Object.values(conditions?.probes ?? {}).some(({ failures }) => failures.length > 0),
-  );
 }
