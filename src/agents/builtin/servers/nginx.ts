@@ -233,7 +233,7 @@ function mainDirective(name: string, text = ""): string | undefined {
 }
 
 /** Returns the arguments of each directive whose name matches the pattern. */
-export function directives(name: string, text: string): string[][] {
+function directives(name: string, text: string): string[][] {
   const matches = text.replace(/#.*|["']/g, "").matchAll(new RegExp(`(?:^|[;{}])\\s*${name}\\s+([^;{}]*)`, "g"));
   return [...matches].map(([, values = ""]) => values.trim().split(/\s+/));
 }
