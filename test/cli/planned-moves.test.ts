@@ -70,6 +70,15 @@ test("the undo of a constraint names the command that brings the address back", 
   assert.match(output, /to return vip to lb1, run: crm resource move vip lb1$/m);
 });
 
+test("--wait fails for a service that no client reached before either, and does not advise its return", async (context) => {
+  const cluster = await openProbedCluster(context, LOAD_BALANCER);
+  cluster.step("ports filtered lb1 lb2 lb3");
+  cluster.runFor(15_000);
+  const output = await cluster.crm("node standby lb1 --wait", ExitCode.error);
+  assert.match(output, /vip fails on lb2/);
+  assert.doesNotMatch(output, /to return/);
+});
+
 test("--wait fails if the DC has taken the address off the requested node", async (context) => {
   const cluster = await openProbedCluster(context, LOAD_BALANCER);
   cluster.step("ports blocked lb2");

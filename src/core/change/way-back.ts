@@ -1,5 +1,6 @@
 /** Finds the commands that return a service to the node from which a change has moved it. */
 
+import { isUnreachable } from "../cib/health/probe-results.js";
 import { formatVersion } from "../cib/revisions/revision.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import { unlessThrown } from "../model/invariant.js";
@@ -36,6 +37,9 @@ export function describeWaysBack(
   return moves.flatMap((move) => {
     const { service, from } = move;
     if (view && locateService(service, view).nodes.includes(from)) return [];
+    const former = getOwn(getOwn(before.status.nodes, from)?.conditions?.probes, service.id);
+    // No client reached it there either.
+    if (former && isUnreachable(former)) return [];
     const commands = unlessThrown(() => findWayBack(move, changes, before, after, now));
     return commands
       ? `to return ${service.id} to ${from}, run: ${commands.join("; ")}`
