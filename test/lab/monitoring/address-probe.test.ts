@@ -59,7 +59,7 @@ await inLab(import.meta.url, () => {
       client = await lab().startClient("client");
       for (const [index, { machine }] of cluster.nodes.entries())
         await sh(machine, `cat >/run/haproxy.cfg; ip address add 2001:2::${index + 1}/64 dev eth0 nodad`, HAPROXY);
-      await sh(holder, START_SERVERS);
+      for (const { machine } of cluster.nodes) await sh(machine, START_SERVERS);
       await cluster.waitUntilSettled();
       await crm(
         `setup load-balancer --yes --proxy haproxy --config /run/haproxy.cfg --prefer lb1 --vip ${VIP},${VIP6}`,
@@ -70,13 +70,13 @@ await inLab(import.meta.url, () => {
       await expectRecovery();
     });
 
-    test("a firewall on the holder is an outage in both families, and moves nothing", async () => {
+    test("a firewall on both nodes is an outage in both families, and moves nothing", async () => {
       const rules =
         "table inet site { chain input { type filter hook input priority 0; tcp dport { 22, 80, 3306 } reject; }; }";
-      await sh(holder, "nft -f -", rules);
+      for (const { machine } of cluster.nodes.toReversed()) await sh(machine, "nft -f -", rules);
       await expectHealth(/CRIT: service down: lb-vip \(port 80 .* cannot be reached.*down: lb-vip6 .*down: db-vip /);
       assert.match(await sh(holder, `ip address show to ${VIP}`), /eth0/);
-      await sh(holder, "nft delete table inet site");
+      for (const { machine } of cluster.nodes) await sh(machine, "nft delete table inet site");
       await expectRecovery();
     });
 
