@@ -413,10 +413,9 @@ function restartWarnings({ state }: StatusModel): HealthProblem[] {
   return members.flatMap(([node, { conditions }]) =>
     Object.entries(conditions?.restarts ?? {}).flatMap(([clone, { loss }]) => {
       if (loss === undefined) return [];
-      const command = `resource restart ${shellQuote(clone)}`;
       return advise(
         nodeProblem(`worse after a restart: ${clone} on ${node} (${loss})`, node),
-        `repair that and run \`crm ${command}\`; if the loss is intended, run \`crm --no-undo ${command}\``,
+        `repair that and run \`crm resource restart ${shellQuote(clone)}\`; if the loss is intended, run \`crm --no-undo resource restart ${shellQuote(clone)}\``,
       );
     }),
   );

@@ -44,7 +44,7 @@ export function hasRestarted(status: ClusterStatus, request: TestedRestart, node
 }
 
 /** Returns whether the node's restart has begun, and the node has not passed the test yet. */
-export function isUnproven(status: ClusterStatus, request: TestedRestart, node: NodeName): boolean {
+function isUnproven(status: ClusterStatus, request: TestedRestart, node: NodeName): boolean {
   if (!Object.hasOwn(request.test.incarnations, node)) return false;
   return recordsSince(status, request, node).length > 0 && resultOn(status, request, node)?.state !== "passed";
 }
@@ -68,10 +68,11 @@ export function findRestartHalt(status: ClusterStatus, request: TestedRestart): 
   })[0];
 }
 
-/** Returns whether it can be the turn of `next`: it has its baseline, and the nodes before it have passed. */
+/** Returns whether it can be the turn of `next`: all nodes have their baselines, and those before it have passed. */
 export function mayRestartOn(status: ClusterStatus, request: TestedRestart, next: NodeName): boolean {
   const nodes = sortedKeys(request.test.incarnations);
-  if (findRestartHalt(status, request)) return false;
+  // A baseline that arrived later would abort the transition in the middle of a restart.
+  if (findRestartHalt(status, request) || nodes.some((node) => !resultOn(status, request, node))) return false;
   if (nodes.some((node) => node !== next && isUnproven(status, request, node))) return false;
   const state = resultOn(status, request, next)?.state;
   return !nodes.includes(next) || state === "ready" || state === "passed";
