@@ -8,6 +8,7 @@ import { traitsOf } from "../cib/agent-traits.js";
 import { backendId } from "../cib/health/backend-states.js";
 import type { Aspect, Difference } from "../cib/health/comparisons.js";
 import { clientFaults } from "../cib/health/node-faults.js";
+import { isSamePort } from "../cib/health/probe-results.js";
 import { isHaproxy } from "../cib/health/server-states.js";
 import { NEW_NODE_STATUS } from "../cib/status.js";
 import type { Name, NodeName } from "../model/names.js";
@@ -244,12 +245,25 @@ function compareCertificates(pair: Pair): Outcome {
   const { served, offered, standby } = pair;
   if (served.certificates.length === 0) return INAPPLICABLE;
   const findings = served.certificates.flatMap((expected): Finding | [] => {
-    const shown = offered.certificates.find((each) => isSameSite(each, expected));
+    const shown = counterpartOf(pair, expected);
     const reason = shown && certificateFault(pair, expected, shown);
     return reason ? { subject: urlOf({ ...expected, scheme: "https" }), reason } : [];
   });
   const isUnseen = offered.certificates.length === 0;
   return { kind: "compared", findings, gap: isUnseen ? publicText`${standby} shows no certificate` : undefined };
+}
+
+/** Returns the certificate that the standby would show to the clients of one of the holder's, if that is known. */
+function counterpartOf({ served, offered }: Pair, expected: SurveyedCertificate): SurveyedCertificate | undefined {
+  const shown = offered.certificates.filter((each) => isSamePort(each, expected));
+  const asked = shown.find(({ host }) => host === expected.host);
+  if (asked && expected.host !== undefined) return asked;
+  // Clients name their site, so it does not matter which certificate is the default.
+  const names = expected.host === undefined ? expected.names : [expected.host];
+  const covering = shown.find((each) => names.length > 0 && names.every((name) => covers(each, name)));
+  // A node asks for a bounded number of names, so one with as many certificates may have left this one out.
+  const hasFewer = shown.length < served.certificates.filter((each) => isSamePort(each, expected)).length;
+  return covering ?? asked ?? (hasFewer ? shown.find(({ host }) => host === undefined) : undefined);
 }
 
 /** Returns why a client that accepts the holder's certificate would refuse the standby's. Each node may have its own. */

@@ -80,6 +80,7 @@ function summarize(comparison: Comparison | undefined): string {
     .join("; ");
 }
 
+const SHOP = certificate({ host: "shop.test", names: ["shop.test"] });
 const BLOCKED = "port 80: blocked by its firewall";
 const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: Machine, expected: string])[] = [
   ["equal nodes", {}, {}, ""],
@@ -137,6 +138,18 @@ const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: 
     { certificates: certificate({ names: ["example.com"] }) },
     { certificates: certificate({}) },
     `https://${address}:80/: its certificate is not valid for example.com`,
+  ],
+  [
+    "a forgotten certificate",
+    { certificates: [...certificate({}), ...SHOP] },
+    { certificates: certificate({}) },
+    "https://shop.test:80/: its certificate is not valid for shop.test",
+  ],
+  [
+    "another default certificate",
+    { certificates: certificate({ names: ["shop.test"] }) },
+    { certificates: [...certificate({}), ...SHOP] },
+    "",
   ],
   ["a gateway between the nodes", {}, { isRouted: true }, "n1 reaches n2 only through a gateway"],
 ];
