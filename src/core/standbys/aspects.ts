@@ -1,14 +1,15 @@
 /**
  * Compares a standby with the holder, one aspect at a time.
  *
- * Never: something that only the standby has is a difference; a fault that the holder has too is one.
+ * Never: something that only the standby has is a difference; a fault that the holder has too is one, unless no
+ * client reaches the holder.
  */
 
 import { traitsOf } from "../cib/agent-traits.js";
 import { backendId } from "../cib/health/backend-states.js";
 import type { Aspect, Difference } from "../cib/health/comparisons.js";
 import { clientFaults } from "../cib/health/node-faults.js";
-import { isSamePort } from "../cib/health/probe-results.js";
+import { isSamePort, isUnreachable } from "../cib/health/probe-results.js";
 import { isHaproxy } from "../cib/health/server-states.js";
 import { NEW_NODE_STATUS } from "../cib/status.js";
 import type { Name, NodeName } from "../model/names.js";
@@ -17,6 +18,7 @@ import { getOwn } from "../model/records.js";
 import { failingBackends, isSameSite, missingListeners, removedBackends, worsenedReplies } from "../survey/compare.js";
 import { type Endpoint, type Offer, type SurveyedCertificate, type SurveyedListener, urlOf } from "../survey/survey.js";
 import { firewallOf, includesEndpoint, isKnownClosed, tcpPortsOf } from "./firewalls.js";
+import { unreachablePorts } from "./holder-records.js";
 import { interfaceOf, type Observations, probeOn, runsOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 
@@ -92,9 +94,10 @@ function compareListeners(pair: Pair): Outcome {
   const { plan, served, offered, standby } = pair;
   const obstacle = obstacleForServers(pair);
   if (obstacle) return obstacle;
-  if (served.listeners.length + served.udpListeners.length === 0) return withoutPorts(plan);
+  const expected = [...served.listeners, ...portsLostByHolder(pair)];
+  if (expected.length + served.udpListeners.length === 0) return withoutPorts(plan);
   const missing = [
-    ...missingListeners(served.listeners, offered.listeners).map((each) => ({ ...each, isUdp: false })),
+    ...missingListeners(expected, offered.listeners).map((each) => ({ ...each, isUdp: false })),
     ...missingListeners(served.udpListeners, offered.udpListeners).map((each) => ({ ...each, isUdp: true })),
   ];
   const isCheckFailing = ownFaults(pair).some(({ kind }) => kind === "check");
@@ -109,6 +112,16 @@ function compareListeners(pair: Pair): Outcome {
     });
   const gap = doubtful[0] && publicText`${standby} may open ${namePort(plan, doubtful[0])} only when it takes over`;
   return { kind: "compared", findings, gap };
+}
+
+/**
+ * Returns the TCP ports on which a holder that no client reaches has ceased to listen. Such a holder is no standard, and
+ * a standby that lacks the same ports is no way out.
+ */
+function portsLostByHolder({ seen, plan, holder, served }: Pair): Endpoint[] {
+  const probe = probeOn(seen, holder, plan.service);
+  const unreachable = probe && isUnreachable(probe) ? unreachablePorts(probe) : [];
+  return unreachable.filter((port) => !includesEndpoint(served.listeners, port));
 }
 
 /**
