@@ -35,11 +35,13 @@ export function updateRecords(
   const reachable = probe ? reachablePorts(probe) : [];
   const current = before.filter(({ address }) => address === firstAddress(plan));
   const isMoving = holder === undefined || seen.status.oneShotRequests.some(({ kind }) => kind === "move");
+  const own = current.find(({ node }) => node === holder);
+  const recovered = own?.outage?.ports.filter((port) => includesEndpoint(reachable, port)) ?? [];
   const others = current
     .filter(({ node }) => node !== holder)
+    .map((record) => withoutSharedOutage(record, recovered))
     .map((record) => afterHandover(isMoving ? record : withoutRequest(record), reachable, seen.now));
   if (holder === undefined) return others;
-  const own = current.find(({ node }) => node === holder);
   const updated = probe ? whileHolding(own ?? newRecord(plan, holder), probe, seen.now) : own;
   return updated ? [...others, updated] : others;
 }
@@ -58,6 +60,18 @@ export function withoutOutage({ outage: _, ...record }: HolderRecord): HolderRec
 
 function withoutRequest({ isRequested: _, ...record }: HolderRecord): HolderRecord {
   return record;
+}
+
+/**
+ * Returns the record without the ports that have failed on the successor too, and have `recovered` there. Their cause
+ * may have lain outside both nodes.
+ */
+function withoutSharedOutage(record: HolderRecord, recovered: readonly Endpoint[]): HolderRecord {
+  const { outage } = record;
+  if (!outage || outage.isBlamed) return record;
+  const ports = outage.ports.filter((port) => !includesEndpoint(recovered, port));
+  if (ports.length === outage.ports.length) return record;
+  return ports.length > 0 ? { ...record, outage: { ...outage, ports, isWhole: false } } : withoutOutage(record);
 }
 
 /** Returns the record of a node that no longer holds the service. It is at fault for the ports that its successor serves. */
