@@ -23,7 +23,7 @@ const SETTLE_MS: Millis = 30_000;
 const READINESS_MS: Millis = 60_000;
 const IDLE_MS: Millis = 120_000;
 
-function assess<State>(world: World<State>, state: ClusterState): ServiceAssessment[] {
+export function assess<State>(world: World<State>, state: ClusterState): ServiceAssessment[] {
   return assessServices(state, currentView(inputWithoutSecrets(state, world.machine(state.self).wall)));
 }
 

@@ -271,6 +271,7 @@ export class FaultInjector<State> {
       if (machine.clock.isPaused) world.resume(machine.name);
       machine.disk.repair();
       machine.resources.checks.healAll();
+      world.segment.ports.repair(machine.name);
       for (const resource of machine.resources.unmetPreconditions)
         world.setPrecondition(machine.name, resource, "met", false);
       machine.wallOffsetMs = 0;

@@ -46,7 +46,7 @@ import {
 export interface Mutant {
   readonly name: string;
   /** The invariant that the mutant must violate. */
-  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5" | "S9" | "S10" | "S12";
+  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5" | "S9" | "S10" | "S11" | "S12" | "S13";
   /** A description of the injected bug. */
   readonly defect: string;
   readonly core: NodeCore<NodeState>;
@@ -199,6 +199,22 @@ export const MUTANTS: readonly Mutant[] = [
   mutant("no-result-is-a-pass", "S12", "takes a unit in its start period for sound", {
     select: allOf(hasStep("check placement"), hasAgent("systemd:web")),
     after: passesAtStart,
+  }),
+  mutant("overlook-firewalls", "S11", "takes a port that does not answer for an open one", {
+    select: hasStep("check standbys"),
+    input: withOpenFirewalls,
+  }),
+  mutant("ignore-differences", "S12", "places an address without regard to what a standby lacks", {
+    select: hasStep("check standbys"),
+    after: hidesDifferences,
+  }),
+  mutant("leave-busy-holder", "S13", "takes an address from a holder that still accepts clients", {
+    select: hasStep("check standbys"),
+    input: withIdlePorts,
+  }),
+  mutant("leave-again", "S13", "moves an address more than once in one outage", {
+    select: hasStep("check standbys"),
+    before: forgetsDepartures,
   }),
   siteMutant("skip-ticket-wait", "uses a ticket as soon as its tenure begins", {
     before: (state) => withDelay(state, 0),
@@ -602,4 +618,49 @@ function passesAtStart(step: Step, now: Now): Step {
   const result = { state: "passing", since: now.wall, reason: publicText`no result` } as const;
   const after = productionCore.step(step.state, { kind: "check-changed", resource: start.resource, result }, now);
   return { state: after.state, effects: [...step.effects, ...after.effects] };
+}
+
+// --- The comparison of standbys
+
+function withOpenFirewalls(input: NodeInput): NodeInput {
+  if (input.kind !== "firewalls-tested") return input;
+  const results = input.results.map((each) => ({
+    ...each,
+    accepted: [...each.accepted, ...each.unanswered],
+    unanswered: [],
+  }));
+  return { ...input, results };
+}
+
+/** Hides the comparisons of the standbys from the scheduler. An address still leaves a holder that no client reaches. */
+function hidesDifferences({ state, effects }: Step): Step {
+  const altered = effects.map((effect) => {
+    if (effect.kind !== "run-scheduler" || effect.job.kind !== "decide") return effect;
+    const nodes = mapValues(effect.job.input.status.nodes, (node) => {
+      const kept = Object.entries(node.conditions?.comparisons ?? {}).filter(([, { leavesFor }]) => leavesFor);
+      return node.conditions
+        ? { ...node, conditions: { ...node.conditions, comparisons: Object.fromEntries(kept) } }
+        : node;
+    });
+    return { ...effect, job: { ...effect.job, input: withStatus(effect.job.input, { nodes }) } };
+  });
+  return { state, effects: altered };
+}
+
+function withIdlePorts(input: NodeInput, { status }: NodeState): NodeInput {
+  if (input.kind !== "node-surveyed" || !input.survey) return input;
+  const idle = Object.values(status.nodes)
+    .flatMap(({ conditions }) => Object.values(conditions?.probes ?? {}))
+    .flatMap(({ ports }) => ports);
+  return { ...input, survey: { ...input.survey, idle: idle.map(({ address, port }) => ({ address, port })) } };
+}
+
+function forgetsDepartures(state: NodeState): NodeState {
+  const entries = state.journal.entries.map((entry) => {
+    const { event } = entry;
+    if (event.kind !== "holders" || !event.records.some(({ wasLeft }) => wasLeft)) return entry;
+    return { ...entry, event: { ...event, records: event.records.map(({ wasLeft: _, ...record }) => record) } };
+  });
+  const isChanged = entries.some((entry, index) => entry !== state.journal.entries[index]);
+  return isChanged ? { ...state, journal: { ...state.journal, entries } } : state;
 }

@@ -64,6 +64,26 @@ export function drawFailOpenSetups(random: Random, cluster: DrawnCluster): strin
   return crmStatements(configuration, {}).map(({ lines }) => lines.join(" "));
 }
 
+/** Returns the configuration lines of one set-up of any job. `listening` are the ports of its servers, 80 among them. */
+export function drawComparedSetup(random: Random, cluster: DrawnCluster, listening: readonly number[]): string[] {
+  const target = "tcp://127.0.0.1:80";
+  const [kind, options] = random.pickWeighted<[SetupKind, SetupValues]>([
+    [4, ["load-balancer", { proxy: [random.pick(["haproxy", "nginx"])] }]],
+    [3, ["address", { check: [target], "primary-check": [] }]],
+    [1, ["address", { check: [], "primary-check": [target] }]],
+    [2, ["service", { "may-run-twice": [String(cluster.fencing === "none")] }]],
+  ]);
+  const stated = listening.map(String);
+  const setup = parseSetup(kind, {
+    ...drawOptions(random, cluster, kind, "web", 0),
+    ...options,
+    ...(random.chance(kind === "address" ? 0.6 : 0.3) && { port: random.pick([stated, stated, ["80"], ["none"]]) }),
+    ...(random.chance(0.3) && { prefer: [random.pick(cluster.nodes)] }),
+  });
+  const { configuration } = applySetup(initialConfiguration(undefined), setup);
+  return crmStatements(configuration, {}).map(({ lines }) => lines.join(" "));
+}
+
 function drawOptions(
   random: Random,
   { nodes }: DrawnCluster,

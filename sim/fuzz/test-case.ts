@@ -13,6 +13,7 @@ import { maintenanceCheck } from "./maintenance.js";
 import type { FuzzOptions } from "./options.js";
 import { drawCheckedSetup, drawFailOpenSetups, drawSetups } from "./setups.js";
 import { drawSidePath } from "./side-paths.js";
+import { drawPortDamage, drawStandbysCheck } from "./standbys.js";
 import { drawFocus, drawTimeline, type TimedStep } from "./timeline.js";
 
 export interface TestCase {
@@ -55,6 +56,8 @@ const RETURNING_SHARE = 0.03;
 const REMOVED_SHARE = 0.02;
 const SIDE_PATH_SHARE = 0.06;
 const HEALTH_CHECK_SHARE = 0.12;
+const STANDBYS_SHARE = 0.04;
+const LISTENING_SHARE = 0.25;
 
 export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCase {
   const random = new Random(seed, "test case");
@@ -72,6 +75,11 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
   if (new Random(seed, "edits share").chance(EDITS_SHARE)) return editsDuringOperations(random, nodeCount, seed);
   if (nodeCount > 1 && new Random(seed, "side path share").chance(SIDE_PATH_SHARE)) {
     const drawn = drawSidePath(random, nodeCount);
+    return { cluster: clusterStep(drawn.machines, seed), ...drawn };
+  }
+  const ports = new Random(seed, "ports");
+  if (nodeCount > 1 && ports.chance(STANDBYS_SHARE)) {
+    const drawn = drawStandbysCheck(random, nodeCount);
     return { cluster: clusterStep(drawn.machines, seed), ...drawn };
   }
   const draws: readonly Weighted<Draw>[] = [
@@ -93,11 +101,12 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
   const changes = draw === randomEvents ? drawHealthChanges(checks, cluster, configuration.checks, steps) : [];
   const pulled =
     changes.length > 0 && cables.chance(PULLED_CABLE_SHARE) ? [drawPulledCable(cables, cluster, steps)] : [];
+  const damage = draw === randomEvents && ports.chance(LISTENING_SHARE) ? drawPortDamage(ports, cluster, steps) : [];
   return {
     cluster: clusterStep(cluster, seed),
     configuration: configuration.lines,
     isInNodeFiles: draw === randomEvents && checks.chance(NODE_FILE_SHARE),
-    steps: [...changes, ...pulled, ...steps].sort((a, b) => a.at - b.at),
+    steps: [...damage, ...changes, ...pulled, ...steps].sort((a, b) => a.at - b.at),
     machines: cluster,
     home: drawn.home,
   };

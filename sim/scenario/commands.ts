@@ -86,7 +86,10 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "file rollback": (id, path = "") => ({ kind: "roll-out-files", id, files: [{ path, previous: true }], comment: id }),
   "file repair": (id, path = "") => ({ kind: "roll-out-files", id, files: [{ path }], comment: id }),
   "file unregister": (path) => ({ kind: "unregister-files", paths: [path], comment: "unregister" }),
-  "resource move": (resource, to) => ({ kind: "move", resource, ...(to === undefined ? {} : { to }) }),
+  "resource move": (resource, to, words) =>
+    to !== undefined && words.includes("--pin")
+      ? edit({ kind: "add-location", resource, node: to, score: INFINITY }, "pin")
+      : { kind: "move", resource, ...(to === undefined ? {} : { to }) },
   "resource secret": (resource, change, [, , name = "", value]) => changeSecret(resource, change, name, value),
   "resource cleanup": (resource, node) => ({ kind: "cleanup", ...optionalScope(resource, node) }),
   "resource refresh": (resource, node) => ({ kind: "refresh", ...optionalScope(resource, node) }),

@@ -49,6 +49,7 @@
  *   replug NODE                               the node loses its carrier on that network briefly, and is detached
  *   listen PORT...                            the ports of all servers, which enables the address probe
  *   ports blocked|filtered|deaf NODE...       its firewall drops packets to them, or only those to a virtual address; nothing listens
+ *                                             (only=PORT,... spares the other ports)
  *   ports busy|open NODE...                   some clients still get through; the end of all four
  *   foreign-host add|remove ADDRESS...        a host outside the cluster has these addresses too
  *   no-gateway                                that network has no gateway
@@ -89,6 +90,7 @@
  *   check placement                           fail checks or backends on some nodes and on all, and follow the address
  *   check cables                              pull a cable or fail a switch, and judge the service while that lasts
  *   check slow-holder                         let the leases of one node or of all lapse, and follow the address
+ *   check standbys                            damage the ports of nodes, and judge the warnings, moves and forecasts
  *   check assessment                          compare the status with what clients see, before and after a loss
  *   check partial-failure|service-recovery|sound-majority|resumed-node|availability|returning-nodes|removed-nodes
  *                                             in a new cluster: inject faults drawn from the seed; see checks/
@@ -142,6 +144,7 @@ import { checkReturningNodes } from "../checks/returning-nodes.js";
 import { checkServiceRecovery } from "../checks/service-recovery.js";
 import { checkSlowHolder } from "../checks/slow-holder.js";
 import { checkSoundMajority } from "../checks/sound-majority.js";
+import { checkStandbys } from "../checks/standbys.js";
 import { parseFaultStep } from "../faults/fault-step.js";
 import { directedPairs } from "../faults/injector.js";
 import { MAX_SLEW } from "../world/clock.js";
@@ -151,6 +154,7 @@ import { redeemJoinToken } from "../world/joining.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, LOSS_SCOPES, TCP_CONDITIONS } from "../world/network.js";
 import { membershipConfig } from "../world/options.js";
+import { DAMAGES } from "../world/ports.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
 import type { World } from "../world/world.js";
 import { commandRequest, configurationRequest, isConfigurationChange } from "./commands.js";
@@ -233,6 +237,7 @@ const CHECKS = {
   placement: checkPlacement,
   cables: checkCables,
   "slow-holder": checkSlowHolder,
+  standbys: checkStandbys,
   assessment: <State>(world: World<State>) => checkAssessment(world),
 };
 
@@ -434,13 +439,15 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     withoutOutput(() => {
       world.segment.ports.listening = positional.map(Number);
     }),
-  ports: ({ world }, { positional: [change = "", ...nodes] }) =>
-    withoutOutput(() => {
-      const { firewalled: blocked, filtered, deaf, busy } = world.segment.ports;
-      const damage = oneOf(["blocked", "filtered", "deaf", "busy", "open"], change);
-      for (const [name, members] of Object.entries({ blocked, filtered, deaf, busy }))
-        if (damage === "open" || damage === name) setMembers(members, nodes, damage !== "open");
-    }),
+  ports: ({ world }, { positional: [word = "", ...nodes], named }) => {
+    const { ports } = world.segment;
+    const change = oneOf([...DAMAGES, "busy", "open"] as const, word);
+    return forEachNode(nodes, (node) => {
+      if (change === "open") ports.repair(node);
+      else if (change === "busy") ports.busy.add(node);
+      else ports.damage(node, change, named.get("only")?.split(",").map(Number));
+    });
+  },
   "foreign-host": ({ world }, { positional: [change = "", ...addresses] }) =>
     setMembers(world.segment.ports.stolen, addresses, oneOf(["add", "remove"], change) === "add"),
   "no-gateway": ({ world }) =>

@@ -17,15 +17,38 @@ import { EMPTY_SURVEY, type Offer } from "../../src/core/survey/survey.js";
 /** The core never parses a node's own address, so the node's name can stand for it. */
 const OWN_ADDRESS_PREFIX = "address-of-";
 
+/** The ports that one kind of damage affects on each node. */
+export class DamagedPorts {
+  readonly #ports = new Map<NodeName, readonly number[] | "all">();
+
+  /** Damages these ports of the node instead of any earlier ones. */
+  add(node: NodeName, ports: readonly number[] | "all" = "all"): void {
+    this.#ports.set(node, ports);
+  }
+
+  delete(node: NodeName): void {
+    this.#ports.delete(node);
+  }
+
+  has(node: NodeName, port: number): boolean {
+    const ports = this.#ports.get(node) ?? [];
+    return ports === "all" || ports.includes(port);
+  }
+}
+
+/** The kinds of damage, as scenarios name them. */
+export const DAMAGES = ["blocked", "filtered", "deaf"] as const;
+export type Damage = (typeof DAMAGES)[number];
+
 export class Ports {
   /** The ports on which every server listens. While this is undefined, machines cannot be inspected. */
   listening: readonly number[] | undefined;
-  /** The nodes whose firewall drops the packets to these ports. */
-  readonly firewalled = new Set<NodeName>();
-  /** The nodes that drop only the packets to the virtual addresses, which no other node can find out in advance. */
-  readonly filtered = new Set<NodeName>();
-  /** The nodes on which nothing listens. */
-  readonly deaf = new Set<NodeName>();
+  /** The node's firewall drops the packets to the port. */
+  readonly firewalled = new DamagedPorts();
+  /** The node drops only the packets to the virtual addresses, which no other node can find out in advance. */
+  readonly filtered = new DamagedPorts();
+  /** Nothing listens on the port. */
+  readonly deaf = new DamagedPorts();
   /** The nodes that still accept some clients, although the other nodes cannot reach them. */
   readonly busy = new Set<NodeName>();
   /** The addresses that a host outside the cluster has too. */
@@ -34,6 +57,14 @@ export class Ports {
   readonly #holders = new Map<string, NodeName>();
 
   constructor(private readonly detached: ReadonlySet<NodeName>) {}
+
+  damage(node: NodeName, kind: Damage, ports?: readonly number[]): void {
+    ({ blocked: this.firewalled, filtered: this.filtered, deaf: this.deaf })[kind].add(node, ports);
+  }
+
+  repair(node: NodeName): void {
+    for (const each of [this.firewalled, this.filtered, this.deaf, this.busy]) each.delete(node);
+  }
 
   inspect(node: NodeName, requests: readonly InspectionRequest[]): Inspection[] {
     if (!this.listening) return [];
@@ -62,7 +93,7 @@ export class Ports {
   attempt(from: NodeName, requests: readonly PortRequest[]): PortAttempt[] {
     return requests.map(({ check: _, ...port }) => {
       const holder = this.#holders.get(port.service) ?? "";
-      if (this.#isCutOff(from, holder) || this.filtered.has(holder))
+      if (this.#isCutOff(from, holder, port.port) || this.filtered.has(holder, port.port))
         return { ...port, outcome: "failed", reason: publicText`no answer` };
       return this.#portsOn(holder).includes(port.port)
         ? { ...port, outcome: "passed", reason: publicText`accepted` }
@@ -93,7 +124,7 @@ export class Ports {
   testFirewalls(from: NodeName, tests: readonly FirewallTest[]): FirewallResult[] {
     return tests.map(({ address, ports }) => {
       const node = address.slice(OWN_ADDRESS_PREFIX.length);
-      const admitted = this.#isCutOff(from, node) ? [] : ports;
+      const admitted = ports.filter((port) => !this.#isCutOff(from, node, port));
       const accepted = admitted.filter((port) => this.#portsOn(node).includes(port));
       const refused = admitted.filter((port) => !accepted.includes(port));
       return {
@@ -107,10 +138,10 @@ export class Ports {
   }
 
   #portsOn(node: NodeName): readonly number[] {
-    return this.deaf.has(node) ? [] : (this.listening ?? []);
+    return this.listening?.filter((port) => !this.deaf.has(node, port)) ?? [];
   }
 
-  #isCutOff(from: NodeName, to: NodeName): boolean {
-    return this.firewalled.has(to) || this.detached.has(to) || this.detached.has(from);
+  #isCutOff(from: NodeName, to: NodeName, port: number): boolean {
+    return this.firewalled.has(to, port) || this.detached.has(to) || this.detached.has(from);
   }
 }

@@ -21,7 +21,9 @@ it("each invariant has a mutant", () => {
   assert.deepEqual([...new Set(MUTANTS.map(({ invariant }) => invariant))].sort(), [
     "S1",
     "S10",
+    "S11",
     "S12",
+    "S13",
     "S2",
     "S3",
     "S4",
