@@ -58,14 +58,19 @@ export function planFirewallTests(seen: Observations, plans: readonly StandbyPla
   return new Map([...wanted].map(([prober, tests]) => [prober, toTests(tests)]));
 }
 
-export function isKnownClosed(seen: Observations, holder: NodeName, { address, port }: Endpoint): boolean {
-  const own = { address: interfaceOf(seen, holder, address)?.ownAddress, port };
-  return seen.closed.some((each) => each.address === own.address && each.port === own.port);
+export function isKnownClosed(seen: Observations, holder: NodeName, endpoint: Endpoint): boolean {
+  const own = { address: interfaceOf(seen, holder, endpoint.address)?.ownAddress, port: endpoint.port };
+  return seen.closed.some((each) => isSamePort(each, own)) && !failsProbe(seen, holder, endpoint);
+}
+
+function failsProbe({ status }: Observations, holder: NodeName, endpoint: Endpoint): boolean {
+  const probes = Object.values(getOwn(status.nodes, holder)?.conditions?.probes ?? {});
+  return probes.some(({ failures }) => includesEndpoint(failures, endpoint));
 }
 
 /**
  * Returns the ports that are blocked at the own addresses of holders. A firewall that admits only the virtual address
- * could take further attempts for a port scan.
+ * could take further attempts for a port scan. Omits the ports that fail the address probe too: those await a repair.
  */
 export function findClosedPorts(seen: Observations, plans: readonly StandbyPlan[]): Endpoint[] {
   const closed = plans.flatMap((plan) => {
@@ -74,7 +79,7 @@ export function findClosedPorts(seen: Observations, plans: readonly StandbyPlan[
     return tcpPortsOf(seen, plan, holder).flatMap((endpoint) => {
       const address = interfaceOf(seen, holder, endpoint.address)?.ownAddress;
       const isClosed = isKnownClosed(seen, holder, endpoint) || firewallOf(seen, holder, endpoint) === "blocked";
-      return address && isClosed ? { address, port: endpoint.port } : [];
+      return address && isClosed && !failsProbe(seen, holder, endpoint) ? { address, port: endpoint.port } : [];
     });
   });
   return [...new Map(closed.map((each) => [formatClientPort(each), each])).values()];

@@ -51,7 +51,7 @@ export function startRound(context: StepContext): void {
     initialStatus: state.status,
     surveys: {},
     firewalls: {},
-    closed: isThorough || hasFailingProbe(state.status.nodes) ? [] : context.dc.standbys.closed,
+    closed: isThorough ? [] : context.dc.standbys.closed,
   };
   setStandbysState(context, { lastNumber: round.number, clients: [], due: Infinity, dueIfIdle: Infinity });
   if (isThorough) setStandbysState(context, { thoroughAt: now.mono });
