@@ -107,8 +107,7 @@ function compareStandby(
   const isStale = outcomes.some(
     ({ aspect, outcome }) => outcome.kind === "unobserved" && observed.some(({ kind }) => kind === aspect),
   );
-  const arpDoubt =
-    findArpDoubt(seen, plan, holder, standby, records) ?? (served && offered ? undefined : earlier?.arpDoubt);
+  const arpDoubt = findArpDoubt(seen, plan, holder, standby, records);
   return {
     holder,
     compared: outcomes.flatMap(({ aspect, outcome }) => (outcome.kind === "compared" ? aspect : [])),
@@ -196,8 +195,9 @@ function findArpDoubt(
   records: readonly HolderRecord[],
 ): PublicText | undefined {
   if (plan.isRouted || records.filter(({ servedAt }) => servedAt !== undefined).length > 1) return undefined;
-  if (plan.addresses.some(({ address }) => resultOf(seen, holder, standby, address)?.isRouted))
-    return publicText`${holder} reaches ${standby} only through a gateway`;
+  const routes = plan.addresses.flatMap(({ address }) => resultOf(seen, holder, standby, address) ?? []);
+  if (routes.some(({ isRouted }) => isRouted)) return publicText`${holder} reaches ${standby} only through a gateway`;
   const cloud = getOwn(seen.surveys, standby)?.cloud;
-  return cloud === undefined ? undefined : publicText`the firmware of ${standby} names the cloud ${cloud}`;
+  if (cloud !== undefined) return publicText`the firmware of ${standby} names the cloud ${cloud}`;
+  return routes.length > 0 ? undefined : earlierComparison(seen, plan, standby)?.arpDoubt;
 }
