@@ -79,13 +79,15 @@ test("--wait fails for a service that no client reached before either, and does 
   assert.doesNotMatch(output, /to return/);
 });
 
-test("--wait fails if the DC has taken the address off the requested node", async (context) => {
-  const cluster = await openProbedCluster(context, LOAD_BALANCER);
-  cluster.step("ports blocked lb2");
-  cluster.duringWait.push(() => cluster.runFor(60_000));
-  const output = await cluster.crm("resource move vip lb2 --wait", ExitCode.error);
-  assert.notEqual(nodeOf(cluster, "vip"), "lb2");
-  assert.doesNotMatch(output, /works on/);
+test("--wait fails if the DC has taken the address back from a node that no client reaches", async (context) => {
+  const cluster = await openProbedCluster(context, `${LOAD_BALANCER}\nlocation never vip -inf: lb3`);
+  cluster.duringWait.push(() => {
+    cluster.step("ports blocked lb2");
+    cluster.runFor(60_000);
+  });
+  const output = await cluster.crm("configure location next vip 500: lb2 --wait --no-undo", ExitCode.error);
+  assert.equal(nodeOf(cluster, "vip"), "lb1");
+  assert.match(output, /vip fails on lb2: it loses port 80/);
 });
 
 test("--wait says that it has not tested an address without ports", async (context) => {
