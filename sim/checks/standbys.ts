@@ -77,10 +77,11 @@ class Trial<State> {
     if (holder === undefined) this.violate("S9: the address does not run");
     this.holder = holder;
     this.requireTrueWarnings();
-    for (let rounds = this.random.pick([1, 2, 2, 3]); rounds > 0; rounds--) {
-      if (this.random.chance(this.restraint === "none" ? 0.3 : 0.6)) this.changeRestraint();
-      else if (this.mayMoveWithoutPin && this.random.chance(0.2)) this.moveWithoutPin();
-      this.changeDamage();
+    const rounds = this.random.pick([1, 1, 2, 3]);
+    // An outage that has survived a move gets a second round, in which the address could move again.
+    for (let round = 0; round < Math.max(rounds, this.hasLeft ? 2 : 0); round++) {
+      if (this.hasLeft && this.random.chance(0.7)) this.beginOutage("sound");
+      else this.changeAtRandom();
       this.watch(ANNOUNCEMENT_MS);
       this.requireDeparture();
       this.learnFromOutages();
@@ -94,6 +95,12 @@ class Trial<State> {
 
   // --- what the trial does
 
+  private changeAtRandom(): void {
+    if (this.random.chance(this.restraint === "none" ? 0.3 : 0.6)) this.changeRestraint();
+    else if (this.mayMoveWithoutPin && this.random.chance(0.2)) this.moveWithoutPin();
+    this.changeDamage();
+  }
+
   private changeDamage(): void {
     const { random, holder, standbys } = this;
     const standby = random.pick(standbys);
@@ -105,22 +112,33 @@ class Trial<State> {
       [2, () => this.damage(random.pick(this.nodes), "filtered")],
       [1, () => this.nodes.map((node) => this.damage(node, visible()))],
       [damaged.length > 0 ? 3 : 0, () => this.repair(random.pick(damaged))],
-      // The address may leave for a standby that is no better, whose damage then becomes visible.
-      [2, () => [this.damage(holder, visible()), ...standbys.map((node) => this.damage(node, "filtered"))]],
-      [this.hasLeft ? 20 : 0, () => [this.damage(holder, visible()), this.repair(standby)]],
+      [3, () => this.beginOutage("filtered")],
     ] as [number, () => unknown][])();
   }
 
-  /** Replaces the node's damage. */
+  /** Damages all ports of the holder visibly. Sound standbys and filtered ones both seem to be a way out. */
+  private beginOutage(standbys: "filtered" | "sound"): void {
+    this.setDamage(this.holder, this.random.pick(["blocked", "deaf"]));
+    for (const node of this.standbys) {
+      if (standbys === "sound") this.repair(node);
+      else this.setDamage(node, standbys);
+    }
+  }
+
+  /** Damages one port of the node, or all. A blocked node may still accept some clients. */
   private damage(node: NodeName, kind: Damage): void {
     const { ports } = this.world.segment;
     const only = this.random.chance(0.3) ? this.random.pick(ports.listening ?? []) : undefined;
-    this.repair(node);
-    this.log(`ports ${kind} ${node}${only ? ` only=${only}` : ""}`);
-    ports.damage(node, kind, only ? [only] : undefined);
+    this.setDamage(node, kind, only);
     if (kind !== "blocked" || !this.random.chance(0.4)) return;
     this.log(`ports busy ${node}`);
     ports.busy.add(node);
+  }
+
+  private setDamage(node: NodeName, kind: Damage, only?: number): void {
+    this.repair(node);
+    this.log(`ports ${kind} ${node}${only ? ` only=${only}` : ""}`);
+    this.world.segment.ports.damage(node, kind, only ? [only] : undefined);
   }
 
   private repair(node: NodeName): void {

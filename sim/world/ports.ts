@@ -18,7 +18,7 @@ import { EMPTY_SURVEY, type Offer } from "../../src/core/survey/survey.js";
 const OWN_ADDRESS_PREFIX = "address-of-";
 
 /** The ports that one kind of damage affects on each node. */
-export class DamagedPorts {
+class DamagedPorts {
   readonly #ports = new Map<NodeName, readonly number[] | "all">();
 
   /** Damages these ports of the node instead of any earlier ones. */
