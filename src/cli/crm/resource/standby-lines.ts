@@ -49,6 +49,8 @@ function entryLines(
 ): string[] {
   const problems = comparison ? problemLines(model, node, comparison) : [];
   if (detail === "problems") return problems;
+  if (detail === "untested")
+    return [...problems, ...describeUntested(comparison?.untested ?? []).map((text) => `${node}: ${text}`)];
   if (!comparison) return [`${node} has not been compared yet, or may not run the service.`];
   return [...summarize(node, comparison, model.now), ...problems, ...describeUntested(comparison.untested)];
 }

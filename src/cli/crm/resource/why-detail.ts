@@ -19,8 +19,8 @@ export interface Detail {
   readonly quoteLength: number;
   /** `brief`: the state of each resource, its first reason, and the reasons that have a command. `cures`: only the last. */
   readonly placement: "all" | "brief" | "cures";
-  /** `problems`: only the differences and doubts, without what was compared. */
-  readonly standbys: "all" | "problems";
+  /** `untested`: without what was compared. `problems`: only the differences and doubts. */
+  readonly standbys: "all" | "untested" | "problems";
   readonly incidents: number;
   readonly incidentLength: number;
   readonly hasBlankLines: boolean;
@@ -49,11 +49,12 @@ const REDUCTIONS: readonly Partial<Detail>[] = [
   { incidents: 3, quotedLines: 6, similarFindings: 6 },
   { incidents: 1 },
   { placement: "brief", quotesEveryNode: false },
-  { standbys: "problems" },
+  { standbys: "untested" },
   { quotedLines: 4, similarFindings: 3 },
   { placement: "cures" },
   { quotedLines: 3, incidentLength: 90 },
   { hasBlankLines: false },
+  { standbys: "problems" },
   { incidents: 0 },
   { quotedLines: 2, similarFindings: 2 },
   { quotedLines: 1, similarFindings: 1 },
