@@ -36,3 +36,17 @@ test("a set-up in a cloud warns, and the status promises nothing", AS_ROOT, asyn
   assert.match(await crm("why address"), /Hetzner.*cloud\.md/);
   await run("crm_mon -s");
 });
+
+test("the warning outlasts a failover to the worse standby, until a cleanup", AS_ROOT, async (context) => {
+  const { cluster, crm, run } = await openFixture(EMPTY, {}, context);
+  cluster.step("listen 53");
+  await crm("--yes node votes lb1 5");
+  cluster.step("ports blocked lb1");
+  await crm(SETUP.replace("lb1", "lb2"));
+  cluster.runFor(30_000);
+  cluster.step("crash lb2 lb3");
+  cluster.runFor(60_000);
+  assert.match(await run("crm_mon -s", 1), /address-vip has probably lost port 53 on lb1: blocked by its firewall/);
+  await crm("resource cleanup address-vip");
+  assert.doesNotMatch(await run("crm_mon -s", 1), /port 53/);
+});

@@ -170,12 +170,13 @@ export function adviseOnDifference(
     case "route":
       return `add a default route on ${node}`;
     case "backends":
+      return `check that the firewall and the routes of ${node} let it reach the servers, and that its proxy has loaded the holder's configuration`;
     case "sites":
-      return `give the proxy on ${node} the holder's configuration and files, for example with \`crm file push\`; reload it, and check that it reaches its servers`;
+      return `give the proxy on ${node} the holder's configuration and files, for example with \`crm file push\`, and reload it`;
     case "certificates":
       return `install the current certificate on ${node} and reload its proxy, for example with \`crm file push\``;
     case "experience":
-      return `check the firewall, the routes and the switch port of ${node}; then run \`crm resource cleanup ${shellQuote(resource)} ${shellQuote(node)}\` and \`crm cluster drill\``;
+      return `check that the server on ${node} listens on the address, and that node's firewall, routes and switch port; then run \`crm resource cleanup ${shellQuote(resource)} ${shellQuote(node)}\` and \`crm cluster drill\``;
   }
 }
 

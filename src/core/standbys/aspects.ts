@@ -155,7 +155,9 @@ function compareFirewalls({ seen, plan, holder, standby, served }: Pair): Outcom
     (port) => !comparable.includes(port) && (comparable.length === 0 || includesEndpoint(probed, port)),
   );
   const closedGap = closed && publicText`${holder} also blocks ${namePort(plan, closed)} at its own address`;
-  if (closedGap && comparable.length === 0) return { kind: "untestable", reason: closedGap };
+  // The holder may have broken a moment ago, which the address probe has yet to confirm.
+  if (closedGap && comparable.length === 0)
+    return { kind: isKnownClosed(seen, holder, closed) ? "untestable" : "unobserved", reason: closedGap };
   const findings = comparable
     .filter((port) => firewallOf(seen, standby, port) === "blocked")
     .map((endpoint) => ({ subject: namePort(plan, endpoint), reason: BLOCKED, endpoint }));

@@ -16,7 +16,7 @@ import { getOwn } from "../model/records.js";
 import type { Endpoint } from "../survey/survey.js";
 import { COMPARATORS, type Finding, namePort, type Outcome } from "./aspects.js";
 import { type Departure, findDeparture } from "./departure.js";
-import { includesEndpoint, resultOf, tcpPortsOf } from "./firewalls.js";
+import { includesEndpoint, probersOf, resultOf, tcpPortsOf } from "./firewalls.js";
 import { updateRecords, withoutOutage } from "./holder-records.js";
 import { findHolder, type Observations, offerOf, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
@@ -42,7 +42,8 @@ export function judgeService(seen: Observations, plan: StandbyPlan, before: read
   }
   if (!holder) return { comparisons, records };
   const departure = findDeparture(seen, plan, holder, records);
-  if (departure) comparisons.set(holder, explainDeparture(seen, plan, holder, departure));
+  const own = departure ? explainDeparture(seen, plan, holder, departure) : inheritedComparison(seen, plan, holder);
+  if (own) comparisons.set(holder, own);
   const concluded = records.map((record) => {
     if (record.node === holder) return departure ? { ...record, wasLeft: true } : record;
     // If a lasting difference explains the outage, the warning ends with the repair, and needs no cleanup.
@@ -64,6 +65,15 @@ function explainDeparture(
     isConfirmed: true,
   }));
   return { ...uncompared(holder), differences, servesNobody: true, leavesFor: targets };
+}
+
+/** Returns what a holder lacked as a standby, unless another node can test it. That is the last evidence of an outage. */
+function inheritedComparison(seen: Observations, plan: StandbyPlan, holder: NodeName): Comparison | undefined {
+  const earlier = earlierComparison(seen, plan, holder);
+  if (!earlier || probersOf(seen, plan, holder, holder).length > 0) return undefined;
+  const differences = earlier.differences.filter(({ isConfirmed }) => isConfirmed);
+  if (differences.length === 0) return undefined;
+  return { ...uncompared(earlier.holder), differences, servesNobody: earlier.servesNobody, isInherited: true };
 }
 
 function uncompared(holder: NodeName): Comparison {

@@ -43,7 +43,8 @@ export function standbyDifferences(view: ClusterView): StandbyDifference[] {
 
 /** Returns one warning for each node and cause, however many services and ports that cause affects. */
 export function differenceWarnings(view: ClusterView, differences: readonly StandbyDifference[]): HealthProblem[] {
-  const groups = groupBy(differences, ({ node, kind, reason }) => `${node} ${kind} ${reason}`);
+  const isInherited = ({ service, node }: Standby) => comparisonOf(view, service, node)?.isInherited === true;
+  const groups = groupBy(differences, (each) => `${each.node} ${each.kind} ${each.reason} ${isInherited(each)}`);
   return [...groups.values()].map((group) => {
     const { node, service } = at(group, 0);
     const { lacks, reason } = shortfallOf(group);
@@ -51,6 +52,11 @@ export function differenceWarnings(view: ClusterView, differences: readonly Stan
     const [cure = "", ...others] = new Set(
       group.map((each) => adviseOnDifference(view.input.configuration, each, node)),
     );
+    if (isInherited({ service, node }))
+      return advise(
+        nodeProblem(`${services} has probably lost ${lacks} on ${node}: ${reason}`, node),
+        `${cure}; no other node can test the repair, so end this warning with \`crm resource cleanup ${shellQuote(service)}\``,
+      );
     return advise(
       nodeProblem(`${services} would lose ${lacks} on ${node}: ${reason}`, node),
       others.length > 0 ? `${cure}; likewise for the others: see \`crm why ${shellQuote(service)}\`` : cure,

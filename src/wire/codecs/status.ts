@@ -191,6 +191,7 @@ const comparison = record<Comparison>({
   arpDoubt: optional(publicText),
   servedAt: optional(number),
   leavesFor: optional(nameList),
+  isInherited: optional(flag),
 });
 export const restartResults = optionalItems(
   dictionary(

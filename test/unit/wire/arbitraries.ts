@@ -448,7 +448,7 @@ const comparison = withOptional(
     ),
     servesNobody: fc.boolean(),
   },
-  { arpDoubt: text.map(assumePublic), servedAt: count, leavesFor: some(name) },
+  { arpDoubt: text.map(assumePublic), servedAt: count, leavesFor: some(name), isInherited: fc.boolean() },
 );
 const endpoint = { address: text, port: count };
 const endpoints = some(fc.record(endpoint));

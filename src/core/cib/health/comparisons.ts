@@ -47,12 +47,14 @@ export interface Comparison {
   readonly arpDoubt?: PublicText;
   /** When the node last held the service and passed the address probe, in milliseconds since 1970. */
   readonly servedAt?: number;
+  /** The node has taken over since, and no other node is left to test it. Only its confirmed differences are kept. */
+  readonly isInherited?: boolean;
   /** Only on a holder that no client reaches: the standbys that would serve, for which the address should leave. */
   readonly leavesFor?: readonly NodeName[];
 }
 
 /**
- * By the id of the service. There is no entry for the holder, for a node that may not run the service, and until the
+ * By the id of the service. There is normally no entry for the holder. There is none for a node that may not run the service, and until the
  * node has been compared.
  */
 export type Comparisons = Readonly<Record<ResourceId, Comparison>>;

@@ -4,7 +4,7 @@
  */
 
 import { allResources } from "../../cib/configuration.js";
-import type { Comparison, Comparisons, HolderRecord } from "../../cib/health/comparisons.js";
+import type { Comparison, Comparisons, Difference, HolderRecord } from "../../cib/health/comparisons.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import { memberNames } from "../../membership/view.js";
@@ -104,14 +104,21 @@ export function recallOutages(context: StepContext): void {
   }
 }
 
-/** Forgets the outages of the services that need one of `ids`, on these nodes. Without `ids`, forgets those of all services. */
+/**
+ * Forgets the outages and inherited differences of the services that need one of `ids`, on these nodes. Without `ids`,
+ * forgets those of all services.
+ */
 export function forgetOutages(
   context: StepContext,
   ids: readonly ResourceId[] | undefined,
   nodes: readonly NodeName[],
 ): void {
   const records = holderRecords(context);
-  if (!records.some(({ outage }) => outage)) return;
+  const comparisonsOn = (node: NodeName) => context.state.status.nodes[node]?.conditions?.comparisons ?? {};
+  const hasInherited = nodes
+    .flatMap((node) => Object.values(comparisonsOn(node)))
+    .some(({ isInherited }) => isInherited);
+  if (!hasInherited && !records.some(({ outage }) => outage)) return;
   const needing = currentPlan(context).services.filter(({ parts }) => parts.some(({ id }) => ids?.includes(id)));
   const isNamed = (id: ResourceId) => !ids || ids.includes(id) || needing.some(({ service }) => service === id);
   saveRecords(
@@ -119,13 +126,12 @@ export function forgetOutages(
     records.map((each) => (isNamed(each.service) && nodes.includes(each.node) ? withoutOutage(each) : each)),
   );
   for (const node of memberNames(context.dc.view).filter((each) => nodes.includes(each))) {
-    const comparisons = mapValues(
-      context.state.status.nodes[node]?.conditions?.comparisons ?? {},
-      (comparison, service) => {
-        const differences = comparison.differences.filter(({ kind }) => kind !== "experience" || !isNamed(service));
-        return { ...comparison, differences, servesNobody: comparison.servesNobody && differences.length > 0 };
-      },
-    );
+    const comparisons = mapValues(comparisonsOn(node), (comparison, service) => {
+      const isForgotten = ({ kind }: Difference) =>
+        isNamed(service) && (kind === "experience" || comparison.isInherited);
+      const differences = comparison.differences.filter((each) => !isForgotten(each));
+      return { ...comparison, differences, servesNobody: comparison.servesNobody && differences.length > 0 };
+    });
     storeComparisons(context, node, comparisons);
   }
   setStandbysState(context, { due: context.now.mono });

@@ -187,6 +187,12 @@ test("a difference is confirmed once it has lasted, and stands while it cannot b
   assert.equal(isConfirmed(compare(after(confirmed), {}, {})), undefined);
 });
 
+test("a blocked standby is not excused by a holder that has just been blocked too", () => {
+  const silent = { answer: "unanswered" } as const;
+  const known = withConditions(proxy, { n2: { comparisons: { vip: compare(proxy, {}, silent) ?? assert.fail() } } });
+  assert.equal(summarize(compare(known, silent, silent)), `${BLOCKED}; firewall?`);
+});
+
 function blocked(changes: Partial<Comparison> = {}): Partial<NodeConditions> {
   const difference = {
     kind: "firewall",
