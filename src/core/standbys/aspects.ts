@@ -294,6 +294,9 @@ function certificateFault(
   const names = expected.host === undefined ? expected.names : [expected.host.toLowerCase()];
   const lacking = names.find((name) => covers(expected, name) && !covers(shown, name) && !namesHolder(pair, name));
   if (lacking) return publicText`its certificate is not valid for ${lacking}`;
+  // Another authority may sign with its root, and so need no chain.
+  if (expected.hasChain && !shown.hasChain && shown.issuer === expected.issuer)
+    return publicText`its certificate lacks the chain`;
   return shown.isSelfSigned && !expected.isSelfSigned ? publicText`its certificate is self-signed` : undefined;
 }
 

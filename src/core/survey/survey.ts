@@ -57,6 +57,10 @@ export interface SurveyedCertificate extends Endpoint {
   readonly validFrom: number;
   readonly validTo: number;
   readonly isSelfSigned: boolean;
+  /** The distinguished name of the authority that has signed it. */
+  readonly issuer: string;
+  /** The server also sends the issuer's certificate, and that is not a root, which clients would have anyway. */
+  readonly hasChain: boolean;
 }
 
 /**

@@ -1,17 +1,24 @@
 /** Reduces a certificate to the facts by which a client accepts or refuses it. */
-import type { X509Certificate } from "node:crypto";
+import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
+import type { DetailedPeerCertificate } from "node:tls";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 import type { SurveyedCertificate } from "../../core/survey/survey.js";
 
 const MAX_NAMES = 256;
+const MAX_ISSUER_LENGTH = 256;
 /** Every reader of the status may see the names, so any other text is dropped. */
 const DNS_NAME = /^(?=.{1,253}$)(\*\.)?[a-z\d_][a-z\d_.-]*$/;
 
 export type Site = Pick<SurveyedCertificate, "address" | "port" | "host">;
 
-export function describeCertificate({ address, port, host }: Site, certificate: X509Certificate): SurveyedCertificate {
-  const { subject = "", issuer = "", subjectAltName, validFrom, validTo } = certificate;
+/** Returns the facts about `shown`, whose chain must have only what the server has sent. Throws if it is empty. */
+export function describeCertificate(
+  { address, port, host }: Site,
+  shown: DetailedPeerCertificate,
+): SurveyedCertificate {
+  const { subject = "", issuer = "", subjectAltName, validFrom, validTo } = new X509Certificate(shown.raw);
+  const signer: DetailedPeerCertificate | undefined = shown.issuerCertificate;
   // Some clients still read the common name of a certificate that has no other.
   const names = parseAlternativeNames(subjectAltName ?? `DNS:${/^CN=(.*)/m.exec(subject)?.[1] ?? ""}`);
   return {
@@ -22,6 +29,9 @@ export function describeCertificate({ address, port, host }: Site, certificate: 
     validFrom: Math.max(0, Date.parse(validFrom) || 0),
     validTo: Math.max(0, Date.parse(validTo) || 0),
     isSelfSigned: subject === issuer,
+    issuer: issuer.slice(0, MAX_ISSUER_LENGTH),
+    // A root is its own issuer.
+    hasChain: signer !== undefined && signer.issuerCertificate !== signer,
   };
 }
 

@@ -138,8 +138,8 @@ async function startTls(site: Site, socket: Duplex, minVersion?: SecureVersion) 
   let certificate: SurveyedCertificate | undefined;
   connection.on("error", () => undefined);
   connection.once("secureConnect", () => {
-    const shown = connection.getPeerX509Certificate();
-    certificate = shown && unlessThrown(() => describeCertificate(site, shown));
+    // Node.js completes the chain from the trusted certificates, of which `ca` leaves none.
+    certificate = unlessThrown(() => describeCertificate(site, connection.getPeerCertificate(true)));
   });
   return { connection, certificate: () => certificate };
 }

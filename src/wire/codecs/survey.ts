@@ -67,6 +67,8 @@ const certificate = record<SurveyedCertificate>({
   validFrom: number,
   validTo: number,
   isSelfSigned: flag,
+  issuer: text,
+  hasChain: flag,
 });
 
 const offer = record<Offer>({

@@ -21,6 +21,12 @@ const COUNTING_SERVER = `net.createServer((socket) => {
   socket.on("error", () => {}).once("data", () => socket.end("HTTP/1.0 200 OK\\r\\n\\r\\n"));
 })`;
 
+const HAPROXY_DEFAULTS = `defaults
+  mode http
+  timeout client 5s
+  timeout server 5s
+  timeout connect 1s`;
+
 const sh = (machine: Machine, script: string, input = "") => machine.runOrFail(["sh", "-ec", script], { input });
 const portsOf = (endpoints: readonly Endpoint[]) => endpoints.map(({ port }) => port);
 const statesOf = ({ backends }: Offer) => Object.fromEntries(backends.map(({ backend, state }) => [backend, state]));
@@ -64,7 +70,13 @@ await inLab(import.meta.url, () => {
     return { machine, host: startSurveyHost(machine) };
   }
 
-  async function startProxy(context: TestContext, type: string, configuration: (machine: Machine) => string) {
+  /** `setUp` is a script that runs before the proxy starts. */
+  async function startProxy(
+    context: TestContext,
+    type: string,
+    configuration: (machine: Machine) => string,
+    setUp = "",
+  ) {
     const { machine, host } = await startNode(context);
     const server = { resource: "lb", agent: { class: "ocf", provider: "quorate", type } } as const;
     const group: ServiceGroup = { services: ["site"], servers: [server], addresses: [{ address: VIP }] };
@@ -78,7 +90,7 @@ await inLab(import.meta.url, () => {
     const offer = async (isThorough = false) => (await survey(isThorough)) ?? assert.fail("the group is left out");
     await writeCertificate(machine, "/run/certs/a.pem", "a.example");
     await writeCertificate(machine, "/run/certs/b.pem", "b.example");
-    await sh(machine, "cat >/run/proxy.conf", configuration(machine));
+    await sh(machine, `cat >/run/proxy.conf; ${setUp}`, configuration(machine));
     await run("start");
     return { machine, run, survey, offer };
   }
@@ -153,6 +165,32 @@ listen db
     assert.deepEqual((await survey(false, restarted))?.listeners, standby.listeners);
     await run("stop");
     assert.deepEqual((await offer()).listeners, []);
+  });
+
+  test("a certificate has a chain if the server sends an intermediate", {
+    skip: missing("haproxy"),
+  }, async (context) => {
+    const { offer } = await startProxy(
+      context,
+      "haproxy",
+      () => `${HAPROXY_DEFAULTS}
+frontend web
+  bind :441 ssl crt /run/full.pem
+  bind :442 ssl crt /run/bare.pem
+  bind :443 ssl crt /run/direct.pem
+`,
+      `cd /run
+      issue() {
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$1 -keyout $1.key -out $1.crt $2
+      }
+      issue root; issue middle "-CA root.crt -CAkey root.key"; issue leaf "-CA middle.crt -CAkey middle.key"
+      cat leaf.crt middle.crt leaf.key >full.pem; cat leaf.crt leaf.key >bare.pem; cat middle.crt root.crt middle.key >direct.pem`,
+    );
+    const shown = (await offer()).certificates.filter(({ host }) => host === undefined);
+    assert.deepEqual(
+      shown.map(({ port, issuer, hasChain }) => `${port} ${issuer} ${hasChain}`),
+      ["441 CN=middle true", "442 CN=middle false", "443 CN=root false"],
+    );
   });
 
   test("nginx shows the servers that it cannot reach", { skip: missing("nginx") }, async (context) => {

@@ -496,7 +496,15 @@ const offer = fc.record({
   ),
   certificates: some(
     withOptional(
-      { ...endpoint, names: some(text), validFrom: count, validTo: count, isSelfSigned: fc.boolean() },
+      {
+        ...endpoint,
+        names: some(text),
+        validFrom: count,
+        validTo: count,
+        isSelfSigned: fc.boolean(),
+        issuer: text,
+        hasChain: fc.boolean(),
+      },
       { host: text },
     ),
   ),

@@ -47,7 +47,17 @@ const ports = (...numbers: number[]) => numbers.map((port) => ({ address, port }
 const backends = (...names: string[]) => names.map((backend) => ({ resource: "proxy", backend, state: "up" }) as const);
 const reply = (grade: "served" | "failed") => [{ address, port: 80, scheme: "http", grade, description: "" } as const];
 const certificate = (changes: Partial<SurveyedCertificate>) => [
-  { address, port: 80, names: ["*.example.com"], validFrom: 0, validTo: 9 * NOW, isSelfSigned: false, ...changes },
+  {
+    address,
+    port: 80,
+    names: ["*.example.com"],
+    validFrom: 0,
+    validTo: 9 * NOW,
+    isSelfSigned: false,
+    issuer: "CN=CA",
+    hasChain: true,
+    ...changes,
+  },
 ];
 
 interface Machine extends Partial<Offer>, Partial<SurveyedInterface> {
@@ -126,6 +136,24 @@ const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: 
     { certificates: certificate({}) },
     { certificates: certificate({ validTo: 1 }) },
     `https://${address}:80/: its certificate has expired`,
+  ],
+  [
+    "a forgotten chain",
+    { certificates: certificate({}) },
+    { certificates: certificate({ hasChain: false }) },
+    `https://${address}:80/: its certificate lacks the chain`,
+  ],
+  [
+    "no chain anywhere",
+    { certificates: certificate({ hasChain: false }) },
+    { certificates: certificate({ hasChain: false }) },
+    "",
+  ],
+  [
+    "another issuer that needs no chain",
+    { certificates: certificate({}) },
+    { certificates: certificate({ issuer: "CN=Root", hasChain: false }) },
+    "",
   ],
   [
     "a wildcard for a name",
