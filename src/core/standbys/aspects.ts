@@ -16,7 +16,14 @@ import type { Name, NodeName } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
 import { failingBackends, isSameSite, missingListeners, removedBackends, worsenedReplies } from "../survey/compare.js";
-import { type Endpoint, type Offer, type SurveyedCertificate, type SurveyedListener, urlOf } from "../survey/survey.js";
+import {
+  type Endpoint,
+  MAX_HOSTS,
+  type Offer,
+  type SurveyedCertificate,
+  type SurveyedListener,
+  urlOf,
+} from "../survey/survey.js";
 import { firewallOf, includesEndpoint, isKnownClosed, tcpPortsOf } from "./firewalls.js";
 import { unreachablePorts } from "./holder-records.js";
 import { interfaceOf, type Observations, probeOn, runsOn } from "./observations.js";
@@ -79,6 +86,11 @@ function obstacleForServers({ seen, plan, standby }: Pair): Outcome | undefined 
 
 function proxiesOf({ servers }: StandbyPlan) {
   return servers.filter(({ agent }) => traitsOf(agent).role === "proxy");
+}
+
+/** Returns an HAProxy whose worker has not answered the survey. */
+function silentProxy(plan: StandbyPlan, { reporting }: Offer) {
+  return proxiesOf(plan).find((each) => isHaproxy(each) && !reporting.includes(each.resource));
 }
 
 function obstacleForProxy(pair: Pair): Outcome | undefined {
@@ -184,9 +196,7 @@ function compareRoutes({ seen, plan, holder, standby }: Pair): Outcome {
 function compareBackends(pair: Pair): Outcome {
   const { plan, holder, standby, served, offered } = pair;
   const proxies = proxiesOf(plan);
-  const silent = proxies.find(
-    (each) => isHaproxy(each) && ![served, offered].every(({ reporting }) => reporting.includes(each.resource)),
-  );
+  const silent = silentProxy(plan, served) ?? silentProxy(plan, offered);
   if (silent) return { kind: "unobserved", reason: publicText`${silent.resource} has not reported its backends` };
   if (served.backends.length === 0) return INAPPLICABLE;
   const reported = ownFaults(pair).flatMap((fault) => ("backend" in fault ? backendId(fault) : []));
@@ -216,10 +226,16 @@ function compareBackends(pair: Pair): Outcome {
 const NOT_CONFIGURED = publicText`its proxy has not loaded it`;
 
 function compareSites(pair: Pair): Outcome {
-  const { served, offered, standby } = pair;
-  if (served.hosts.length + served.replies.length === 0) return INAPPLICABLE;
+  const { plan, served, offered, standby } = pair;
+  const hasSites = served.hosts.length + served.replies.length > 0;
+  const silent = silentProxy(plan, served) ?? (hasSites && silentProxy(plan, offered));
+  if (silent) return { kind: "unobserved", reason: publicText`${silent.resource} has not reported its sites` };
+  if (!hasSites) return INAPPLICABLE;
   const known = new Set(offered.hosts);
-  const removed = served.hosts.filter((host) => !known.has(host) && !namesHolder(pair, host));
+  // A full list says nothing about the names that sort after its end.
+  const last = offered.hosts[MAX_HOSTS - 1];
+  const listed = served.hosts.filter((host) => last === undefined || host <= last);
+  const removed = listed.filter((host) => !known.has(host) && !namesHolder(pair, host));
   const hasBackendFault = ownFaults(pair).some((fault) => "backend" in fault);
   const worse = worsenedReplies(served, offered).filter(({ later }) => !(hasBackendFault && later.grade === "failed"));
   const plain = served.replies.filter((each) =>
@@ -234,10 +250,11 @@ function compareSites(pair: Pair): Outcome {
     ...worse.map(({ later }) => ({ subject: urlOf(later), reason: WORSE_REPLIES[later.grade] })),
   ];
   const isUnasked = served.replies.length > 0 && offered.listeners.length > 0 && offered.replies.length === 0;
+  const overflow = last === undefined ? undefined : publicText`${standby} has too many sites to compare them all`;
   return {
     kind: "compared",
     findings,
-    gap: isUnasked ? publicText`${standby} cannot request its own sites` : undefined,
+    gap: isUnasked ? publicText`${standby} cannot request its own sites` : overflow,
   };
 }
 

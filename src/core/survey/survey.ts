@@ -88,13 +88,16 @@ export interface FrontendReplies {
   readonly failed: number;
 }
 
+/** A node that has more sites reports those that sort first. */
+export const MAX_HOSTS = 1000;
+
 /** What a node would serve. This part of a survey can be compared between two moments, and between two nodes. */
 export interface Offer {
   /** TCP sockets on a service address or a wildcard. Those on the node's own address do not count. */
   readonly listeners: readonly SurveyedListener[];
   /** The same for UDP. */
   readonly udpListeners: readonly SurveyedListener[];
-  /** The names of sites in the servers' configurations. */
+  /** The names of sites in the servers' configurations. For the comparison of standbys, also those in pattern files. */
   readonly hosts: readonly Name[];
   /** Omits the endpoints that this node cannot reach. */
   readonly replies: readonly SurveyedReply[];

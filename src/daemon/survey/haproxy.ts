@@ -25,6 +25,7 @@ import { printable } from "../../core/model/printable.js";
 import type { Survey, SurveyedBackend } from "../../core/survey/survey.js";
 import { parseAlternativeNames } from "./certificates.js";
 import { isClosed, MAX_HANDSHAKES } from "./handshakes.js";
+import { HOST_NAME, type PatternFile } from "./http-ports.js";
 import { lastUnit, stateFile } from "./state-files.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 2: backends), and all servers. */
@@ -33,6 +34,9 @@ const SHOW_STATISTICS = { sections: "show stat -1 3 -1", servers: "show stat" };
 const MAX_SECTIONS = 2000;
 const MAX_NAME_LENGTH = 100;
 const MAX_CERTIFICATES = 32;
+const MAX_PATTERN_FILES = 16;
+/** For one file. The reply must stay below the limit of `querySocket`. */
+const MAX_PATTERNS = 20_000;
 const MAX_DETAIL_LENGTH = 200;
 /** The values of `check_status` for a check that has passed: L4OK, L6OK, L7OK, L7OKC and PROCOK. */
 const PASSED = /OKC?$/;
@@ -174,4 +178,34 @@ export async function listCertificateNames(proxy: ProbedServer, directory: strin
         .slice(0, 1),
     )
     .sort();
+}
+
+/**
+ * Resolves with the complete host names among the keys that the current worker has loaded from these files, or with
+ * undefined if it does not answer.
+ */
+export async function listPatternHosts(
+  proxy: ProbedServer,
+  directory: string,
+  files: readonly PatternFile[],
+): Promise<string[] | undefined> {
+  const commands: string[] = [];
+  for (const [kind, wanted] of groupBy(files, (file) => file.kind)) {
+    const index = await askWorker(proxy, directory, `show ${kind}`);
+    if (!index.startsWith("# id") || !index.endsWith("\n\n")) return undefined;
+    for (const [line, id, path] of index.matchAll(/^(\d+) \((\S+)\) .*/gm)) {
+      const size = Number(/ entry_cnt=(\d+)$/.exec(line)?.[1] ?? 0);
+      // The command has the file's number, because a semicolon in its name would begin another command.
+      if (size <= MAX_PATTERNS && wanted.some((file) => file.path === path)) commands.push(`show ${kind} #${id}`);
+    }
+  }
+  const replies = await Promise.all(
+    commands.slice(0, MAX_PATTERN_FILES).map((each) => askWorker(proxy, directory, each)),
+  );
+  // Each entry begins with its address in memory, and a complete reply ends with an empty line.
+  if (!replies.every((reply) => reply === "\n" || (reply.startsWith("0x") && reply.endsWith("\n\n")))) return undefined;
+  return replies
+    .flatMap((reply) => reply.split("\n", MAX_PATTERNS))
+    .map((entry) => entry.split(" ", 2)[1] ?? "")
+    .filter((key) => HOST_NAME.test(key));
 }

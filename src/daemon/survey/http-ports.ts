@@ -5,9 +5,13 @@ import type { Listener } from "../../agents/builtin/servers/server.js";
 import type { Endpoint, HttpEndpoint } from "../../core/survey/survey.js";
 import { listNginxServers, type NginxServer } from "./nginx-configuration.js";
 
-const HOST_NAME = /^(?=.{1,253}$)([a-z\d-]+\.)+[a-z][a-z\d-]*$/i;
+export const HOST_NAME = /^(?=.{1,253}$)([a-z\d-]+\.)+[a-z][a-z\d-]*$/i;
 /** The criteria of an ACL that compare the name of the site. */
 const HOST_CRITERION = /^((req\.)?hdr(_dom|_end|_beg)?\(host\)|ssl_fc_sni)/i;
+/** The Host header or the SNI, with the converters after which it is still a complete name. */
+const HOST_SAMPLE = String.raw`(?:(?:req\.)?f?hdr(?:_dom|_end)?\(host\)|ssl_fc_sni(?:_end)?|req[._]ssl_sni)(?:,(?:lower|host_only|(?:word|field)\(1,:\)|regsub\(:[^)]*\)))*`;
+const HOST_MAP = new RegExp(String.raw`[ []${HOST_SAMPLE},map(?:_str|_dom|_end)?(?:_int|_ip)?\(([^,)]+)`, "gi");
+const HOST_ACL = new RegExp(String.raw` ${HOST_SAMPLE}((?: -[inM]| -m (?:str|dom|end)| -f \S+)+)`, "gi");
 
 export interface ConfiguredPort extends Listener {
   /** `tls`: another protocol than HTTP, within TLS. */
@@ -28,11 +32,31 @@ export function nginxPorts(text: string): ConfiguredPort[] {
   );
 }
 
-/** Returns the complete host names that the ACLs compare. Patterns and map files are not read. */
+/** Returns the complete host names that the ACLs compare. Pattern files are not read. */
 export function haproxyHosts(text: string): string[] {
   return listStatements(text, /^(acl|use_backend|http-request|redirect)$/).flatMap(({ words }) => {
     const start = words.findIndex((word) => HOST_CRITERION.test(word));
     return start < 0 ? [] : words.slice(start + 1).filter((word) => HOST_NAME.test(word));
+  });
+}
+
+/** A file of patterns that HAProxy loads for a map or an ACL. */
+export interface PatternFile {
+  readonly kind: "map" | "acl";
+  readonly path: string;
+}
+
+/** Returns the files in which HAProxy looks up the name of the site. */
+export function haproxyHostFiles(text: string): PatternFile[] {
+  const statements = listStatements(text, /^(acl|use_backend|use-server|http-request|tcp-request|redirect)$/);
+  return statements.flatMap(({ words }): PatternFile[] => {
+    const line = words.join(" ");
+    const maps = [...line.matchAll(HOST_MAP)];
+    const lists = [...line.matchAll(HOST_ACL)].flatMap(([, flags = ""]) => [...flags.matchAll(/ -f (\S+)/g)]);
+    return [
+      ...maps.map(([, path = ""]) => ({ kind: "map", path }) as const),
+      ...lists.map(([, path = ""]) => ({ kind: "acl", path }) as const),
+    ];
   });
 }
 

@@ -9,7 +9,8 @@ import type { ResourceId } from "../../core/model/names.js";
 import type { NodeSurvey, NodeSurveyRequest, ServiceGroup } from "../../core/survey/node-survey.js";
 import type { Offer } from "../../core/survey/survey.js";
 import { findCloud } from "./cloud.js";
-import { listCertificateNames } from "./haproxy.js";
+import { listCertificateNames, listPatternHosts } from "./haproxy.js";
+import { haproxyHostFiles } from "./http-ports.js";
 import { IdlePorts } from "./idle-ports.js";
 import { surveyInterfaces } from "./interfaces.js";
 import { type Snapshot, takeSnapshot } from "./listeners.js";
@@ -29,10 +30,18 @@ interface Round extends Pick<NodeSurveyRequest, "isThorough"> {
   readonly isOwnAddress: (address: string) => boolean;
 }
 
+interface FoundSites extends Sites {
+  /** The proxies that have not listed their pattern files, so that `hosts` may be incomplete. */
+  readonly silent: readonly ResourceId[];
+}
+
+/** While a proxy is not among `reporting`, the sites are not compared. */
+const UNKNOWN_SITES: FoundSites = { hosts: [], replies: [], certificates: [], silent: [] };
+
 /** What a group's proxies have loaded. It holds for as long as `basis` stays the same. */
 interface Loaded {
   readonly basis: unknown;
-  readonly sites: Promise<Sites>;
+  readonly sites: Promise<FoundSites>;
   readonly nginxBackends: Promise<(readonly [ResourceId, readonly NginxBackend[]])[]>;
 }
 
@@ -73,14 +82,18 @@ export class NodeSurveyor {
     // Without its frontends, it is unknown on which ports HAProxy speaks HTTP.
     const isSilent = proxies.some((each) => isHaproxy(each) && !reporting.includes(each.resource));
     const loaded = this.recall(keyOf(group), { ...context, servers: proxies }, round, isSilent);
-    const [sites, rated] = await Promise.all([
+    const [{ silent, ...sites }, rated] = await Promise.all([
       loaded.sites,
       loaded.nginxBackends.then((lists) => Promise.all(lists.map((each) => rateNginxBackends(...each)))),
     ]);
+    if (silent.length > 0) this.loaded.delete(keyOf(group));
     return {
       listeners,
       udpListeners,
-      reporting: [...reporting, ...proxies.filter(isNginx).map(({ resource }) => resource)],
+      reporting: [
+        ...reporting.filter((each) => !silent.includes(each)),
+        ...proxies.filter(isNginx).map(({ resource }) => resource),
+      ],
       backends: [...backends, ...rated.flat()],
       ...sites,
     };
@@ -101,7 +114,7 @@ export class NodeSurveyor {
     };
     const loaded = {
       basis,
-      sites: findSites(isSilent ? { ...context, listeners: { ...context.listeners, tcp: [] } } : context, round.host),
+      sites: isSilent ? Promise.resolve(UNKNOWN_SITES) : findSites(context, round.host),
       nginxBackends: Promise.all(context.servers.filter(isNginx).map(listBackends)),
     };
     if (!isSilent) this.loaded.set(key, loaded);
@@ -125,9 +138,18 @@ function identifyLoad({ resource }: LoadedServer, host: ServerHost): string {
   return newest.map(({ pid, startTicks }) => `${pid} ${startTicks}`).join();
 }
 
-async function findSites(context: SiteContext, { directory }: ServerHost): Promise<Sites> {
+async function findSites(context: SiteContext, { directory }: ServerHost): Promise<FoundSites> {
   const secure = context.servers.filter((each) => isHaproxy(each) && /\sssl\s/.test(each.configuration));
   const asked = context.listeners.tcp.length > 0 ? secure : [];
-  const names = await Promise.all(asked.map((proxy) => listCertificateNames(proxy, directory)));
-  return visitComparableSites(context, [...new Set(names.flat())]);
+  const proxies = context.servers.filter(isHaproxy);
+  const [names, hosts] = await Promise.all([
+    Promise.all(asked.map((proxy) => listCertificateNames(proxy, directory))),
+    Promise.all(proxies.map((proxy) => listPatternHosts(proxy, directory, haproxyHostFiles(proxy.configuration)))),
+  ]);
+  const sites = await visitComparableSites(
+    context,
+    [...new Set(names.flat())],
+    hosts.flatMap((each) => each ?? []),
+  );
+  return { ...sites, silent: proxies.flatMap(({ resource }, index) => (hosts[index] ? [] : resource)) };
 }

@@ -2,7 +2,8 @@
 import type { ProbedServer } from "../../core/address-probe/tasks.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
 import { unlessThrown } from "../../core/model/invariant.js";
-import type { Endpoint, HttpEndpoint, Offer, Survey } from "../../core/survey/survey.js";
+import { isSameSite } from "../../core/survey/compare.js";
+import { type Endpoint, type HttpEndpoint, MAX_HOSTS, type Offer, type Survey } from "../../core/survey/survey.js";
 import { sourceAddress } from "../../linux/half-open.js";
 import {
   type ConfiguredPort,
@@ -19,7 +20,6 @@ import { peekAtCertificate, requestRoot, type Visit } from "./request.js";
 
 const MAX_REQUESTS = 32;
 const MAX_PEEKS = 8;
-const MAX_HOSTS = 1000;
 
 /** Rules with which the reply depends on the address that the client has asked for. */
 const READS_DESTINATION = /\bdst\b|\$server_addr\b/;
@@ -62,22 +62,34 @@ export async function visitSites(
 
 /**
  * Resolves with the sites, for a comparison with another node. It omits what a sound standby may answer differently from
- * the holder. `certificateNames` are asked for in addition to the sites, wherever there is TLS.
+ * the holder. `certificateNames` are asked for in addition to the sites, wherever there is TLS. `patternHosts` are the
+ * sites in pattern files. They are requested last, because there may be so many that no request would be left for a certificate.
  */
-export async function visitComparableSites(context: SiteContext, certificateNames: readonly string[]): Promise<Sites> {
+export async function visitComparableSites(
+  context: SiteContext,
+  certificateNames: readonly string[],
+  patternHosts: readonly string[],
+): Promise<Sites> {
   // The nodes must choose the same sites if there are too many.
-  const hosts = [...new Set(listHosts(context).map((host) => host.toLowerCase()))].sort();
-  const tlsNames = certificateNames.filter((name) => !hosts.includes(name));
+  const normalize = (names: readonly string[]) =>
+    [...new Set(names.map((name) => name.toLowerCase()))].sort().slice(0, MAX_HOSTS);
+  const configured = normalize(listHosts(context));
+  const hosts = normalize([...configured, ...patternHosts]);
+  const tlsNames = certificateNames.filter((name) => !configured.includes(name));
   const ports = listPorts(context);
   const code = codeOf(context);
-  const requests = selectHttpEndpoints(context.listeners.tcp, ports, hosts, tlsNames);
+  const first = selectHttpEndpoints(context.listeners.tcp, ports, configured, tlsNames);
+  const others = selectHttpEndpoints(context.listeners.tcp, ports, hosts, []).filter(
+    (request) => !first.some((each) => isSameSite(each, request)),
+  );
+  const requests = [...first, ...others].slice(0, MAX_REQUESTS);
   const reachable = context.listeners.tcp.filter((each) => isReachedLikeHolder(each, ports, code));
   const [requested, peeked] = await Promise.all([
     requestAll(
       requests.filter((request) => reachable.some((each) => isSamePort(each, request))),
       context,
     ),
-    peekAtAll(reachable, ports, [...hosts, ...tlsNames]),
+    peekAtAll(reachable, ports, [...configured, ...tlsNames]),
   ]);
   const { replies, certificates } = collect([...requested, ...peeked]);
   const dependsOnSender = DEPENDS_ON_SENDER.some((rule) => rule.test(code));

@@ -193,6 +193,35 @@ frontend web
     );
   });
 
+  test("the sites in the pattern files that HAProxy has loaded count", {
+    skip: missing("haproxy"),
+  }, async (context) => {
+    const { machine, offer } = await startProxy(
+      context,
+      "haproxy",
+      () => `${HAPROXY_DEFAULTS}
+frontend web
+  bind :80
+  http-request deny if { hdr(referer) -f /run/referers }
+  use_backend app if { hdr(host) -i -f /run/hosts;help -f /run/empty }
+  use_backend %[req.hdr(host),lower,word(1,:),map(/run/hosts.map)]
+backend app
+  http-request return status 200
+`,
+      `cd /run; echo spam.example >referers; echo Listed.example >'hosts;help'; touch empty
+      (echo shop.example app; echo .suffix.example app) >hosts.map`,
+    );
+    const loaded = await offer();
+    assert.deepEqual([loaded.hosts, loaded.reporting], [["listed.example", "shop.example"], ["lb"]]);
+    assert.equal(gradesOf(loaded)["http://shop.example:80/"], "served");
+    await sh(machine, "echo new.example app >/run/hosts.map");
+    assert.deepEqual((await offer(true)).hosts, loaded.hosts, "the file is not loaded yet");
+    await sh(machine, "kill -USR2 $(cat /run/executor/agents/haproxy-lb.pid)");
+    await eventually("a reload shows the new map", async () =>
+      assert.deepEqual((await offer()).hosts, ["listed.example", "new.example"]),
+    );
+  });
+
   test("nginx shows the servers that it cannot reach", { skip: missing("nginx") }, async (context) => {
     const server = await startServer(context);
     const { machine, offer } = await startProxy(

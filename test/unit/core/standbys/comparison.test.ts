@@ -11,7 +11,7 @@ import { describeDifference } from "../../../../src/core/services/fault-texts.js
 import { judgeService } from "../../../../src/core/standbys/judge.js";
 import { planComparisons } from "../../../../src/core/standbys/plan.js";
 import type { FirewallResult, SurveyedInterface } from "../../../../src/core/survey/node-survey.js";
-import { EMPTY_SURVEY, type Offer, type SurveyedCertificate } from "../../../../src/core/survey/survey.js";
+import { EMPTY_SURVEY, MAX_HOSTS, type Offer, type SurveyedCertificate } from "../../../../src/core/survey/survey.js";
 import { converged } from "../scheduler/run-transitions.js";
 import {
   actionNames,
@@ -91,6 +91,7 @@ function summarize(comparison: Comparison | undefined): string {
 }
 
 const SHOP = certificate({ host: "shop.test", names: ["shop.test"] });
+const manyHosts = (first: number) => Array.from({ length: MAX_HOSTS }, (_, index) => `s${first + index}.test`);
 const BLOCKED = "port 80: blocked by its firewall";
 const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: Machine, expected: string])[] = [
   ["equal nodes", {}, {}, ""],
@@ -117,6 +118,9 @@ const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: 
   ],
   ["a proxy that does not report", { backends: backends("a") }, { reporting: [] }, "backends?"],
   ["a forgotten site", { hosts: ["shop.test"] }, {}, "site shop.test: its proxy has not loaded it"],
+  ["a standby that does not list its sites", { hosts: ["shop.test"] }, { reporting: [] }, "backends?; sites?"],
+  ["a holder that does not list its sites", { reporting: [] }, {}, "backends?; sites?"],
+  ["one more site in a full list", { hosts: manyHosts(1001) }, { hosts: manyHosts(1000) }, "sites?"],
   ["each node's own name", { hosts: ["n1.test"] }, { hosts: ["n2.test"] }, ""],
   [
     "a worse reply",
