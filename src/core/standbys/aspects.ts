@@ -116,14 +116,29 @@ function compareListeners(pair: Pair): Outcome {
   if (missing.length > 0 && isCheckFailing && !plan.mayListenLater)
     return { kind: "unobserved", reason: publicText`a check fails on ${standby}` };
   const doubtful = missing.filter((each) => mayOpenLater(pair, each));
+  const unattributed = missing.filter((each) => mayBeUnattributed(pair, each));
   const findings = missing
-    .filter((each) => !doubtful.includes(each))
+    .filter((each) => !doubtful.includes(each) && !unattributed.includes(each))
     .map(({ isUdp, address, port }) => {
       const name = namePort(plan, { address, port });
       return { subject: isUdp ? `UDP ${name}` : name, reason: NO_LISTENER, endpoint: { address, port } };
     });
   const gap = doubtful[0] && publicText`${standby} may open ${namePort(plan, doubtful[0])} only when it takes over`;
-  return { kind: "compared", findings, gap };
+  const ownerGap =
+    unattributed[0] &&
+    publicText`it is unknown whether the checked program has ${namePort(plan, unattributed[0])} on ${standby}`;
+  return { kind: "compared", findings, gap: gap ?? ownerGap };
+}
+
+/**
+ * Returns whether the standby may have a port that counts only because a checked program has it on the holder. The
+ * standby may have failed to identify that program, so the port is certainly missing only if no program listens on it.
+ */
+function mayBeUnattributed({ seen, plan, standby }: Pair, { address, port }: Endpoint): boolean {
+  const isStated = plan.addresses.some((each) => each.address === address && each.statedPorts);
+  if (plan.servers.length > 0 || isStated || plan.checks.some((check) => check.port === port)) return false;
+  const found = interfaceOf(seen, standby, address);
+  return !found?.ownAddress || found.ownPorts.includes(port);
 }
 
 /**

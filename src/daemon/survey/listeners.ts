@@ -23,6 +23,9 @@ import { loadedConfiguration } from "./state-files.js";
 /** The endpoints of `listen` in nginx, and of `bind` and `dgram-bind` in HAProxy. */
 const LISTEN_DIRECTIVE = /\b(?:listen|bind)[ \t]+([^\s;]+)/g;
 
+/** Where a check asks a port of its own node. */
+export const LOOPBACK_ADDRESSES = ["127.0.0.1", "::1"];
+
 export type Subject = Pick<SurveyRequest, "servers" | "addresses">;
 
 /** What the kernel has listed, once for all subjects of a survey. Each list has the sockets of both protocols. */
@@ -30,7 +33,7 @@ export interface Snapshot {
   readonly network: Network;
   /** On the addresses of the subjects that have servers, and on the wildcards. */
   readonly sockets: readonly TcpSocket[];
-  /** Only on the `foreignPorts`. */
+  /** Only on the `foreignPorts`, but also on the loopback addresses. */
   readonly foreignSockets: readonly TcpSocket[];
   /** The kernel gives a socket that asks for no port this one, or a higher one. */
   readonly firstEphemeralPort: number;
@@ -62,7 +65,10 @@ export function takeSnapshot(subjects: readonly Subject[]): Snapshot {
   return {
     network: new Network(),
     sockets: list(subjects.flatMap(({ servers, addresses }) => (servers.length > 0 ? addresses : []))),
-    foreignSockets: list(all, [...new Set(all.flatMap(({ foreignPorts = [] }) => foreignPorts))]),
+    foreignSockets: list(
+      [...all, ...LOOPBACK_ADDRESSES.map((address) => ({ address }))],
+      [...new Set(all.flatMap(({ foreignPorts = [] }) => foreignPorts))],
+    ),
     firstEphemeralPort: Math.min(Number.parseInt(range ?? "", 10) || Infinity, FIRST_EPHEMERAL_PORT),
   };
 }
@@ -130,9 +136,15 @@ function intentionTest({ servers, addresses }: Subject, snapshot: Snapshot, host
  */
 function withoutImpostors(port: number, sockets: readonly TcpSocket[]): readonly TcpSocket[] {
   if (port < (readSetting("net/ipv4/ip_unprivileged_port_start") ?? 1024)) return sockets;
-  const rank = ({ uid }: TcpSocket) => Number(isRoot(uid)) + Number(isSystemUser(uid));
   return sockets.filter((socket) => {
     const rivals = sockets.filter(({ state }) => state !== socket.state);
-    return rivals.some(({ uid }) => uid === socket.uid) || rivals.every((rival) => rank(rival) < rank(socket));
+    return (
+      rivals.some(({ uid }) => uid === socket.uid) || rivals.every((rival) => privilegeOf(rival) < privilegeOf(socket))
+    );
   });
+}
+
+/** Returns 2 for a socket of root, 1 for that of a service account, and 0 for that of an ordinary user. */
+export function privilegeOf({ uid }: TcpSocket): number {
+  return Number(isRoot(uid)) + Number(isSystemUser(uid));
 }

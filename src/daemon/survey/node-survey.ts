@@ -8,6 +8,7 @@ import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import type { NodeSurvey, NodeSurveyRequest, ServiceGroup } from "../../core/survey/node-survey.js";
 import type { Offer } from "../../core/survey/survey.js";
+import { CheckedPrograms } from "./checked-programs.js";
 import { findCloud } from "./cloud.js";
 import { listCertificateNames, listPatternHosts } from "./haproxy.js";
 import { haproxyHostFiles } from "./http-ports.js";
@@ -47,6 +48,7 @@ interface Loaded {
 
 export class NodeSurveyor {
   private readonly idlePorts = new IdlePorts();
+  private readonly checkedPrograms = new CheckedPrograms();
   /** By `keyOf` the group. */
   private readonly loaded = new Map<string, Loaded>();
   private machine: Pick<NodeSurvey, "cloud"> | undefined;
@@ -88,7 +90,7 @@ export class NodeSurveyor {
     ]);
     if (silent.length > 0) this.loaded.delete(keyOf(group));
     return {
-      listeners,
+      listeners: [...listeners, ...(await this.checkedPrograms.findOtherListeners(group.addresses, round.snapshot))],
       udpListeners,
       reporting: [
         ...reporting.filter((each) => !silent.includes(each)),

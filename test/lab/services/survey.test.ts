@@ -33,9 +33,9 @@ const statesOf = ({ backends }: Offer) => Object.fromEntries(backends.map(({ bac
 const gradesOf = ({ replies }: Offer) => Object.fromEntries(replies.map((each) => [urlOf(each), each.grade]));
 
 /** Runs a script that stays in the background, and resolves once it has called `ready`. */
-async function runInBackground(machine: Machine, script: string): Promise<void> {
+async function runInBackground(machine: Machine, script: string, node = process.execPath): Promise<void> {
   const prelude = `const ready = () => console.log("ready");`;
-  const child = machine.spawn([process.execPath, "-e", prelude + script], ["ignore", "pipe", "inherit"]);
+  const child = machine.spawn([node, "-e", prelude + script], ["ignore", "pipe", "inherit"]);
   await new Promise((resolve, reject) => {
     child.stdout?.once("data", resolve);
     child.once("exit", () => reject(new Error(`the script has ended: ${script}`)));
@@ -274,13 +274,37 @@ http {
       net.createServer().listen(8003, "127.0.0.1"); net.createServer().listen(8004, "${machine.address}");
       dgram.createSocket("udp4").bind(8005); dgram.createSocket("udp4").bind(8001, ready);`,
     );
-    const addresses = [{ address: VIP, foreignPorts: [8001, 8002, 8003, 8004, 8005] }];
+    const ports = [8001, 8002, 8003, 8004, 8005];
+    const addresses = [{ address: VIP, ports, foreignPorts: ports }];
     const { groups } = await host.surveyNode({ ...NOTHING, groups: [{ services: ["site"], servers: [], addresses }] });
     assert.deepEqual(groups[0]?.offer.listeners, [
       { address: VIP, port: 8001, isBoundToAddress: false },
       { address: VIP, port: 8002, isBoundToAddress: true },
     ]);
     assert.deepEqual(portsOf(groups[0]?.offer.udpListeners ?? []), [8001, 8005]);
+  });
+
+  test("without stated ports, the other listeners of a checked program count", async (context) => {
+    const { machine, host } = await startNode(context);
+    const listen = "const listen = (...where) => net.createServer().listen(...where);";
+    await runInBackground(
+      machine,
+      `${listen} listen(8443); listen(40000); listen(8444, "127.0.0.1");
+      listen(8081, "127.0.0.1", ready).once("connection", () => listen(8445));`,
+    );
+    await runInBackground(machine, `${listen} listen(9100, ready)`);
+    await sh(machine, `touch /run/dockerd; mount --bind ${process.execPath} /run/dockerd`);
+    await runInBackground(machine, `${listen} listen(8082); listen(9200, ready)`, "/run/dockerd");
+    const survey = async (foreignPorts: number[], ports?: number[]) => {
+      const group = { services: ["site"], servers: [], addresses: [{ address: VIP, foreignPorts, ports }] };
+      const { groups } = await host.surveyNode({ ...NOTHING, groups: [group] });
+      return portsOf(groups[0]?.offer.listeners ?? []).sort();
+    };
+    assert.deepEqual(await survey([8081]), [8443]);
+    await machine.runOrFail([process.execPath, "-e", `net.connect(8081, "127.0.0.1", () => process.exit())`]);
+    await eventually("a new listener counts", async () => assert.deepEqual(await survey([8081]), [8443, 8445]));
+    assert.deepEqual(await survey([8081], [8081]), []);
+    assert.deepEqual(await survey([8082]), [8082]);
   });
 
   test("the own address is beside the virtual one, and a route that needs that one does not count", async (context) => {

@@ -202,6 +202,13 @@ test("a server that binds each address when it appears is not tested, but one th
   assert.equal(summarize(compare(running(OWN_SERVICE), {}, { listeners: [] })), "port 80: nothing listens there");
 });
 
+test("another port of a checked program is missing only if no program has it on the standby", () => {
+  const checked = running([VIP]);
+  const holder = { listeners: ports(80, 443) };
+  assert.equal(summarize(compare(checked, holder, {})), "port 443: nothing listens there");
+  assert.equal(summarize(compare(checked, holder, { ownPorts: [80, 443] })), "listeners?");
+});
+
 test("a banned node is not compared", () => {
   assert.equal(compare(running([...PROXY, "location never vip -inf: n2"]), {}, { answer: "unanswered" }), undefined);
 });
