@@ -183,6 +183,12 @@ const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: 
     { certificates: [...certificate({}), ...SHOP] },
     "",
   ],
+  [
+    "placeholders",
+    { certificates: certificate({ names: ["localhost"] }) },
+    { certificates: certificate({ names: ["other"] }) },
+    "",
+  ],
   ["a gateway between the nodes", {}, { isRouted: true }, "n1 reaches n2 only through a gateway"],
 ];
 
