@@ -18,7 +18,7 @@ test(
     assert.match(await push("deaf", "--no-undo"), /^0 /);
     assert.match(await push("good"), /^0 /);
 
-    cluster.step("ports blocked lb1");
+    cluster.step("ports blocked lb1 lb2 lb3");
     cluster.runFor(15_000);
     assert.match(await push("deaf", "--dry-run"), /they will stay even if/);
     assert.match(await push("deaf"), /^0 /);

@@ -325,7 +325,7 @@ function certificateFault(
     return shown.validTo < now ? publicText`its certificate has expired` : publicText`its certificate is not valid yet`;
   // A single label, such as `localhost` or the common name of a placeholder, is not the name of a site.
   const siteNames = expected.names.filter((name) => /[.:]/.test(name));
-  const names = expected.host === undefined ? siteNames : [expected.host.toLowerCase()];
+  const names: readonly Name[] = expected.host === undefined ? siteNames : [expected.host.toLowerCase()];
   const lacking = names.find((name) => covers(expected, name) && !covers(shown, name) && !namesHolder(pair, name));
   if (lacking) return publicText`its certificate is not valid for ${lacking}`;
   // Another authority may sign with its root, and so need no chain.
