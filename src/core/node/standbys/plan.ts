@@ -1,8 +1,9 @@
 import { isAddressAgent } from "../../cib/agent-traits.js";
-import { primitivesOf } from "../../cib/configuration.js";
+import { type Configuration, primitivesOf } from "../../cib/configuration.js";
 import { NEW_NODE_STATUS } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import { unlessThrown } from "../../model/invariant.js";
+import { memoize } from "../../model/records.js";
 import { type ComparisonPlan, NOTHING_TO_COMPARE, planComparisons } from "../../standbys/plan.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "./state.js";
@@ -16,10 +17,17 @@ export function currentPlan(context: StepContext, isForced = false): ComparisonP
   return context.dc.standbys.plan;
 }
 
+const addressPrimitives = memoize(({ resources }: Configuration) =>
+  resources.flatMap(primitivesOf).filter(({ agent }) => isAddressAgent(agent)),
+);
+
+export function hasAddresses(configuration: Configuration): boolean {
+  return addressPrimitives(configuration).length > 0;
+}
+
 function computePlan({ state, dc, now }: StepContext): ComparisonPlan {
   const { configuration } = newestRevision(state);
-  if (!configuration.resources.flatMap(primitivesOf).some(({ agent }) => isAddressAgent(agent)))
-    return NOTHING_TO_COMPARE;
+  if (!hasAddresses(configuration)) return NOTHING_TO_COMPARE;
   const nodes = memberNames(dc.view).map((name) => [
     name,
     { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[name]?.attributes ?? {} },

@@ -4,6 +4,7 @@ import type { ClusterStatus } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
+import { hasAddresses } from "./plan.js";
 import { recallOutages } from "./records.js";
 import { advanceRound, hasFailingProbe, INTERVAL_MS, startRound } from "./rounds.js";
 import type { NodeState, StepContext } from "./state.js";
@@ -40,6 +41,8 @@ function noticeChanges(context: StepContext): void {
   const { nodes } = state.status;
   if (examined?.revision === revision && examined.nodes === nodes) return;
   setStandbysState(context, { examined: { revision, nodes } });
+  const hasResults = Object.values(nodes).some(({ conditions }) => conditions?.comparisons);
+  if (!hasAddresses(revision.configuration) && !hasResults) return;
   if (!examined) recallOutages(context);
   const differs = (read: (node: ClusterStatus["nodes"][string] | undefined) => unknown) =>
     Object.keys(nodes).some((name) => read(nodes[name]) !== read(examined?.nodes[name]));
