@@ -1,4 +1,4 @@
-/** What the ports of one set-up would do on each node, judged from the machines and the configuration as written. */
+/** The behaviour of one set-up's ports on each node, judged from the machines and the configuration as written. */
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import type { Ports } from "../world/ports.js";

@@ -27,7 +27,7 @@ const SETTLE_MS: Millis = 15_000;
 const ANNOUNCEMENT_MS: Millis = 60_000;
 const SAMPLE_MS: Millis = 250;
 
-/** What the administrator has done that forbids the address to leave. */
+/** The administrator's action that forbids the address to leave. */
 type Restraint = "none" | "maintenance" | "pin";
 
 /** Runs the trial in a new world whose servers listen. The configuration must be one set-up. Throws a `Violation`. */

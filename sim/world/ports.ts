@@ -69,7 +69,7 @@ export class Ports {
   inspect(node: NodeName, requests: readonly InspectionRequest[]): Inspection[] {
     if (!this.listening) return [];
     const listening = this.#portsOn(node);
-    return requests.map(({ service, addresses, exclusive, servers, ports, discovers }) => {
+    return requests.map(({ service, addresses, exclusive, servers, ports, discovers, testsNetwork }) => {
       this.#holders.set(service, node);
       const found = listening.filter((port) => ports.includes(port) || (discovers && servers.length > 0));
       return {
@@ -78,6 +78,7 @@ export class Ports {
         duplicates: exclusive
           .filter((address) => this.stolen.has(address))
           .map((address) => ({ address, hardwareAddress: "02:00:00:00:00:99" })),
+        connected: testsNetwork && !this.detached.has(node) ? addresses : [],
         limits: [],
         replies: [],
       };
@@ -91,7 +92,8 @@ export class Ports {
   }
 
   attempt(from: NodeName, requests: readonly PortRequest[]): PortAttempt[] {
-    return requests.map(({ check: _, ...port }) => {
+    return requests.map(({ check: _, ...request }) => {
+      const port = { ...request, isIsolated: this.detached.has(from) };
       const holder = this.#holders.get(port.service) ?? "";
       if (this.#isCutOff(from, holder, port.port) || this.filtered.has(holder, port.port))
         return { ...port, outcome: "failed", reason: publicText`no answer` };
@@ -130,6 +132,7 @@ export class Ports {
       return {
         address,
         isRouted: false,
+        isIsolated: this.detached.has(from),
         accepted,
         refused,
         unanswered: ports.filter((port) => !admitted.includes(port)),

@@ -1,5 +1,5 @@
 /**
- * Finds other hosts that have an address of this host, on Ethernet. It reads the answers from the wire. `probeNeighbours`
+ * Finds the hosts that answer for an address, on Ethernet. It reads the answers from the wire. `probeNeighbours`
  * would reset the kernel's entry for the address, through which a handover that begins meanwhile forwards its packets.
  */
 import { setTimeout as delay } from "node:timers/promises";
@@ -38,7 +38,7 @@ interface HeldAddress {
  * sent, as without CAP_NET_RAW, has no answer.
  */
 export async function findClaims(held: readonly HeldAddress[], waitMs: number): Promise<Claim[]> {
-  const onEthernet = held.filter(({ link }) => link.state === "up" && link.hardware?.address.length === MAC_BYTES);
+  const onEthernet = held.filter(({ link }) => isActiveEthernet(link));
   const ipv4 = onEthernet.filter(({ address }) => familyOf(address) === AF_INET);
   const ipv6 = onEthernet.filter(({ address }) => familyOf(address) === AF_INET6);
   const claims = await Promise.allSettled([
@@ -46,6 +46,11 @@ export async function findClaims(held: readonly HeldAddress[], waitMs: number): 
     ...ipv6.map((each) => askWithNdp(each, waitMs)),
   ]);
   return claims.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
+}
+
+/** Returns whether `findClaims` can ask on the link. */
+export function isActiveEthernet({ state, hardware }: Link): boolean {
+  return state === "up" && hardware?.address.length === MAC_BYTES;
 }
 
 async function askWithArp(held: readonly HeldAddress[], waitMs: number): Promise<Claim[]> {

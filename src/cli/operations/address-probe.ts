@@ -1,7 +1,12 @@
 /** Runs one round of the address probe on request, for `crm why` and for changes. Only root may do that. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { judgeAttempts, judgeInspection, possibleProbers } from "../../core/address-probe/judge.js";
+import {
+  judgeAttempts,
+  judgeInspection,
+  possibleProbers,
+  withoutIsolatedFailures,
+} from "../../core/address-probe/judge.js";
 import {
   candidatePorts,
   expectedPorts,
@@ -69,10 +74,11 @@ export async function probeNow(
   const [holder] = service.nodes;
   if (!plan || !holder) return undefined;
   const expected = expectedPorts(plan, [...alsoExpected(plan), ...(probeResultOf(view, service)?.ports ?? [])]);
-  const inspection = await ask<Inspection>(session, holder, "inspect-service", inspectionRequest(plan, expected, true));
+  const request = inspectionRequest(plan, expected, { discovers: true, testsNetwork: true });
+  const inspection = await ask<Inspection>(session, holder, "inspect-service", request);
   const requests = mergePorts(expected, candidatePorts(plan, inspection)).map((port) => portRequest(plan, port));
   const { prober, attempts = [] } =
-    (await tryFromTwo(session, possibleProbers(configuration, status, plan, holder), requests)) ?? {};
+    (await tryFromTwo(session, possibleProbers(configuration, status, plan, holder), requests, inspection)) ?? {};
   const passed = attempts.filter(({ outcome }) => outcome === "passed");
   const now = Date.now();
   const required = attempts.filter((each) => includesPort(expected, each));
@@ -95,9 +101,19 @@ export async function probeAll<Subject, Result>(
 }
 
 /** Returns the better of two nodes' attempts, because a failure counts only if a second node confirms it. */
-async function tryFromTwo(session: SessionServices, probers: readonly NodeName[], requests: readonly PortRequest[]) {
+async function tryFromTwo(
+  session: SessionServices,
+  probers: readonly NodeName[],
+  requests: readonly PortRequest[],
+  inspection: Inspection,
+) {
   const answers = await Promise.allSettled(
-    probers.slice(0, 2).map(async (prober) => ({ prober, attempts: await tryFrom(session, prober, requests) })),
+    probers
+      .slice(0, 2)
+      .map(async (prober) => ({
+        prober,
+        attempts: withoutIsolatedFailures(inspection, await tryFrom(session, prober, requests)),
+      })),
   );
   const count = (attempts: readonly PortAttempt[], wanted: PortAttempt["outcome"]) =>
     attempts.filter(({ outcome }) => outcome === wanted).length;

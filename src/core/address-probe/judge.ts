@@ -52,6 +52,16 @@ export function judgeInspection(
   ];
 }
 
+/**
+ * Returns the attempts, with the failures turned into `untried` if the prober is cut off from a network that the holder
+ * reaches. If neither reaches another host, it is unknown which of them is cut off, and the failures stand.
+ */
+export function withoutIsolatedFailures({ connected }: Inspection, attempts: readonly PortAttempt[]): PortAttempt[] {
+  return attempts.map((each) =>
+    each.isIsolated && connected.includes(each.address) ? { ...each, outcome: "untried" } : each,
+  );
+}
+
 /** Returns one failure for each port with a failed attempt. The holder's `listeners` tell a firewall from a wrong `bind`. */
 export function judgeAttempts(
   plan: ProbePlan,

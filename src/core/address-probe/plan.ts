@@ -190,7 +190,7 @@ export function candidatePorts(plan: ProbePlan, { listeners }: Inspection): Prob
 export function inspectionRequest(
   plan: ProbePlan,
   expected: readonly ProbedPort[],
-  discovers: boolean,
+  { discovers, testsNetwork }: Pick<InspectionRequest, "discovers" | "testsNetwork">,
 ): InspectionRequest {
   return {
     service: plan.service,
@@ -199,6 +199,7 @@ export function inspectionRequest(
     servers: plan.servers,
     ports: [...new Set([...expected, ...plan.checks].map(({ port }) => port))],
     discovers: discovers && plan.addresses.some(({ statedPorts }) => !statedPorts),
+    testsNetwork,
   };
 }
 

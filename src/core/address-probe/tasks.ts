@@ -25,6 +25,8 @@ export interface InspectionRequest {
   readonly ports: readonly number[];
   /** The other listeners of `servers` are wanted too. */
   readonly discovers: boolean;
+  /** The holder is to find out whether it reaches other hosts in the networks of `addresses`. */
+  readonly testsNetwork: boolean;
 }
 
 export interface Listener {
@@ -39,6 +41,8 @@ export interface Inspection {
   readonly service: ResourceId;
   readonly listeners: readonly Listener[];
   readonly duplicates: readonly { readonly address: Name; readonly hardwareAddress: Name }[];
+  /** The addresses in whose network the holder is not isolated. Empty without `testsNetwork`. */
+  readonly connected: readonly Name[];
   /** `section` is `global` or `frontend NAME`. */
   readonly limits: readonly { readonly resource: ResourceId; readonly section: Name; readonly limit: number }[];
   /** Only of the backends that have had an error. */
@@ -68,4 +72,6 @@ export const ATTEMPT_OUTCOMES = ["passed", "failed", "untried"] as const;
 export interface PortAttempt extends ServicePort {
   readonly outcome: (typeof ATTEMPT_OUTCOMES)[number];
   readonly reason: PublicText;
+  /** The node that has tried reaches no host at all in the network of the address. */
+  readonly isIsolated: boolean;
 }

@@ -15,7 +15,7 @@ import {
   type ProbeResult,
 } from "../cib/health/probe-results.js";
 import { type ErrorStreak, extendStreaks, judgeStreaks } from "./error-streaks.js";
-import { judgeAttempts, judgeInspection } from "./judge.js";
+import { judgeAttempts, judgeInspection, withoutIsolatedFailures } from "./judge.js";
 import {
   candidatePorts,
   expectedPorts,
@@ -88,9 +88,12 @@ export function startTracker(
 
 /** Returns what the holder is to inspect in the next round. Further ports are of no use unless another node can try them. */
 export function nextInspection(tracker: Tracker, hasProber: boolean): InspectionRequest {
-  const { plan, learned, search } = tracker;
-  if (search.kind === "redefined") return inspectionRequest(plan, expectedPorts(plan, []), true);
-  return inspectionRequest(plan, expectedPorts(plan, learned), hasProber && isSearching(tracker));
+  const { plan, learned, search, remote, untriedRounds } = tracker;
+  const testsNetwork = hasProber && (remote.length > 0 || untriedRounds > 0);
+  if (search.kind === "redefined")
+    return inspectionRequest(plan, expectedPorts(plan, []), { discovers: true, testsNetwork });
+  const discovers = hasProber && isSearching(tracker);
+  return inspectionRequest(plan, expectedPorts(plan, learned), { discovers, testsNetwork });
 }
 
 /** Returns whether the probe should search for ports in this round. The search pauses while a port fails. */
@@ -128,14 +131,15 @@ function withoutFormerPorts(tracker: Tracker, inspection: Inspection): Tracker {
   return { ...tracker, learned, remote, search: { kind: "unanswered", pause: 0, wait: 0 } };
 }
 
-/** Returns the tracker after the second half of a round. `attempts` is empty if no node has answered. */
+/** Returns the tracker after the second half of a round. `reported` is empty if no node has answered. */
 export function withAttempts(
   tracker: Tracker,
   inspection: Inspection,
-  attempts: readonly PortAttempt[],
+  reported: readonly PortAttempt[],
   now: number,
 ): Tracker {
   const { plan, turn } = tracker;
+  const attempts = withoutIsolatedFailures(inspection, reported);
   const passed = attempts.filter(({ outcome }) => outcome === "passed");
   const expected = expectedPorts(plan, tracker.learned);
   const required = attempts.filter((each) => includesPort(expected, each));

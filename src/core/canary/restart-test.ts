@@ -26,7 +26,7 @@ export interface RestartTest {
   readonly since: number;
   /** The node had an address of the services when it took the baseline. */
   readonly wasHolder: boolean;
-  /** What the node has lost, until it passes. */
+  /** The node's losses, until it passes. */
   readonly loss?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What is known about a planned move of a probed address: before it, and on its new holder. See docs/internals/changes.md. */
+/** Judges a planned move of a probed address, beforehand and on the new holder. See docs/internals/changes.md. */
 
 import { type ProbePlan, planAddressProbes } from "../address-probe/plan.js";
 import { isAddressAgent } from "../cib/agent-traits.js";

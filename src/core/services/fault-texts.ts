@@ -163,6 +163,8 @@ export function adviseOnDifference(
 ): string {
   const unused = `if clients do not use it, name their ports with \`${portCommand(configuration, resource, "PORT")}\``;
   switch (kind) {
+    case "network":
+      return `check the switch port and the VLAN of ${node}`;
     case "listeners":
       return `make the server on ${node} listen on ${subject} of the virtual address, or of all addresses; ${unused}`;
     case "firewall":

@@ -14,7 +14,7 @@ export type Caveat =
   | { readonly kind: "not-compared" | "unconfirmed" }
   | { readonly kind: "untested"; readonly aspects: readonly Aspect[] };
 
-/** What a standby would not serve. */
+/** The parts of a service that a standby would not serve. */
 export interface Shortfall {
   /** Such as `port 443, backend shop`. */
   readonly lacks: string;

@@ -24,9 +24,9 @@ import {
   type SurveyedListener,
   urlOf,
 } from "../survey/survey.js";
-import { firewallOf, includesEndpoint, isKnownClosed, tcpPortsOf } from "./firewalls.js";
+import { firewallOf, includesEndpoint, isCutOff, isKnownClosed, tcpPortsOf } from "./firewalls.js";
 import { unreachablePorts } from "./holder-records.js";
-import { interfaceOf, type Observations, probeOn, runsOn } from "./observations.js";
+import { earlierComparison, interfaceOf, type Observations, probeOn, runsOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 
 /** Two surveyed nodes. */
@@ -54,6 +54,7 @@ export type Outcome =
   | { readonly kind: "unobserved"; readonly reason: PublicText };
 
 export const COMPARATORS: Readonly<Record<Aspect, (pair: Pair) => Outcome>> = {
+  network: compareNetworks,
   listeners: compareListeners,
   firewall: compareFirewalls,
   route: compareRoutes,
@@ -63,8 +64,13 @@ export const COMPARATORS: Readonly<Record<Aspect, (pair: Pair) => Outcome>> = {
 };
 
 const INAPPLICABLE: Outcome = { kind: "inapplicable" };
+const NOT_TRIED: Outcome = { kind: "unobserved", reason: publicText`no other node could try the ports` };
 export const BLOCKED = publicText`blocked by its firewall`;
 export const NO_LISTENER = publicText`nothing listens there`;
+export const CUT_OFF: Finding = {
+  subject: "its clients",
+  reason: publicText`it is cut off from the network of the address`,
+};
 
 /** Returns a phrase such as `port 443`. It names the address if the service has several. */
 export function namePort({ addresses }: Pick<StandbyPlan, "addresses">, { address, port }: Endpoint): Name {
@@ -100,6 +106,14 @@ function obstacleForProxy(pair: Pair): Outcome | undefined {
 /** Returns the faults that the standby's own checks and monitors report. Their consequences need no second warning. */
 function ownFaults({ seen, plan, standby }: Pair) {
   return clientFaults(seen.configuration, getOwn(seen.status.nodes, standby) ?? NEW_NODE_STATUS, plan.parts);
+}
+
+/** Two nodes that reach each other have nothing to compare. */
+function compareNetworks({ seen, plan, holder, standby }: Pair): Outcome {
+  const verdict = isCutOff(seen, plan, standby, holder);
+  if (verdict) return { kind: "compared", findings: [CUT_OFF] };
+  const wasCutOff = earlierComparison(seen, plan, standby)?.differences.some(({ kind }) => kind === "network");
+  return verdict === undefined && wasCutOff ? NOT_TRIED : INAPPLICABLE;
 }
 
 function compareListeners(pair: Pair): Outcome {
@@ -162,6 +176,8 @@ function mayOpenLater({ seen, plan, standby }: Pair, { address, port, isBoundToA
 }
 
 function compareFirewalls({ seen, plan, holder, standby, served }: Pair): Outcome {
+  if (isCutOff(seen, plan, standby, holder))
+    return { kind: "untestable", reason: publicText`no packet reaches ${standby}` };
   const ports = tcpPortsOf(seen, plan, holder);
   const udpGap = served.udpListeners[0] && publicText`a firewall cannot be tested for UDP`;
   if (ports.length === 0) return udpGap ? { kind: "untestable", reason: udpGap } : withoutPorts(plan);
@@ -177,7 +193,7 @@ function compareFirewalls({ seen, plan, holder, standby, served }: Pair): Outcom
     !(isKnownClosed(seen, holder, port) || firewallOf(seen, holder, port) === "blocked");
   const comparable = ports.filter(isComparable);
   if (comparable.some((port) => [holder, standby].some((node) => firewallOf(seen, node, port) === "untried")))
-    return { kind: "unobserved", reason: publicText`no other node could try the ports` };
+    return NOT_TRIED;
   const closed = ports.find(
     (port) => !comparable.includes(port) && (comparable.length === 0 || includesEndpoint(probed, port)),
   );

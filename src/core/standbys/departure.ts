@@ -10,15 +10,15 @@ import { isUnreachable } from "../cib/health/probe-results.js";
 import type { NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { Endpoint } from "../survey/survey.js";
-import { BLOCKED, type Finding, NO_LISTENER, namePort } from "./aspects.js";
-import { firewallOf, firewallSeenBy, includesEndpoint, probersOf } from "./firewalls.js";
+import { BLOCKED, CUT_OFF, type Finding, NO_LISTENER, namePort } from "./aspects.js";
+import { firewallOf, firewallSeenBy, includesEndpoint, isCutOff, probersOf } from "./firewalls.js";
 import { unreachablePorts } from "./holder-records.js";
 import { type Observations, offerOf, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 
 export interface Departure {
-  /** Why each port of the holder fails. */
-  readonly findings: readonly (Finding & { readonly kind: "listeners" | "firewall" })[];
+  /** Why the ports of the holder fail. */
+  readonly findings: readonly (Finding & { readonly kind: "network" | "listeners" | "firewall" })[];
   /** At least one. */
   readonly targets: readonly NodeName[];
 }
@@ -41,12 +41,19 @@ export function findDeparture(
   if (findings.length < ports.length) return undefined;
   const isBlamed = (node: NodeName) =>
     records.some((each) => each.node === node && each.outage?.isBlamed && each.outage.isWhole);
+  // A holder that is cut off cannot try the firewall of its only peer. Any node that reaches the network is better.
+  const mayAdmit = (node: NodeName, port: Endpoint) => {
+    const verdict = firewallOf(seen, node, port);
+    return verdict === "passed" || (verdict === "untried" && isCutOff(seen, plan, holder, node) === true);
+  };
   const wouldServe = (node: NodeName, port: Endpoint) =>
-    includesEndpoint(offerOf(seen, node, plan)?.listeners ?? [], port) && firewallOf(seen, node, port) === "passed";
+    includesEndpoint(offerOf(seen, node, plan)?.listeners ?? [], port) && mayAdmit(node, port);
   const targets = plan.nodes.filter(
     (node) => node !== holder && !isBlamed(node) && ports.every((port) => wouldServe(node, port)),
   );
-  return targets.length > 0 ? { findings, targets } : undefined;
+  if (targets.length === 0) return undefined;
+  const isHolderCutOff = targets.some((node) => isCutOff(seen, plan, holder, node));
+  return { findings: isHolderCutOff ? [{ ...CUT_OFF, kind: "network" }] : findings, targets };
 }
 
 /** Returns the holder's fault that makes the port fail, or undefined if the cause may lie elsewhere. */

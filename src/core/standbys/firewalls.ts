@@ -101,11 +101,25 @@ export function firewallSeenBy(
 ): FirewallVerdict {
   const { address, port } = endpoint;
   const result = resultOf(seen, prober, node, address);
+  if (result?.isIsolated) return "untried";
   if (result?.accepted.includes(port)) return "passed";
   if (result?.unanswered.includes(port)) return "blocked";
   if (!result?.refused.includes(port)) return "untried";
   // Where nothing listens, the kernel sends the reset after the firewall has admitted the packet.
   return interfaceOf(seen, node, address)?.ownPorts.includes(port) ? "blocked" : "passed";
+}
+
+/**
+ * Returns whether `node` reaches no host in the network of an address, while `other` does. Returns undefined unless each
+ * has tried the other.
+ */
+export function isCutOff(seen: Observations, plan: StandbyPlan, node: NodeName, other: NodeName): boolean | undefined {
+  const verdicts = plan.addresses.flatMap(({ address }) => {
+    const own = resultOf(seen, node, other, address);
+    const others = resultOf(seen, other, node, address);
+    return own && others ? own.isIsolated && !others.isIsolated : [];
+  });
+  return verdicts.length > 0 ? verdicts.includes(true) : undefined;
 }
 
 /** Returns what `prober` has found at the own address that `node` has beside the virtual `address`. */

@@ -18,7 +18,7 @@ import { COMPARATORS, type Finding, namePort, type Outcome } from "./aspects.js"
 import { type Departure, findDeparture } from "./departure.js";
 import { includesEndpoint, probersOf, resultOf, tcpPortsOf } from "./firewalls.js";
 import { updateRecords, withoutOutage } from "./holder-records.js";
-import { findHolder, type Observations, offerOf, probeOn } from "./observations.js";
+import { earlierComparison, findHolder, type Observations, offerOf, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 
 /** Tools update one node after another, so a difference is a warning only after this time. */
@@ -46,9 +46,13 @@ export function judgeService(seen: Observations, plan: StandbyPlan, before: read
   if (own) comparisons.set(holder, own);
   const concluded = records.map((record) => {
     if (record.node === holder) return departure ? { ...record, wasLeft: true } : record;
-    // If a lasting difference explains the outage, the warning ends with the repair, and needs no cleanup.
-    const isExplained = comparisons.get(record.node)?.differences.every(({ kind }) => kind !== "experience");
-    return record.outage?.isBlamed && isExplained ? withoutOutage(record) : record;
+    // If a lasting difference explains the outage, the warning ends with the repair, and needs no cleanup. A node that
+    // is cut off cannot probe its successor, so it would be blamed only after its repair.
+    const differences = comparisons.get(record.node)?.differences;
+    const isExplained = record.outage?.isBlamed
+      ? differences?.every(({ kind }) => kind !== "experience")
+      : differences?.some(({ kind, isConfirmed }) => kind === "network" && isConfirmed);
+    return isExplained ? withoutOutage(record) : record;
   });
   return { comparisons, records: concluded };
 }
@@ -80,10 +84,6 @@ function uncompared(holder: NodeName): Comparison {
   return { holder, compared: [], untested: [], differences: [], servesNobody: false };
 }
 
-function earlierComparison({ status }: Observations, { service }: StandbyPlan, node: NodeName): Comparison | undefined {
-  return getOwn(getOwn(status.nodes, node)?.conditions?.comparisons, service);
-}
-
 /** Returns the comparison, or undefined if nothing is known about the standby. */
 function compareStandby(
   seen: Observations,
@@ -108,8 +108,10 @@ function compareStandby(
     differencesOf(seen, plan, aspect, outcome, earlier?.differences ?? []),
   );
   const outage = record?.outage;
+  const explains = ({ kind, subject, isConfirmed }: Difference, port: Endpoint) =>
+    isConfirmed && (kind === "network" || subject === namePort(plan, port));
   const unexplained = (outage?.isBlamed ? outage.ports : []).filter(
-    (port) => !observed.some(({ subject, isConfirmed }) => isConfirmed && subject === namePort(plan, port)),
+    (port) => !observed.some((each) => explains(each, port)),
   );
   const experience = unexplained.map((port) => experienceOf(plan, port, outage?.since ?? seen.now));
   const differences = [...observed, ...experience.slice(0, MAX_DIFFERENCES)];
@@ -123,7 +125,10 @@ function compareStandby(
     compared: outcomes.flatMap(({ aspect, outcome }) => (outcome.kind === "compared" ? aspect : [])),
     untested: outcomes.flatMap(({ aspect, outcome }) => untestedOf(aspect, outcome)),
     differences,
-    servesNobody: coversService(seen, plan, holder, lost) || (isStale && earlier?.servesNobody === true),
+    servesNobody:
+      observed.some(({ kind }) => kind === "network") ||
+      coversService(seen, plan, holder, lost) ||
+      (isStale && earlier?.servesNobody === true),
     ...(arpDoubt && { arpDoubt }),
     ...(record?.servedAt !== undefined && { servedAt: record.servedAt }),
   };

@@ -1,6 +1,7 @@
-/** What one round has observed, and how a service reads it. */
+/** The observations of one round, and the queries about one service. */
 
 import type { Configuration } from "../cib/configuration.js";
+import type { Comparison } from "../cib/health/comparisons.js";
 import type { ProbeResult } from "../cib/health/probe-results.js";
 import { latestRecords, showsRunning } from "../cib/operations/latest-records.js";
 import { isFailedOperation } from "../cib/operations/operation-result.js";
@@ -44,6 +45,14 @@ export function findHolder(seen: Observations, { parts }: StandbyPlan): NodeName
 
 export function probeOn({ status }: Observations, node: NodeName, service: ResourceId): ProbeResult | undefined {
   return getOwn(getOwn(status.nodes, node)?.conditions?.probes, service);
+}
+
+export function earlierComparison(
+  { status }: Observations,
+  { service }: StandbyPlan,
+  node: NodeName,
+): Comparison | undefined {
+  return getOwn(getOwn(status.nodes, node)?.conditions?.comparisons, service);
 }
 
 /** Returns what the node offers at the addresses of the service, or undefined if it has not been surveyed. */

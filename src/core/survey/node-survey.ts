@@ -1,4 +1,4 @@
-/** What a host observes for the comparison of standbys. See docs/internals/standbys.md. */
+/** A host's observations for the comparison of standbys. See docs/internals/standbys.md. */
 import type { Name, ResourceId } from "../model/names.js";
 import type { Endpoint, Offer, SurveyRequest } from "./survey.js";
 
@@ -50,6 +50,8 @@ export interface FirewallResult {
   readonly address: Name;
   /** The route to the address has a gateway. */
   readonly isRouted: boolean;
+  /** The node that has sent the packets reaches no host at all in that network. */
+  readonly isIsolated: boolean;
   readonly accepted: readonly number[];
   /** Answered with a reset. */
   readonly refused: readonly number[];

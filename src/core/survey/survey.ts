@@ -91,7 +91,7 @@ export interface FrontendReplies {
 /** A node that has more sites reports those that sort first. */
 export const MAX_HOSTS = 1000;
 
-/** What a node would serve. This part of a survey can be compared between two moments, and between two nodes. */
+/** The ports, sites and backends of a node. This part of a survey can be compared between two moments, and between two nodes. */
 export interface Offer {
   /** TCP sockets on a service address or a wildcard. Those on the node's own address do not count. */
   readonly listeners: readonly SurveyedListener[];

@@ -8,6 +8,7 @@ import type { CheckTarget } from "../../core/cib/health/check-settings.js";
 import { publicText } from "../../core/model/public-text.js";
 import { pick } from "../../core/model/records.js";
 import { sourceAddress, tryHandshake } from "../../linux/half-open.js";
+import { findIsolated } from "./isolation.js";
 
 type AttemptOutcome = Pick<PortAttempt, "outcome" | "reason">;
 
@@ -22,9 +23,9 @@ const MAX_CACHED_CHECKS = 512;
 const checks = new Map<string, Checker>();
 
 /** Resolves with one attempt for each request, within about `ATTEMPT_TIMEOUT_MS`. */
-export function tryPorts(requests: readonly PortRequest[]): Promise<PortAttempt[]> {
+export async function tryPorts(requests: readonly PortRequest[]): Promise<PortAttempt[]> {
   const network = new Network();
-  return Promise.all(
+  const attempts = await Promise.all(
     requests.map(async (request) => {
       const verdict = await tryPort(request, network).catch(
         (): AttemptOutcome => ({ outcome: "untried", reason: publicText`it cannot send to the address` }),
@@ -32,6 +33,9 @@ export function tryPorts(requests: readonly PortRequest[]): Promise<PortAttempt[
       return { ...pick(request, "service", "address", "port", "method"), ...verdict };
     }),
   );
+  const failing = attempts.flatMap(({ outcome, address }) => (outcome === "failed" ? address : []));
+  const isolated = await findIsolated(failing, network).catch((): string[] => []);
+  return attempts.map((each) => ({ ...each, isIsolated: isolated.includes(each.address) }));
 }
 
 async function tryPort({ address, port, method, check }: PortRequest, network: Network): Promise<AttemptOutcome> {

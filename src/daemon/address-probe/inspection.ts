@@ -14,6 +14,7 @@ import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";
 import { surveyHaproxy } from "../survey/haproxy.js";
 import { listListeners, type ServerHost, selectOwnSockets, socketsByPort } from "../survey/server-sockets.js";
 import { loadedConfiguration } from "../survey/state-files.js";
+import { findIsolated } from "./isolation.js";
 
 const ANSWER_MS: Millis = 100;
 const QUEUE_SAMPLES = 10;
@@ -28,7 +29,9 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
   const knownPorts = [...new Set(requests.flatMap(({ ports }) => ports))];
   const known = listOn(knownPorts);
   const all = requests.some(({ discovers, servers }) => discovers && servers.length > 0) ? listOn() : [];
-  const [duplicates, proxies, stalled] = await Promise.all([
+  const tested = requests.flatMap((each) => (each.testsNetwork ? each.addresses : []));
+  const [isolated, duplicates, proxies, stalled] = await Promise.all([
+    findIsolated(tested, new Network()),
     findDuplicates(requests.flatMap(({ exclusive }) => exclusive)),
     inspectProxies(requests, host),
     findStalled(known, () => listOn(knownPorts)),
@@ -44,6 +47,7 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
       service: request.service,
       listeners: request.addresses.flatMap((address) => listenersOn(address, sockets, stalled)),
       duplicates: duplicates.filter(({ address }) => request.exclusive.includes(address)),
+      connected: request.addresses.filter((address) => tested.includes(address) && !isolated.includes(address)),
       limits: own.flatMap((proxy) => limitsOf(proxy, request)),
       replies: own.flatMap(({ replies }) => replies),
     });
@@ -74,11 +78,9 @@ async function findStalled(sockets: readonly TcpSocket[], listAgain: () => TcpSo
 async function findDuplicates(addresses: readonly string[]): Promise<Inspection["duplicates"]> {
   if (addresses.length === 0) return [];
   const network = new Network();
-  const isOwn = (hardware: Buffer) =>
-    [...network.links.values()].some((link) => link.hardware?.address.equals(hardware));
   const claims = await findClaims(network.holders(addresses), ANSWER_MS);
   return addresses.flatMap((address) => {
-    const claim = claims.find((each) => each.address === address && !isOwn(each.hardware));
+    const claim = claims.find((each) => each.address === address && !network.hasHardware(each.hardware));
     return claim ? { address, hardwareAddress: formatHardwareAddress(claim.hardware) } : [];
   });
 }

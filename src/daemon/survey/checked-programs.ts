@@ -17,7 +17,7 @@ const RETRY_MS: Millis = 3_600_000;
 const FORWARDERS =
   /^(systemd|x?inetd|inetutils-inetd|sshd?|sshd-session|dockerd|rootlesskit|rootlessport|slirp4netns|pas(st|ta)(\.avx2)?|kube-proxy|k3s|qemu-.*)$/;
 
-/** What is remembered about the socket of a checked port. */
+/** The cached facts about the socket of a checked port. */
 type Owner =
   /** `open`: the inodes of the process's listeners, among those in `examined`. */
   | {

@@ -1,4 +1,5 @@
 /** Tests the firewalls of other nodes, with a SYN to each port of their own addresses. */
+import { Network } from "../../agents/builtin/vip/network.js";
 import { ATTEMPT_TIMEOUT_MS } from "../../core/address-probe/tasks.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import type { FirewallResult, FirewallTest } from "../../core/survey/node-survey.js";
@@ -6,6 +7,7 @@ import { tryHandshake } from "../../linux/half-open.js";
 import { LOOPBACK_INDEX } from "../../linux/netlink/links.js";
 import { routeTo } from "../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../linux/netlink/socket.js";
+import { findIsolated } from "../address-probe/isolation.js";
 
 /** For all addresses together. Each handshake needs two descriptors. */
 const MAX_HANDSHAKES = 256;
@@ -13,11 +15,17 @@ const MAX_HANDSHAKES = 256;
 /** Resolves with the results within about `ATTEMPT_TIMEOUT_MS`. Omits an address that is local or has no route. */
 export async function testFirewalls(tests: readonly FirewallTest[]): Promise<FirewallResult[]> {
   const maxPorts = Math.floor(MAX_HANDSHAKES / tests.length);
-  const results = await Promise.all(tests.map(({ address, ports }) => testFirewall(address, ports.slice(0, maxPorts))));
-  return results.filter((each) => each !== undefined);
+  const tried = await Promise.all(tests.map(({ address, ports }) => testFirewall(address, ports.slice(0, maxPorts))));
+  const results = tried.filter((each) => each !== undefined);
+  const silent = results.flatMap(({ address, accepted, refused }) => (accepted[0] || refused[0] ? [] : address));
+  const isolated = await findIsolated(silent, new Network()).catch((): string[] => []);
+  return results.map((each) => ({ ...each, isIsolated: isolated.includes(each.address) }));
 }
 
-async function testFirewall(address: string, ports: readonly number[]): Promise<FirewallResult | undefined> {
+async function testFirewall(
+  address: string,
+  ports: readonly number[],
+): Promise<Omit<FirewallResult, "isIsolated"> | undefined> {
   const [route] = unlessThrown(() => sharedSocket(NETLINK_ROUTE).dump(routeTo(address))) ?? [];
   const [hop] = route?.nextHops ?? [];
   const source = route?.source;

@@ -28,7 +28,7 @@ export const LOOPBACK_ADDRESSES = ["127.0.0.1", "::1"];
 
 export type Subject = Pick<SurveyRequest, "servers" | "addresses">;
 
-/** What the kernel has listed, once for all subjects of a survey. Each list has the sockets of both protocols. */
+/** The kernel's lists, read once for all subjects of a survey. Each list has the sockets of both protocols. */
 export interface Snapshot {
   readonly network: Network;
   /** On the addresses of the subjects that have servers, and on the wildcards. */

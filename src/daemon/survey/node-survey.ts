@@ -24,7 +24,7 @@ import { observeServers } from "./survey.js";
 /** The groups begin one after another, so that an operation of this worker need not wait for all of them. */
 const STAGGER_MS: Millis = 20;
 
-/** What the groups of one survey share. */
+/** The state that the groups of one survey share. */
 interface Round extends Pick<NodeSurveyRequest, "isThorough"> {
   readonly snapshot: Snapshot;
   readonly host: ServerHost;
@@ -39,7 +39,7 @@ interface FoundSites extends Sites {
 /** While a proxy is not among `reporting`, the sites are not compared. */
 const UNKNOWN_SITES: FoundSites = { hosts: [], replies: [], certificates: [], silent: [] };
 
-/** What a group's proxies have loaded. It holds for as long as `basis` stays the same. */
+/** The configuration that a group's proxies have loaded. It holds for as long as `basis` stays the same. */
 interface Loaded {
   readonly basis: unknown;
   readonly sites: Promise<FoundSites>;

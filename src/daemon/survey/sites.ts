@@ -34,7 +34,7 @@ const DEPENDS_ON_SENDER = [
 ];
 
 export interface LoadedServer extends ProbedServer {
-  /** What it has loaded. Empty for a plain unit. */
+  /** The text of its loaded configuration. Empty for a plain unit. */
   readonly configuration: string;
 }
 

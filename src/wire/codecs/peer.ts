@@ -72,6 +72,7 @@ const portAttempt = record<PortAttempt>({
   service: text,
   outcome: enumeration(enums.AttemptOutcome, ATTEMPT_OUTCOMES),
   reason: publicText,
+  isIsolated: flag,
 });
 
 const memberReport = record<MemberReport>({

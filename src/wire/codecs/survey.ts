@@ -100,6 +100,7 @@ export const firewallTest = record<FirewallTest>({ address: text, ports });
 export const firewallResult = record<FirewallResult>({
   address: text,
   isRouted: flag,
+  isIsolated: flag,
   accepted: ports,
   refused: ports,
   unanswered: ports,

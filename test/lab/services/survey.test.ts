@@ -348,11 +348,29 @@ http {
       { address: other.address, ports: [80, 81, 82, 83, 84] },
       ...["198.18.8.1", "2001:2::12", machine.address, "198.18.9.1"].map((address) => ({ address, ports: [80] })),
     ]);
-    assert.deepEqual(results, [
-      { address: other.address, isRouted: false, accepted: [80], refused: [81], unanswered: [82, 83] },
-      { address: "198.18.8.1", isRouted: true, accepted: [80], refused: [], unanswered: [] },
-      { address: "2001:2::12", isRouted: false, accepted: [80], refused: [], unanswered: [] },
-    ]);
+    assert.deepEqual(
+      results,
+      [
+        { address: other.address, isRouted: false, accepted: [80], refused: [81], unanswered: [82, 83] },
+        { address: "198.18.8.1", isRouted: true, accepted: [80], refused: [], unanswered: [] },
+        { address: "2001:2::12", isRouted: false, accepted: [80], refused: [], unanswered: [] },
+      ].map((each) => ({ ...each, isIsolated: false })),
+    );
+  });
+
+  test("a node is isolated only if no known host of the network answers", async (context) => {
+    const { machine, host } = await startNode(context);
+    const other = await startMachine(context);
+    await sh(other, "ip address add 2001:2::13/64 dev eth0 nodad");
+    await sh(machine, "ip route flush exact 0/0; ip address add 2001:2::14/64 dev eth0 nodad");
+    const test = async (...addresses: string[]) =>
+      (await host.testFirewalls(addresses.map((address) => ({ address, ports: [80] })))).map((each) => each.isIsolated);
+    // No host has these addresses, so only the kernel's cache can supply a witness.
+    const absent = ["198.18.0.99", "2001:2::99"];
+    assert.deepEqual(await test(other.address, "2001:2::13"), [false, false]);
+    assert.deepEqual(await test(...absent), [false, false]);
+    await sh(other, "ip link set eth0 down");
+    assert.deepEqual(await test(...absent), [true, true]);
   });
 
   test("a port is idle only if no other host has become its client", async (context) => {

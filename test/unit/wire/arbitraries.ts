@@ -525,6 +525,7 @@ const nodeSurvey = withOptional(
 const firewallResult = fc.record({
   address: text,
   isRouted: fc.boolean(),
+  isIsolated: fc.boolean(),
   accepted: some(count),
   refused: some(count),
   unanswered: some(count),
@@ -536,6 +537,7 @@ const portAttempt = fc.record({
   ...probedPort,
   service: text,
   outcome: fc.constantFrom(...ATTEMPT_OUTCOMES),
+  isIsolated: fc.boolean(),
   reason: text.map(assumePublic),
 });
 

@@ -60,6 +60,11 @@ export class Network {
     return (isVirtualRouter && this.links.get(parent)?.name) || name;
   }
 
+  /** Returns whether one of this node's interfaces has the hardware address. */
+  hasHardware(address: Buffer): boolean {
+    return [...this.links.values()].some(({ hardware }) => hardware?.address.equals(address));
+  }
+
   /** Returns every place where one of the addresses is. */
   holders(addresses: readonly string[]): PresentAddress[] {
     const wanted = new Set(addresses);

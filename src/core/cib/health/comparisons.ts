@@ -2,8 +2,8 @@
 import type { Name, NodeName, ResourceId } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
 
-/** What is compared. A cause can explain those after it. */
-export const ASPECTS = ["listeners", "firewall", "route", "backends", "sites", "certificates"] as const;
+/** The aspects that are compared. A cause can explain those after it. */
+export const ASPECTS = ["network", "listeners", "firewall", "route", "backends", "sites", "certificates"] as const;
 export type Aspect = (typeof ASPECTS)[number];
 
 /** `experience`: a port was unreachable while the node held the address, and reachable on the next holder. */
@@ -14,7 +14,7 @@ export interface Difference {
   readonly kind: (typeof DIFFERENCE_KINDS)[number];
   /** The primitive of the address. */
   readonly resource: ResourceId;
-  /** What clients would lose, such as `port 443`, `UDP port 53`, `backend shop` or `https://shop.example.com:443/`. */
+  /** The thing that clients would lose, such as `port 443`, `UDP port 53`, `backend shop` or `https://shop.example.com:443/`. */
   readonly subject: Name;
   /** Why, as a phrase about this node, such as `blocked by its firewall`. */
   readonly reason: PublicText;
@@ -59,7 +59,7 @@ export interface Comparison {
  */
 export type Comparisons = Readonly<Record<ResourceId, Comparison>>;
 
-/** What the address probe has shown while one node held one service. Times are in milliseconds since 1970. */
+/** The results of the address probe while one node held one service. Times are in milliseconds since 1970. */
 export interface HolderRecord {
   readonly service: ResourceId;
   /** The first address of the service. The record says nothing about another. */

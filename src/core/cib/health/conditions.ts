@@ -103,7 +103,7 @@ export interface RestartResult {
   /** The `test.id` of the request. */
   readonly test: number;
   readonly state: (typeof RESTART_STATES)[number];
-  /** What the node has lost in this restart or the one before, as a clause. Absent once it has passed. */
+  /** The node's losses in this restart or the one before, as a clause. Absent once it has passed. */
   readonly loss?: string;
   /** Absent if there are none. */
   readonly skippedTests?: readonly SkippedTest[];

@@ -40,7 +40,7 @@ export interface StandbysDcSlice {
   readonly closed: readonly Endpoint[];
   /** The requests that wait for the next round. */
   readonly clients: readonly RequestOrigin[];
-  /** What was last examined for changes. Undefined until the view is ready. */
+  /** The state that was last examined for changes. Undefined until the view is ready. */
   readonly examined: { readonly revision: Revision; readonly nodes: ClusterStatus["nodes"] } | undefined;
 }
 

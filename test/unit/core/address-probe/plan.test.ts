@@ -13,13 +13,18 @@ function requestsFor(address: string, params: string): string[] {
   ];
   const service = { id: "vip", kind: "main", parts: [{ id: "vip", mustBePromoted: false }] } as const;
   const plan = at(planAddressProbes(readConfiguration(lines, { lb1: 1 }), [service]), 0);
-  return candidatePorts(plan, { service: "vip", listeners: [], duplicates: [], limits: [], replies: [] }).map(
-    (port) => {
-      const target = portRequest(plan, port).check?.target;
-      if (target?.kind === "http") return `${target.url} as ${target.host}`;
-      return target?.kind === "dns" ? `query to ${target.server}` : `SYN to ${port.port}`;
-    },
-  );
+  return candidatePorts(plan, {
+    service: "vip",
+    listeners: [],
+    duplicates: [],
+    connected: [],
+    limits: [],
+    replies: [],
+  }).map((port) => {
+    const target = portRequest(plan, port).check?.target;
+    if (target?.kind === "http") return `${target.url} as ${target.host}`;
+    return target?.kind === "dns" ? `query to ${target.server}` : `SYN to ${port.port}`;
+  });
 }
 
 const CASES: readonly (readonly [title: string, params: string, sent: readonly string[]])[] = [

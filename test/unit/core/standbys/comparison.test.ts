@@ -63,6 +63,7 @@ const certificate = (changes: Partial<SurveyedCertificate>) => [
 interface Machine extends Partial<Offer>, Partial<SurveyedInterface> {
   readonly answer?: keyof Pick<FirewallResult, "accepted" | "refused" | "unanswered">;
   readonly isRouted?: boolean;
+  readonly isIsolated?: boolean;
 }
 
 /** Returns the comparison of n2 with n1. Both serve port 80, unless `holder` and `standby` say otherwise. */
@@ -73,10 +74,12 @@ function compare(state: Cluster, holder: Machine, standby: Machine, now = NOW): 
     interfaces: [{ addresses: [address], ownAddress: node, ownPorts: [80], hasDefaultRoute: true, ...machine }],
     idle: [],
   }));
-  const result = (node: string, { answer = "accepted", isRouted = false }: Machine) => [
-    { address: node, isRouted, accepted: [], refused: [], unanswered: [], [answer]: [80, 443] },
-  ];
-  const firewalls = { n1: result("n2", standby), n2: result("n1", holder) };
+  const result = (
+    node: string,
+    { answer = "accepted", isRouted = false }: Machine,
+    { isIsolated = false }: Machine,
+  ) => [{ address: node, isRouted, isIsolated, accepted: [], refused: [], unanswered: [], [answer]: [80, 443] }];
+  const firewalls = { n1: result("n2", standby, holder), n2: result("n1", holder, standby) };
   const { configuration, status } = state;
   const plan = at(planComparisons(toSnapshot(state)).services, 0);
   const seen = { configuration, initialStatus: status, status, surveys, firewalls, closed: [], now };
@@ -93,12 +96,22 @@ function summarize(comparison: Comparison | undefined): string {
 const SHOP = certificate({ host: "shop.test", names: ["shop.test"] });
 const manyHosts = (first: number) => Array.from({ length: MAX_HOSTS }, (_, index) => `s${first + index}.test`);
 const BLOCKED = "port 80: blocked by its firewall";
+const SILENT: Machine = { answer: "unanswered" };
+const ISOLATED: Machine = { ...SILENT, isIsolated: true };
 const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: Machine, expected: string])[] = [
   ["equal nodes", {}, {}, ""],
   ["a firewall that drops", {}, { answer: "unanswered" }, BLOCKED],
   ["a firewall that resets", {}, { answer: "refused" }, BLOCKED],
   ["a reset where only the virtual address is bound", {}, { answer: "refused", ownPorts: [] }, ""],
   ["firewalls that admit only the virtual address", { answer: "unanswered" }, { answer: "unanswered" }, "firewall?"],
+  [
+    "a standby in the wrong VLAN",
+    SILENT,
+    ISOLATED,
+    "its clients: it is cut off from the network of the address; firewall?",
+  ],
+  ["a holder in the wrong VLAN", ISOLATED, SILENT, "firewall?"],
+  ["two nodes that reach nobody", ISOLATED, ISOLATED, "firewall?"],
   ["a forgotten port", { listeners: ports(80, 443) }, {}, "port 443: nothing listens there"],
   ["a forgotten UDP port", { udpListeners: ports(80) }, {}, "UDP port 80: nothing listens there; firewall?"],
   ["more on the standby", {}, { listeners: ports(80, 443), backends: backends("b"), hosts: ["b.test"] }, ""],
