@@ -32,7 +32,10 @@ test("a drill passes on every standby, and each is recorded as having served", a
   const cluster = await openProbedCluster(context, address("vip", 100));
   const output = await cluster.crm("cluster drill");
   assert.match(output, /^vip will move to lb2, then to lb3, and back to lb1\.$/m);
-  assert.match(output, /vip on lb2: passed.*vip on lb3: passed.*\nNo service was interrupted\.\n$/s);
+  assert.match(
+    output,
+    /vip on lb2: passed.*vip on lb3: passed.*\nNo service was interrupted\.\nThe drill has passed\.\n$/s,
+  );
   assert.doesNotMatch(output, /will restart/);
   for (const node of ["lb2", "lb3"])
     assert.ok(cluster.state.status.nodes[node]?.conditions?.comparisons?.vip?.servedAt, node);

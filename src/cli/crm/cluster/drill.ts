@@ -78,6 +78,8 @@ async function drill({ args, session, line }: Invocation): Promise<void> {
   await reportDowntime(session, known, run);
   if (run.errors.length > 0) throw commandFailed([...run.errors, ...summarize(run.results, "failed")].join("\n"));
   requirePassed(run.results);
+  if (run.results.every(({ outcome }) => outcome === "passed" || outcome === "skipped"))
+    session.print(["The drill has passed."]);
 }
 
 function viewOf(state: ClusterState): ClusterView {
@@ -149,7 +151,7 @@ async function findAnsweringPorts(session: Session, { subjects }: DrillPlan) {
 
 class Drill {
   readonly results: DrillResult[] = [];
-  /** What has gone wrong besides the failures of standbys. */
+  /** The errors other than failures of standbys. */
   readonly errors: string[] = [];
 
   constructor(
