@@ -7,6 +7,7 @@ import { isSamePort } from "../../../core/cib/health/probe-results.js";
 import { at } from "../../../core/model/collections.js";
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { adviseOnProbe, portCommand } from "../../../core/services/fault-texts.js";
+import { urlOf } from "../../../core/survey/survey.js";
 import type { Finding } from "../../../status/health/findings.js";
 import type { StatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
@@ -16,6 +17,7 @@ import {
   describeRound,
   type ProbeRound,
   probeNow,
+  surveyHolder,
   tryFrom,
 } from "../../operations/address-probe.js";
 import type { Session } from "../../operations/session.js";
@@ -78,7 +80,8 @@ async function observe(session: Session, model: StatusModel, service: ServiceAss
  * Returns the observations from an HTTP request that another node sends to the service's proxy. A proxy accepts
  * connections even if it cannot serve them. The daemon makes no such request, which would fill the logs.
  */
-async function requestPage(session: Session, { plan, holder, prober, passed }: ProbeRound): Promise<Observation[]> {
+async function requestPage(session: Session, round: ProbeRound): Promise<Observation[]> {
+  const { plan, holder, prober, passed } = round;
   const proxy = plan.servers.find(({ agent }) => traitsOf(agent).role === "proxy")?.resource;
   const port = passed.find((each) => each.port === HTTP_PORT);
   if (!proxy || !port || !prober) return [];
@@ -89,6 +92,14 @@ async function requestPage(session: Session, { plan, holder, prober, passed }: P
   };
   const [attempt] = await tryFrom(session, prober, [{ ...port, service: plan.service, method: "check", check }]);
   if (attempt?.outcome !== "failed") return [];
+  // A proxy that routes by host name may have no site for its bare address.
+  const { replies = [] } = (await surveyHolder(session, round, "configured")) ?? {};
+  const site = replies.find((each) => isSamePort(each, port) && each.host !== undefined && each.grade === "served");
+  const isBareAddressFailing = replies.some(
+    (each) => isSamePort(each, port) && each.host === undefined && each.grade === "failed",
+  );
+  if (site && isBareAddressFailing)
+    return [{ kind: "note", text: `${url} fails (${attempt.reason}), but ${holder} serves ${urlOf(site)}.` }];
   const text = `${prober} connects, but its request for ${url} fails (${attempt.reason}); unless ${proxy} serves only certain names or paths, check its servers and rules`;
   return [{ kind: "problem", text, suspect: { resource: proxy, nodes: [holder] } }];
 }
