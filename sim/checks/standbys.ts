@@ -187,6 +187,8 @@ class Trial<State> {
     if (this.holders().join() !== target) this.violate("S13: a requested move was overridden", { target });
     this.holder = target;
     this.noteService();
+    // An outage that follows the address proves nothing against the first holder (standbys/shared-outage.scn).
+    this.learnFromOutages();
   }
 
   /** Lets a start fail on a standby, and brings the address back. */
