@@ -35,6 +35,7 @@ test("a set-up in a cloud warns, and the status promises nothing", AS_ROOT, asyn
   assert.match(await crm("status"), /Would survive losing lb1 only if ARP works here \(untested\)/);
   assert.match(await crm("why address"), /Hetzner.*cloud\.md/);
   await run("crm_mon -s");
+  assert.match(await crm("--yes resource move address lb2 --pin"), /clients may not follow address-vip to lb2: .*Hetzner/);
 });
 
 test("the warning outlasts a failover to the worse standby, until a cleanup", AS_ROOT, async (context) => {

@@ -36,6 +36,7 @@ await inLab(import.meta.url, () => {
       await eventually("the cluster is healthy", () => assertHealthy(site, shape));
       for (const end = performance.now() + HOLD_MS; performance.now() < end; await delay(2000))
         await assertHealthy(site, shape);
+      assert.doesNotMatch(await site.cluster.crm("why", "lb"), /its request for \S+ fails .*503/);
       if (!shape.alarm) return;
 
       await runOnNodes(site, ["ip", "route", "add", "prohibit", site.facts.web1]);
