@@ -32,8 +32,11 @@ export interface SurveyedAddress {
 export interface SurveyRequest {
   readonly servers: readonly ProbedServer[];
   readonly addresses: readonly SurveyedAddress[];
-  /** Where to ask for `/`. `configured`: wherever the configuration of a server says that it speaks HTTP. */
-  readonly requests: readonly HttpEndpoint[] | "configured";
+  /**
+   * Where to ask for `/`. `configured`: wherever the configuration of a server says that it speaks HTTP. `loaded`: as in
+   * the comparison of standbys, which also knows the sites in HAProxy's pattern files.
+   */
+  readonly requests: readonly HttpEndpoint[] | "configured" | "loaded";
 }
 
 /**

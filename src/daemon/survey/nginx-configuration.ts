@@ -1,11 +1,15 @@
 /** Reads the `server` and `upstream` blocks of nginx's configuration. The text has its includes expanded. */
 import { parseListener } from "../../agents/builtin/servers/ports.js";
+import type { ProbedServer } from "../../core/address-probe/tasks.js";
 import type { SurveyRequest } from "../../core/survey/survey.js";
 
 /** A quoted string, a comment, a delimiter, or a word, which may contain `${name}`. */
 const TOKEN = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|#[^\n]*|[;{}]|(?:\$\{|\\.|[^\s;{])+/gs;
 const MAX_DEPTH = 32;
 const PASS = /^(proxy|fastcgi|uwsgi|scgi|grpc|memcached)_pass$/;
+/** The directives of a block that only shows the status of nginx. `return` is among them only with a 4xx status. */
+const STATUS_DIRECTIVE =
+  /^(listen|server_name|location|stub_status|allow|deny|access_log|error_log|auth_basic\w*|ssl_\w+)$/;
 
 interface Directive {
   readonly name: string;
@@ -25,8 +29,14 @@ export interface NginxServer {
   readonly names: readonly string[];
   /** The arguments of `proxy_pass` and its relatives, in all locations. */
   readonly passes: readonly string[];
+  /** It shows `stub_status` on a port of its own, and serves nothing else. */
+  readonly isStatusPage: boolean;
   /** Those of its module, by name. Each has the arguments of its `server` lines. */
   readonly upstreams: ReadonlyMap<string, readonly (readonly string[])[]>;
+}
+
+export function isNginx({ agent }: ProbedServer): boolean {
+  return agent.provider === "quorate" && agent.type === "nginx";
 }
 
 export function listNginxServers(text: string): NginxServer[] {
@@ -46,6 +56,7 @@ export function listNginxServers(text: string): NginxServer[] {
       })),
       names: named("server_name", server).flatMap(({ values }) => values),
       passes: listPasses(server),
+      isStatusPage: isStatusPage(server),
       upstreams,
     }));
   });
@@ -68,12 +79,26 @@ export function listServingBlocks(text: string, addresses: SurveyRequest["addres
     );
   };
   return listNginxServers(text).filter(
-    ({ listens }) => listens.length === 0 || listens.some(({ endpoint }) => mayServe(endpoint)),
+    ({ listens, isStatusPage }) =>
+      !isStatusPage && (listens.length === 0 || listens.some(({ endpoint }) => mayServe(endpoint))),
   );
 }
 
 function named(name: string, { children }: Directive): Directive[] {
   return children.filter((each) => each.name === name);
+}
+
+function isStatusPage(server: Directive): boolean {
+  const descendants = ({ children }: Directive): Directive[] =>
+    children.flatMap((each) => [each, ...descendants(each)]);
+  const all = descendants(server);
+  const ports = named("listen", server).map(({ values }) => /(?:^|:)(\d+)$/.exec(values[0] ?? "")?.[1] ?? "80");
+  // On the usual ports, a block without directives of its own may serve the files of an inherited `root`.
+  if (ports.length === 0 || ports.includes("80") || ports.includes("443")) return false;
+  return (
+    all.some(({ name }) => name === "stub_status") &&
+    all.every(({ name, values }) => STATUS_DIRECTIVE.test(name) || (name === "return" && values[0]?.startsWith("4")))
+  );
 }
 
 function listPasses({ name, values, children }: Directive): string[] {

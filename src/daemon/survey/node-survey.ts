@@ -10,15 +10,13 @@ import type { NodeSurvey, NodeSurveyRequest, ServiceGroup } from "../../core/sur
 import type { Offer } from "../../core/survey/survey.js";
 import { CheckedPrograms } from "./checked-programs.js";
 import { findCloud } from "./cloud.js";
-import { listCertificateNames, listPatternHosts } from "./haproxy.js";
-import { haproxyHostFiles } from "./http-ports.js";
 import { IdlePorts } from "./idle-ports.js";
 import { surveyInterfaces } from "./interfaces.js";
 import { type Snapshot, takeSnapshot } from "./listeners.js";
 import { listNginxBackends, type NginxBackend, rateNginxBackends } from "./nginx.js";
-import { listServingBlocks } from "./nginx-configuration.js";
+import { isNginx, listServingBlocks } from "./nginx-configuration.js";
 import type { ServerHost } from "./server-sockets.js";
-import { isNginx, type LoadedServer, type SiteContext, type Sites, visitComparableSites } from "./sites.js";
+import { type FoundSites, findSites, type LoadedServer, type SiteContext } from "./sites.js";
 import { observeServers } from "./survey.js";
 
 /** The groups begin one after another, so that an operation of this worker need not wait for all of them. */
@@ -29,11 +27,6 @@ interface Round extends Pick<NodeSurveyRequest, "isThorough"> {
   readonly snapshot: Snapshot;
   readonly host: ServerHost;
   readonly isOwnAddress: (address: string) => boolean;
-}
-
-interface FoundSites extends Sites {
-  /** The proxies that have not listed their pattern files, so that `hosts` may be incomplete. */
-  readonly silent: readonly ResourceId[];
 }
 
 /** While a proxy is not among `reporting`, the sites are not compared. */
@@ -116,7 +109,7 @@ export class NodeSurveyor {
     };
     const loaded = {
       basis,
-      sites: isSilent ? Promise.resolve(UNKNOWN_SITES) : findSites(context, round.host),
+      sites: isSilent ? Promise.resolve(UNKNOWN_SITES) : findSites(context, round.host.directory),
       nginxBackends: Promise.all(context.servers.filter(isNginx).map(listBackends)),
     };
     if (!isSilent) this.loaded.set(key, loaded);
@@ -138,20 +131,4 @@ function identifyLoad({ resource }: LoadedServer, host: ServerHost): string {
   const mains = host.watchedProcesses(resource)?.flatMap((pid) => readProcess(pid) ?? []) ?? [];
   const newest = mains.map((main) => listWorkers(main).at(-1) ?? main);
   return newest.map(({ pid, startTicks }) => `${pid} ${startTicks}`).join();
-}
-
-async function findSites(context: SiteContext, { directory }: ServerHost): Promise<FoundSites> {
-  const secure = context.servers.filter((each) => isHaproxy(each) && /\sssl\s/.test(each.configuration));
-  const asked = context.listeners.tcp.length > 0 ? secure : [];
-  const proxies = context.servers.filter(isHaproxy);
-  const [names, hosts] = await Promise.all([
-    Promise.all(asked.map((proxy) => listCertificateNames(proxy, directory))),
-    Promise.all(proxies.map((proxy) => listPatternHosts(proxy, directory, haproxyHostFiles(proxy.configuration)))),
-  ]);
-  const sites = await visitComparableSites(
-    context,
-    [...new Set(names.flat())],
-    hosts.flatMap((each) => each ?? []),
-  );
-  return { ...sites, silent: proxies.flatMap(({ resource }, index) => (hosts[index] ? [] : resource)) };
 }

@@ -3,7 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
 import { listChildren } from "../../agents/builtin/processes.js";
-import { type Bind, listBinds, listStatisticsSections } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { listBinds, listStatisticsSections } from "../../agents/builtin/servers/haproxy-configuration.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import type { SystemdUnits } from "../../agents/systemd/units.js";
@@ -15,6 +15,7 @@ import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
+import { isNginx, listNginxServers } from "./nginx-configuration.js";
 import { loadedConfiguration } from "./state-files.js";
 
 const MAX_LISTENERS_PER_USER = 256;
@@ -64,7 +65,7 @@ export async function selectOwnSockets(
     const pids = await findProcesses(server, host);
     isComplete &&= pids !== undefined;
     const isStable = ({ local }: TcpSocket) => !mayBeUnit(server.agent) || local.port < FIRST_EPHEMERAL_PORT;
-    const ignored = isHaproxy(server) ? statisticsPorts(loadedConfiguration(server, host.directory)) : [];
+    const ignored = statisticsPorts(server, host);
     const candidates = sockets.filter((each) => isStable(each) && !ignored.includes(each.local.port));
     found.push(...(await selectOpenSockets(pids ?? [], candidates)));
   }
@@ -85,13 +86,23 @@ function acceptsClientsOf(address: string, { local, isIpv6Only }: TcpSocket): bo
 }
 
 /** Returns the ports that only show statistics. They are for operators, so they say nothing about the service's clients. */
-function statisticsPorts(text: string): number[] {
-  const sections = listStatisticsSections(text);
-  const binds = listBinds(text);
-  const portsOf = (some: readonly Bind[]) =>
+function statisticsPorts(server: ProbedServer, { directory }: ServerHost): number[] {
+  const endpoints = listEndpoints(server, directory);
+  const portsOf = (some: typeof endpoints) =>
     some.flatMap(({ endpoint }) => parseListener(endpoint)).map(({ ports: [first] }) => first);
-  const serving = portsOf(binds.filter(({ section }) => !sections.includes(section)));
-  return portsOf(binds).filter((port) => !serving.includes(port));
+  const serving = portsOf(endpoints.filter(({ isStatistics }) => !isStatistics));
+  return portsOf(endpoints).filter((port) => !serving.includes(port));
+}
+
+function listEndpoints(server: ProbedServer, directory: string): { endpoint: string; isStatistics: boolean }[] {
+  if (isNginx(server))
+    return listNginxServers(loadedConfiguration(server, directory)).flatMap(({ listens, isStatusPage }) =>
+      listens.map(({ endpoint }) => ({ endpoint, isStatistics: isStatusPage })),
+    );
+  if (!isHaproxy(server)) return [];
+  const text = loadedConfiguration(server, directory);
+  const sections = listStatisticsSections(text);
+  return listBinds(text).map(({ endpoint, section }) => ({ endpoint, isStatistics: sections.includes(section) }));
 }
 
 /** Resolves with the server's processes, of which a stopped one has none, or with undefined if they are unknown. */

@@ -1,12 +1,16 @@
 /** Finds the sites in the configurations of proxies, and requests them. */
 import type { ProbedServer } from "../../core/address-probe/tasks.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
+import { isHaproxy } from "../../core/cib/health/server-states.js";
 import { unlessThrown } from "../../core/model/invariant.js";
+import type { ResourceId } from "../../core/model/names.js";
 import { isSameSite } from "../../core/survey/compare.js";
 import { type Endpoint, type HttpEndpoint, MAX_HOSTS, type Offer, type Survey } from "../../core/survey/survey.js";
 import { sourceAddress } from "../../linux/half-open.js";
+import { listCertificateNames, listPatternHosts } from "./haproxy.js";
 import {
   type ConfiguredPort,
+  haproxyHostFiles,
   haproxyHosts,
   haproxyPorts,
   linesFor,
@@ -15,7 +19,7 @@ import {
   schemeOf,
 } from "./http-ports.js";
 import type { FoundListener, Listeners, Subject } from "./listeners.js";
-import { listServingBlocks } from "./nginx-configuration.js";
+import { isNginx, listServingBlocks } from "./nginx-configuration.js";
 import { peekAtCertificate, requestRoot, type Visit } from "./request.js";
 
 const MAX_REQUESTS = 32;
@@ -45,8 +49,9 @@ export interface SiteContext extends Pick<Subject, "addresses">, Pick<Survey, "f
 
 export type Sites = Pick<Offer, "hosts" | "replies" | "certificates">;
 
-export function isNginx({ agent }: ProbedServer): boolean {
-  return agent.provider === "quorate" && agent.type === "nginx";
+export interface FoundSites extends Sites {
+  /** The proxies that have not listed their pattern files, so that `hosts` may be incomplete. */
+  readonly silent: readonly ResourceId[];
 }
 
 /** Resolves with the replies to these requests, for a comparison with another moment of this node. */
@@ -60,12 +65,29 @@ export async function visitSites(
   return { hosts, ...collect(await requestAll(endpoints, context)) };
 }
 
+/** Resolves with all sites that the proxies have loaded, for a comparison with another node. */
+export async function findSites(context: SiteContext, directory: string): Promise<FoundSites> {
+  const secure = context.servers.filter((each) => isHaproxy(each) && /\sssl\s/.test(each.configuration));
+  const asked = context.listeners.tcp.length > 0 ? secure : [];
+  const proxies = context.servers.filter(isHaproxy);
+  const [names, hosts] = await Promise.all([
+    Promise.all(asked.map((proxy) => listCertificateNames(proxy, directory))),
+    Promise.all(proxies.map((proxy) => listPatternHosts(proxy, directory, haproxyHostFiles(proxy.configuration)))),
+  ]);
+  const sites = await visitComparableSites(
+    context,
+    [...new Set(names.flat())],
+    hosts.flatMap((each) => each ?? []),
+  );
+  return { ...sites, silent: proxies.flatMap(({ resource }, index) => (hosts[index] ? [] : resource)) };
+}
+
 /**
- * Resolves with the sites, for a comparison with another node. It omits what a sound standby may answer differently from
+ * Resolves with the sites. It omits what a sound standby may answer differently from
  * the holder. `certificateNames` are asked for in addition to the sites, wherever there is TLS. `patternHosts` are the
  * sites in pattern files. They are requested last, because there may be so many that no request would be left for a certificate.
  */
-export async function visitComparableSites(
+async function visitComparableSites(
   context: SiteContext,
   certificateNames: readonly string[],
   patternHosts: readonly string[],

@@ -5,13 +5,15 @@ import type { Survey, SurveyRequest } from "../../core/survey/survey.js";
 import { surveyBackends } from "./haproxy.js";
 import { type FoundListener, findListeners, type Snapshot, type Subject, takeSnapshot } from "./listeners.js";
 import type { ServerHost } from "./server-sockets.js";
-import { type SiteContext, type Sites, visitSites } from "./sites.js";
+import { findSites, type SiteContext, type Sites, visitSites } from "./sites.js";
 import { loadedConfiguration } from "./state-files.js";
 
 /** Resolves with the survey within a few seconds. Rejects if the kernel cannot be asked. */
 export async function surveyServers(request: SurveyRequest, host: ServerHost): Promise<Survey> {
   const { state, context } = await observeServers(request, takeSnapshot([request]), host);
-  return { ...state, ...(await visitSites(context, request.requests)) };
+  const { requests } = request;
+  const sites = await (requests === "loaded" ? findSites(context, host.directory) : visitSites(context, requests));
+  return { ...state, ...pick(sites, "hosts", "replies", "certificates") };
 }
 
 /** Resolves with the part of a survey that sends no request to a site, and with what such requests need. */

@@ -93,12 +93,10 @@ async function requestPage(session: Session, round: ProbeRound): Promise<Observa
   const [attempt] = await tryFrom(session, prober, [{ ...port, service: plan.service, method: "check", check }]);
   if (attempt?.outcome !== "failed") return [];
   // A proxy that routes by host name may have no site for its bare address.
-  const { replies = [] } = (await surveyHolder(session, round, "configured")) ?? {};
-  const site = replies.find((each) => isSamePort(each, port) && each.host !== undefined && each.grade === "served");
-  const isBareAddressFailing = replies.some(
-    (each) => isSamePort(each, port) && each.host === undefined && each.grade === "failed",
-  );
-  if (site && isBareAddressFailing)
+  const { replies = [] } = (await surveyHolder(session, round, "loaded")) ?? {};
+  const served = replies.filter((each) => isSamePort(each, port) && each.grade === "served");
+  const [site] = served;
+  if (site && served.every(({ host }) => host !== undefined))
     return [{ kind: "note", text: `${url} fails (${attempt.reason}), but ${holder} serves ${urlOf(site)}.` }];
   const text = `${prober} connects, but its request for ${url} fails (${attempt.reason}); unless ${proxy} serves only certain names or paths, check its servers and rules`;
   return [{ kind: "problem", text, suspect: { resource: proxy, nodes: [holder] } }];

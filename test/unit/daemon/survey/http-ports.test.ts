@@ -44,6 +44,16 @@ use_backend api if { req.hdr(Host),lower api.example.com }`;
   assert.deepEqual(nginxHosts(servers), ["www.example.com"]);
 });
 
+test("a block of nginx is a status page only if it serves nothing else, on a port of its own", () => {
+  const isStatusPage = (body: string) => listNginxServers(`http { server { ${body} } }`)[0]?.isStatusPage;
+  const status = "location = /status { stub_status; allow 127.0.0.1; deny all; }";
+  assert.equal(isStatusPage(`listen 8081; ${status} location / { return 404; }`), true);
+  assert.equal(isStatusPage(`listen 8081; ${status} location / { proxy_pass http://app; }`), false);
+  assert.equal(isStatusPage(`listen 8081; ${status} root /srv;`), false);
+  assert.equal(isStatusPage(`listen [::]:80; ${status}`), false);
+  assert.equal(isStatusPage("listen 8081;"), false);
+});
+
 test("a section that shows statistics beside its site has clients", () => {
   const text = `global
   stats socket /run/haproxy.sock
