@@ -24,6 +24,7 @@ import { afterLoss, locations, type TrialFailure } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
 import {
+  backendLoss,
   type Caveat,
   caveatsOf,
   comparedServices,
@@ -226,9 +227,19 @@ function outcomeOfRecovery(service: LocatedService, recovery: Recovery, context:
     return { outcome: "fails", reason: findObstacle(service, faults, recovery, context) };
   }
   const impaired = service.faults.flatMap((fault) => ("backend" in fault ? backendId(fault) : []));
-  const lostBackends = faults.filter((fault) => "backend" in fault && !impaired.includes(backendId(fault)));
-  if (lostBackends.length > 0) return { outcome: "fails", reason: describeFaults(lostBackends) };
-  return outcomeOfTakeover(service, nodes, context);
+  const lostBackends = faults
+    .filter((fault) => "backend" in fault)
+    .filter((fault) => !impaired.includes(backendId(fault)));
+  if (lostBackends.length === 0) return outcomeOfTakeover(service, nodes, context);
+  // A backup server may be only a maintenance page.
+  if (lostBackends.some(({ kind, effect }) => kind === "backup-only" || effect === "serves-nobody"))
+    return { outcome: "fails", reason: describeFaults(lostBackends) };
+  const losses = [
+    ...lostBackends.map(({ backend }) => backendLoss(backend, false)),
+    ...nodes.flatMap((node) => confirmedDifferences(comparisonOf(view, service.id, node))),
+  ];
+  const servesNobody = nodes.every((node) => comparisonOf(view, service.id, node)?.servesNobody);
+  return { outcome: "impaired", nodes, ...shortfallOf(losses), servesNobody };
 }
 
 /** Returns the outcome for a service that the scheduler would then run on `nodes`. */

@@ -2,7 +2,8 @@
 
 import { planAddressProbes } from "../address-probe/plan.js";
 import { ASPECTS, type Aspect, type Comparison, type Difference } from "../cib/health/comparisons.js";
-import type { NodeName, ResourceId } from "../model/names.js";
+import type { Name, NodeName, ResourceId } from "../model/names.js";
+import { publicText } from "../model/public-text.js";
 import { getOwn, memoize } from "../model/records.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { findServices } from "../scheduler/services.js";
@@ -70,8 +71,16 @@ export function withCaveat(statement: string, caveat: Caveat | undefined): strin
   }
 }
 
+type Loss = Pick<Difference, "subject" | "reason">;
+
+/** Returns the loss of a backend that has no usable server on a standby, or only backup servers. */
+export function backendLoss(backend: Name, hasBackup: boolean): Loss {
+  const reason = hasBackup ? publicText`it reaches only backup servers` : publicText`it reaches no server`;
+  return { subject: `backend ${backend}`, reason };
+}
+
 /** Returns the subjects and the reasons of these differences. Long lists are abbreviated. */
-export function shortfallOf(differences: readonly Difference[]): Shortfall {
+export function shortfallOf(differences: readonly Loss[]): Shortfall {
   return {
     lacks: listNames(differences.map(({ subject }) => subject)),
     reason: listNames(

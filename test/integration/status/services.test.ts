@@ -137,6 +137,17 @@ test("a proxy without servers counts only on the node that has the address", () 
   assert.equal(verdictWith(...noServer("a")).service.text, "Down: no server is up in backend web on a");
 });
 
+test("a service survives in part on a standby that has lost one of two backends", () => {
+  const steps = ["a", "b", "c"].flatMap((node) => [
+    `attribute ${node} servers-up.proxy.web 1`,
+    `attribute ${node} servers-down.proxy.web 0`,
+    `attribute ${node} servers-up.proxy.shop ${node === "a" ? 1 : 0}`,
+    `attribute ${node} servers-down.proxy.shop ${node === "a" ? 0 : 1}`,
+  ]);
+  const { redundancy } = buildOverview(simulate([...ADDRESS, ...PROXY], ...steps).model).verdict;
+  assert.match(redundancy.text, /^Would survive losing a only in part: [bc] would not serve backend shop$/);
+});
+
 test("a service does not survive a loss that would leave it with a maintenance page", () => {
   const redundancyWithBackupsOn = (...nodes: readonly string[]) => {
     const steps = nodes.flatMap((node) =>
