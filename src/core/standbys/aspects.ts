@@ -5,6 +5,7 @@
  * client reaches the holder.
  */
 
+import { possibleProbers } from "../address-probe/judge.js";
 import { traitsOf } from "../cib/agent-traits.js";
 import { backendId } from "../cib/health/backend-states.js";
 import type { Aspect, Difference } from "../cib/health/comparisons.js";
@@ -15,6 +16,7 @@ import { NEW_NODE_STATUS } from "../cib/status.js";
 import type { Name, NodeName } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
+import { backendLoss } from "../services/standbys.js";
 import { failingBackends, isSameSite, missingListeners, removedBackends, worsenedReplies } from "../survey/compare.js";
 import {
   type Endpoint,
@@ -68,7 +70,7 @@ const NOT_TRIED: Outcome = { kind: "unobserved", reason: publicText`no other nod
 export const BLOCKED = publicText`blocked by its firewall`;
 export const NO_LISTENER = publicText`nothing listens there`;
 export const CUT_OFF: Finding = {
-  subject: "its clients",
+  subject: "the clients",
   reason: publicText`it is cut off from the network of the address`,
 };
 
@@ -178,6 +180,9 @@ function mayOpenLater({ seen, plan, standby }: Pair, { address, port, isBoundToA
 function compareFirewalls({ seen, plan, holder, standby, served }: Pair): Outcome {
   if (isCutOff(seen, plan, standby, holder))
     return { kind: "untestable", reason: publicText`no packet reaches ${standby}` };
+  // The status reports a lost carrier or gateway by itself, and the firewall is not to blame for it.
+  if (!possibleProbers(seen.configuration, seen.status, plan, holder).includes(standby))
+    return { kind: "unobserved", reason: publicText`${standby} cannot use the network of the address` };
   const ports = tcpPortsOf(seen, plan, holder);
   const udpGap = served.udpListeners[0] && publicText`a firewall cannot be tested for UDP`;
   if (ports.length === 0) return udpGap ? { kind: "untestable", reason: udpGap } : withoutPorts(plan);
@@ -238,13 +243,8 @@ function compareBackends(pair: Pair): Outcome {
       backends.filter((each) => each.resource === resource && !plan.optionalBackends.includes(backendId(each)));
     const earlier = required(served);
     const later = required(offered);
-    for (const { backend, state } of failingBackends(earlier, later).filter(
-      (each) => !reported.includes(backendId(each)),
-    )) {
-      const reason =
-        state === "backup-only" ? publicText`it reaches only backup servers` : publicText`it reaches no server`;
-      findings.push({ subject: `backend ${backend}`, reason });
-    }
+    const failing = failingBackends(earlier, later).filter((each) => !reported.includes(backendId(each)));
+    findings.push(...failing.map(({ backend, state }) => backendLoss(backend, state === "backup-only")));
     const removed = removedBackends(earlier, later);
     // A template may give each node's backends other names.
     if (removed.length > removedBackends(later, earlier).length)

@@ -7,7 +7,7 @@ import type { Name, NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { FirewallResult, FirewallTest } from "../survey/node-survey.js";
 import type { Endpoint } from "../survey/survey.js";
-import { findHolder, interfaceOf, type Observations, offerOf, probeOn } from "./observations.js";
+import { type ClosedPort, findHolder, interfaceOf, type Observations, offerOf, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 
 /** An outgoing rule on one node must not be taken for the fault of another. */
@@ -60,7 +60,7 @@ export function planFirewallTests(seen: Observations, plans: readonly StandbyPla
 
 export function isKnownClosed(seen: Observations, holder: NodeName, endpoint: Endpoint): boolean {
   const own = { address: interfaceOf(seen, holder, endpoint.address)?.ownAddress, port: endpoint.port };
-  return seen.closed.some((each) => isSamePort(each, own)) && !failsProbe(seen, holder, endpoint);
+  return seen.closed.some((each) => each.isConfirmed && isSamePort(each, own)) && !failsProbe(seen, holder, endpoint);
 }
 
 function failsProbe({ status }: Observations, holder: NodeName, endpoint: Endpoint): boolean {
@@ -72,14 +72,16 @@ function failsProbe({ status }: Observations, holder: NodeName, endpoint: Endpoi
  * Returns the ports that are blocked at the own addresses of holders. A firewall that admits only the virtual address
  * could take further attempts for a port scan. Omits the ports that fail the address probe too: those await a repair.
  */
-export function findClosedPorts(seen: Observations, plans: readonly StandbyPlan[]): Endpoint[] {
+export function findClosedPorts(seen: Observations, plans: readonly StandbyPlan[]): ClosedPort[] {
   const closed = plans.flatMap((plan) => {
     const holder = findHolder(seen, plan);
     if (!holder) return [];
     return tcpPortsOf(seen, plan, holder).flatMap((endpoint) => {
       const address = interfaceOf(seen, holder, endpoint.address)?.ownAddress;
       const isClosed = isKnownClosed(seen, holder, endpoint) || firewallOf(seen, holder, endpoint) === "blocked";
-      return address && isClosed && !failsProbe(seen, holder, endpoint) ? { address, port: endpoint.port } : [];
+      if (!address || !isClosed || failsProbe(seen, holder, endpoint)) return [];
+      const own = { address, port: endpoint.port };
+      return { ...own, isConfirmed: includesEndpoint(seen.closed, own) };
     });
   });
   return [...new Map(closed.map((each) => [formatClientPort(each), each])).values()];

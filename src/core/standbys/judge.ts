@@ -71,13 +71,40 @@ function explainDeparture(
   return { ...uncompared(holder), differences, servesNobody: true, leavesFor: targets };
 }
 
-/** Returns what a holder lacked as a standby, unless another node can test it. That is the last evidence of an outage. */
+/** Returns what a holder lacked as a standby, unless that is disproved. It may be the only evidence of an outage. */
 function inheritedComparison(seen: Observations, plan: StandbyPlan, holder: NodeName): Comparison | undefined {
   const earlier = earlierComparison(seen, plan, holder);
-  if (!earlier || probersOf(seen, plan, holder, holder).length > 0) return undefined;
-  const differences = earlier.differences.filter(({ isConfirmed }) => isConfirmed);
+  if (!earlier) return undefined;
+  const isAlone = probersOf(seen, plan, holder, holder).length === 0;
+  const differences = earlier.differences.filter(
+    (each) => each.isConfirmed && (isAlone || outlastsTakeover(seen, plan, holder, earlier.holder, each)),
+  );
   if (differences.length === 0) return undefined;
-  return { ...uncompared(earlier.holder), differences, servesNobody: earlier.servesNobody, isInherited: true };
+  const servesNobody = isAlone && earlier.servesNobody;
+  return { ...uncompared(earlier.holder), differences, servesNobody, isInherited: true };
+}
+
+/**
+ * Returns whether a difference of the new `holder` stands although another node can probe it. The address probe takes
+ * over for its own ports. For anything else, the `former` holder stays the standard.
+ */
+function outlastsTakeover(
+  seen: Observations,
+  plan: StandbyPlan,
+  holder: NodeName,
+  former: NodeName,
+  { kind, subject }: Difference,
+): boolean {
+  if (kind === "experience" || kind === "network" || former === holder || !plan.nodes.includes(former)) return false;
+  const probed = probeOn(seen, holder, plan.service)?.ports ?? [];
+  if (probed.some((port) => namePort(plan, port) === subject)) return false;
+  const served = offerOf(seen, former, plan);
+  const offered = offerOf(seen, holder, plan);
+  if (!served || !offered) return true;
+  const outcome = COMPARATORS[kind]({ seen, plan, holder: former, standby: holder, served, offered });
+  return outcome.kind === "compared"
+    ? outcome.findings.some((each) => each.subject === subject)
+    : outcome.kind === "unobserved";
 }
 
 function uncompared(holder: NodeName): Comparison {

@@ -12,6 +12,12 @@ import type { FirewallResult, NodeSurvey, SurveyedInterface } from "../survey/no
 import type { Endpoint, Offer } from "../survey/survey.js";
 import type { StandbyPlan } from "./plan.js";
 
+/** A port of a holder's own address that an earlier round has found blocked. */
+export interface ClosedPort extends Endpoint {
+  /** Two rounds in a row have found that, so the cause was no passing one, and the port is not tried again. */
+  readonly isConfirmed: boolean;
+}
+
 export interface Observations {
   readonly configuration: Configuration;
   /** The status before the surveys, and now. A resource counts as running only if both say so. */
@@ -21,8 +27,7 @@ export interface Observations {
   readonly surveys: Readonly<Record<NodeName, NodeSurvey>>;
   /** By the node that has sent the packets. */
   readonly firewalls: Readonly<Record<NodeName, readonly FirewallResult[]>>;
-  /** Ports of holders' own addresses that an earlier round has found blocked, and that were not tried again. */
-  readonly closed: readonly Endpoint[];
+  readonly closed: readonly ClosedPort[];
   /** In milliseconds since 1970. */
   readonly now: number;
 }

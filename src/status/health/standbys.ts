@@ -3,7 +3,7 @@
 import type { Comparison, Difference, UntestedAspect } from "../../core/cib/health/comparisons.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
-import { shellQuote } from "../../core/model/shell.js";
+import { shellLine, shellQuote } from "../../core/model/shell.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 import { adviseOnDifference } from "../../core/services/fault-texts.js";
 import { listNames } from "../../core/services/faults.js";
@@ -52,11 +52,14 @@ export function differenceWarnings(view: ClusterView, differences: readonly Stan
     const [cure = "", ...others] = new Set(
       group.map((each) => adviseOnDifference(view.input.configuration, each, node)),
     );
-    if (isInherited({ service, node }))
+    if (isInherited({ service, node })) {
+      const isSingle = group.every((each) => each.service === service);
+      const cleanup = shellLine(["crm", "resource", "cleanup", ...(isSingle ? [service] : [])]);
       return advise(
-        nodeProblem(`${services} has probably lost ${lacks} on ${node}: ${reason}`, node),
-        `${cure}; no other node can test the repair, so end this warning with \`crm resource cleanup ${shellQuote(service)}\``,
+        nodeProblem(`${services} ${isSingle ? "has" : "have"} probably lost ${lacks} on ${node}: ${reason}`, node),
+        `${cure}; if no other node can test the repair, end this warning with \`${cleanup}\``,
       );
+    }
     return advise(
       nodeProblem(`${services} would lose ${lacks} on ${node}: ${reason}`, node),
       others.length > 0 ? `${cure}; likewise for the others: see \`crm why ${shellQuote(service)}\`` : cure,

@@ -36,7 +36,7 @@ await inLab(import.meta.url, () => {
 
     test("a standby that is cut off gets the warning, and its failed probes are no outage", async () => {
       await lab().network.isolate("lb2");
-      await expectHealth(/WARN.*would lose its clients on lb2: it is cut off from the network of the address/);
+      await expectHealth(/WARN.*would lose the clients on lb2: it is cut off from the network of the address/);
       assert.doesNotMatch(await crm("history events"), /address probe of \S+ on lb1 failing/);
       await lab().network.heal();
       await expectHealth(/^CLUSTER OK/);
@@ -47,7 +47,7 @@ await inLab(import.meta.url, () => {
       await client.runOrFail(["curl", "-s", `http://${cluster.node("lb2").machine.address}/`]);
       await lab().network.isolate("lb1");
       await expectServer("lb2");
-      await expectHealth(/would lose its clients on lb1/);
+      await expectHealth(/would lose the clients on lb1/);
       await lab().network.heal();
       await expectHealth(/^CLUSTER OK/);
     });

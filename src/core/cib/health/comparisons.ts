@@ -47,7 +47,7 @@ export interface Comparison {
   readonly arpDoubt?: PublicText;
   /** When the node last held the service and passed the address probe, in milliseconds since 1970. */
   readonly servedAt?: number;
-  /** The node has taken over since, and no other node is left to test it. Only its confirmed differences are kept. */
+  /** The node has taken over since. Only the confirmed differences that nothing has disproved are kept. */
   readonly isInherited?: boolean;
   /** Only on a holder that no client reaches: the standbys that would serve, for which the address should leave. */
   readonly leavesFor?: readonly NodeName[];

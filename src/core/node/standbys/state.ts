@@ -6,7 +6,6 @@ import type { NodeName } from "../../model/names.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { Observations } from "../../standbys/observations.js";
 import { type ComparisonPlan, NOTHING_TO_COMPARE } from "../../standbys/plan.js";
-import type { Endpoint } from "../../survey/survey.js";
 import type { DcSlice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Controller } from "../controller/state.js";
@@ -37,7 +36,7 @@ export interface StandbysDcSlice {
   readonly dueIfIdle: number;
   /** When the sites were last requested. */
   readonly thoroughAt: number;
-  readonly closed: readonly Endpoint[];
+  readonly closed: Observations["closed"];
   /** The requests that wait for the next round. */
   readonly clients: readonly RequestOrigin[];
   /** The state that was last examined for changes. Undefined until the view is ready. */

@@ -66,8 +66,13 @@ interface Machine extends Partial<Offer>, Partial<SurveyedInterface> {
   readonly isIsolated?: boolean;
 }
 
-/** Returns the comparison of n2 with n1. Both serve port 80, unless `holder` and `standby` say otherwise. */
+/** Returns the comparison of n2 with n1. */
 function compare(state: Cluster, holder: Machine, standby: Machine, now = NOW): Comparison | undefined {
+  return judge(state, holder, standby, now).get("n2");
+}
+
+/** Returns the comparisons of n1 and n2. Both serve port 80, unless `holder` and `standby` say otherwise. */
+function judge(state: Cluster, holder: Machine, standby: Machine, now = NOW): ReadonlyMap<string, Comparison> {
   const machines = { n1: holder, n2: standby };
   const surveys = mapValues(machines, (machine, node) => ({
     groups: [{ services: ["vip"], offer: { ...EMPTY_SURVEY, listeners: ports(80), reporting: ["proxy"], ...machine } }],
@@ -83,7 +88,7 @@ function compare(state: Cluster, holder: Machine, standby: Machine, now = NOW): 
   const { configuration, status } = state;
   const plan = at(planComparisons(toSnapshot(state)).services, 0);
   const seen = { configuration, initialStatus: status, status, surveys, firewalls, closed: [], now };
-  return judgeService(seen, plan, []).comparisons.get("n2");
+  return judgeService(seen, plan, []).comparisons;
 }
 
 function summarize(comparison: Comparison | undefined): string {
@@ -108,7 +113,7 @@ const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: 
     "a standby in the wrong VLAN",
     SILENT,
     ISOLATED,
-    "its clients: it is cut off from the network of the address; firewall?",
+    "the clients: it is cut off from the network of the address; firewall?",
   ],
   ["a holder in the wrong VLAN", ISOLATED, SILENT, "firewall?"],
   ["two nodes that reach nobody", ISOLATED, ISOLATED, "firewall?"],
@@ -208,6 +213,23 @@ const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: 
 const proxy = running(PROXY);
 for (const [title, holder, standby, expected] of PROXY_CASES)
   test(`a proxy: ${title}`, () => assert.equal(summarize(compare(proxy, holder, standby)), expected));
+
+test("a new holder keeps a difference for as long as the former holder shows it", () => {
+  const subject = "site shop.test";
+  const difference = {
+    kind: "sites",
+    resource: "vip",
+    subject,
+    reason: publicText``,
+    since: 0,
+    isConfirmed: true,
+  } as const;
+  const earlier = { holder: "n2", compared: [], untested: [], differences: [difference], servesNobody: false };
+  const state = withConditions(proxy, { n1: { comparisons: { vip: earlier } } });
+  const shop = { hosts: ["shop.test"] };
+  assert.deepEqual(judge(state, {}, shop).get("n1")?.differences, [difference]);
+  assert.equal(judge(state, shop, shop).get("n1"), undefined);
+});
 
 test("a stopped unit shows only its node's firewall", () => {
   const stopped = { listeners: [], ownPorts: [] };
