@@ -35,7 +35,10 @@ test("a set-up in a cloud warns, and the status promises nothing", AS_ROOT, asyn
   assert.match(await crm("status"), /Would survive losing lb1 only if ARP works here \(untested\)/);
   assert.match(await crm("why address"), /Hetzner.*cloud\.md/);
   await run("crm_mon -s");
-  assert.match(await crm("--yes resource move address lb2 --pin"), /clients may not follow address-vip to lb2: .*Hetzner/);
+  assert.match(
+    await crm("--yes resource move address lb2 --pin"),
+    /clients may not follow address-vip to lb2: .*Hetzner/,
+  );
 });
 
 test("the warning outlasts a failover to the worse standby, until a cleanup", AS_ROOT, async (context) => {
@@ -48,6 +51,7 @@ test("the warning outlasts a failover to the worse standby, until a cleanup", AS
   cluster.step("crash lb2 lb3");
   cluster.runFor(60_000);
   assert.match(await run("crm_mon -s", 1), /address-vip has probably lost port 53 on lb1: blocked by its firewall/);
+  assert.match(await crm("why address"), /lb1 has taken over, and probably does not serve port 53/);
   await crm("resource cleanup address-vip");
   assert.doesNotMatch(await run("crm_mon -s", 1), /port 53/);
 });

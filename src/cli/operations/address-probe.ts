@@ -108,12 +108,10 @@ async function tryFromTwo(
   inspection: Inspection,
 ) {
   const answers = await Promise.allSettled(
-    probers
-      .slice(0, 2)
-      .map(async (prober) => ({
-        prober,
-        attempts: withoutIsolatedFailures(inspection, await tryFrom(session, prober, requests)),
-      })),
+    probers.slice(0, 2).map(async (prober) => ({
+      prober,
+      attempts: withoutIsolatedFailures(inspection, await tryFrom(session, prober, requests)),
+    })),
   );
   const count = (attempts: readonly PortAttempt[], wanted: PortAttempt["outcome"]) =>
     attempts.filter(({ outcome }) => outcome === wanted).length;

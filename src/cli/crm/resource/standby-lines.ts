@@ -30,7 +30,7 @@ export function standbyLines(
     .filter(({ name, online }) => online && name === (onlyOn ?? name))
     .flatMap(({ name }) =>
       compared
-        .filter(({ nodes }) => !nodes.includes(name))
+        .filter(({ id, nodes }) => !nodes.includes(name) || comparisonOf(view, id, name)?.isInherited)
         .map(({ id }) => ({ id, lines: entryLines(model, name, comparisonOf(view, id, name), detail) })),
     )
     .filter(({ lines }) => lines.length > 0);
@@ -48,7 +48,7 @@ function entryLines(
   detail: Detail["standbys"],
 ): string[] {
   const problems = comparison ? problemLines(model, node, comparison) : [];
-  if (detail === "problems") return problems;
+  if (detail === "problems" || comparison?.isInherited) return problems;
   if (detail === "untested")
     return [...problems, ...describeUntested(comparison?.untested ?? []).map((text) => `${node}: ${text}`)];
   if (!comparison) return [`${node} has not been compared yet, or may not run the service.`];
@@ -67,13 +67,17 @@ function summarize(node: NodeName, { holder, compared, servedAt }: Comparison, n
   return [`${node} ${comparison}.`, `${history}.`];
 }
 
-function problemLines({ view }: StatusModel, node: NodeName, { differences, arpDoubt }: Comparison): string[] {
+function problemLines(
+  { view }: StatusModel,
+  node: NodeName,
+  { differences, arpDoubt, isInherited }: Comparison,
+): string[] {
   const byCure = groupBy(differences, (each) => adviseOnDifference(view.input.configuration, each, node));
   return [
     ...[...byCure].map(([cure, group]) => {
       const { lacks, reason } = shortfallOf(group);
       const age = group.some(({ isConfirmed }) => isConfirmed) ? "" : " (just found)";
-      return `${node} would not serve ${lacks}: ${reason}${age}; ${cure}.`;
+      return `${node} ${isInherited ? "has taken over, and probably does" : "would"} not serve ${lacks}: ${reason}${age}; ${cure}.`;
     }),
     ...(arpDoubt ? [`${describeArpDoubt(arpDoubt)}.`] : []),
   ];
