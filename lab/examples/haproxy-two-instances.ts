@@ -49,7 +49,10 @@ async function run(site: Site): Promise<void> {
 
   await site.step("crm cluster drill lb1", "planned", async () => {
     const output = await cluster.crm("--yes", "cluster", "drill", "lb1");
-    site.expect("the drill reports", output.trim().split("\n").slice(-1), ["No service was interrupted."]);
+    site.expect("the drill reports", output.trim().split("\n").slice(-2), [
+      "No service was interrupted.",
+      "The drill has passed.",
+    ]);
   });
   const before = await cluster.crm("configure", "show");
   const version = (await cluster.crm("configure", "history")).match(/\d+\.\d+/g)?.at(-1) ?? "";
