@@ -109,7 +109,8 @@ test("a service survives the loss of its node only if the standbys reach every b
     return assessmentOf(buildStatusModel(state, NOW))[0]?.losses[0]?.outcome;
   };
   const withoutDb = { app: "up", db: "down" };
-  assert.equal(outcome({ app: "up", db: "up" }, withoutDb), "fails");
+  assert.equal(outcome({ app: "up", db: "up" }, withoutDb), "impaired");
+  assert.equal(outcome({ app: "up", db: "up" }, { app: "down", db: "down" }), "fails");
   assert.equal(outcome(withoutDb, withoutDb), "survives");
 });
 
