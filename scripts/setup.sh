@@ -34,6 +34,7 @@ test_packages=(
   "sbd sbd"
   "cluster-glue /usr/sbin/stonith"
   "nginx-light nginx"
+  "libnginx-mod-stream /usr/lib/nginx/modules/ngx_stream_module.so"
   "apache2 apache2"
   "keepalived keepalived"
   "libxml2-utils xmllint"
