@@ -103,6 +103,7 @@ export function advisory<T>(call: AgentCall, description: string, work: Promise<
 export class SourceReader {
   /** By path. Each stamp is taken before the path is read, so that an edit in between counts as a change. */
   private readonly stamps = new Map<string, string>();
+  private readonly files = new Set<string>();
   private changedAt = 0;
   private depth = 0;
   private bytesLeft = MAX_CONFIGURATION_BYTES;
@@ -119,6 +120,11 @@ export class SourceReader {
   /** Returns the files and directories that have been read. */
   paths(): string[] {
     return [...this.stamps.keys()];
+  }
+
+  /** Returns the files whose content has been read, in order. */
+  filesRead(): string[] {
+    return [...this.files];
   }
 
   /** Returns whether any file or directory has changed since it was read. `call` is a later action. */
@@ -147,6 +153,7 @@ export class SourceReader {
     await this.stat(file);
     const text = await readText(this.call, file);
     if (text === undefined) throw failure(`cannot read ${file}`);
+    this.files.add(file);
     this.bytesLeft -= text.length;
     if (this.bytesLeft < 0) throw failure(`${file} makes the configuration too large`);
     return text;

@@ -5,6 +5,7 @@
  * no connection is refused. A direct start runs from a copy of the configuration, because the master rereads the file at
  * every reload and must read exactly what was validated.
  */
+
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
@@ -21,6 +22,7 @@ import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./contr
 import { HAPROXY_DESCRIPTION } from "./descriptions.js";
 import { fromPath, SourceReader, statFile, toPath } from "./files.js";
 import { listPaths, listStatements, numericOption } from "./haproxy-configuration.js";
+import { listCertificates, listReferencedFiles } from "./haproxy-inputs.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
 import { ReloadWatch } from "./haproxy-reloads.js";
 import {
@@ -58,7 +60,6 @@ import {
   type ServerKind,
   type ThreadGroup,
   unitTestCommand,
-  unlessFailed,
 } from "./server.js";
 import { countAttributes, publishProxyAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
@@ -81,7 +82,6 @@ const REPORT_MS: Millis = 1000;
 
 const RELATIVE_DEFAULT_PATH = /^([ \t]*default-path[ \t]+)(config|parent)\b/gm;
 const CODE_KEYWORDS = /^(lua-load|lua-load-per-thread|lua-prepend-path|ssl-provider-path)$/;
-const CERTIFICATE_KEYWORDS = /^(crt-base|bind|server|default-server|server-template)$/;
 /** As in `ipv4@` and `tcp6@`. */
 const ADDRESS_FAMILY_PREFIX = /(ipv|tcp)[46]?@/g;
 
@@ -116,6 +116,7 @@ export class Haproxy implements ServerKind {
     reloadSignal: "SIGUSR2" as const,
     filesIn: listSources,
   };
+  readonly referencedFiles = listReferencedFiles;
   readonly traffic = new TrafficLog();
   private readonly reloads = new ReloadWatch();
   private readonly outages = new ServerOutageWatch();
@@ -180,19 +181,8 @@ export class Haproxy implements ServerKind {
     return listStatements(text, /^lua-load/).length > 0;
   }
 
-  async certificates({ call }: Server, text: string): Promise<string[]> {
-    const names: string[] = [];
-    const reader = new SourceReader(call);
-    let base = "";
-    for (const { words } of listStatements(text, CERTIFICATE_KEYWORDS)) {
-      if (words[0] === "crt-base") base = `${words[1]}/`;
-      const valuesOf = (option: string) => words.filter((_, index) => words[index - 1] === option);
-      const listed: string[][] = [];
-      for (const file of valuesOf("crt-list")) listed.push(await readCertificateList(reader, file));
-      for (const name of [...valuesOf("crt"), ...listed.flat()])
-        names.push(toPath(isAbsolute(name) ? name : base + name));
-    }
-    return names;
+  certificates(server: Server, text: string): Promise<string[]> {
+    return listCertificates(server, text, new SourceReader(server.call));
   }
 
   async checkHost({ call, settings }: Server, text: string): Promise<void> {
@@ -354,12 +344,6 @@ async function appendSource(before: string, path: string, reader: SourceReader):
 async function listConfigurationFiles(reader: SourceReader, directory: string): Promise<string[]> {
   const names = await reader.list(directory);
   return names.filter((name) => name.endsWith(".cfg") && !name.startsWith(".")).map((name) => `${directory}/${name}`);
-}
-
-/** Returns the names of the certificates in a `crt-list`, each of whose lines begins with one. */
-async function readCertificateList(reader: SourceReader, file: string): Promise<string[]> {
-  const text = (await unlessFailed(reader.read(toPath(file)))) ?? "";
-  return [...text.matchAll(/^[ \t]*([^\s#]+)/gm)].map(([, name = ""]) => name);
 }
 
 /** Returns the options that create the master socket, or none if HAProxy cannot use its path. */

@@ -4,6 +4,7 @@
  * A direct start sets the pid file with `-c PidFile`, which overrides the configuration, so two instances can share a node.
  * Like apache2ctl, it first sources the environment file that Debian's configuration needs.
  */
+
 import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { programsOf } from "../../../core/model/shell-programs.js";
@@ -15,6 +16,7 @@ import { runProgram, SAFE_FILE } from "../programs.js";
 import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HTTPD_DESCRIPTION } from "./descriptions.js";
 import { fromPath, onDisk, statFile, toPath } from "./files.js";
+import type { ServerInput } from "./inputs.js";
 import { parseListener } from "./ports.js";
 import { checkCreatable } from "./readiness.js";
 import { errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
@@ -33,6 +35,11 @@ const AVOID_MISSING_DIRECTORIES = DIRECTORIES.map((name) => `[ -d "\${${name}:-/
 const UNRESOLVED_PATH = /^[ \t]*(Include|LoadModule|LoadFile).*(\$|\\$)/im;
 /** The directives that name a log which the main process opens as root. The last three belong to mod_jk and ModSecurity. */
 const LOG_DIRECTIVE = /^((error|custom|transfer|global|forensic)log|jklogfile|secauditlog|secdebuglog)$/;
+/** The directives that name a certificate, a key or the like, or a directory of them. */
+const TLS_DIRECTIVE = /^ssl\w*(file|path)$/;
+const DATA_DIRECTIVE = /^(typesconfig|mimemagicfile|loadfile|jkworkersfile|jkmountfile)$/;
+const ACCOUNTS_DIRECTIVE = /^auth(dbm)?(user|group)file$/;
+const MAP_FILE = /^(?:txt|rnd|dbm(?:=\w+)?):(.*)/;
 /** The start of a piped log, whose command runs as root. */
 const PIPE = /^\|[|$]?/;
 /** A command of a piped log whose absolute arguments are files that it writes. */
@@ -115,6 +122,23 @@ export const HTTPD: ServerKind = {
     return files;
   },
 
+  async referencedFiles(server, text, reader) {
+    const root = new ServerRoot(server);
+    const variables = new Map<string, string>();
+    const { envfile } = server.settings;
+    const files: ServerInput[] = envfile ? [{ path: envfile, type: "data" }] : [];
+    for (const line of splitDirectives(text)) {
+      const [directive = "", argument = "", value = ""] = root.observe(expandVariables(line, variables));
+      if (directive === "define") variables.set(argument, value);
+      const input = findInput(directive, argument, value);
+      if (!input) continue;
+      const path = await root.resolve(input.path);
+      const paths = directive.endsWith("path") ? await reader.glob(`${path}/*`) : [path];
+      for (const each of paths) files.push({ ...input, path: each });
+    }
+    return files;
+  },
+
   checkHost: ({ call, settings }) => checkCreatable(call, settings.pidfile),
 
   codeFiles: (text) =>
@@ -184,6 +208,16 @@ function apache({ settings }: Server, file: string): string[] {
 /** Returns the command that runs a shell script after the environment file. */
 function withEnvironment({ settings }: Server, script: string, ...args: string[]): string[] {
   return ["/bin/sh", "-c", `${LOAD_ENVFILE}\n${script}`, settings.envfile ?? "", SAFE_FILE, ...args];
+}
+
+/** Returns the path that a directive makes Apache read, if any. It may be relative to ServerRoot. */
+function findInput(directive: string, argument: string, value: string): ServerInput | undefined {
+  if (TLS_DIRECTIVE.test(directive)) return { path: argument, type: "certificate" };
+  if (DATA_DIRECTIVE.test(directive)) return { path: argument, type: "data" };
+  if (directive === "loadmodule") return { path: value, type: "data" };
+  if (ACCOUNTS_DIRECTIVE.test(directive)) return { path: argument, type: "data", isReadPerRequest: true };
+  const map = directive === "rewritemap" && MAP_FILE.exec(value)?.[1];
+  return map ? { path: map, type: "data", isReadPerRequest: true } : undefined;
 }
 
 /** Returns the files that a directive makes root write. They may be relative to ServerRoot. */

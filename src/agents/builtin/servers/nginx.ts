@@ -4,7 +4,8 @@
  * nginx rejects a `pid` directive on the command line if the configuration has one. So the agent supplies it only for a
  * copy, in which it is disabled, or if the configuration has none.
  */
-import { dirname, isAbsolute } from "node:path";
+
+import { dirname, isAbsolute, resolve } from "node:path";
 import { sum } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { userOf } from "../../../linux/programs.js";
@@ -17,6 +18,7 @@ import { readCopy } from "./configuration.js";
 import { listWorkers, preparePidFile, replaceWorkers, startDaemon } from "./control.js";
 import { NGINX_DESCRIPTION } from "./descriptions.js";
 import { advisory, fromPath, onDisk, readText, stampOf, statFile, toPath } from "./files.js";
+import type { ServerInput } from "./inputs.js";
 import { listWrittenPaths, withoutComment } from "./nginx-paths.js";
 import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
@@ -32,6 +34,11 @@ const UNFINISHED_INCLUDE = /(^|[;{}])[ \t]*include(\s[^;{}\n]*)?$/m;
 /** A directive up to its argument, if that is a path relative to the configuration's directory. */
 const RELATIVE_PATH =
   /(^|[ \t;{])(([a-z]+_)?ssl_((client_|trusted_)?certificate(_key)?|crl|dhparam|password_file|session_ticket_key|stapling_file)|auth_basic_user_file)[ \t]+["']?(?![\s"'/$]|[a-z]+:)/g;
+/** The directives that name a certificate, a key or the like, and those that name other files which nginx loads. */
+const TLS_FILE =
+  "(?:[a-z]+_)?ssl_(?:(?:client_|trusted_)?certificate(?:_key)?|crl|dhparam|password_file|session_ticket_key|stapling_file)";
+const DATA_FILE =
+  "(?:load_module|geoip2|geoip_(?:country|city|org)|modsecurity_rules_file|xslt_stylesheet|perl_require|\\w+_by_lua_file)";
 /** To replace its binary, nginx executes the name with which it was started, without searching PATH. */
 const WITH_FULL_PATH = ["/bin/sh", "-c", 'exec "$(command -v -- "$0")" "$@"'];
 /** Turns the `pid` directive into a comment in a copy, where the audit of written paths still finds it. */
@@ -114,6 +121,16 @@ export const NGINX: ServerKind = {
       .flatMap(([endpoint = ""]) => parseListener(/^\d+$|:[\d-]+$/.test(endpoint) ? endpoint : `${endpoint}:80`)),
 
   certificates: async (_server, text) => directives("ssl_certificate", text).map(([file = ""]) => toPath(file)),
+
+  async referencedFiles({ settings: { conf } }, text) {
+    const pathsOf = (name: string, position = 0) =>
+      directives(name, text).map((words) => resolve(dirname(conf), toPath(words.at(position) ?? "")));
+    return [
+      ...pathsOf(TLS_FILE).map((path): ServerInput => ({ path, type: "certificate" })),
+      ...[...pathsOf(DATA_FILE), ...pathsOf("js_import", -1)].map((path): ServerInput => ({ path, type: "data" })),
+      ...pathsOf("auth_basic_user_file").map((path): ServerInput => ({ path, type: "data", isReadPerRequest: true })),
+    ];
+  },
 
   codeFiles: (text) => directives("load_module", text).map(([file = ""]) => toPath(file)),
 

@@ -2,6 +2,7 @@
  * The common model of the agents haproxy, nginx, httpd and lvs: a server whose main process leads a group of workers. A
  * `ServerKind` describes the program, and a `ServerRunner` starts and stops it.
  */
+
 import { basename } from "node:path";
 import type { ServiceCommand } from "../../systemd/service-command.js";
 import { type AgentCall, AgentFailure } from "../agent.js";
@@ -9,6 +10,7 @@ import type { AgentDescription } from "../description.js";
 import { readParameters } from "../parameters.js";
 import type { ServerProcess } from "../processes.js";
 import type { SourceReader } from "./files.js";
+import type { ServerInput } from "./inputs.js";
 import type { TrafficLog } from "./traffic-log.js";
 
 /** The parameters, with their defaults. */
@@ -155,6 +157,8 @@ export interface ServerKind {
   loadsUnknownFiles?(text: string): boolean;
   /** Returns the certificate files, and directories of them. */
   certificates?(server: Server, text: string): Promise<string[]>;
+  /** Returns the files that the configuration names, apart from its includes. A path may be missing, or have a variable. */
+  referencedFiles?(server: Server, text: string, reader: SourceReader): Promise<ServerInput[]>;
   /** Checks what a start needs, but the server's own test ignores. */
   checkHost?(server: Server, text: string): Promise<void>;
   /** Replaces the check that the server listens on the virtual addresses. */
