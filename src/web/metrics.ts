@@ -228,7 +228,7 @@ const METRICS: Readonly<Record<string, Metric>> = {
     },
   },
   backend_expectation: {
-    help: "Whether a backend has the given expectation, as set with crm backend expect",
+    help: "Whether a backend has the given expectation, by default or from crm backend expect",
     samples: (status) =>
       status.view.nodes
         .flatMap(({ name }) => nodeBackends(name, status))

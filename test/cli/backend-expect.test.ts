@@ -30,7 +30,7 @@ test("a set-up proposes an expectation, and --yes does not accept it", async () 
     await runner.run("attrd_updater", ["-N", "lb1", "-n", `${name}.lb-proxy.db`, "-U", value]);
   cluster.settle();
   const output = await crm("setup load-balancer --yes");
-  assert.match(output, /db: 1\/2 up on lb1.*reports no backend acme.*`crm backend expect db one`/s);
+  assert.match(output, /db: 1\/2 up on lb1.*unknown backend: acme.*`crm backend expect db one`/s);
   assert.equal(stored(), "acme=optional");
 });
 
@@ -77,4 +77,26 @@ test("at a terminal, a proposal is stored only if the answer is yes", async () =
   };
   assert.equal(await answer("n"), "");
   assert.equal(await answer("y"), "db=one");
+});
+
+test("each way to store an expectation for an unknown backend warns", async () => {
+  const entry = "load-balancer: { vip: 198.18.0.100, proxy: haproxy, expect: [bd=one] }";
+  writeFileSync(join(runner.folder, "quorate.yaml"), `cluster: sim\nnodes: []\nsetup:\n  - ${entry}\n`);
+  for (const command of [
+    "--force backend expect bd one",
+    "resource meta lb-proxy set backend-expect bd=one",
+    "configure apply quorate.yaml",
+  ]) {
+    assert.match(await crm(command), /WARNING: expectation for an unknown backend: bd of lb-proxy/, command);
+    await crm("backend expect bd all --resource lb-proxy");
+    assert.doesNotMatch(await crm("backend list"), /unknown backend/);
+  }
+});
+
+test("an unused backend is optional until it has an expectation", async () => {
+  await runner.run("attrd_updater", ["-N", "lb1", "-n", "servers-unused.lb-proxy.db", "-U", "1"]);
+  cluster.settle();
+  assert.match(await crm("backend list"), /optional \(no frontend uses it\)/);
+  await crm("backend expect db all");
+  assert.match(await crm("backend list"), /all \(no frontend uses it\)/);
 });

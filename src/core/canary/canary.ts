@@ -16,6 +16,7 @@ import type { Millis } from "../model/duration.js";
 import { type Endpoint, requestsToRepeat, type Survey, type SurveyRequest } from "../survey/survey.js";
 import {
   findLosses,
+  helpersIn,
   includesLoss,
   type Loss,
   mayBeDueToClients,
@@ -193,8 +194,8 @@ function judgeOldFiles(
   return isToBlame || attempt === MAX_ATTEMPTS ? { kind: "failed", losses: phase.suspects } : { kind: "baseline" };
 }
 
-function hasUntestedBackend({ backends }: Sample): boolean {
-  return backends.some(({ state }) => state === "untested");
+function hasUntestedBackend(sample: Sample): boolean {
+  return [...sample.backends, ...helpersIn(sample)].some(({ state }) => state === "untested");
 }
 
 /** Returns the time after which the slowest source would have shown a loss. */

@@ -5,13 +5,13 @@
  */
 import { describeLimit, describeMissingListener } from "../address-probe/judge.js";
 import type { Configuration } from "../cib/configuration.js";
-import { backendId, expectationOf, reportedBackends } from "../cib/health/backend-states.js";
+import { backendId, expectationsOf, requiredBackends } from "../cib/health/backend-states.js";
 import { formatClientPort } from "../cib/health/client-ports.js";
 import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
 import type { ProbeFailure } from "../cib/health/probe-results.js";
 import { groupBy } from "../model/collections.js";
 import { FAULT_TEXTS } from "../services/fault-texts.js";
-import { failingBackends, missingListeners, serves, worsenedReplies } from "../survey/compare.js";
+import { failingBackends, isRequired, missingListeners, serves, worsenedReplies } from "../survey/compare.js";
 import { type FrontendReplies, type Survey, type SurveyedBackend, urlOf } from "../survey/survey.js";
 import type { CanaryPlan } from "./plan.js";
 
@@ -44,15 +44,18 @@ export interface Loss {
 /** A survey without the optional backends, together with what only the node's status knows. */
 export interface Sample extends Survey {
   readonly faults: readonly Loss[];
+  /** The backends that are optional only because they get no clients. */
+  readonly unusedBackends?: readonly SurveyedBackend[];
 }
 
 /** Returns a sample. The backends of a proxy that the host cannot ask, such as LVS, are those of its last monitor. */
 export function takeSample(plan: CanaryPlan, survey: Survey, configuration: Configuration, node: NodeFacts): Sample {
-  const monitored = reportedBackends(configuration, node.attributes).filter(
+  const monitored = requiredBackends(configuration, node.attributes).filter(
     ({ resource }) => plan.resources.includes(resource) && !survey.reporting.includes(resource),
   );
-  const backends = [...survey.backends, ...monitored].filter(
-    ({ resource, backend }) => expectationOf(configuration, resource, backend) !== "optional",
+  const backends = [...survey.backends.filter((each) => isRequired(configuration, each)), ...monitored];
+  const unusedBackends = survey.backends.filter(
+    ({ resource, backend, unused }) => unused && !expectationsOf(configuration, resource).has(backend),
   );
   const faults = nodeFaults(configuration, node).flatMap((fault): Loss | [] => {
     const { kind, resource } = fault;
@@ -66,7 +69,7 @@ export function takeSample(plan: CanaryPlan, survey: Survey, configuration: Conf
     }
     return [];
   });
-  return { ...survey, backends, faults };
+  return { ...survey, backends, unusedBackends, faults };
 }
 
 export function includesLoss(losses: readonly Loss[], { kind, subject }: Loss): boolean {
@@ -78,6 +81,7 @@ export function findLosses(before: Sample, after: Sample): Loss[] {
   return [
     ...lostListeners(before, after),
     ...lostBackends(before, after),
+    ...lostHelpers(before, after),
     ...reachedLimits(before, after),
     ...worseReplies(before, after),
     ...after.frontends.flatMap((frontend) => risenErrors(before, frontend) ?? []),
@@ -128,10 +132,30 @@ function lostBackends(before: Sample, after: Sample): Loss[] {
     const later = after.backends.filter((each) => each.resource === resource);
     if (later.length === 0 && silentProxies(before, after).includes(resource)) return [];
     const lags = !after.reporting.includes(resource);
-    const lost = failingBackends(earlier, later);
+    const putToUse = (before.unusedBackends ?? [])
+      .filter(serves)
+      .filter((old) => later.some((each) => backendId(each) === backendId(old)));
+    const lost = failingBackends([...earlier, ...putToUse], later);
     if (lost.length === 0 && earlier.some(serves) && !later.some(serves))
       return [{ kind: "backend", subject: resource, reason: `no backend of ${resource} has a usable server`, lags }];
     return lost.map((each) => ({ kind: "backend", subject: backendId(each), reason: describeBackend(each), lags }));
+  });
+}
+
+/** Returns the unused backends whose state the proxy's rules read. */
+export function helpersIn({ unusedBackends = [] }: Sample): SurveyedBackend[] {
+  return unusedBackends.filter(({ unused }) => unused === "helper");
+}
+
+/**
+ * Returns the helpers that have lost their servers, if no helper of that proxy has one left. Helpers take turns, as
+ * those of Redis Sentinel do, but without any of them the rules may send clients nowhere.
+ */
+function lostHelpers(before: Sample, after: Sample): Loss[] {
+  return [...groupBy(helpersIn(after), ({ resource }) => resource)].flatMap(([resource, later]) => {
+    const earlier = helpersIn(before).filter((each) => each.resource === resource);
+    const lost = later.some(serves) ? [] : failingBackends(earlier, later);
+    return lost.map((each): Loss => ({ kind: "backend", subject: backendId(each), reason: describeBackend(each) }));
   });
 }
 

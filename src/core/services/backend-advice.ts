@@ -3,7 +3,7 @@
 import { traitsOf } from "../cib/agent-traits.js";
 import type { Configuration } from "../cib/configuration.js";
 import type { Expectation } from "../cib/health/backend-expectations.js";
-import { expectationOf, expectationsOf } from "../cib/health/backend-states.js";
+import { expectationOf, expectationsOf, reportedBackends } from "../cib/health/backend-states.js";
 import { type BackendFault, type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
 import { reportingProxies } from "../cib/health/server-states.js";
 import { effectiveValues } from "../cib/options/attribute-sets.js";
@@ -11,6 +11,7 @@ import { listSetups, type StoredSetup } from "../cib/setups/setups.js";
 import { at, groupBy } from "../model/collections.js";
 import type { ResourceId } from "../model/names.js";
 import { shellLine, shellQuote } from "../model/shell.js";
+import type { ClusterState } from "../protocol/client-api.js";
 
 /** For each kind of fault, the expectation that ends the alarm, and the case in which that is right. */
 export const EXPLANATIONS = {
@@ -59,6 +60,47 @@ export function findPossibleDesigns(
     const isOutage = faults.some(({ effect }) => effect === "serves-nobody");
     return isShared && !isOutage && !expectationsOf(configuration, proxy).has(backend) ? at(faults, 0) : [];
   });
+}
+
+/** An expectation that has no effect, as after a typing error or a rename. */
+interface UnknownExpectation {
+  readonly proxy: ResourceId;
+  readonly text: string;
+  readonly advice: string;
+}
+
+/**
+ * Returns the expectations for backends that no member reports. Nothing is known of a proxy that reports no backend, as
+ * when it is stopped. During a rollout, the backends are not final.
+ */
+export function findUnknownExpectations({
+  revision,
+  status,
+}: Pick<ClusterState, "revision" | "status">): UnknownExpectation[] {
+  const { configuration, files } = revision;
+  if (files?.rollout) return [];
+  const reported = Object.values(status.nodes)
+    .filter(({ state }) => state === "member")
+    .flatMap(({ attributes }) => reportedBackends(configuration, attributes));
+  return [...groupBy(reported, ({ resource }) => resource)].flatMap(([proxy, backends]) =>
+    [...expectationsOf(configuration, proxy).keys()]
+      .filter((name) => !backends.some(({ backend }) => backend === name))
+      .map((name) => ({
+        proxy,
+        text: `expectation for an unknown backend: ${name} of ${proxy}`,
+        advice:
+          "no backend of that name has servers; to remove the expectation, run " +
+          `\`crm backend expect ${shellQuote(name)} all --resource ${shellQuote(proxy)}\`, and delete it from quorate.yaml if it is there`,
+      })),
+  );
+}
+
+/** Returns a warning for each expectation that a change adds for an unknown backend. */
+export function describeNewUnknownExpectations(before: ClusterState, after: ClusterState): string[] {
+  const known = findUnknownExpectations(before).map(({ text }) => text);
+  return findUnknownExpectations({ revision: after.revision, status: before.status })
+    .filter(({ text }) => !known.includes(text))
+    .map(({ text }) => `${text}; it has no effect until the proxy has a backend of that name with servers`);
 }
 
 /** Returns a warning for each set-up that a change leaves with a proxy whose backends nothing watches. */

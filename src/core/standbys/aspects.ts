@@ -17,7 +17,14 @@ import type { Name, NodeName } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
 import { backendLoss } from "../services/standbys.js";
-import { failingBackends, isSameSite, missingListeners, removedBackends, worsenedReplies } from "../survey/compare.js";
+import {
+  failingBackends,
+  isRequired,
+  isSameSite,
+  missingListeners,
+  removedBackends,
+  worsenedReplies,
+} from "../survey/compare.js";
 import {
   type Endpoint,
   MAX_HOSTS,
@@ -240,20 +247,23 @@ function compareBackends(pair: Pair): Outcome {
   let gap: PublicText | undefined;
   for (const { resource } of proxies) {
     const required = ({ backends }: Offer) =>
-      backends.filter((each) => each.resource === resource && !plan.optionalBackends.includes(backendId(each)));
+      backends.filter((each) => each.resource === resource && isRequired(pair.seen.configuration, each));
     const earlier = required(served);
     const later = required(offered);
     const failing = failingBackends(earlier, later).filter((each) => !reported.includes(backendId(each)));
     findings.push(...failing.map(({ backend, state }) => backendLoss(backend, state === "backup-only")));
     const removed = removedBackends(earlier, later);
+    const reasonFor = (backend: Name) =>
+      offered.backends.some((each) => each.resource === resource && each.backend === backend) ? UNUSED : NOT_CONFIGURED;
     // A template may give each node's backends other names.
     if (removed.length > removedBackends(later, earlier).length)
-      findings.push(...removed.map(({ backend }) => ({ subject: `backend ${backend}`, reason: NOT_CONFIGURED })));
+      findings.push(...removed.map(({ backend }) => ({ subject: `backend ${backend}`, reason: reasonFor(backend) })));
     else if (removed[0]) gap = publicText`the backends have other names on ${standby} than on ${holder}`;
   }
   return { kind: "compared", findings, gap };
 }
 
+const UNUSED = publicText`no frontend sends clients to it`;
 const NOT_CONFIGURED = publicText`its proxy has not loaded it`;
 
 function compareSites(pair: Pair): Outcome {

@@ -3,6 +3,8 @@
  *
  * Never: a fault that both have is a loss.
  */
+import type { Configuration } from "../cib/configuration.js";
+import { expectationOf } from "../cib/health/backend-states.js";
 import { formatClientPort } from "../cib/health/client-ports.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import type { Name } from "../model/names.js";
@@ -14,6 +16,11 @@ export function missingListeners<Listener extends Endpoint>(
 ): Listener[] {
   const remaining = new Set(after.map(formatClientPort));
   return before.filter((listener) => !remaining.has(formatClientPort(listener)));
+}
+
+/** Returns whether the backend is meant to have a server. */
+export function isRequired(configuration: Configuration, { resource, backend, unused }: SurveyedBackend): boolean {
+  return expectationOf(configuration, resource, backend, unused !== undefined) !== "optional";
 }
 
 export function serves({ state }: Pick<SurveyedBackend, "state">): boolean {

@@ -72,8 +72,14 @@ export interface SurveyedCertificate extends Endpoint {
  */
 export const BACKEND_STATES = ["up", "backup-only", "empty", "disabled", "untested", "serverless"] as const;
 
+/** The backends to which no frontend sends clients. Rules read the state of a `helper`, as with `nbsrv`. */
+export const UNUSED_KINDS = ["helper", "idle"] as const;
+export type UnusedKind = (typeof UNUSED_KINDS)[number];
+
 export interface SurveyedBackend extends Pick<Backend, "resource" | "backend"> {
   readonly state: (typeof BACKEND_STATES)[number];
+  /** Absent if the backend may get clients. */
+  readonly unused?: UnusedKind | undefined;
   /** Why one of its servers is down. */
   readonly detail?: string | undefined;
 }

@@ -4,6 +4,7 @@ import { realpath } from "node:fs/promises";
 import { isAbsolute, join } from "node:path";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { findUnusedBackends } from "../../agents/builtin/servers/haproxy-routes.js";
 import type { ServerUnit } from "../../agents/builtin/servers/server.js";
 import { scopePrefix } from "../../agents/systemd/scopes.js";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
@@ -25,11 +26,17 @@ export async function haproxyExcerpts(
   unit: ServerUnit | undefined,
 ): Promise<Excerpt[]> {
   const survey = await surveyHaproxy({ resource, agent }, directory, "servers");
-  const lines = describeDownServers(survey?.statistics.servers ?? []).slice(0, MAX_LINES);
+  const configuration = loadedConfiguration({ resource, agent }, directory);
+  const unused = findUnusedBackends(configuration, unit);
+  // The servers of unused backends are often down by design, and must not displace the others.
+  const servers = [...(survey?.statistics.servers ?? [])].sort(
+    (a, b) => Number(unused.has(a.backend)) - Number(unused.has(b.backend)),
+  );
+  const lines = describeDownServers(servers).slice(0, MAX_LINES);
   if (lines.length > 0) return [{ source: "HAProxy's checks of its servers", lines, command: "crm backend list" }];
   if (unit) return unitExcerpts(unit.name, failedAt);
   if (!isSystemdRunning()) return [];
-  const sender = await senderMatches(params.binary || "haproxy", loadedConfiguration({ resource, agent }, directory));
+  const sender = await senderMatches(params.binary || "haproxy", configuration);
   if (!sender) return [];
   // The units match all runs of HAProxy, so only the time tells them apart.
   const since = `--since=@${Math.floor((failedAt ?? Date.now()) / 1000) - LEAD_SECONDS}`;

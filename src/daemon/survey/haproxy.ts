@@ -14,6 +14,7 @@ import {
   parseStatistics,
   type ServerStatistics,
 } from "../../agents/builtin/servers/haproxy-replies.js";
+import { findUnusedBackends } from "../../agents/builtin/servers/haproxy-routes.js";
 import { classifyServers, nameOf } from "../../agents/builtin/servers/haproxy-servers.js";
 import { masterSocketOf } from "../../agents/builtin/servers/haproxy-states.js";
 import { querySocket } from "../../agents/builtin/servers/requests.js";
@@ -26,7 +27,7 @@ import type { Survey, SurveyedBackend } from "../../core/survey/survey.js";
 import { parseAlternativeNames } from "./certificates.js";
 import { isClosed, MAX_HANDSHAKES } from "./handshakes.js";
 import { HOST_NAME, type PatternFile } from "./http-ports.js";
-import { lastUnit, stateFile } from "./state-files.js";
+import { lastUnit, loadedConfiguration, stateFile } from "./state-files.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 2: backends), and all servers. */
 const SHOW_STATISTICS = { sections: "show stat -1 3 -1", servers: "show stat" };
@@ -118,7 +119,12 @@ export async function surveyBackends(proxy: ProbedServer, directory: string) {
     surveyHaproxy(proxy, directory, "servers"),
     askWorker(proxy, directory, "show servers state").then(parseServerTable),
   ]);
-  return survey && table && { ...survey, backends: await rateBackends(survey, table) };
+  if (!survey || !table) return undefined;
+  const unused = findUnusedBackends(loadedConfiguration(proxy, directory), lastUnit(proxy, directory));
+  const backends = (await rateBackends(survey, table)).map((each) =>
+    unused.has(each.backend) ? { ...each, unused: unused.get(each.backend) } : each,
+  );
+  return { ...survey, backends };
 }
 
 async function rateBackends({ proxy: { resource }, statistics }: HaproxySurvey, table: readonly HaproxyServer[]) {

@@ -1,7 +1,8 @@
 /** The state of proxy backends, as reported by resource agents. */
 
+import { isUnusedBackend } from "../../core/cib/health/backend-attributes.js";
 import type { Expectation } from "../../core/cib/health/backend-expectations.js";
-import { type Backend, expectationOf, reportedBackends } from "../../core/cib/health/backend-states.js";
+import { type Backend, backendId, expectationOf, reportedBackends } from "../../core/cib/health/backend-states.js";
 import type { BackendFault } from "../../core/cib/health/node-faults.js";
 import { type ReportedServer, type ServerState, serversIn } from "../../core/cib/health/server-attributes.js";
 import {
@@ -33,12 +34,12 @@ export function nodeBackends(name: NodeName, model: StatusModel): readonly NodeB
 }
 
 /** Returns what the count of servers does not tell, such as ` (expects one)`, or an empty string. */
-export function backendRemark({ state, expectation }: Backend): string {
+export function backendRemark({ state, expectation, isUnused }: Backend): string {
   const remarks = [
     state === "backup-only" && "backup only",
     state === "disabled" && "disabled",
     expectation === "one" && "expects one",
-    expectation === "optional" && "optional",
+    isUnused ? "no frontend uses it" : expectation === "optional" && "optional",
   ].filter(Boolean);
   return remarks.length > 0 ? ` (${remarks.join(", ")})` : "";
 }
@@ -76,6 +77,8 @@ export interface BackendServer {
   readonly pendingOn: readonly NodeName[];
   /** The expectation of the server's backend. */
   readonly expectation: Expectation;
+  /** On every node that reports the server, no frontend sends clients to its backend. */
+  readonly isUnused: boolean;
   /** The nodes on which it is down, although it is expected to be up. */
   readonly faultyOn: readonly NodeName[];
   readonly reports: readonly ServerReport[];
@@ -91,11 +94,14 @@ export function backendServers(model: StatusModel): BackendServer[] {
       const [backend = "", server = ""] = name.split("/");
       const summary = summarize(reports.get(name) ?? [], overrides.get(name) ?? {});
       const health = reports.size === 0 ? "unknown" : summary.health;
-      const expectation = expectationOf(configuration, resource.id, backend);
+      const id = backendId({ resource: resource.id, backend });
+      const isUnused =
+        reports.get(name)?.every(({ node }) => isUnusedBackend(onlineAttributes(node, model), id)) ?? false;
+      const expectation = expectationOf(configuration, resource.id, backend, isUnused);
       const faultyOn = faultsOfBackend(model.view, { resource: resource.id, backend })
         .filter((fault) => fault.kind === "server-down" && fault.server === server)
         .map(({ node }) => node);
-      return { resource: resource.id, backend, server, ...summary, health, expectation, faultyOn };
+      return { resource: resource.id, backend, server, ...summary, health, expectation, isUnused, faultyOn };
     });
   });
 }
@@ -113,7 +119,7 @@ export function describeServerState({ state, pendingOn }: BackendServer): string
 function summarize(
   reports: readonly ServerReport[],
   override: ServerOverride,
-): Omit<BackendServer, "resource" | "backend" | "server" | "expectation" | "faultyOn"> {
+): Omit<BackendServer, "resource" | "backend" | "server" | "expectation" | "isUnused" | "faultyOn"> {
   const weight = override.weight ?? (override.state === "drain" ? undefined : reports[0]?.weight);
   const isCounted = reports.length > 0 && reports.every(({ sessions }) => sessions !== undefined);
   return {

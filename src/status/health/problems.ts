@@ -21,6 +21,7 @@ import { shellQuote } from "../../core/model/shell.js";
 import type { Mismatch } from "../../core/protocol/client-api.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
+import { findUnknownExpectations } from "../../core/services/backend-advice.js";
 import { FAULT_TEXTS } from "../../core/services/fault-texts.js";
 import { alertWarnings } from "../cluster/alerts.js";
 import { clockSkews } from "../cluster/clocks.js";
@@ -201,6 +202,10 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
     ),
     ...resourceWarnings,
     ...about("services", restartWarnings(model)),
+    ...about(
+      "services",
+      findUnknownExpectations(state).map(({ text, advice }) => advise(clusterWarning(text), advice)),
+    ),
     ...readinessWarnings(model),
     ...about("checks", incompleteChecks(model)),
     ...alertWarnings(model),

@@ -118,6 +118,7 @@ const SERVER = z.object({
   override: z.object({ state: SERVER_STATE.exclude(["ready"]).optional(), weight: z.number().optional() }),
   pendingOn: STRINGS.describe("The nodes on which the override from `crm backend` is not in force yet."),
   expectation: EXPECTATION,
+  isUnused: z.boolean().describe("No frontend sends clients to the backend, so it is optional by default."),
   faultyOn: STRINGS.describe("The nodes on which the server is down, although it is expected to be up."),
   reports: z.array(
     z.object({

@@ -20,6 +20,7 @@ import {
   type SurveyedCertificate,
   type SurveyedListener,
   type SurveyedReply,
+  UNUSED_KINDS,
 } from "../../core/survey/survey.js";
 import { count, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
 import { agentName } from "./resources.js";
@@ -58,6 +59,7 @@ const backend = record<SurveyedBackend>({
   backend: text,
   state: enumeration(enums.SurveyedBackendState, BACKEND_STATES),
   detail: optional(text),
+  unused: optional(enumeration(enums.UnusedKind, UNUSED_KINDS)),
 });
 
 const certificate = record<SurveyedCertificate>({

@@ -107,6 +107,7 @@ await inLab(import.meta.url, () => {
       "servers-up.web.app": "1",
       "servers-down.web.app": "1",
       "servers-disabled.web.app": "1",
+      "servers-unused.web.app": "1",
       "servers.web.app": "app one,maint,unchecked,1,0 two,ready,unchecked,1",
     });
   });

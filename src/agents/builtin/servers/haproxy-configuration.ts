@@ -2,7 +2,7 @@
 import type { ServerOverrides } from "../../../core/cib/health/server-states.js";
 import { toPath } from "./files.js";
 
-const SECTIONS =
+export const SECTIONS =
   /^(global|defaults|frontend|backend|listen|peers|ring|resolvers|userlist|mailers|program|cache|http-errors|fcgi-app|log-forward|crt-store|traces|acme)$/;
 /** A line up to its comment. */
 const CODE = /^(?:[^#"'\\\r]+|\\.|"(?:\\.|[^"\\])*"|'[^']*')*/;

@@ -9,7 +9,7 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import { serverChangeAttribute } from "../../../core/cib/health/backend-attributes.js";
+import { serverChangeAttribute, unusedBackendAttributes } from "../../../core/cib/health/backend-attributes.js";
 import { parseServerStates } from "../../../core/cib/health/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { shellQuote } from "../../../core/model/shell.js";
@@ -33,6 +33,7 @@ import {
   parseStatistics,
   type ServerStatistics,
 } from "./haproxy-replies.js";
+import { findUnusedBackends } from "./haproxy-routes.js";
 import { classifyServers } from "./haproxy-servers.js";
 import {
   type Enforcement,
@@ -122,6 +123,8 @@ export class Haproxy implements ServerKind {
   private readonly outages = new ServerOutageWatch();
   /** The stats socket in the latest configuration, which saves parsing it at every monitor. */
   private configured: { readonly text: string; readonly socket: string | undefined } | undefined;
+  /** The same for its unused backends. */
+  private unused: { readonly text: string; readonly names: ReadonlySet<string> } | undefined;
 
   async validateSettings({ settings: { stats_socket: socket } }: Server): Promise<void> {
     if (socket && !isAbsolute(socket))
@@ -217,7 +220,7 @@ export class Haproxy implements ServerKind {
   backendTest(server: Server, text: string) {
     const { call, settings } = server;
     const socket = this.statsSocket(server, text);
-    if (socket) return async () => hasUsableServer(await readServers(call, socket));
+    if (socket) return async () => hasUsableServer(await readServers(call, socket), this.unusedBackends(server, text));
     call.log(`no stats socket in ${settings.conf}: a HAProxy that hangs will not be noticed, unless url is set`);
     return undefined;
   }
@@ -282,17 +285,18 @@ export class Haproxy implements ServerKind {
     // Asked first, so that a worker that hangs costs only one time limit.
     const statistics =
       socket && level >= RESPONSE_CHECK_LEVEL ? await checkSocket(inspection, socket, this.traffic) : NOT_ASKED;
+    const unused = this.unusedBackends(inspection, configuration);
     const isResponsive = statistics.kind === "answered";
     // The master could not reach the worker either, and unanswered requests would use up its own connections.
-    if (statistics.kind === "timeout") await publish(inspection, this.outages, statistics);
+    if (statistics.kind === "timeout") await publish(inspection, this.outages, unused, statistics);
     else if (call.action === "monitor") {
       const { table, hasChanged } = await monitorStates(inspection);
       this.watchReloads(inspection);
       const current = hasChanged && isResponsive ? await readServers(call, socket) : statistics;
-      await publish(inspection, this.outages, current, table);
+      await publish(inspection, this.outages, unused, current, table);
     }
     const hasServed = async () =>
-      !socket || hasUsableServer(isResponsive ? statistics : await readServers(call, socket));
+      !socket || hasUsableServer(isResponsive ? statistics : await readServers(call, socket), unused);
     return { isResponsive, hasServed };
   }
 
@@ -303,6 +307,7 @@ export class Haproxy implements ServerKind {
       await publish(
         inspection,
         this.outages,
+        this.unusedBackends(inspection, configuration),
         statistics,
         await readServerTable(call, findCommandSocket(inspection, configuration)),
       );
@@ -311,6 +316,11 @@ export class Haproxy implements ServerKind {
   private watchReloads(server: Server): void {
     const path = server.unit && masterSocketOf(server.unit);
     if (path) this.reloads.update(path, overrideCommands(server));
+  }
+
+  private unusedBackends({ unit }: Server, text: string): ReadonlySet<string> {
+    if (this.unused?.text !== text) this.unused = { text, names: new Set(findUnusedBackends(text, unit).keys()) };
+    return this.unused.names;
   }
 
   private statsSocket({ settings }: Server, text: string): string | undefined {
@@ -404,8 +414,12 @@ async function monitorStates(inspection: Inspection): Promise<Enforcement> {
   return enforcement;
 }
 
-function hasUsableServer(statistics: Statistics): boolean {
-  return statistics.kind === "answered" && isBackendKnownUp(statistics.servers);
+function withClients(servers: readonly ServerStatistics[], unused: ReadonlySet<string>): ServerStatistics[] {
+  return servers.filter(({ backend }) => !unused.has(backend));
+}
+
+function hasUsableServer(statistics: Statistics, unused: ReadonlySet<string>): boolean {
+  return statistics.kind === "answered" && isBackendKnownUp(withClients(statistics.servers, unused));
 }
 
 /** Throws an AgentFailure if HAProxy hangs. Only adds a warning if it serves, but its statistics cannot be read. */
@@ -455,6 +469,7 @@ async function readServers(call: AgentCall, socket: string | undefined, traffic?
 async function publish(
   inspection: Inspection,
   outages: ServerOutageWatch,
+  unused: ReadonlySet<string>,
   statistics: Statistics,
   table: readonly HaproxyServer[] = [],
 ): Promise<void> {
@@ -462,12 +477,13 @@ async function publish(
   const resource = resourceOf(call);
   const answered = statistics.kind === "answered" ? statistics.servers : [];
   const servers = statistics.kind === "not-asked" && table.length > 0 ? await askMaster(inspection) : answered;
-  const change = outages.observe(servers, configuration, Date.now());
+  const change = outages.observe(withClients(servers, unused), configuration, Date.now());
   const sessions = table.length > 0 ? await readSessions(inspection) : undefined;
   const intervals = outages.checkIntervals(configuration);
   const { counted, listed } = classifyServers(servers, table, parseServerStates(storedStates(inspection)));
   const attributes = {
     ...countAttributes(resource, counted, ({ category }) => category, intervals),
+    ...unusedBackendAttributes(resource, unused),
     ...stateAttributes(resource, listed, sessions),
     ...(change && serverChangeAttribute(resource, change)),
   };

@@ -107,6 +107,6 @@ function row(server: BackendServer): string[] {
     health === "partial" ? `down on ${downOn.join(" ")}` : health,
     override.weight === undefined ? String(weight ?? "-") : `${weight} (set)`,
     String(sessions ?? "-"),
-    server.expectation,
+    server.isUnused ? `${server.expectation} (no frontend uses it)` : server.expectation,
   ];
 }

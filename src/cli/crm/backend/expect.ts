@@ -8,10 +8,16 @@ import {
   formatExpectations,
   isBackendName,
 } from "../../../core/cib/health/backend-expectations.js";
-import { type Backend, expectationOf, expectationsOf } from "../../../core/cib/health/backend-states.js";
-import { groupBy } from "../../../core/model/collections.js";
+import {
+  type Backend,
+  backendId,
+  expectationOf,
+  expectationsOf,
+  reportedBackends,
+} from "../../../core/cib/health/backend-states.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { findUnknownExpectations } from "../../../core/services/backend-advice.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { PendingChanges } from "../../operations/pending-changes.js";
 import type { CommandContext, Session } from "../../operations/session.js";
@@ -45,7 +51,8 @@ export async function storeExpectation(
   await retryOnConflict(async () => {
     const state = await session.state();
     let { configuration } = state.revision;
-    for (const target of targets) configuration = withExpectation(configuration, target, expectation);
+    for (const target of targets)
+      configuration = withExpectation(configuration, target, expectation, isUnusedOnAnyNode(state, target));
     const changes = new PendingChanges(session);
     changes.stage(state, configuration, line, true);
     await changes.commit();
@@ -54,15 +61,18 @@ export async function storeExpectation(
     session.info(`backend ${backend} of ${resource} ${MEANINGS[expectation]}`);
 }
 
-/** Warns of each expectation that names none of the `reported` backends of its proxy, as after a typo or a rename. */
-export function warnOfUnknownBackends(session: Session, { revision }: ClusterState, reported: readonly Target[]): void {
-  for (const [proxy, backends] of groupBy(reported, ({ resource }) => resource)) {
-    for (const name of expectationsOf(revision.configuration, proxy).keys()) {
-      if (backends.some(({ backend }) => backend === name)) continue;
-      const command = `crm backend expect ${shellQuote(name)} all --resource ${shellQuote(proxy)}`;
-      session.warn(`${proxy} reports no backend ${name}; to forget its expectation, run: ${command}`);
-    }
-  }
+/** Warns of each expectation that names no backend, for the proxies of these servers. */
+export function warnOfUnknownBackends(session: Session, state: ClusterState, servers: readonly Target[]): void {
+  for (const { proxy, text, advice } of findUnknownExpectations(state))
+    if (servers.some(({ resource }) => resource === proxy)) session.warn(`${text}; ${advice}`);
+}
+
+/** Returns whether a node reports that the backend has servers, but gets no clients. */
+function isUnusedOnAnyNode({ revision, status }: ClusterState, target: Target): boolean {
+  return Object.values(status.nodes)
+    .filter(({ state }) => state === "member")
+    .flatMap(({ attributes }) => reportedBackends(revision.configuration, attributes))
+    .some(({ id, isUnused }) => isUnused && id === backendId(target));
 }
 
 /** Returns the backend of that name in each selected proxy that has one. With --force, an unknown name is accepted. */
@@ -88,13 +98,14 @@ function findBackends({ options, session }: Invocation, state: ClusterState, bac
 }
 
 /**
- * Returns the configuration with the backend's expectation set. The default is not stored, unless it must override a
- * template.
+ * Returns the configuration with the backend's expectation set. `all` is not stored, unless it must override a
+ * template, or the default of an unused backend.
  */
 function withExpectation(
   configuration: Configuration,
   { resource, backend }: Target,
   expectation: Expectation,
+  isUnused: boolean,
 ): Configuration {
   const store = (value: string) => {
     const set: Values = value ? { [BACKEND_EXPECT]: value } : {};
@@ -112,6 +123,6 @@ function withExpectation(
   const others = new Map(expectationsOf(configuration, resource));
   others.delete(backend);
   const withoutEntry = store(formatExpectations(others));
-  if (expectationOf(withoutEntry, resource, backend) === expectation) return withoutEntry;
+  if (!isUnused && expectationOf(withoutEntry, resource, backend) === expectation) return withoutEntry;
   return store(formatExpectations(others.set(backend, expectation)));
 }

@@ -74,6 +74,7 @@ export function findServers({ servers, unreported }: Proxies, name: string, forc
     override: {},
     pendingOn: [],
     expectation: "all",
+    isUnused: false,
     faultyOn: [],
     reports: [],
   } as const;

@@ -31,7 +31,7 @@ import { errorSummary } from "../../../core/model/invariant.js";
 import { type NodeName, sortedNames } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type ClusterView, currentView } from "../../../core/scheduler/current.js";
-import { describeUnseenBackends } from "../../../core/services/backend-advice.js";
+import { describeNewUnknownExpectations, describeUnseenBackends } from "../../../core/services/backend-advice.js";
 import { type BackendServer, backendServers } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
@@ -165,6 +165,7 @@ export function describeDoubts({ impact, trials }: Prediction): string[] {
   if (!trials) return [];
   const { before, after } = trials;
   return [
+    ...describeNewUnknownExpectations(before, after),
     ...describeUnseenBackends(before.revision.configuration, after.revision.configuration),
     ...(impact.some(({ kind }) => kind === "move") ? describeArpDoubts(viewOf(before), impact) : []),
   ];

@@ -3,17 +3,20 @@
  * servers-down.RESOURCE.BACKEND. The attribute servers-changed.RESOURCE says when the proxy lost its last server, or
  * regained its first. servers-interval.RESOURCE.BACKEND is the time between two checks of a server in milliseconds, if that is long.
  * servers-backup.* and servers-disabled.* are further counts, which are absent if they are 0.
+ * servers-unused.RESOURCE.BACKEND is 1 if no frontend sends clients to the backend.
  */
 
 import type { Millis } from "../../model/duration.js";
 import { type ResourceId, sortedKeys } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import type { Values } from "../configuration.js";
+import { isBackendName } from "./backend-expectations.js";
 
 const UP_PREFIX = "servers-up.";
 const DOWN_PREFIX = "servers-down.";
 const BACKUP_PREFIX = "servers-backup.";
 const DISABLED_PREFIX = "servers-disabled.";
+const UNUSED_PREFIX = "servers-unused.";
 const CHANGED_PREFIX = "servers-changed.";
 const INTERVAL_PREFIX = "servers-interval.";
 /** A shorter interval is not published. */
@@ -62,6 +65,16 @@ export function backendAttributes({ id, up, down, backup, disabled }: BackendCou
     ...(backup > 0 && { [BACKUP_PREFIX + id]: String(backup) }),
     ...(disabled > 0 && { [DISABLED_PREFIX + id]: String(disabled) }),
   };
+}
+
+/** Returns the attributes from which `isUnusedBackend` reads that these backends get no clients. */
+export function unusedBackendAttributes(proxy: ResourceId, names: Iterable<string>): Values {
+  return Object.fromEntries([...names].filter(isBackendName).map((name) => [`${UNUSED_PREFIX}${proxy}.${name}`, "1"]));
+}
+
+/** Returns whether no frontend sends clients to the backend with this id. */
+export function isUnusedBackend(attributes: Values, id: string): boolean {
+  return attributes[UNUSED_PREFIX + id] === "1";
 }
 
 export function checkIntervalAttribute(backend: string, intervalMs: Millis): Values {

@@ -4,7 +4,7 @@ import type { ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import { type Configuration, primitivesOf, type Values } from "../configuration.js";
 import { primitiveValues } from "../options/attribute-sets.js";
-import { type BackendCounts, backendsIn, belongsToProxy } from "./backend-attributes.js";
+import { type BackendCounts, backendsIn, belongsToProxy, isUnusedBackend } from "./backend-attributes.js";
 import { BACKEND_EXPECT, type Expectation, type Expectations, parseExpectations } from "./backend-expectations.js";
 
 /** A backend as the proxy on one node sees it. */
@@ -12,6 +12,8 @@ export interface Backend extends BackendCounts {
   readonly resource: ResourceId;
   /** The name in the proxy's configuration. */
   readonly backend: string;
+  /** No frontend sends clients to it. */
+  readonly isUnused: boolean;
   readonly expectation: Expectation;
   /** `backup-only`: no regular server is up, but a backup is. `disabled`: the administrator has disabled every server. */
   readonly state: "up" | "backup-only" | "empty" | "disabled";
@@ -35,9 +37,14 @@ export function expectationsOf(configuration: Configuration, proxy: ResourceId):
   return expectationsByPrimitive(configuration).get(proxy) ?? new Map();
 }
 
-/** Returns the stored expectation of a backend, or the default. */
-export function expectationOf(configuration: Configuration, proxy: ResourceId, backend: string): Expectation {
-  return expectationsOf(configuration, proxy).get(backend) ?? "all";
+/** Returns the stored expectation of a backend. The default is `all`, or `optional` if the backend gets no clients. */
+export function expectationOf(
+  configuration: Configuration,
+  proxy: ResourceId,
+  backend: string,
+  isUnused = false,
+): Expectation {
+  return expectationsOf(configuration, proxy).get(backend) ?? (isUnused ? "optional" : "all");
 }
 
 const backendReader = memoize((configuration: Configuration) => {
@@ -48,8 +55,9 @@ const backendReader = memoize((configuration: Configuration) => {
       const resource = primitives.find((id) => belongsToProxy(counts.id, id));
       if (resource === undefined || counts.up + counts.down === 0) return [];
       const backend = counts.id.slice(resource.length + 1);
-      const expectation = expectationOf(configuration, resource, backend);
-      return { ...counts, resource, backend, expectation, state: backendState(counts) };
+      const isUnused = isUnusedBackend(attributes, counts.id);
+      const expectation = expectationOf(configuration, resource, backend, isUnused);
+      return { ...counts, resource, backend, isUnused, expectation, state: backendState(counts) };
     }),
   );
 });

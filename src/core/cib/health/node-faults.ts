@@ -10,7 +10,7 @@ import type { ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { getOwn, memoize } from "../../model/records.js";
 import type { Configuration, Values } from "../configuration.js";
-import { type BackendTrend, type EstimatedTime, publishedServerChange } from "./backend-attributes.js";
+import { type BackendTrend, type EstimatedTime, isUnusedBackend, publishedServerChange } from "./backend-attributes.js";
 import { type Backend, backendId, expectationOf, requiredBackends } from "./backend-states.js";
 import { checksAffecting, findCheck, isNeededBy, listChecks } from "./checks.js";
 import type { Difference } from "./comparisons.js";
@@ -212,7 +212,8 @@ function checkFaults(configuration: Configuration, { attributes, conditions }: N
 
 function backendFaults(configuration: Configuration, { attributes }: NodeFacts): NodeFault[] {
   const backends = requiredBackends(configuration, attributes);
-  const serving = new Set(backends.filter(({ up }) => up > 0).map(({ resource }) => resource));
+  // An unused backend is required if it has a stored expectation, but its servers replace none that clients need.
+  const serving = new Set(backends.filter(({ up, isUnused }) => up > 0 && !isUnused).map(({ resource }) => resource));
   const failing = new Set(backends.filter(({ state }) => state === "empty").map(({ resource }) => resource));
   return backends.flatMap(({ resource, backend, state, expectation }): NodeFault | [] => {
     if (state === "up") return [];
@@ -245,8 +246,9 @@ function serverFaults(configuration: Configuration, { attributes }: NodeFacts): 
   const empty = new Set(requiredBackends(configuration, attributes).flatMap(({ id, up }) => (up === 0 ? id : [])));
   return serversIn(attributes).flatMap(({ proxy: resource, backend, server, report, isUnresolved }): NodeFault | [] => {
     if (report.state !== "ready" || report.health !== "down") return [];
-    if (expectationOf(configuration, resource, backend) !== "all" && !empty.has(backendId({ resource, backend })))
-      return [];
+    const id = backendId({ resource, backend });
+    const expectation = expectationOf(configuration, resource, backend, isUnusedBackend(attributes, id));
+    if (expectation !== "all" && !empty.has(id)) return [];
     const reason = isUnresolved ? "DNS has no address for it" : "the health check fails";
     return { kind: "server-down", resource, effect: "warning", reason, backend, server, isUnresolved };
   });

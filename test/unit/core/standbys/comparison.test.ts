@@ -45,6 +45,7 @@ function withConditions(before: Cluster, changes: Readonly<Record<string, Partia
 
 const ports = (...numbers: number[]) => numbers.map((port) => ({ address, port }));
 const backends = (...names: string[]) => names.map((backend) => ({ resource: "proxy", backend, state: "up" }) as const);
+const unused = (state: "up" | "empty") => [{ resource: "proxy", backend: "a", state, unused: "helper" } as const];
 const reply = (grade: "served" | "failed") => [{ address, port: 80, scheme: "http", grade, description: "" } as const];
 const certificate = (changes: Partial<SurveyedCertificate>) => [
   {
@@ -133,6 +134,13 @@ const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: 
     { backends: backends("at-n1") },
     { backends: backends("at-n2") },
     "backends?",
+  ],
+  ["an empty helper", { backends: unused("up") }, { backends: unused("empty") }, ""],
+  [
+    "a forgotten route",
+    { backends: backends("a") },
+    { backends: unused("up") },
+    "backend a: no frontend sends clients to it",
   ],
   ["a proxy that does not report", { backends: backends("a") }, { reporting: [] }, "backends?"],
   ["a forgotten site", { hosts: ["shop.test"] }, {}, "site shop.test: its proxy has not loaded it"],

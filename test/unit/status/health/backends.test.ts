@@ -5,12 +5,17 @@ import { readConfiguration } from "../../../../sim/scenario/configuration-text.j
 import { PUBLIC_PROJECTION, projectState } from "../../../../src/core/access/projection.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { mapResources } from "../../../../src/core/cib/editing/map-resources.js";
-import { backendAttributes, serverChangeAttribute } from "../../../../src/core/cib/health/backend-attributes.js";
+import {
+  backendAttributes,
+  serverChangeAttribute,
+  unusedBackendAttributes,
+} from "../../../../src/core/cib/health/backend-attributes.js";
 import { newServerChange } from "../../../../src/core/cib/health/node-faults.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { findPossibleDesigns } from "../../../../src/core/services/backend-advice.js";
 import { assessmentOf } from "../../../../src/status/health/assessment.js";
 import { listFindings } from "../../../../src/status/health/findings.js";
+import { findProblems } from "../../../../src/status/health/problems.js";
 import { serviceProblems } from "../../../../src/status/health/service-problems.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { backendRows, serverRows } from "../../../../src/status/overview/backend-rows.js";
@@ -42,7 +47,7 @@ function attributesOf(backends: Backends): Values {
     const listed = servers.map((each, index) => `s${index},${ENTRIES[each] ?? `ready,${each}`},1`);
     return Object.entries({ ...backendAttributes(counts), [`servers.${id}`]: [name, ...listed].join(" ") });
   });
-  return Object.fromEntries(entries);
+  return { ...Object.fromEntries(entries), ...unusedBackendAttributes("haproxy", ["unused"]) };
 }
 
 function expecting(text: string) {
@@ -65,6 +70,11 @@ const CASES: readonly (readonly [string, Backends, string, string?, string?])[] 
   ["", { app: "up", acme: "down" }, "degraded", "no server up: haproxy.acme on lb1", "acme optional"],
   ["acme=optional", { app: "up", acme: "down" }, "up"],
   ["acme=optional", { app: "down", acme: "up" }, "down", "no server up: haproxy.app on lb1", "app optional"],
+  ["", { app: "up", unused: "down down" }, "up"],
+  ["", { app: "up", unused: "up down" }, "up"],
+  ["", { app: "down", unused: "up" }, "down", "no server up: haproxy.app on lb1", "app optional"],
+  ["unused=one", { app: "down", unused: "up" }, "down", "no server up: haproxy.app on lb1", "app optional"],
+  ["unused=all", { app: "up", unused: "down" }, "degraded", "no server up: haproxy.unused on lb1", "unused optional"],
   ["", { app: "up page" }, "up"],
   ["", { app: "down page" }, "degraded", "only backup servers up: haproxy.app on lb1", "app one"],
   ["db=one", { db: "down backup" }, "up"],
@@ -135,4 +145,14 @@ test("a reported time counts only together with the change of the required serve
   assert.deepEqual(newServerChange(CONFIGURATION, before, after, "haproxy"), change);
   assert.equal(newServerChange(CONFIGURATION, { attributes: {} }, after, "haproxy"), undefined);
   assert.equal(newServerChange(expecting("app=optional"), before, after, "haproxy"), undefined);
+});
+
+test("an expectation for an unknown backend is a warning while the proxy reports its backends", () => {
+  const warningFor = (backends: Backends) =>
+    findProblems(modelOf("db=one", backends)).find(({ text }) => text.includes("unknown backend"));
+  const warning = warningFor({ app: "up" });
+  assert.equal(warning?.critical, false);
+  assert.match(warning?.advice ?? "", /`crm backend expect db all --resource haproxy`/);
+  assert.equal(warningFor({ db: "up" }), undefined);
+  assert.equal(warningFor({}), undefined);
 });
