@@ -6,15 +6,17 @@
  * reload on each machine, after loading the file. `malformed` fails validation only if a resource's agent is asked.
  * A proxy that has loaded the word `deaf` has no listener, and an HAProxy with `mute` no statistics. Agents skip the
  * validation of a file with the word `exposed`. A file with the word `certificate` counts as a certificate.
+ * A proxy reads every file on the disk that is not registered for other resources only, unless it has the word `unread`.
  */
 
 import type { Values } from "../../src/core/cib/configuration.js";
+import { linkTarget } from "../../src/core/cib/files/links.js";
 import type { FileData, ManagedFile } from "../../src/core/cib/files/managed-files.js";
 import { isHaproxy } from "../../src/core/cib/health/server-states.js";
 import { primitiveId, type ResourceId } from "../../src/core/model/names.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { batchChunks, chunksOf, isLastChunk } from "../../src/core/protocol/content-chunks.js";
-import type { ContentTask, FileTask, FileTaskResult } from "../../src/core/protocol/file-tasks.js";
+import type { ContentTask, FileTask, FileTaskResult, ProxyInputs } from "../../src/core/protocol/file-tasks.js";
 import { EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../src/core/survey/survey.js";
 import { chunkOf, contentHash, toNodeFile } from "../../src/formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../src/formats/managed-files/template.js";
@@ -28,6 +30,8 @@ export interface StoredFile {
   readonly resources: readonly ResourceId[];
   /** Absent if the cluster did not write the file. */
   readonly version?: number;
+  /** For a symbolic link: the absolute path of its file. */
+  readonly target?: string | undefined;
 }
 
 /**
@@ -133,6 +137,7 @@ export class Files {
     }
     if (task.kind === "read-chunks" || task.kind === "store-chunks" || task.kind === "sweep")
       return this.#runContentTask(task);
+    if (task.kind === "list-inputs") return { inputs: this.#listInputs(primitiveId(task.operation.resource)) };
     if (task.kind === "write") return {};
     if (task.kind === "validate") {
       const isRefused = task.operations.length > 0 && this.#contain(task.files, "malformed");
@@ -148,6 +153,16 @@ export class Files {
       record: this.#record,
       drift: Object.fromEntries(drifted.map(({ path }) => [path, "the content differs"])),
     };
+  }
+
+  #listInputs(resource: ResourceId): ProxyInputs {
+    const files = [...this.onDisk]
+      .filter(
+        ([, { text, resources }]) =>
+          (resources.length === 0 || resources.includes(resource)) && !text.includes("unread"),
+      )
+      .map(([path, { target }]) => ({ path, realPath: target ?? path, type: "configuration" as const }));
+    return { files, isComplete: true, isRunning: this.#loaded.has(resource) };
   }
 
   #runContentTask(task: ContentTask): FileTaskResult {
@@ -181,6 +196,7 @@ export class Files {
 
   /** Returns whether `text` is what this machine installs for `file`, which has only this machine's values. */
   isResultOf(file: ManagedFile, text: string | undefined): boolean {
+    if (file.special?.kind === "deleted") return text === undefined;
     return text !== undefined && (file.template ? text === this.#textOf(file) : fileData(text).hash === file.hash);
   }
 
@@ -220,8 +236,11 @@ export class Files {
       this.#record = record;
       return undefined;
     };
-    const install = (file: ManagedFile) => () =>
-      store(file.path, { text: this.#textOf(file) ?? "", resources: file.resources, version: file.version });
+    const install = (file: ManagedFile) => () => {
+      const { path, resources, version, special } = file;
+      if (special?.kind === "deleted") return store(path, undefined);
+      return store(path, { text: this.#textOf(file) ?? "", resources, version, target: linkTarget(file) });
+    };
     const putBack = (path: string) => () =>
       this.#preserved.has(path) ? store(path, this.#preserved.get(path)) : undefined;
     return [prepare, ...files.map(install), ...restore.map(putBack)];

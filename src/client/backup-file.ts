@@ -36,6 +36,8 @@ export interface Backup {
   readonly revision: Revision & { readonly membership: MembershipConfig };
   /** The contents of the managed files, in base64, by hash. */
   readonly contents: Readonly<Record<string, string>>;
+  /** The paths that a proxy reads, and that the backup lacks. Absent if none are known. */
+  readonly unmanagedFiles?: readonly string[] | undefined;
 }
 
 /** The message completes a sentence that begins with the file's name. */
@@ -66,6 +68,7 @@ const contentSchema = z.strictObject({
   nodeConfig: z.string(),
   revision: z.looseObject({}),
   contents: z.record(z.string(), z.string()),
+  unmanagedFiles: z.optional(z.array(z.string())),
 });
 
 export function formatBackup(backup: Backup, passphrase?: string): string {

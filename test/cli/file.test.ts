@@ -9,9 +9,12 @@ import { openFixture } from "./support/cluster-fixture.js";
 const skip = process.getuid?.() !== 0 && "needs root";
 const KEY = "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----";
 
-const { cluster, runner } = await openFixture("primitive proxy ocf:test:Dummy\nproperty stonith-enabled=false", {
-  later: ["lb4"],
-});
+const { cluster, runner } = await openFixture(
+  "primitive proxy ocf:test:Dummy\nclone proxies proxy\nproperty stonith-enabled=false",
+  {
+    later: ["lb4"],
+  },
+);
 
 before(async () => {
   const sources = { one: "one\n", two: "two", key: KEY, empty: "", template: "name {{node}}\nbind {{ip}}\n" };
@@ -76,7 +79,10 @@ test("a node that joins without its values does not block pushes", { skip }, asy
   for (const step of ["join lb4 198.18.0.4", "run for=2s", "boot lb4", "run for=10s"]) cluster.step(step);
   assert.match(await crmFile("push /srv/hosts.map --from one"), /is active on lb1 lb2 lb3\b(?! lb4)/);
   assert.match(await crmFile("push /srv/own.cfg --from template --from one"), /WARNING: .* has no value for lb4/);
-  assert.match(await crmFile(`${add} --from one --set lb4:ip=d`), /is active on lb1 lb2 lb3 lb4/);
+  assert.match(
+    await crmFile(`${add} --from one --set lb4:ip=d`),
+    /is active on lb1 lb2 lb3(, and only installed on)? lb4/,
+  );
 });
 
 test("bad input is refused before anything is sent", async () => {

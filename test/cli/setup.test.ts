@@ -77,7 +77,7 @@ test("the fast profile is not recommended if any node is a virtual machine", () 
 test("a second run changes nothing, and other options keep the administrator's changes", async () => {
   const first = await crm(`${SETUP} --yes`);
   assert.match(first.stdout, /serves 198.18.0.100, and haproxy runs on lb1, lb2, lb3/);
-  assert.match(first.stdout, /: crm file add \/etc\/haproxy\/haproxy.cfg --resource lb-proxy\n/);
+  assert.match(first.stdout, /: crm file add --resource lb-proxy\n/);
   await crm("resource meta lb-vip set resource-stickiness 7");
   await expectNoChange(SETUP, 0, /already up to date/);
   assert.match(

@@ -22,6 +22,7 @@ import { type Proposal, readProposal } from "../../core/cib/operations/proposal.
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
+import type { ProxyInputs } from "../../core/protocol/file-tasks.js";
 import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { unlessCode } from "../../linux/errors.js";
@@ -38,6 +39,8 @@ export interface BuiltInAgent {
   run(call: AgentCall): Promise<void>;
   /** Returns whether a restart from outside may explain the exit of the watched process. Runs beside any action. Never rejects. */
   mayBeRestarting?(): Promise<boolean>;
+  /** Returns the files that the server reads. Runs beside any action. */
+  listInputs?(call: AgentCall): Promise<ProxyInputs>;
   /** Ends the work that continues in the background after an action. */
   close?(): void;
   /** Returns the figures that the monitors have collected, with the history after `since` (milliseconds since 1970). */

@@ -1,10 +1,12 @@
 /** Runs the actions of built-in agents, with the timeout and the result of a program. */
+
 import { setTimeout as delay } from "node:timers/promises";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
+import type { ProxyInputs } from "../../core/protocol/file-tasks.js";
 import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { OWN_PROVIDER } from "../agent-files.js";
@@ -45,6 +47,7 @@ const AGENTS = new Map<string, () => BuiltInAgent>([
 
 /** These wait for a shortage to pass. A failed stop would get the node fenced. */
 const REPEATABLE_ACTIONS = ["monitor", "stop"];
+const LIST_INPUTS_MS: Millis = 10_000;
 const RETRY_MS: Millis = 200;
 
 export interface BuiltInRun {
@@ -87,6 +90,15 @@ export class BuiltInAgents {
     } finally {
       clearTimeout(timer);
     }
+  }
+
+  /** Returns the files that a proxy reads. Like a readiness test, this does not delay its operations. */
+  async listInputs(type: string, environment: Environment): Promise<ProxyInputs> {
+    const signal = AbortSignal.timeout(LIST_INPUTS_MS);
+    const call = new AgentCall(type, "ready", environment, signal, undefined, performance.now() + LIST_INPUTS_MS);
+    const inputs = await this.instanceOf(call).listInputs?.(call);
+    if (!inputs) throw new Error(`the agent ${type} cannot list its files`);
+    return inputs;
   }
 
   /** Returns the traffic statistics of a resource, or undefined unless it is an HAProxy that has been monitored. */

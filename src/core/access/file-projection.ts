@@ -21,6 +21,7 @@ export function projectFiles(files: ManagedFiles, visible: Configuration, output
   }));
   const projectFile = (file: ManagedFile): Public<ManagedFile> => ({
     ...pick(file, "path", "owner", "group", "mode", "secret", "expires", "version", "rollout", "author", "time"),
+    ...(file.special && { special: file.special }),
     resources: file.resources.filter((id) => ids.has(id)),
     size: file.secret ? 0 : file.size,
     hash: publicText``,

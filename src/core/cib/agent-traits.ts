@@ -56,6 +56,8 @@ interface AgentTraits {
   readonly checksCertificates?: true;
   /** The agent reports each backend server. `controlled`: `crm backend` can change them too. */
   readonly servers?: "reported" | "controlled";
+  /** The agent can list the files that its server reads. */
+  readonly listsInputs?: true;
   /** A unit or init script cannot validate its configuration. Our agent of this type can, at the default path. */
   readonly validatedBy?: string;
 }
@@ -64,7 +66,7 @@ const APPLICATION: AgentTraits = { role: "application" };
 const OBSERVER: AgentTraits = { role: "observer" };
 const PROXY: AgentTraits = { role: "proxy" };
 const ADDRESS: AgentTraits = { role: "address", addressParameter: "ip" };
-const OWN_PROXY: AgentTraits = { ...PROXY, requires: "quorum", hasDefaultMonitor: true };
+const OWN_PROXY: AgentTraits = { ...PROXY, requires: "quorum", hasDefaultMonitor: true, listsInputs: true };
 const OWN_HTTP_PROXY: AgentTraits = {
   ...OWN_PROXY,
   adoptsUnit: true,
@@ -183,4 +185,10 @@ export function isDrainingStop({
  */
 export function mayBeUnit(agent: AgentName): boolean {
   return agent.class === "systemd" || agent.class === "service";
+}
+
+/** Returns the type of our agent that lists the files which a resource reads, or undefined if none can. */
+export function inputListerOf(agent: AgentName): string | undefined {
+  const { listsInputs, validatedBy } = traitsOf(agent);
+  return listsInputs ? agent.type : validatedBy;
 }

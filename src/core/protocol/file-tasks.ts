@@ -33,6 +33,8 @@ export type FileTask =
   | ContentTask
   /** Returns `file`. Fails if the path could not be managed. */
   | { readonly kind: "read"; readonly path: string }
+  /** Returns `inputs`. `operation` is any operation of the proxy, and gives its agent and parameters. */
+  | { readonly kind: "list-inputs"; readonly operation: OperationSpec }
   /** Returns `record` and `drift`, and changes no managed file. There may be no `files`. */
   | { readonly kind: "inspect"; readonly files: readonly ManagedFile[] }
   /**
@@ -57,7 +59,25 @@ export type FileTask =
       readonly restore: readonly string[];
     };
 
-/** A file on the disk of a node. */
+export interface ProxyInput {
+  /** As the proxy opens it. */
+  readonly path: string;
+  /** Without symbolic links. */
+  readonly realPath: string;
+  readonly type: "configuration" | "certificate" | "data";
+}
+
+/** The files that a proxy would read on one node, if it loaded its configuration now. */
+export interface ProxyInputs {
+  readonly files: readonly ProxyInput[];
+  /** False if it may read others. */
+  readonly isComplete: boolean;
+  readonly isRunning: boolean;
+  /** A file through which another user can add to the list. */
+  readonly exposedPath?: string;
+}
+
+/** A file on the disk of a node. The content of a symbolic link is its description (`linkContent`). */
 export interface NodeFile {
   readonly hash: string;
   /** Base64. Absent if the file is larger than a chunk. */
@@ -69,6 +89,7 @@ export interface FileTaskResult {
   readonly error?: string;
   /** For `read`. Absent if there is no file. */
   readonly file?: NodeFile;
+  readonly inputs?: ProxyInputs;
   readonly chunks?: readonly Chunk[];
   /** Hashes. */
   readonly stored?: readonly string[];

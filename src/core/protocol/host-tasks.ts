@@ -29,6 +29,7 @@ export const HOST_QUERIES = [
   "run-check",
   "diagnose",
   "test-alert",
+  "list-inputs",
   "inspect-service",
   "try-ports",
   "survey-servers",
@@ -46,6 +47,7 @@ export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
  * | `run-check`       | The id of a health check  | A `CheckAttempt`                                             |
  * | `diagnose`        | `PRIMITIVE [FAILED_AT]`   | A list of `Excerpt`                                          |
  * | `test-alert`      | An alert's id, or nothing | A list of `AlertTestResult`                                  |
+ * | `list-inputs`     | The id of a proxy         | `ProxyInputs`, or null if it may not run on the node         |
  * | `inspect-service` | An `InspectionRequest`    | An `Inspection`                                              |
  * | `try-ports`       | A list of `PortRequest`   | A list of `PortAttempt`                                      |
  * | `retire`          | A `HostProgram`           | Records how it runs, and then stops and disables it          |
@@ -66,6 +68,8 @@ export interface HostTask {
 
 /** A task as the member passes it to its host. `check` belongs to `run-check`, and `secrets` to `restore pacemakerd`. */
 export type HostTaskRun = HostTask & {
+  /** `list-inputs` is a file task, because it needs the agents. */
+  readonly task: Exclude<HostTaskName, "list-inputs">;
   readonly check?: CheckRun | undefined;
   readonly secrets?: SecretValues | undefined;
   /** For `diagnose`. */

@@ -40,6 +40,7 @@ import { RestartParameters } from "../../agents/restart-parameters.js";
 import { parseSkipCause } from "../../agents/skipped-validation.js";
 import type { Inspection, InspectionRequest } from "../../core/address-probe/tasks.js";
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
+import { inputListerOf } from "../../core/cib/agent-traits.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { CheckResult } from "../../core/cib/health/check-results.js";
 import type { CheckRun } from "../../core/cib/health/check-settings.js";
@@ -49,7 +50,7 @@ import { buildMonitorSpec } from "../../core/fencing/device.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
+import type { FileTask, FileTaskResult, ProxyInputs } from "../../core/protocol/file-tasks.js";
 import type {
   OperationResult,
   OperationRun,
@@ -188,6 +189,7 @@ export class Executor {
     this.handoverFiles = new HandoverFiles(this.directories.handoverData);
     this.files = new FileTasks({
       ...{ runDirectory, stateDirectory, warn: callbacks.warn },
+      listInputs: (spec) => this.listInputs(spec),
       reserved: [...ownFiles, PACKAGE_ROOT],
       validate: (spec, inView) => this.validateCandidates(spec, inView),
     });
@@ -346,6 +348,19 @@ export class Executor {
     this.drains.close();
     this.checks.close();
     terminateRunningAgents();
+  }
+
+  private async listInputs(spec: OperationSpec): Promise<ProxyInputs> {
+    const type = inputListerOf(spec.agent);
+    if (type === undefined) throw new Error(`the agent of ${spec.resource} cannot list its files`);
+    const isOwn = isBuiltIn(spec.agent);
+    const agent = { class: "ocf", provider: "quorate", type } as const;
+    const operation = { ...spec, agent, params: isOwn ? spec.params : {} };
+    const environment = ocfEnvironment(operation, { ...this.directories, sbin: this.sbin.path() });
+    if (!environment.ok) throw new Error(environment.reason);
+    const inputs = await this.builtIns.listInputs(type, environment.variables);
+    // Our agent does not know the process that an init script has started, so the status decides.
+    return isOwn ? inputs : { ...inputs, isRunning: true };
   }
 
   /** Resolves with what the resource says about the files. A node without the agent cannot run it anyway. */

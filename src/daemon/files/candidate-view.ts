@@ -6,7 +6,7 @@
  *
  * A candidate is bind-mounted over an existing file. A new file has no mount point, so its directory is replaced with a
  * mirror that holds the new file and a bind mount of every other entry. Unlike an overlay, this needs no kernel module
- * and works on every file system.
+ * and works on every file system. A link or a deletion needs a mirror too, because a mount would follow the link.
  */
 import { chmod, chown, lstat, mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
@@ -61,7 +61,8 @@ async function prepareMounts(
   const additions = new Map<string, LocalFile[]>();
   for (const [index, file] of files.entries()) {
     const { existingDirectory, stats } = await checkDestination(file.path, reserved);
-    if (stats) {
+    if (!stats && file.special?.kind === "deleted") continue;
+    if (stats?.isFile() && !file.special) {
       const candidate = join(directory, `file-${index}`);
       await createFile(candidate, file);
       mounts.push([candidate, file.path]);
@@ -88,6 +89,7 @@ async function prepareMirror(original: string, mirror: string, added: readonly L
   for (const entry of await readdir(original, { withFileTypes: true })) {
     const source = join(original, entry.name);
     const target = join(mirror, entry.name);
+    if (added.some(({ path }) => path === source)) continue;
     if (entry.isSymbolicLink()) {
       await symlink(await readlink(source), target);
       continue;
@@ -95,7 +97,7 @@ async function prepareMirror(original: string, mirror: string, added: readonly L
     await (entry.isDirectory() ? mkdir(target) : writeFile(target, ""));
     mounts.push([source, target]);
   }
-  for (const file of added) {
+  for (const file of added.filter(({ special }) => special?.kind !== "deleted")) {
     const path = join(mirror, relative(original, file.path));
     await createDirectories(mirror, dirname(path));
     await createFile(path, file);

@@ -1,7 +1,8 @@
 /**
  * Decides whether root may write a managed file at a path on this machine.
  *
- * Its directory must be a trusted path without symbolic links. The file itself may belong to anyone: it is replaced.
+ * Its directory must be a trusted path without symbolic links. The file itself may belong to anyone, or be a link:
+ * it is replaced, and never followed.
  */
 
 import type { Stats } from "node:fs";
@@ -29,15 +30,14 @@ export async function checkDestination(path: string, reserved: readonly string[]
   await refuseReserved(path, reserved);
   const { entries, untrusted } = await examinePath(dirname(path));
   for (const entry of entries) {
-    refuseLink(entry.path, entry.stats);
+    if (entry.stats.isSymbolicLink()) throw new Error(describeUnexpectedLink(entry.path));
     if (!entry.stats.isDirectory()) throw new Error(`cannot write ${path}: ${entry.path} is not a directory`);
   }
   if (untrusted) throw new Error(describeUntrusted(untrusted));
   const existingDirectory = entries.at(-1)?.path ?? "/";
   const stats = await lstat(path).catch(ignoreCodes("ENOENT"));
   if (!stats) return { existingDirectory };
-  refuseLink(path, stats);
-  if (!stats.isFile()) throw new Error(`${path} is not a regular file`);
+  if (!stats.isFile() && !stats.isSymbolicLink()) throw new Error(`${path} is not a regular file`);
   return { existingDirectory, stats };
 }
 
@@ -48,7 +48,6 @@ async function refuseReserved(path: string, reserved: readonly string[]): Promis
   if ([...reserved, ...resolved].some(contains)) throw new Error(`${path} belongs to Quorate and cannot be managed`);
 }
 
-function refuseLink(path: string, stats: Stats): void {
-  if (stats.isSymbolicLink())
-    throw new Error(`${path} is a symbolic link: manage the real path, or replace the link with a copy`);
+export function describeUnexpectedLink(path: string): string {
+  return `${path} is a symbolic link: manage the real path, or replace the link with a copy`;
 }

@@ -1,22 +1,29 @@
 /** Performs the core's tasks for managed files (core/protocol/file-tasks.ts). Runs in the executor worker. */
 
-import { readFile, rm } from "node:fs/promises";
+import { readFile, readlink, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { linkTarget } from "../../core/cib/files/links.js";
 import { FILE_LIMITS, type ManagedFile, withFiles } from "../../core/cib/files/managed-files.js";
 import type { SkippedTest } from "../../core/cib/files/skipped-tests.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import { OBSCURED } from "../../core/cib/secrets/passwords.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
-import type { ContentTask, FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
-import { containsPrivateKey, contentHash, isCertificateFile, toNodeFile } from "../../formats/managed-files/content.js";
+import type { ContentTask, FileTask, FileTaskResult, ProxyInputs } from "../../core/protocol/file-tasks.js";
+import {
+  containsPrivateKey,
+  contentHash,
+  isCertificateFile,
+  linkContent,
+  toNodeFile,
+} from "../../formats/managed-files/content.js";
 import { renderTemplate } from "../../formats/managed-files/template.js";
 import { oneLine } from "../executor/exit-reason.js";
 import { syncDirectory } from "../store/durable-file.js";
 import { groupId, userIds } from "../system/accounts.js";
 import { type InView, withCandidates } from "./candidate-view.js";
 import { ContentStore } from "./content-store.js";
-import { checkDestination } from "./destination.js";
+import { checkDestination, describeUnexpectedLink } from "./destination.js";
 import { FileHashes } from "./file-hashes.js";
 import { FileStore } from "./file-store.js";
 import { installFiles, type LocalFile, removeLeftovers } from "./install.js";
@@ -36,6 +43,7 @@ export interface FileTaskHost {
   readonly reserved: readonly string[];
   /** Resolves with what the resource says about the files that `inView` shows. */
   readonly validate: (operation: OperationSpec, inView: InView) => Promise<ValidationResult>;
+  readonly listInputs: (operation: OperationSpec) => Promise<ProxyInputs>;
   readonly warn: (message: string) => void;
 }
 
@@ -72,6 +80,7 @@ export class FileTasks {
         const file = await this.read(task.path);
         return file ? { file: toNodeFile(file.content) } : {};
       }
+      if (task.kind === "list-inputs") return { inputs: await this.host.listInputs(task.operation) };
       if (task.kind === "inspect") return await this.inspect(task.files);
       if (task.kind === "validate") return await this.validate(task);
       if (task.kind === "write") await this.write(task);
@@ -128,7 +137,10 @@ export class FileTasks {
   private async findDifference(file: ManagedFile, safeDirectories: Set<string>): Promise<string | undefined> {
     const { stats } = await checkDestination(file.path, this.reserved);
     safeDirectories.add(dirname(file.path));
+    if (file.special?.kind === "deleted") return stats && "the deleted file exists again";
     if (!stats) return "the file is missing";
+    if (file.special) return this.findLinkDifference(file);
+    if (stats.isSymbolicLink()) return describeUnexpectedLink(file.path);
     const expected = file.template ? contentHash(await this.contentOf(file)) : file.hash;
     if (stats.size > MAX_REPLACED_BYTES || (await this.hashes.of(file.path)) !== expected) return "the content differs";
     this.knownHashes.set(file.path, expected);
@@ -138,12 +150,30 @@ export class FileTasks {
     return mode === file.mode ? undefined : `the mode is ${mode.toString(8)}, not ${file.mode.toString(8)}`;
   }
 
+  private async findLinkDifference(file: ManagedFile): Promise<string | undefined> {
+    const found = await this.read(file.path);
+    if (!found?.special) return "the link was replaced with a file";
+    if (linkTarget(found) !== linkTarget(file)) return "the link points to another file";
+    this.knownHashes.set(file.path, file.hash);
+    return undefined;
+  }
+
+  /** Rejects if a regular file would replace a link to an unmanaged file. Another program, such as certbot, may own it. */
+  private async refuseForeignLinks(files: readonly ManagedFile[]): Promise<void> {
+    const managed = new Set([...Object.keys(await this.store.readRecord()), ...files.map(({ path }) => path)]);
+    for (const { path } of files.filter(({ special }) => !special)) {
+      const found = await this.read(path);
+      if (found?.special && !managed.has(linkTarget(found) ?? "")) throw new Error(describeUnexpectedLink(path));
+    }
+  }
+
   private async validate({ files, operations }: Extract<FileTask, { kind: "validate" }>): Promise<FileTaskResult> {
     const candidates = await this.toLocalFiles(files);
     const secrets = candidates.filter((_, index) => files[index]?.secret);
     const exposed = candidates.find((file) => !secrets.includes(file) && containsPrivateKey(file.content));
     if (exposed) throw new Error(`${exposed.path} contains a private key, so it must be registered as secret`);
     for (const { path } of files) await this.read(path);
+    await this.refuseForeignLinks(files);
     const certificates = candidates.filter(({ content }) => isCertificateFile(content)).map(({ path }) => path);
     if (operations.length === 0) return { certificates };
     const skippedTests: SkippedTest[] = [];
@@ -171,7 +201,7 @@ export class FileTasks {
         path: file.path,
         content: await this.contentOf(file),
         mode: file.mode,
-        ...(await resolveOwner(file)),
+        ...(file.special ? { special: file.special, uid: 0, gid: 0 } : await resolveOwner(file)),
       });
     return localFiles;
   }
@@ -185,6 +215,7 @@ export class FileTasks {
 
   private async write({ preserve, record, files, restore }: Extract<FileTask, { kind: "write" }>): Promise<void> {
     const versions = await this.toLocalFiles(files);
+    await this.refuseForeignLinks(files);
     await this.forgetAllExcept(Object.keys(record));
     for (const path of preserve) await this.store.saveOriginal(path, await this.read(path));
     await this.store.writeRecord(record);
@@ -247,7 +278,10 @@ export class FileTasks {
     const { stats } = await checkDestination(path, this.reserved);
     if (!stats) return undefined;
     if (stats.size > MAX_REPLACED_BYTES) throw new Error(`${path} has ${stats.size} bytes: move it away first`);
-    return { path, content: await readFile(path), uid: stats.uid, gid: stats.gid, mode: stats.mode & 0o7777 };
+    const file = { path, uid: stats.uid, gid: stats.gid, mode: stats.mode & 0o7777 };
+    if (stats.isFile()) return { ...file, content: await readFile(path) };
+    const target = await readlink(path);
+    return { ...file, content: linkContent(path, target), special: { kind: "link", target } };
   }
 }
 

@@ -4,8 +4,10 @@
  * All files are written and synced before the first one is renamed. They wait in a hidden subdirectory, because a
  * server that loads a whole directory, such as HAProxy's `crt`, would otherwise read a half-written file.
  */
-import { chmod, mkdir, open, rename, rm } from "node:fs/promises";
+
+import { chmod, mkdir, open, rename, rm, symlink } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
+import type { SpecialFile } from "../../core/cib/files/managed-files.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { syncDirectory } from "../store/durable-file.js";
 import { checkDestination } from "./destination.js";
@@ -18,6 +20,7 @@ export interface LocalFile {
   readonly uid: number;
   readonly gid: number;
   readonly mode: number;
+  readonly special?: SpecialFile;
 }
 
 /**
@@ -25,13 +28,23 @@ export interface LocalFile {
  * failed, no file has then changed.
  */
 export async function installFiles(files: readonly LocalFile[], reserved: readonly string[]): Promise<void> {
-  for (const { path } of files) await checkDestination(path, reserved);
-  const directories = [...new Set(files.map(({ path }) => dirname(path)))];
+  const deleted: LocalFile[] = [];
+  for (const file of files) {
+    const { stats } = await checkDestination(file.path, reserved);
+    if (stats && file.special?.kind === "deleted") deleted.push(file);
+  }
+  // A link comes after its target, because a server refuses to start with a dangling one.
+  const written = [
+    ...files.filter(({ special }) => !special),
+    ...files.filter(({ special }) => special?.kind === "link"),
+  ];
+  const directories = [...new Set([...written, ...deleted].map(({ path }) => dirname(path)))];
   const removeStaged = () => Promise.all(directories.map(removeLeftovers));
   await removeStaged();
   try {
-    for (const file of files) await writing(file.path, () => stage(file, reserved));
-    for (const { path } of files) await writing(path, () => rename(stagedPath(path), path));
+    for (const file of written) await writing(file.path, () => stage(file, reserved));
+    for (const { path } of written) await writing(path, () => rename(stagedPath(path), path));
+    for (const { path } of deleted) await writing(path, () => rm(path, { force: true }));
   } finally {
     await removeStaged();
   }
@@ -45,7 +58,8 @@ export async function removeLeftovers(directory: string): Promise<void> {
 }
 
 /** Creates `path`, which must not exist. It is unreadable for others until it has its final owner. */
-export async function createFile(path: string, { content, uid, gid, mode }: LocalFile): Promise<void> {
+export async function createFile(path: string, { content, uid, gid, mode, special }: LocalFile): Promise<void> {
+  if (special?.kind === "link") return symlink(special.target, path);
   const file = await open(path, "wx", 0o600);
   try {
     await file.writeFile(content);

@@ -1,5 +1,7 @@
 /** Hashes the content of a managed file, and finds its private keys and certificates (RFC 7468). */
+
 import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
+import { resolveLink } from "../../core/cib/files/links.js";
 import type { FileData } from "../../core/cib/files/managed-files.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { CHUNK_BYTES, type Chunk, type ChunkRef } from "../../core/protocol/content-chunks.js";
@@ -27,6 +29,14 @@ export function toFileData(content: Buffer): FileData {
   const data = { hash: contentHash(content), size: content.length };
   // The server's certificate comes first. A chain may include an expired cross-signed root that no client needs.
   return expiries[0] === undefined ? data : { ...data, expires: expiries[0] };
+}
+
+/**
+ * Returns the content that stands for a symbolic link, so that links are hashed, compared and shown like files. A
+ * relative and an absolute link to the same file have the same content.
+ */
+export function linkContent(path: string, target: string): Buffer {
+  return Buffer.from(`symbolic link to ${resolveLink(path, target) ?? target}\n`);
 }
 
 export function chunkOf(content: Buffer, { hash, size, offset }: ChunkRef): Chunk {

@@ -12,11 +12,24 @@ import type {
   Rollout,
   RolloutResult,
   RolloutSummary,
+  SpecialFile,
 } from "../../core/cib/files/managed-files.js";
 import { type NodeSkippedTest, SKIP_CAUSES, type SkippedTest } from "../../core/cib/files/skipped-tests.js";
 import type { Chunk, ChunkRef } from "../../core/protocol/content-chunks.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
-import { count, dictionary, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
+import {
+  count,
+  dictionary,
+  enumeration,
+  flag,
+  list,
+  number,
+  optional,
+  optionalItems,
+  record,
+  text,
+  union,
+} from "../codec.js";
 
 const settings = { owner: text, group: text, mode: count, secret: flag, resources: list(text) };
 const content = { hash: text, size: count };
@@ -24,6 +37,7 @@ const data = {
   ...content,
   expires: optional(number),
   template: optional(record<FileTemplate>({ values: dictionary(text) })),
+  special: optional(union<SpecialFile>({ link: { target: text }, deleted: {} })),
 };
 
 export const contentRef = record<ContentRef>(content);

@@ -15,6 +15,7 @@ import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
 import { Scenario } from "../../../sim/scenario/scenario.js";
 import { runVerb } from "../../../sim/scenario/verbs.js";
 import type { Etcd } from "../../../sim/world/etcd.js";
+import type { Files } from "../../../sim/world/files.js";
 import { START_WALL_MS } from "../../../sim/world/machine.js";
 import type { Precondition } from "../../../sim/world/resources.js";
 import type { Configuration } from "../../../src/core/cib/configuration.js";
@@ -136,6 +137,10 @@ export class SimulatedCluster {
   }
 
   /** Without an event, so that only a requested or periodic check notices. */
+  filesOn(node: string): Files {
+    return this.scenario.world.machine(node).resources.files;
+  }
+
   setPrecondition(node: string, resource: string, precondition: Precondition): void {
     this.scenario.world.setPrecondition(node, resource, precondition, true);
   }

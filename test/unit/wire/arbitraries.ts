@@ -309,7 +309,11 @@ const credentialChange = oneOf<CredentialChange>({
 
 const fileSettings = { owner: text, group: text, mode: fc.nat(0o777), secret: fc.boolean(), resources: texts };
 const contentRef = { hash: text, size: count };
-const optionalFileData = { expires: number, template: fc.record({ values }) };
+const specialFile = fc.oneof(
+  text.map((target) => ({ kind: "link" as const, target })),
+  fc.constant({ kind: "deleted" as const }),
+);
+const optionalFileData = { expires: number, template: fc.record({ values }), special: specialFile };
 const chunkRefs = fc.array(fc.record({ ...contentRef, offset: count }), few);
 const chunks = fc.array(fc.record({ ...contentRef, offset: count, data: text }), few);
 const managedFile = withOptional(

@@ -4,8 +4,10 @@
  * A monitor fails only if a restart or a failover could help. Everything else is a warning, which degrades the resource.
  * It starts a process only to validate a configuration that has changed.
  */
+
 import { constants } from "node:fs";
 import { OcfRc } from "../../../core/model/ocf.js";
+import type { ProxyInputs } from "../../../core/protocol/file-tasks.js";
 import { SystemdUnits } from "../../systemd/units.js";
 import {
   type AgentCall,
@@ -33,6 +35,7 @@ import { DIRECT_RUNNER } from "./direct-runner.js";
 import { advisory, canAccess } from "./files.js";
 import { outlastsStop } from "./found-units.js";
 import { checkHealth, FULL_CHECK_LEVEL } from "./health.js";
+import { reportInputs } from "./input-report.js";
 import { PortWatch } from "./ports.js";
 import { checkReadiness, checkStartAtBoot } from "./readiness.js";
 import {
@@ -45,7 +48,7 @@ import {
   type ServerRunner,
   type ServerUnit,
 } from "./server.js";
-import { findUnit, withUnit } from "./unit-lookup.js";
+import { findUnit, parseSavedUnit, withUnit } from "./unit-lookup.js";
 import { UnitRunner } from "./unit-runner.js";
 
 export class ServerAgent implements BuiltInAgent {
@@ -66,6 +69,14 @@ export class ServerAgent implements BuiltInAgent {
     if (call.action !== "monitor" && call.action !== "stop") await validate(server);
     await this.dispatch(server);
     if (server.warnings.length > 0) throw new AgentFailure(OcfRc.degraded, server.warnings.join("; "));
+  }
+
+  async listInputs(call: AgentCall): Promise<ProxyInputs> {
+    const described = await describeServer(this.kind, call);
+    // A reload does not apply a command line that has changed since the start.
+    const unit = parseSavedUnit(call.loadState("unit")) ?? (await findUnit(described, this.systemd));
+    const server = unit ? withUnit(described, unit) : described;
+    return reportInputs(server, (await this.runnerOf(server).findMain(server)) !== undefined);
   }
 
   async mayBeRestarting(): Promise<boolean> {

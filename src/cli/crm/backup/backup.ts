@@ -26,6 +26,7 @@ import {
   requireRootOnLiveCluster,
   writeBackupFile,
 } from "./files.js";
+import { reportUnmanagedFiles } from "./unmanaged-files.js";
 
 export const BACKUP: Command = {
   arguments: "<file>",
@@ -55,7 +56,8 @@ async function create(call: Invocation): Promise<void> {
 }
 
 async function collectBackup(session: Session): Promise<Backup> {
-  const { cluster, self, version, membership, revision, quorate } = await session.state();
+  const state = await session.state();
+  const { cluster, self, version, membership, revision, quorate } = state;
   const config = readNodeConfig();
   if (!config) throw new CommandError(ExitCode.noInput, `${DEFAULT_PATHS.configFile} is missing; use another node`);
   if (revision.time === 0)
@@ -65,6 +67,7 @@ async function collectBackup(session: Session): Promise<Backup> {
     throw new CommandError(ExitCode.notPermitted, `cannot read the secret ${missing}; no backup was written`);
   if (!quorate) session.warn(`${self} has no quorum, so other nodes may have a newer configuration than this backup`);
   const { files, contents } = await collectFiles(session, revision.files);
+  const unmanagedFiles = await reportUnmanagedFiles(session, state);
   return {
     created: Date.now(),
     version,
@@ -74,6 +77,7 @@ async function collectBackup(session: Session): Promise<Backup> {
     nodeConfig: await readText(DEFAULT_PATHS.configFile),
     revision: { ...revision, membership, ...(files && { files }) },
     contents,
+    ...(unmanagedFiles.length > 0 && { unmanagedFiles }),
   };
 }
 
@@ -117,7 +121,11 @@ export function describeBackup(backup: Backup): readonly string[] {
     ],
     ["Resources:", list(configuration.resources.flatMap(primitivesOf).map(({ id }) => id))],
     ["Secrets:", list(secretNames)],
-    ["Managed files:", list((files?.current ?? []).map(({ path }) => path))],
+    [
+      "Managed files:",
+      list((files?.current ?? []).map(({ path, special }) => (special ? `${path} (${special.kind})` : path))),
+    ],
+    ...(backup.unmanagedFiles ? [["Lacks:", list(backup.unmanagedFiles)]] : []),
     ["ACL users:", list((configuration.aclTargets ?? []).map(({ id }) => id))],
   ]);
 }

@@ -31,6 +31,8 @@ function fileChanges(current: readonly ManagedFile[], restored: readonly Managed
   const settings = ({ owner, group, mode, resources }: ManagedFile) => [owner, group, mode, ...resources].join();
   const describe = (file: ManagedFile) => {
     const existing = findFile(current, file.path);
+    if (file.special?.kind === "deleted" && existing?.special?.kind !== "deleted")
+      return [`- file ${file.path}: deleted on all nodes`];
     if (!existing) return [`+ file ${file.path}`];
     if (!isSameData(existing, file))
       return [`~ file ${file.path}: version ${existing.version} is overwritten, and cannot be rolled back to`];

@@ -11,8 +11,9 @@ const FROM_OPTION = {
 
 export const FILE: Commands = {
   add: {
-    arguments: "<path...>",
-    summary: "Start managing files, or change their settings, and roll out this node's content.",
+    arguments: "[path...]",
+    summary:
+      "Start managing files, or change their settings, and roll out this node's content. Without paths, propose all files that the proxy of --resource reads.",
     options: [
       { flags: "--resource <rsc...>", summary: "A resource that validates the files and is reloaded." },
       FROM_OPTION,
@@ -32,7 +33,7 @@ export const FILE: Commands = {
   push: {
     arguments: "[path...]",
     summary:
-      "Roll out the files changed on this node: validate everywhere, reload the standbys first, and roll back on failure.",
+      "Roll out the files changed or deleted on this node: validate everywhere, reload the standbys first, and roll back on failure.",
     options: [
       FROM_OPTION,
       {

@@ -1,9 +1,8 @@
 /** The commands of `crm file` that change nothing. They never print the content or the hash of a secret file. */
 
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { noPreviousVersion } from "../../../core/cib/files/file-changes.js";
-import { findFile, type ManagedFile, valuesOn } from "../../../core/cib/files/managed-files.js";
+import { findFile, type ManagedFile, resourcesOf, valuesOn } from "../../../core/cib/files/managed-files.js";
 import type { RolloutEvent } from "../../../core/journal/rollout-text.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { renderTemplate } from "../../../formats/managed-files/template.js";
@@ -17,25 +16,33 @@ import { requireNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
 import { formatTable } from "../columns.js";
 import type { Invocation } from "../command.js";
-import { clusterState, requireFile, selectFiles } from "./paths.js";
-import { readContent } from "./sources.js";
+import { describeNothingManaged } from "./inputs.js";
+import { clusterState, requireFile, selectFiles, withLinkTargets } from "./paths.js";
+import { warnOfNewFiles } from "./proposal.js";
+import { readLocalEntry } from "./sources.js";
 
 export async function listFiles({ session }: Invocation): Promise<void> {
   const state = await clusterState(session);
   const rows = fileRows(state);
   const header = ["PATH", "VERSION", "OWNER", "MODE", "RESOURCES", "EXPIRES", "STATE"];
-  if (rows.length === 0) session.info("no files are managed; to add one, run: crm file add PATH --resource RSC");
+  if (rows.length === 0) session.info(describeNothingManaged(state));
   else session.print(formatTable([header, ...rows.map(listCells)]));
   for (const { text, remedy } of fileProblems(state, Date.now())) session.warn(`${text}; ${remedy}`);
 }
 
-function listCells({ path, version, owner, group, mode, secret, resources, expires, nodes }: FileRow): string[] {
+function describePath({ path, secret, special }: FileRow): string {
+  if (special) return special.kind === "link" ? `${path} -> ${special.target}` : `${path} (deleted)`;
+  return secret ? `${path} (secret)` : path;
+}
+
+function listCells(row: FileRow): string[] {
+  const { version, owner, group, mode, special, resources, expires, nodes } = row;
   const exceptions = nodes.filter(({ state }) => state !== "current").map(({ node, state }) => `${node} ${state}`);
   return [
-    secret ? `${path} (secret)` : path,
+    describePath(row),
     String(version),
-    `${owner}:${group}`,
-    mode.toString(8).padStart(3, "0"),
+    special ? "-" : `${owner}:${group}`,
+    special ? "-" : mode.toString(8).padStart(3, "0"),
     resources.join(",") || "-",
     expires === undefined ? "-" : formatExpiry(expires),
     exceptions.join(", ") || "in sync",
@@ -47,6 +54,7 @@ export async function showFile({ args, options, session }: Invocation): Promise<
   const current = requireFile(state, args[0] ?? "");
   const file = options.previous === true ? previousVersion(state, current) : current;
   const { path } = file;
+  if (file.special?.kind === "deleted") throw noSuchObject(`${path} is deleted in version ${file.version}`);
   const stored = await session.contents.read(file);
   if (file.secret) throw new CommandError(ExitCode.notPermitted, `${path} is secret: read it on a node's disk instead`);
   if (options.values === true) {
@@ -65,10 +73,14 @@ export async function showFile({ args, options, session }: Invocation): Promise<
 export async function diffFiles({ args, options, session }: Invocation): Promise<number> {
   const state = await clusterState(session);
   const hasPrevious = ({ path }: ManagedFile) => findFile(state.revision.files?.previous ?? [], path) !== undefined;
-  const files = selectFiles(state, args).filter((file) => !options.previous || args.length > 0 || hasPrevious(file));
+  const named = selectFiles(state, args);
+  const files = options.previous
+    ? named.filter((file) => args.length > 0 || hasPrevious(file))
+    : withLinkTargets(state, named);
   const lines: string[] = [];
   for (const file of files) lines.push(...(await (options.previous ? lastChange : localChange)(session, state, file)));
   session.print(lines);
+  if (!options.previous && args.length === 0) await warnOfNewFiles(session, state, resourcesOf(files));
   return lines.length === 0 ? ExitCode.ok : ExitCode.error;
 }
 
@@ -144,7 +156,6 @@ function valueLines({ template }: ManagedFile): string[] {
 }
 
 async function localVersion(path: string, node: string): Promise<FileVersion> {
-  if (!existsSync(path)) return { label: `missing on ${node}`, content: Buffer.alloc(0), secret: false };
-  const content = await readContent(path, []);
-  return { label: `on ${node}`, content, secret: false };
+  const { content, special } = await readLocalEntry(path);
+  return { label: `${special?.kind === "deleted" ? "missing " : ""}on ${node}`, content, secret: false };
 }

@@ -1,4 +1,5 @@
 /** Starts a rollout, and reports its progress and outcome. The cluster finishes it even if the command is interrupted. */
+
 import { randomUUID } from "node:crypto";
 import { reloadedResources } from "../../../core/change/reloads.js";
 import { type FileUpdate, listPaths } from "../../../core/cib/files/managed-files.js";
@@ -9,29 +10,35 @@ import { describeRolloutStep, fileProblems, fileRows } from "../../../status/res
 import { RequestError } from "../../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
 import { waitUntilQuiet } from "../../operations/changes/wait.js";
+import type { Confirmation } from "../../operations/pending-changes.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
+import { reportActivation } from "./activation.js";
 import { clusterState } from "./paths.js";
 import { describeSkippedTests } from "./skipped-tests.js";
 
 const MAX_ATTEMPTS = 10;
 
 /** Returns 0 if the rollout was committed, 78 if validation rejected it, and 69 if it was rolled back. */
-export async function rollOut({ line, session }: Invocation, files: readonly FileUpdate[]): Promise<number> {
+export async function rollOut(
+  { line, session }: Invocation,
+  files: readonly FileUpdate[],
+  confirmation?: Confirmation,
+): Promise<number> {
   const id = randomUUID().slice(0, 18);
   const paths = files.map(({ path }) => path);
   const skipsCanary = session.options.force || session.options.noUndo === true;
   const request = { kind: "roll-out-files", id, files, skipsCanary, comment: session.options.comment ?? line } as const;
   const before = await clusterState(session);
   const hasEarlierChange = session.hasChanged;
-  await afterOtherRollouts(session, paths, () => session.request(request));
+  await afterOtherRollouts(session, paths, () => session.request(request, confirmation));
   session.info(`rolling out ${listPaths(paths, " ")}`);
   const state = await followRollout(session, id);
   const result = state.revision.files?.results.find((each) => each.id === id);
   if (!result)
     throw new RequestError("outcome-unknown", "the result of the rollout is not recorded; run: crm file history");
   if (result.outcome === "committed") {
-    reportCommitted(session, state, paths);
+    await reportCommitted(session, state, paths);
     for (const line of describeSkippedTests(result.skippedTests ?? [])) session.warn(line);
     warnOfServers(session, before, state, reloadedResources(state, request));
     return ExitCode.ok;
@@ -89,13 +96,10 @@ function followRollout(session: Session, id: string): Promise<ClusterState> {
   });
 }
 
-function reportCommitted(session: Session, state: ClusterState, paths: readonly string[]): void {
+async function reportCommitted(session: Session, state: ClusterState, paths: readonly string[]): Promise<void> {
   const rows = fileRows(state).filter(({ path }) => paths.includes(path));
   const isBehind = ({ state }: { readonly state: string }) => state === "offline" || state === "outdated";
-  for (const { path, version, nodes } of rows) {
-    const online = nodes.filter((each) => !isBehind(each)).map(({ node }) => node);
-    session.info(`${path}: version ${version} is active on ${online.join(" ")}`);
-  }
+  await reportActivation(session, state, rows);
   for (const { node, state } of rows[0]?.nodes.filter(isBehind) ?? [])
     session.warn(`${node} is ${state}: it will install the files before it may take over`);
   for (const { node, path, text } of fileProblems(state, Date.now()))

@@ -1,8 +1,10 @@
 /** Reads the new content of managed files. Unlike a destination, a source may be a symbolic link or a pipe. */
+
 import type { ReadStream } from "node:fs";
 import { open, readlink, stat } from "node:fs/promises";
 import { examinePath, hasTrustedOwner } from "../../../agents/trusted-path.js";
-import { FILE_LIMITS } from "../../../core/cib/files/managed-files.js";
+import { FILE_LIMITS, type SpecialFile } from "../../../core/cib/files/managed-files.js";
+import { linkContent } from "../../../formats/managed-files/content.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { isDescriptor } from "../../operations/configuration-text.js";
@@ -17,6 +19,25 @@ export function assignSources(paths: readonly string[], option: unknown): (reado
   if (sources.length === 0 || paths.length === 1) return paths.map(() => sources);
   if (sources.length === paths.length) return sources.map((source) => [source]);
   throw usageError("--from needs either one path, or one source for each path");
+}
+
+/** A content, and what it stands for if that is not a regular file. */
+export interface Entry {
+  readonly content: Buffer;
+  readonly special?: SpecialFile;
+}
+
+/** Returns what this node has at a path, without following a link there. Throws CommandError if it is unreadable. */
+export async function readLocalEntry(path: string): Promise<Entry> {
+  try {
+    const target = await readlink(path);
+    return { content: linkContent(path, target), special: { kind: "link", target } };
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
+    return isMissing
+      ? { content: Buffer.alloc(0), special: { kind: "deleted" } }
+      : { content: await readContent(path, []) };
+  }
 }
 
 /** Throws CommandError if a source is unreadable or empty, or the content is too large. */

@@ -15,6 +15,7 @@ import type { Setup } from "../../../formats/setups/options.js";
 import { commandFailed } from "../../common/command-error.js";
 import { proxyFile } from "../../operations/changes/proxy-files.js";
 import type { Session } from "../../operations/session.js";
+import { manageCommand } from "../file/inputs.js";
 import type { Mode } from "./mode.js";
 import type { SetupResult } from "./review.js";
 import { section } from "./steps.js";
@@ -91,9 +92,9 @@ export function suitsFastTiming({ revision, status }: ClusterState): boolean {
 
 function fileAdvice({ revision }: ClusterState, proxy: Primitive): string[] {
   const conf = proxyFile(proxy);
-  const add = `Keep the proxy's configuration the same on all nodes: crm file add ${shellQuote(conf)} --resource ${shellQuote(proxy.id)}`;
+  const add = `Keep the proxy's configuration the same on all nodes: ${manageCommand(proxy.id)}`;
   const isManaged = revision.files?.current.some(({ path }) => path === conf);
-  return [...(isManaged ? [] : [add]), `Roll out an edited configuration: crm file push ${shellQuote(conf)}`];
+  return [...(isManaged ? [] : [add]), "Roll out an edited configuration: crm file push"];
 }
 
 function nodesOf(state: ClusterState, resource: Primitive): NodeName[] {

@@ -6,6 +6,7 @@ import type { Refusal } from "../../model/refusal.js";
 import { shellQuote } from "../../model/shell.js";
 import { allResources, type Configuration, type Primitive, primitivesOf } from "../configuration.js";
 import { quoteInput } from "../validation/issue.js";
+import { findBrokenLink } from "./links.js";
 import {
   FILE_LIMITS,
   type FileData,
@@ -52,6 +53,11 @@ export function beginRollout(
   }
   const after = withFiles(files.current, candidates);
   if (after.length > FILE_LIMITS.files) return tooManyFiles();
+  const brokenLink = findBrokenLink(
+    after,
+    candidates.map(({ path }) => path),
+  );
+  if (brokenLink) return invalid(brokenLink);
   if (totalSize(after) > FILE_LIMITS.totalBytes)
     return invalid(
       `all managed files would take ${mib(totalSize(after))}: the limit is ${mib(FILE_LIMITS.totalBytes)}`,
@@ -59,8 +65,10 @@ export function beginRollout(
   const values = after.flatMap(({ template }) => Object.entries(template?.values ?? {}).flat());
   if (values.join("").length > FILE_LIMITS.templateValues)
     return invalid(`the values of all templates may have at most ${FILE_LIMITS.templateValues} characters`);
-  // A rollback can be undone, like any other mistake.
-  const keepPrevious = updates.filter((update) => update.keepPrevious || update.previous).map(({ path }) => path);
+  // A rollback or a deletion can be undone, like any other mistake.
+  const keepPrevious = updates
+    .filter((update) => update.keepPrevious || update.previous || update.data?.special?.kind === "deleted")
+    .map(({ path }) => path);
   return {
     ...files,
     rollout: {
@@ -90,7 +98,8 @@ function buildCandidate(
   if (update.data && update.previous) return invalid(`${path}: give either a content or the previous version`);
   const data = requestedData(files, update);
   if (!data) return invalid(update.previous && current ? noPreviousVersion(current) : `${path} needs a content`);
-  const { hash, size, expires, template } = data;
+  const { hash, size, expires, template, special } = data;
+  if (special && template) return invalid(`${path}: only a regular file can be a template`);
   if (size > FILE_LIMITS.fileBytes)
     return invalid(`${path} has ${mib(size)}: the limit for a managed file is ${mib(FILE_LIMITS.fileBytes)}`);
   if (!isContentHash(hash)) return invalid(`${path}: the hash of the content must be SHA-256, in hexadecimal`);
@@ -103,6 +112,7 @@ function buildCandidate(
     ...(restored && { restores: restored.version }),
     ...(expires !== undefined && { expires }),
     ...(template && { template }),
+    ...(special && { special }),
   };
   return { path, owner, group, mode, secret, resources, hash, size, ...optional, version, ...origin };
 }
@@ -124,7 +134,7 @@ export function requestedData(files: ManagedFiles, { path, data, previous }: Fil
 
 /** Returns whether every node gets the same content from both. */
 export function isSameData(a: FileData, b: FileData): boolean {
-  return a.hash === b.hash && deepEqual(a.template, b.template);
+  return a.hash === b.hash && a.special?.kind === b.special?.kind && deepEqual(a.template, b.template);
 }
 
 export function isContentHash(text: string): boolean {
@@ -138,7 +148,8 @@ export function noPreviousVersion({ path, secret }: ManagedFile): string {
   return `${path} has no previous version${reason}`;
 }
 
-function isNormalPath(path: string): boolean {
+/** Returns whether a managed file may have this path. */
+export function isNormalPath(path: string): boolean {
   const [root, ...names] = path.split("/");
   const isName = (name: string) => !["", ".", ".."].includes(name) && !/\p{Cc}/u.test(name);
   return root === "" && names.length > 0 && path.length <= FILE_LIMITS.pathLength && names.every(isName);
@@ -225,7 +236,9 @@ export function unregisterFiles(files: ManagedFiles, paths: readonly string[]): 
   const unknown = paths.find((path) => !findFile(files.current, path));
   if (unknown !== undefined) return notManaged(unknown);
   const isKept = ({ path }: ManagedFile) => !paths.includes(path);
-  return { ...files, current: files.current.filter(isKept), previous: files.previous.filter(isKept) };
+  const current = files.current.filter(isKept);
+  const brokenLink = findBrokenLink(current, paths);
+  return brokenLink ? invalid(brokenLink) : { ...files, current, previous: files.previous.filter(isKept) };
 }
 
 function notManaged(path: string): Refusal {

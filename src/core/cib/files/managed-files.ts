@@ -46,7 +46,16 @@ export interface FileData extends ContentRef {
   readonly expires?: number;
   /** Present if each node replaces the placeholders in the content (`forNode`). */
   readonly template?: FileTemplate;
+  /** Absent for a regular file. */
+  readonly special?: SpecialFile;
 }
+
+/** A version that is not a regular file. The path keeps its owner and mode, for a later version that is one. */
+export type SpecialFile =
+  /** `target` is the text of the link, absolute or relative (links.ts). The content only describes the link. */
+  | { readonly kind: "link"; readonly target: Name }
+  /** No node may have a file at the path. It is a version, so that an offline node catches up. The content is empty. */
+  | { readonly kind: "deleted" };
 
 export interface FileTemplate {
   /** By `NODE:NAME`, or by `NAME` for the nodes without a value of their own. */

@@ -1,13 +1,19 @@
 /**
  * The tasks that a node runs for others: it stores and reads chunks for its clients, reads chunks for other members, and
- * reads a file from its disk (`read-node-file`), so that a command can show what a rollout would overwrite.
+ * reads a file from its disk (`read-node-file`), so that a command can show what a rollout would overwrite. It also
+ * lists the files that a proxy reads.
  */
+
 import { isContentHash } from "../../cib/files/file-changes.js";
 import { FILE_LIMITS } from "../../cib/files/managed-files.js";
+import { getOwn } from "../../model/records.js";
 import type { RequestOf, Response } from "../../protocol/client-api.js";
 import { batchChunks, type ChunkRef } from "../../protocol/content-chunks.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
+import type { HostTask } from "../../protocol/host-tasks.js";
+import { computePlan } from "../context/readiness-plan.js";
 import { reserveContents, runTask } from "./contents.js";
+import { activeInstances } from "./reload.js";
 import type { Requester, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
@@ -29,6 +35,15 @@ export function serveContentRequest(
   } else serve(context, { kind: "client", id }, { kind: "read-chunks", chunks: request.chunks });
 }
 
+/** Answers the host task `list-inputs`, for the running proxy or else for the one that would start here. */
+export function serveInputs(context: StepContext, { view, node, id, subject }: HostTask): void {
+  const requester = { kind: "relayed", view, client: { node, id } } as const;
+  const operation =
+    activeInstances(context.state, subject)[0] ?? getOwn(computePlan(context, "eventually").targets, subject)?.spec;
+  if (operation) serve(context, requester, { kind: "list-inputs", operation });
+  else respond(context, requester, { kind: "done", message: JSON.stringify(null) });
+}
+
 export function serve(context: StepContext, requester: Requester, task: FileTask): void {
   const { served } = context.state.files;
   if (requester.kind !== "member" && served.length >= MAX_RUNNING)
@@ -44,7 +59,7 @@ export function serve(context: StepContext, requester: Requester, task: FileTask
 export function finishServedTask(
   context: StepContext,
   correlationId: number,
-  { error, file, chunks }: FileTaskResult,
+  { error, file, chunks, inputs }: FileTaskResult,
 ): void {
   const { served } = context.state.files;
   const task = served.find((each) => each.correlationId === correlationId);
@@ -55,6 +70,7 @@ export function finishServedTask(
     const { node, view, id } = requester;
     context.send([node], { kind: "chunks", view, id, chunks: chunks ?? [] });
   } else if (error !== undefined) respond(context, requester, { kind: "refused", code: "failed", message: error });
+  else if (inputs) respond(context, requester, { kind: "done", message: JSON.stringify(inputs) });
   else if (requester.kind === "relayed") respond(context, requester, { kind: "node-file", ...(file && { file }) });
   else respond(context, requester, chunks ? { kind: "contents", chunks } : { kind: "done", message: "" });
 }

@@ -11,6 +11,7 @@ import type { NodeInput } from "../../protocol/host-io.js";
 import type { HostTask } from "../../protocol/host-tasks.js";
 import { newestRevision } from "../context/queries.js";
 import { findCheckRun } from "../executor/checks.js";
+import { serveInputs } from "../files/served-tasks.js";
 import { prepareAlertTest } from "../journal/alerts.js";
 import type { StepContext } from "./state.js";
 
@@ -32,12 +33,16 @@ export function relayToMember(
 
 /** Passes a task to the host, with the parts of the configuration that it needs. */
 export function startHostTask(context: StepContext, task: HostTask): void {
+  if (task.task === "list-inputs") {
+    serveInputs(context, task);
+    return;
+  }
   const check = task.task === "run-check" ? findCheckRun(context.state, task.subject) : undefined;
   const primitive = task.task === "diagnose" ? findDiagnosisSubject(context, task.subject) : undefined;
   const alerts = task.task === "test-alert" ? prepareAlertTest(context, task.subject) : undefined;
   const isForPacemaker = task.task === "restore" && task.subject === "pacemakerd";
   const secrets = isForPacemaker ? newestRevision(context.state).secrets : undefined;
-  context.emit({ kind: "run-host-task", task: { ...task, check, primitive, alerts, secrets } });
+  context.emit({ kind: "run-host-task", task: { ...task, task: task.task, check, primitive, alerts, secrets } });
 }
 
 function findDiagnosisSubject({ state }: StepContext, subject: string): DiagnosisSubject | undefined {

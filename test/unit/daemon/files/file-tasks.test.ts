@@ -6,6 +6,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -17,14 +18,14 @@ import { CHUNK_BYTES, chunksOf } from "../../../../src/core/protocol/content-chu
 import type { FileTask, FileTaskResult } from "../../../../src/core/protocol/file-tasks.js";
 import { FileTasks } from "../../../../src/daemon/files/file-tasks.js";
 import { validationOperation } from "../../../../src/daemon/files/validator.js";
-import { chunkOf, isCertificateFile, toFileData } from "../../../../src/formats/managed-files/content.js";
+import { chunkOf, isCertificateFile, linkContent, toFileData } from "../../../../src/formats/managed-files/content.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 import { managedFile } from "./local-file.js";
 
 function setUp(context: TestContext) {
   const directory = temporaryDirectory(context);
   const own = temporaryDirectory(context);
-  const host = { runDirectory: join(own, "run"), stateDirectory: own, reserved: [] };
+  const host = { runDirectory: join(own, "run"), stateDirectory: own, reserved: [], listInputs: () => assert.fail() };
   const open = () =>
     new FileTasks({ ...host, validate: async () => ({ kind: "no-objection" }), warn: () => undefined });
   const tasks = open();
@@ -219,4 +220,47 @@ test("the unit of a known server is validated by our agent, and other units are 
     return validationOperation({ ...spec, agent: { class: "systemd", type } }, undefined)?.agent.type;
   };
   assert.deepEqual(["haproxy.service", "apache2", "postfix"].map(validatorOf), ["haproxy", "httpd", undefined]);
+});
+
+function managedLink(path: string, target: string) {
+  return { ...managedFile(path, linkContent(path, target).toString()), special: { kind: "link", target } as const };
+}
+
+test("links and deletions are installed, inspected and undone", async (context) => {
+  const { at, tasks, write } = setUp(context);
+  symlinkSync("elsewhere", at("off"));
+  const links = ["absolute", "moved", "copied"].map((name) => managedLink(at(name), "site"));
+  const deleted = { ...managedFile(at("off"), ""), special: { kind: "deleted" } as const };
+  const files = [...links, deleted, managedFile(at("site"), "one")];
+  const record = { [at("off")]: "" };
+  assert.deepEqual(await write({ files, record, preserve: [at("off")] }), {});
+  assert.equal(readlinkSync(at("moved")), "site");
+  assert.deepEqual((await tasks.run({ kind: "inspect", files })).drift, {});
+
+  await write({ record, restore: [at("off")] });
+  assert.equal(readlinkSync(at("off")), "elsewhere");
+  for (const { path } of links) rmSync(path);
+  symlinkSync(at("site"), at("absolute"));
+  symlinkSync("copied", at("moved"));
+  writeFileSync(at("copied"), "one");
+  assert.deepEqual((await tasks.run({ kind: "inspect", files })).drift, {
+    [at("moved")]: "the link points to another file",
+    [at("copied")]: "the link was replaced with a file",
+    [at("off")]: "the deleted file exists again",
+  });
+});
+
+test("a file replaces only a link to a managed file, and is never written through it", async (context) => {
+  const { at, write } = setUp(context);
+  writeFileSync(at("target"), "untouched");
+  symlinkSync("target", at("link"));
+  symlinkSync("missing", at("dangling"));
+  for (const name of ["link", "dangling"])
+    assert.match((await write({ files: [managedFile(at(name), "new")] })).error ?? "", /is a symbolic link/);
+  await write({ record: { [at("target")]: "first" } });
+  assert.deepEqual(await write({ files: [managedFile(at("link"), "new")] }), {});
+  assert.deepEqual(
+    ["link", "target"].map((name) => readFileSync(at(name), "utf8")),
+    ["new", "untouched"],
+  );
 });

@@ -37,14 +37,10 @@ test("refuses unsafe destinations before it writes any file", async (context) =>
   chmodSync(at("sticky"), 0o1777);
   writeFileSync(at("real/file"), "untouched");
   symlinkSync("real", at("linked-directory"));
-  symlinkSync("real/file", at("linked-file"));
-  symlinkSync("missing", at("dangling"));
   symlinkSync("state", at("state-link"));
   execFileSync("mkfifo", [at("fifo")]);
   const cases: readonly [string, RegExp][] = [
     [at("linked-directory/file"), /linked-directory is a symbolic link/],
-    [at("linked-file"), /linked-file is a symbolic link/],
-    [at("dangling"), /dangling is a symbolic link/],
     [at("fifo"), /fifo is not a regular file/],
     [at("real"), /real is not a regular file/],
     [at("real/file/below"), /real\/file is not a directory/],

@@ -9,7 +9,6 @@ import { effectiveValues } from "../../../../core/cib/options/attribute-sets.js"
 import type { Millis } from "../../../../core/model/duration.js";
 import { sortedKeys } from "../../../../core/model/names.js";
 import { OcfRc } from "../../../../core/model/ocf.js";
-import { shellQuote } from "../../../../core/model/shell.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { HostProgram } from "../../../../core/protocol/host-tasks.js";
 import { forecast, locations } from "../../../../core/services/forecast.js";
@@ -28,6 +27,7 @@ import { requireValid } from "../../../operations/configuration-issues.js";
 import type { Session } from "../../../operations/session.js";
 import type { Invocation } from "../../command.js";
 import { distributeImportedFiles, registerImportedFiles } from "../../configure/imported-files.js";
+import { manageCommand } from "../../file/inputs.js";
 import {
   describeRestores,
   type Host,
@@ -310,9 +310,7 @@ function reportResult(
       ...advice,
       "Watch the cluster: crm_mon",
       ...(proxy && conf
-        ? [
-            `Keep the proxy's configuration the same on all nodes: crm file add ${shellQuote(conf)} --resource ${shellQuote(proxy.clone.child.id)}`,
-          ]
+        ? [`Keep the proxy's configuration the same on all nodes: ${manageCommand(proxy.clone.child.id)}`]
         : []),
       "Go back: crm setup to-keepalived",
     ]).slice(0, -1),

@@ -22,6 +22,7 @@ async function push(outcome: RolloutResult["outcome"], competingPath?: string): 
     terminal: { printError: print },
     info: print,
     warn: () => undefined,
+    requestLive: async () => JSON.stringify({ files: [{ path: SITE_PEM.path }], isComplete: true, isRunning: true }),
     noteUndone: () => undefined,
     async request({ id }: RequestOf<"roll-out-files">) {
       if (competingPath && results.length === 0) {

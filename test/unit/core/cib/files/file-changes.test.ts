@@ -101,3 +101,30 @@ it("suggests `crm file remove` only for a managed file", () => {
   assert.equal(refusal(NO_FILES, update), "/a: Resource 'gone' not found");
   assert.match(refusal(commit(NO_FILES, file("/a", "old")), update), /crm file remove/);
 });
+
+const link = (path: string, target: string): FileUpdate => ({
+  path,
+  settings,
+  data: { ...fileData(target), special: { kind: "link", target } },
+});
+const deletion = (path: string): FileUpdate => ({ path, data: { ...fileData(""), special: { kind: "deleted" } } });
+
+it("keeps every link pointing to a managed regular file", () => {
+  const files = commit(NO_FILES, link("/on/a", "../all/a"), file("/all/a", "site"));
+  assert.equal(refusal(files, link("/on/b", "/all/a")), "accepted");
+  for (const target of ["/etc/shadow", "a", "b"])
+    assert.match(refusal(files, link("/on/b", target)), /not a managed regular file/);
+  for (const target of ["/tmp/x/../../all/a", "/all/a/", ""])
+    assert.match(refusal(files, link("/on/b", target)), /use the absolute path/);
+  assert.match(refusal(files, deletion("/all/a")), /the managed link \/on\/a points to/);
+  assert.ok("code" in unregisterFiles(files, ["/all/a"]));
+  assert.ok(!("code" in unregisterFiles(files, ["/all/a", "/on/a"])));
+  const deleted = commit(files, deletion("/all/a"), deletion("/on/a"));
+  assert.match(refusal(deleted, { path: "/on/a", previous: true }), /not a managed regular file/);
+});
+
+it("can undo the deletion of a file, even of an empty or secret one", () => {
+  const files = commit(NO_FILES, { ...file("/a", ""), settings: { ...settings, secret: true } });
+  const [restored] = commit(commit(files, deletion("/a")), { path: "/a", previous: true }).current;
+  assert.deepEqual([restored?.version, restored?.special], [3, undefined]);
+});

@@ -1,0 +1,52 @@
+/** Asks the nodes which files their proxies read. */
+import { inputListerOf } from "../../../core/cib/agent-traits.js";
+import { primitivesOf } from "../../../core/cib/configuration.js";
+import { memberNames } from "../../../core/membership/view.js";
+import type { NodeName, ResourceId } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import type { ProxyInputs } from "../../../core/protocol/file-tasks.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+
+export type NodeInputs = { readonly node: NodeName } & (
+  | ({ readonly kind: "listed" } & ProxyInputs)
+  /** The constraints keep the proxy off the node. */
+  | { readonly kind: "not-allowed" }
+  | { readonly kind: "unknown"; readonly reason: string }
+);
+
+/** Returns the primitives whose files the nodes can list. */
+export function listProxies({ revision }: ClusterState): ResourceId[] {
+  const primitives = revision.configuration.resources.flatMap(primitivesOf);
+  return primitives.filter(({ agent }) => inputListerOf(agent) !== undefined).map(({ id }) => id);
+}
+
+/** Returns the answer of each online node. Throws CommandError unless the user is root. */
+export function queryInputs(session: Session, { view }: ClusterState, proxy: ResourceId): Promise<NodeInputs[]> {
+  const query = async (node: NodeName): Promise<NodeInputs> => {
+    try {
+      const reply = await session.requestLive({ kind: "inspect-host", node, task: "list-inputs", subject: proxy });
+      const inputs: ProxyInputs | null = JSON.parse(reply);
+      return inputs ? { node, kind: "listed", ...inputs } : { node, kind: "not-allowed" };
+    } catch (error) {
+      if (!(error instanceof CommandError) || error.exitCode === ExitCode.notPermitted) throw error;
+      return { node, kind: "unknown", reason: error.message };
+    }
+  };
+  return Promise.all([...memberNames(view)].sort().map(query));
+}
+
+export const INCOMPLETE_REASON = "its configuration has scripts, variables in paths, or parts that cannot be read";
+
+/** Returns the command that manages all files of a proxy. */
+export function manageCommand(proxy: ResourceId): string {
+  return `crm file add --resource ${shellQuote(proxy)}`;
+}
+
+/** Returns the sentence for a cluster without managed files. */
+export function describeNothingManaged(state: ClusterState): string {
+  const commands = listProxies(state).map(manageCommand).join(" && ");
+  return `no files are managed; to start, run: ${commands || "crm file add PATH --resource RSC"}`;
+}

@@ -1,0 +1,24 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { commandFailed } from "../../../../../src/cli/common/command-error.js";
+import { reportUnmanagedFiles } from "../../../../../src/cli/crm/backup/unmanaged-files.js";
+import type { Session } from "../../../../../src/cli/operations/session.js";
+import type { RequestOf } from "../../../../../src/core/protocol/client-api.js";
+import { SITE_PEM, stateWithFile } from "../../../status/file-states.js";
+
+test("a backup names the unmanaged files of every node, and the nodes that did not answer", async () => {
+  const warnings: string[] = [];
+  const session = {
+    warn: (line: string) => warnings.push(line),
+    async requestLive({ node }: RequestOf<"inspect-host">) {
+      if (node === "lb3") throw commandFailed("timed out");
+      const files = [SITE_PEM.path, "/usr/share/page", `/etc/${node}.map`].map((path) => ({ path, realPath: path }));
+      return JSON.stringify({ files, isComplete: true });
+    },
+  } as unknown as Session;
+  assert.deepEqual(await reportUnmanagedFiles(session, stateWithFile()), ["/etc/lb1.map", "/etc/lb2.map"]);
+  assert.match(
+    warnings.join("\n"),
+    /lacks .*lb1.map, \/etc\/lb2.map; .*crm file add --resource haproxy\n.* on lb3: timed out$/,
+  );
+});
