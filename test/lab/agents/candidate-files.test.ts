@@ -90,6 +90,12 @@ await inLab(import.meta.url, () => {
       const quotation = await validate(managedFile(conf, `${configuration(directory)}${keyLine};\n`), pem);
       assert.match(quotation ?? "", /\*{6}/);
       assert.ok(!quotation?.includes(keyLine.slice(0, 12)));
+      const included = managedFile(join(directory, "included"), "");
+      assert.match((await validate(good, pem, { ...included, special: { kind: "deleted" } })) ?? "", /included/);
+      const link = { ...included, special: { kind: "link", target: "target" } as const };
+      const target = (text: string) => managedFile(join(directory, "target"), text);
+      assert.equal(await validate(good, pem, link, target("# Empty.\n")), undefined);
+      assert.match((await validate(good, pem, link, target("nonsense 1;\n"))) ?? "", /nonsense/);
       assert.deepEqual(readdirSync(directory).sort(), ["included", "server.conf"]);
       assert.equal(readFileSync(conf, "utf8"), "the live file is not valid\n");
       assert.deepEqual(readdirSync(join(own, "candidates")), []);

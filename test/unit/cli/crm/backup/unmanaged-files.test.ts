@@ -4,6 +4,7 @@ import { commandFailed } from "../../../../../src/cli/common/command-error.js";
 import { reportUnmanagedFiles } from "../../../../../src/cli/crm/backup/unmanaged-files.js";
 import type { Session } from "../../../../../src/cli/operations/session.js";
 import type { RequestOf } from "../../../../../src/core/protocol/client-api.js";
+import { CONFIGURATION, FENCE } from "../../../status/cluster-states.js";
 import { SITE_PEM, stateWithFile } from "../../../status/file-states.js";
 
 test("a backup names the unmanaged files of every node, and the nodes that did not answer", async () => {
@@ -16,7 +17,10 @@ test("a backup names the unmanaged files of every node, and the nodes that did n
       return JSON.stringify({ files, isComplete: true });
     },
   } as unknown as Session;
-  assert.deepEqual(await reportUnmanagedFiles(session, stateWithFile()), ["/etc/lb1.map", "/etc/lb2.map"]);
+  const proxy = { ...FENCE, id: "haproxy", agent: { class: "ocf", provider: "quorate", type: "haproxy" } as const };
+  const state = stateWithFile();
+  const revision = { ...state.revision, configuration: { ...CONFIGURATION, resources: [proxy] } };
+  assert.deepEqual(await reportUnmanagedFiles(session, { ...state, revision }), ["/etc/lb1.map", "/etc/lb2.map"]);
   assert.match(
     warnings.join("\n"),
     /lacks .*lb1.map, \/etc\/lb2.map; .*crm file add --resource haproxy\n.* on lb3: timed out$/,

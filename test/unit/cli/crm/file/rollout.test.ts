@@ -22,7 +22,6 @@ async function push(outcome: RolloutResult["outcome"], competingPath?: string): 
     terminal: { printError: print },
     info: print,
     warn: () => undefined,
-    requestLive: async () => JSON.stringify({ files: [{ path: SITE_PEM.path }], isComplete: true, isRunning: true }),
     noteUndone: () => undefined,
     async request({ id }: RequestOf<"roll-out-files">) {
       if (competingPath && results.length === 0) {
@@ -38,7 +37,8 @@ async function push(outcome: RolloutResult["outcome"], competingPath?: string): 
 
 describe("a rollout", () => {
   for (const [outcome, expected] of [
-    ["committed", "0 /etc/site.pem: version 2 is active on lb1 lb2 lb3"],
+    // No resource runs in this cluster.
+    ["committed", "0 /etc/site.pem: version 2 is installed on lb1 lb2 lb3"],
     ["rejected", "78 ERROR: rejected, nothing was installed: the reason"],
     ["rolled-back", "69 ERROR: rolled back: the reason"],
   ] as const)
