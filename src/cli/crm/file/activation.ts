@@ -72,7 +72,7 @@ function describePlaces(installed: readonly NodeName[], active: readonly NodeNam
 }
 
 async function findReaders(session: Session, state: ClusterState, resource: ResourceId): Promise<Reader[]> {
-  const nodes = [...memberNames(state.view)].sort();
+  const nodes = memberNames(state.view);
   const steps = standbysFirst(inputWithSecrets(state, Date.now()), [resource], nodes);
   const primitive = state.revision.configuration.resources.flatMap(primitivesOf).find(({ id }) => id === resource);
   let answers: readonly NodeInputs[] = [];

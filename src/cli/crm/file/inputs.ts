@@ -24,7 +24,12 @@ export function listProxies({ revision }: ClusterState): ResourceId[] {
 }
 
 /** Returns the answer of each online node. Throws CommandError unless the user is root. */
-export function queryInputs(session: Session, { view }: ClusterState, proxy: ResourceId): Promise<NodeInputs[]> {
+export async function queryInputs(
+  session: Session,
+  { view, self }: ClusterState,
+  proxy: ResourceId,
+): Promise<NodeInputs[]> {
+  if (!view) return [{ node: self, kind: "unknown", reason: "it has not joined the cluster yet" }];
   const query = async (node: NodeName): Promise<NodeInputs> => {
     try {
       const reply = await session.requestLive({ kind: "inspect-host", node, task: "list-inputs", subject: proxy });
@@ -35,7 +40,7 @@ export function queryInputs(session: Session, { view }: ClusterState, proxy: Res
       return { node, kind: "unknown", reason: error.message };
     }
   };
-  return Promise.all([...memberNames(view)].sort().map(query));
+  return Promise.all(memberNames(view).map(query));
 }
 
 export const INCOMPLETE_REASON = "its configuration has scripts, variables in paths, or parts that cannot be read";

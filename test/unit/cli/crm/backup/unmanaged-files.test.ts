@@ -20,7 +20,11 @@ test("a backup names the unmanaged files of every node, and the nodes that did n
   const proxy = { ...FENCE, id: "haproxy", agent: { class: "ocf", provider: "quorate", type: "haproxy" } as const };
   const state = stateWithFile();
   const revision = { ...state.revision, configuration: { ...CONFIGURATION, resources: [proxy] } };
-  assert.deepEqual(await reportUnmanagedFiles(session, { ...state, revision }), ["/etc/lb1.map", "/etc/lb2.map"]);
+  await reportUnmanagedFiles(session, { ...state, revision });
+  assert.match(warnings.pop() ?? "", /may lack .* on lb1: it has not joined/);
+  const members = ["lb1", "lb2", "lb3"].map((node) => ({ node, incarnation: 1 }));
+  const view = { id: { epoch: 1, node: "lb1", incarnation: 1 }, members };
+  assert.deepEqual(await reportUnmanagedFiles(session, { ...state, revision, view }), ["/etc/lb1.map", "/etc/lb2.map"]);
   assert.match(
     warnings.join("\n"),
     /lacks .*lb1.map, \/etc\/lb2.map; .*crm file add --resource haproxy\n.* on lb3: timed out$/,
