@@ -18,6 +18,7 @@ import {
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Values } from "../../core/cib/configuration.js";
+import type { LoadState, UnloadedReport } from "../../core/cib/files/unloaded-files.js";
 import { type Proposal, readProposal } from "../../core/cib/operations/proposal.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
@@ -41,6 +42,8 @@ export interface BuiltInAgent {
   mayBeRestarting?(): Promise<boolean>;
   /** Returns the files that the server reads. Runs beside any action. */
   listInputs?(call: AgentCall): Promise<ProxyInputs>;
+  /** Returns which of its files the resource has loaded. Runs beside any action. */
+  readLoadState?(call: AgentCall): Promise<LoadState>;
   /** Ends the work that continues in the background after an action. */
   close?(): void;
   /** Returns the figures that the monitors have collected, with the history after `since` (milliseconds since 1970). */
@@ -51,6 +54,8 @@ export interface BuiltInAgent {
 export interface AgentHost {
   /** Replaces the resource's node attributes in the background. Absent outside quorated. */
   publishAttributes?(values: Values, isProbe: boolean): void;
+  /** Reports the files that a proxy has not loaded, or that there are none. Absent outside quorated. */
+  publishUnloaded?(report: UnloadedReport | undefined): void;
   /** Replicates handover data that the agent has written between actions. Absent outside quorated. */
   publishHandoverData?(): void;
   /** Ends the watch on the resource and the renewal of its addresses. Absent outside quorated. */
@@ -128,6 +133,11 @@ export class AgentCall {
     return this.host?.awaitCheckResult;
   }
 
+  /** Returns whether the agent runs within quorated, and so lives on after the action. */
+  get isInDaemon(): boolean {
+    return this.host?.publishAttributes !== undefined;
+  }
+
   get remainingMs(): Millis {
     return Math.max(0, this.deadline - performance.now());
   }
@@ -168,6 +178,10 @@ export class AgentCall {
   loadState(key: string): string | undefined {
     const file = this.stateFile(key);
     return existsSync(file) ? readIfPresent(file).split("\n", 1)[0]?.trim() : undefined;
+  }
+
+  publishUnloaded(report: UnloadedReport | undefined): void {
+    this.host?.publishUnloaded?.(report);
   }
 
   publishAttributes(values: Values): void {

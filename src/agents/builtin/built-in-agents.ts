@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { AgentName } from "../../core/cib/configuration.js";
+import type { LoadState } from "../../core/cib/files/unloaded-files.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
@@ -99,6 +100,13 @@ export class BuiltInAgents {
     const inputs = await this.instanceOf(call).listInputs?.(call);
     if (!inputs) throw new Error(`the agent ${type} cannot list its files`);
     return inputs;
+  }
+
+  /** Returns which of its files a resource has loaded, or undefined if its agent cannot tell. Rejects on timeout. */
+  async readLoadState({ type, environment, timeoutMs }: Omit<BuiltInRun, "action">): Promise<LoadState | undefined> {
+    const signal = AbortSignal.timeout(timerDelay(timeoutMs));
+    const call = new AgentCall(type, "ready", environment, signal, undefined, performance.now() + timeoutMs);
+    return this.instanceOf(call).readLoadState?.(call);
   }
 
   /** Returns the traffic statistics of a resource, or undefined unless it is an HAProxy that has been monitored. */

@@ -16,7 +16,7 @@ import { primitiveId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import { CREDENTIAL_NAME, credentialMask } from "./secret-masking.js";
 
-const PROXY_TUNING = ["watch_conf", "server_states", "backend_wait", "max_old_workers"];
+const PROXY_TUNING = ["server_states", "backend_wait", "max_old_workers"];
 
 /** By agent, the parameters that select no program, file or socket. `NAME=VALUE` permits only that value. */
 const INERT_PARAMETERS: ReadonlyMap<string, readonly string[]> = new Map([

@@ -22,6 +22,8 @@ interface Publication {
 
 export class AgentAttributes {
   private readonly publications = new Map<ResourceId, Publication>();
+  /** The attributes of `publishOne`, by name. */
+  private readonly single = new Map<string, Publication>();
 
   constructor(private readonly write: AttributeWriter) {}
 
@@ -33,11 +35,19 @@ export class AgentAttributes {
     const publication = this.publications.get(resource) ?? { wanted, accepted: {}, names: [], isSending: false };
     this.publications.set(resource, publication);
     publication.wanted = wanted;
-    if (isProbe) publication.accepted = undefined;
+    if (isProbe) for (const each of [publication, ...this.single.values()]) each.accepted = undefined;
     clearTimeout(publication.timer);
     if (Object.keys(wanted).length > 0) void this.send(publication);
     else if (publication.names.length > 0)
       publication.timer = setTimeout(() => void this.send(publication), CLEAR_DELAY_MS).unref();
+  }
+
+  /** Sets or deletes one attribute without delay. The first call also deletes a value that an earlier daemon has left. */
+  publishOne(name: string, value: string | undefined): void {
+    const publication = this.single.get(name) ?? { wanted: {}, accepted: undefined, names: [name], isSending: false };
+    this.single.set(name, publication);
+    publication.wanted = value === undefined ? {} : { [name]: value };
+    if (value !== undefined || publication.names.length > 0) void this.send(publication);
   }
 
   /**

@@ -42,6 +42,7 @@ import type { Inspection, InspectionRequest } from "../../core/address-probe/tas
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
 import { inputListerOf } from "../../core/cib/agent-traits.js";
 import type { AgentName } from "../../core/cib/configuration.js";
+import { formatUnloaded, unloadedAttributeName } from "../../core/cib/files/unloaded-files.js";
 import type { CheckResult } from "../../core/cib/health/check-results.js";
 import type { CheckRun } from "../../core/cib/health/check-settings.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
@@ -510,6 +511,8 @@ export class Executor {
     const { environment, timeoutMs } = run;
     const host: AgentHost = {
       publishAttributes: (values, isProbe) => this.attributes.publish(resource, values, isProbe),
+      publishUnloaded: (report) =>
+        this.attributes.publishOne(unloadedAttributeName(primitiveId(resource)), report && formatUnloaded(report)),
       awaitCheckResult: () => this.checks.awaitResult(primitiveId(resource)),
       publishHandoverData: () => this.publishHandoverData(resource, false),
       endWatch: () => this.unwatch(resource),

@@ -40,6 +40,7 @@ import { activeCliConstraints } from "../resources/constraints.js";
 import { fileProblems } from "../resources/files.js";
 import { type FailureBan, failedActions, failureBans } from "../resources/history.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../resources/protection.js";
+import { findUnloaded } from "../resources/unloaded-files.js";
 import { keyRotationWarnings } from "../text/key-rotation.js";
 import { pluralize } from "../text/lines.js";
 import { timingCommand } from "../text/stall-lines.js";
@@ -301,7 +302,11 @@ function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>)
     !reported.has(primitiveId(resource)) && !bans.some((ban) => ban.resource === resource && ban.node === node);
   // An address conflict is a problem only while it lasts, and its ban reports that.
   const actions = failedActions(model, DEFAULT_DISPLAY).filter(({ record }) => !record.isAddressConflict);
-  const degraded = actions.filter(({ record }) => isDegraded(record));
+  // The problem of an invalid file quotes the monitor.
+  const invalid = findUnloaded(model.state).filter(({ error }) => error !== undefined);
+  const isQuoted = (resource: ResourceId, node: NodeName) =>
+    invalid.some((each) => each.node === node && each.proxy === primitiveId(resource));
+  const degraded = actions.filter(({ node, record }) => isDegraded(record) && !isQuoted(record.resource, node));
   const failures = actions.filter(({ node, record }) => !isDegraded(record) && isNews(record.resource, node));
   const cliConstraints = activeCliConstraints(model).filter(isPermanent);
   return [

@@ -7,6 +7,7 @@ import { type ManagedFile, NO_FILES } from "../../core/cib/files/managed-files.j
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { describeUnloaded, findUnloaded } from "./unloaded-files.js";
 
 /** The proxy agents use the same period for certificates that are not managed (agents/builtin/servers/readiness.ts). */
 export const EXPIRY_WARNING_MS = 14 * 86_400_000;
@@ -17,7 +18,7 @@ export interface FileRow extends Omit<ManagedFile, "template" | "hash" | "size" 
 }
 
 export interface FileProblem {
-  readonly kind: "drifted" | "outdated" | "expiring" | "expired" | "orphaned";
+  readonly kind: "drifted" | "unloaded" | "outdated" | "expiring" | "expired" | "orphaned";
   readonly path: string;
   /** Absent if the problem is the same on all nodes. */
   readonly node?: NodeName;
@@ -42,7 +43,18 @@ export function fileRows({ revision: { files = NO_FILES }, status, membership }:
 export function fileProblems(state: ClusterState, now: number): FileProblem[] {
   const changing = state.revision.files?.rollout?.files.map(({ path }) => path) ?? [];
   const rows = fileRows(state).filter(({ path }) => !changing.includes(path));
-  return rows.flatMap((row) => [...expiryProblems(row, now), ...orphanProblems(row, state), ...nodeProblems(row)]);
+  const unloaded = findUnloaded(state);
+  const isUnloaded = ({ kind, node, path }: FileProblem) =>
+    kind === "drifted" && unloaded.some((each) => each.node === node && each.paths.includes(path));
+  const problems = rows.flatMap((row) => [
+    ...expiryProblems(row, now),
+    ...orphanProblems(row, state),
+    ...nodeProblems(row),
+  ]);
+  return [
+    ...problems.filter((problem) => !isUnloaded(problem)),
+    ...unloaded.map((each) => ({ kind: "unloaded" as const, ...describeUnloaded(state, each) })),
+  ];
 }
 
 /** Returns the current step of a rollout, such as `installing on lb2`. Undefined if the rollout has finished. */

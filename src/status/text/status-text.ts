@@ -106,7 +106,10 @@ function drainLines(model: StatusModel, options: DisplayOptions): Line[] {
 function fileLines(model: StatusModel, options: DisplayOptions): Line[] {
   const problems = fileProblems(model.state, model.now)
     .filter(({ node }) => node === undefined || isNodeShown(node, model, options))
-    .map(({ kind, text }) => item(1, styled(text, kind === "expired" ? "bad" : "warning")));
+    .map(({ kind, text, remedy }) => {
+      const needsCommand = kind === "unloaded";
+      return item(1, styled(needsCommand ? `${text}; ${remedy}` : text, kind === "expired" ? "bad" : "warning"));
+    });
   return section("Managed Files:", [...rolloutLines(model), ...problems]);
 }
 

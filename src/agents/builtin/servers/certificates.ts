@@ -23,11 +23,6 @@ interface Certificate {
   readonly changedAt: number;
 }
 
-/** The certificates of a running server: the first to expire, or a file that was replaced before the agent could read it. */
-type Loaded =
-  | { readonly kind: "known"; readonly first: Certificate | undefined }
-  | { readonly kind: "replaced"; readonly file: string };
-
 /**
  * Returns a warning about the certificate that expires first, in the files or in the running server `main`. The cluster
  * reports managed files itself, once for all nodes.
@@ -40,15 +35,12 @@ export async function checkCertificates(
   const { call, name } = server;
   const certificates = await readCertificates(server, text);
   const [stored] = certificates;
-  const loaded = main && (await recallLoaded(server, main, certificates));
-  const served = loaded?.kind === "known" ? loaded.first : undefined;
+  const served = main && (await recallServed(server, main, certificates));
   const cure = `run 'crm resource reload ${shellQuote(resourceOf(call))}'`;
   if (served && expiresSoon(served) && served.expiresAt < (stored?.expiresAt ?? Infinity))
     return `${name} still serves the old certificate ${served.file}, which ${describeExpiry(served)}: ${cure}`;
   if (stored && expiresSoon(stored)) return `certificate ${stored.file} ${describeExpiry(stored)}: renew it`;
-  return loaded?.kind === "replaced"
-    ? `${name} has not loaded the current certificate ${loaded.file}: ${cure}`
-    : undefined;
+  return undefined;
 }
 
 function expiresSoon({ expiresAt }: Certificate): boolean {
@@ -59,17 +51,23 @@ function describeExpiry({ expiresAt }: Certificate): string {
   return `${expiresAt < Date.now() ? "expired" : "expires"} on ${new Date(expiresAt).toISOString().slice(0, 10)}`;
 }
 
-/** Returns what the server has loaded. The first check after a load decides, unless a file has already changed by then. */
-async function recallLoaded(server: Server, main: ServerProcess, stored: readonly Certificate[]): Promise<Loaded> {
+/**
+ * Returns the first to expire of the certificates that the server has loaded. The first check after a load decides, and
+ * leaves out a file that has already changed by then. The monitor reports such a file.
+ */
+async function recallServed(
+  server: Server,
+  main: ServerProcess,
+  stored: readonly Certificate[],
+): Promise<Certificate | undefined> {
   const { call } = server;
   const load = await findLastLoad(server, main);
   const text = call.loadState("certificate");
-  const saved: { readonly load: Load; readonly loaded: Loaded } | undefined = text ? JSON.parse(text) : undefined;
-  if (saved && isSameLoad(saved.load, load)) return saved.loaded;
-  const changed = stored.find(({ changedAt }) => changedAt > load.time + CLOCK_ERROR_MS);
-  const loaded: Loaded = changed ? { kind: "replaced", file: changed.file } : { kind: "known", first: stored[0] };
-  trySaveState(call, "certificate", JSON.stringify({ load, loaded }));
-  return loaded;
+  const saved: { readonly load: Load; readonly first?: Certificate } | undefined = text ? JSON.parse(text) : undefined;
+  if (saved && isSameLoad(saved.load, load)) return saved.first;
+  const first = stored.find(({ changedAt }) => changedAt <= load.time + CLOCK_ERROR_MS);
+  trySaveState(call, "certificate", JSON.stringify({ load, first }));
+  return first;
 }
 
 /** Returns the certificates in the files, beginning with the first to expire. */

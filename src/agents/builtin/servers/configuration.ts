@@ -4,8 +4,7 @@
  * The agent keeps copies of the configuration, each a single file:
  *   active      what the server has loaded
  *   last good   the newest active copy that has served. Persistent, and never written by start
- *   pending     a change that one monitor has seen. The next one validates and reloads it, unless it has changed again
- *   rejected    valid, but the start or reload failed. It is not tried again until the file changes
+ *   rejected    valid, but the start or reload failed. It is reported until the file changes
  * A direct start that fails with the configuration file is repeated with the last good copy. A unit reads only its own
  * files, so a server that runs in one has no last good copy.
  */
@@ -13,19 +12,14 @@
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
-import { shellQuote } from "../../../core/model/shell.js";
 import { findExposure, findRedirection } from "../../path-audit.js";
 import { isSystemdRunning } from "../../systemd/unit-name.js";
 import { type AgentCall, AgentFailure, failure, isShortage, replaceRunFile } from "../agent.js";
-import { isTrue } from "../parameters.js";
-import type { ServerProcess } from "../processes.js";
 import { advisory, onDisk, readText, SourceReader, stampOf, statFile } from "./files.js";
-import { findLastLoad, isSameLoad } from "./last-load.js";
 import { findPortConflict } from "./ports.js";
 import {
   type Configuration,
   isPrediction,
-  type Load,
   problemOf,
   type Server,
   type ServerRunner,
@@ -35,7 +29,6 @@ import {
 import { skipValidation } from "./validation.js";
 
 const ACTIVE = "active";
-const PENDING = "active.pending";
 const REJECTED = "active.rejected";
 
 /** Reads the administrator's files. */
@@ -107,6 +100,12 @@ export async function readFallback(server: Server): Promise<Configuration> {
   return { ...good, exposedPath: await findExposedPath(server, new SourceReader(server.call), good.text) };
 }
 
+/** Returns when the last good configuration was saved, in milliseconds since 1970, if the server was started with it. */
+export async function findFallbackTime({ call }: Server): Promise<number | undefined> {
+  if (call.loadState("fallback") === undefined) return undefined;
+  return (await statFile(call, lastGoodFile(call)))?.mtimeMs ?? 0;
+}
+
 function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall): string {
   return join(environment.QUORATE_KEEP || stateDirectory, `${type}-${instance}.conf`);
 }
@@ -169,8 +168,9 @@ export function requireCopy(call: AgentCall, key: string, text: string): string 
   return file;
 }
 
-function forgetChanges(call: AgentCall): void {
-  for (const key of [PENDING, REJECTED, "fallback"]) writeCopy(call, key, undefined);
+/** Forgets the failures of earlier starts and reloads. */
+export function forgetChanges(call: AgentCall): void {
+  for (const key of [REJECTED, "fallback"]) writeCopy(call, key, undefined);
 }
 
 /** Records the text that the server has just loaded. */
@@ -206,8 +206,7 @@ export async function launchWithFallback(server: Server, cleanUp: () => Promise<
   const copy = { file: writeCopy(call, ACTIVE, good.text) ?? good.file, text: good.text };
   if ((await problemOf(kind.launch(server, copy))) !== undefined)
     throw failure(`${reason}; the last good configuration failed too`);
-  if (invalidity) writeCopy(call, PENDING, current.text);
-  else reject(call, current.text, reason);
+  if (!invalidity) reject(call, current.text, reason);
   call.setExitReason(`${reason}; starting with the last good configuration, ${good.file}`);
   trySaveState(call, "fallback", `${reason}; using the last good configuration, ${good.file}`);
   return good.text;
@@ -222,7 +221,6 @@ export async function reloadConfiguration(
 ): Promise<void> {
   const { call, kind } = server;
   const { file, text } = current;
-  writeCopy(call, PENDING, text);
   const invalidity = await findInvalidity(server, current, true);
   if (invalidity || text === undefined) throw failure(invalidity ?? `cannot read ${file} or a file that it includes`);
   if (text !== (await readConfiguration(server)).text)
@@ -244,20 +242,6 @@ export class ConfigurationWatch {
   private active = { stamp: "", text: "" };
   /** The stamps of the active and the last good copy, when they were last found to be equal. */
   private saved = "";
-  /** The administrator's files, when they were last found to equal `text`. */
-  private unchanged: { readonly file: string; readonly text: string; readonly sources: SourceReader } | undefined;
-  /** The load that `followLoad` has seen last. */
-  private load: Load | undefined;
-
-  /** Updates the active copy after somebody else has started or reloaded the unit, unless its files have changed since. */
-  async followLoad(server: Server, main: ServerProcess): Promise<void> {
-    const load = await findLastLoad(server, main);
-    if (isSameLoad(this.load, load)) return;
-    const sources = new SourceReader(server.call);
-    const { text } = await readConfiguration(server, sources);
-    if (text !== undefined && sources.isOlderThan(load.time)) setActiveCopy(server.call, text);
-    this.load = load;
-  }
 
   /** Returns the text that the server has loaded. Without an active copy, the last good one is the best guess. */
   async activeText(server: Server): Promise<string> {
@@ -279,55 +263,6 @@ export class ConfigurationWatch {
     };
     if (text && !unit) await advisory(call, `save the last good configuration as ${file}`, save());
   }
-
-  /** Reloads a configuration that has changed. Resolves with a warning if the server does not run the current one. */
-  async reloadIfChanged(server: Server, runner: ServerRunner, active: string): Promise<string | undefined> {
-    const { call, settings } = server;
-    const canCompare = server.unit ? seesFiles(server, true) : active !== "";
-    // An edit of a managed file must wait for its rollout, which validates it everywhere and tries the standbys first.
-    if (!isTrue(settings.watch_conf ?? "") || managedFiles(call).includes(settings.conf) || !canCompare)
-      return call.loadState("fallback");
-    const current = await advisory(call, `read ${settings.conf}`, this.findChange(server, active));
-    if (!current) return undefined;
-    // A reload would let the other user run code as root at will.
-    if (current.exposedPath && server.unit)
-      return `the configuration has changed, and another user can edit ${current.exposedPath}: check it, then run 'systemctl reload ${shellQuote(server.unit.name)}'`;
-    const problem =
-      findRejection(call, current.text) ?? (await problemOf(handleChange(server, runner, current, active)));
-    return problem && `${problem}; still using the last good configuration`;
-  }
-
-  private async findChange(server: Server, text: string): Promise<Configuration | undefined> {
-    const { call, settings } = server;
-    const known = this.unchanged;
-    if (known?.file === settings.conf && known.text === text && !(await known.sources.hasChanged(call))) return;
-    this.unchanged = undefined;
-    const sources = new SourceReader(call);
-    const current = await readConfiguration(server, sources);
-    if (current.text !== text) return current;
-    forgetChanges(call);
-    this.unchanged = { file: current.file, text, sources };
-    return undefined;
-  }
-}
-
-/**
- * Reloads a changed configuration once two monitors have read the same text. A file that is still being written differs
- * from one monitor to the next.
- */
-async function handleChange(
-  server: Server,
-  runner: ServerRunner,
-  current: Configuration,
-  active: string,
-): Promise<void> {
-  const { call } = server;
-  if (current.text !== undefined && current.text !== readCopy(call, PENDING)) {
-    requireCopy(call, PENDING, current.text);
-    return call.log(`${current.file} has changed: the next monitor will reload it`);
-  }
-  await reloadConfiguration(server, runner, current, active);
-  call.log(`${current.file} has changed: reloaded it`);
 }
 
 /** Replaces a file atomically. The old file survives a full disk and a power failure. */

@@ -13,13 +13,8 @@ const pidFile = (type: string, text: string) =>
 const url = (text: string) => parameter(["url", "string", "", "reloadable"], "URL to monitor", text);
 const backendWait = (text: string) => parameter(["backend_wait", "time", "5", "reloadable"], "Backend wait time", text);
 
-const watchConf = (byDefault = "true", text = "configuration changes are reloaded automatically. If false, they") =>
-  parameter(
-    ["watch_conf", "boolean", byDefault, "reloadable"],
-    "Watch the configuration",
-    `If true, ${text} take effect at the next start or
-reload. Ignored while the resource is unmanaged, and while conf is a managed file (crm file), which only a rollout reloads.`,
-  );
+const UNLOADED_CHANGES = `Saving a file loads nothing. The monitor reports the files that have changed since the last start or reload, and
+whether they are valid, in the node attribute unloaded-files.RESOURCE. Invalid files also degrade the resource.`;
 
 const maxOldWorkers = (byDefault: string) =>
   parameter(
@@ -51,10 +46,9 @@ export const HAPROXY_DESCRIPTION: AgentDescription = {
 keep working. Without a unit, the agent starts HAProxy directly, in master-worker mode. If such a start fails, it is
 repeated with the last good configuration: the last one that has served on this node.
 
-The monitor detects changes to the configuration. Once two consecutive monitors see the same change, it is validated
-and reloaded without refusing connections. If it is invalid, HAProxy keeps using the last good configuration,
-and the monitor reports the resource as degraded, with HAProxy's error message. Files that the
-configuration refers to, such as certificates and maps, are not watched: reload after changing them. To avoid losing
+${UNLOADED_CHANGES}
+
+A reload validates the files first, and refuses no connection. To avoid losing
 requests on keep-alive connections, add 'option idle-close-on-response' to the defaults section.
 
 OCF_CHECK_LEVEL sets the monitor depth: 0 checks the process, 10 also queries the stats socket, and 20 (the default)
@@ -77,7 +71,6 @@ socket' line of the configuration. Without one, only the URL shows that HAProxy 
     ),
     url(`A URL served by the proxy. The resource is degraded unless it responds within one second with a status below 400, and
 fails if HAProxy itself does not respond. In TCP mode, telling the two apart needs a stats socket.`),
-    watchConf(),
     parameter(
       ["server_states", "string", "", "reloadable"],
       "Server states",
@@ -99,12 +92,10 @@ export const NGINX_DESCRIPTION: AgentDescription = {
   description: `Runs nginx in its systemd unit, and adopts a unit that is already running. Without a unit, the agent starts nginx
 directly. If such a start fails, it is repeated with the last good configuration: the last one that has served on this node.
 
-The monitor detects changes to the configuration, including included files. Once two consecutive monitors see the same
-change, it is validated and reloaded without refusing connections. nginx closes idle keep-alive connections on reload,
-so those clients must reconnect.
+${UNLOADED_CHANGES}
 
-If the configuration is invalid, nginx keeps using the last good one, and the monitor reports the resource as
-degraded, with nginx's error message.
+A reload validates the files first, and refuses no connection. nginx closes idle keep-alive connections on reload,
+so those clients must reconnect.
 
 OCF_CHECK_LEVEL sets the monitor depth: 0 checks the process, 10 also requires any response from the url parameter, if
 set, and 20 (the default) requires a status below 400. Unhealthy backends and another process on one of nginx's ports
@@ -119,7 +110,6 @@ configuration file, or else to a file chosen by the agent. Set this if the direc
     ),
     url(`A URL that must respond within one second with a status below 400. If nginx is a proxy and still responds by
 itself, the resource is only degraded. If unset, only the process is monitored.`),
-    watchConf(),
     backendWait(`Seconds that start waits for the URL to return a status below 400, so that an address does not move to a proxy
 without backends. Start succeeds even if the time runs out, and does not wait if url is unset. 0 disables the wait.`),
     maxOldWorkers("32"),
@@ -133,6 +123,8 @@ export const HTTPD_DESCRIPTION: AgentDescription = {
   summary: "Apache web server",
   description: `Runs Apache (apache2 or httpd). Validates the configuration on start and reload, monitors the process and
 optionally a URL, and reloads and stops gracefully.
+
+${UNLOADED_CHANGES}
 
 Apache runs in its systemd unit, and a unit that is already running is adopted. Without a unit, the agent starts Apache
 directly. If such a start fails, it is repeated with the last good configuration: the last one that has served on this
@@ -152,11 +144,6 @@ node. That, unhealthy backends, and another process on one of Apache's ports deg
     url(`A URL that must respond within one second. With OCF_CHECK_LEVEL 20 (the default) the status must be below 400,
 with 10 any status is accepted, and with 0 no request is made. If Apache is a proxy and still responds by itself, the
 resource is only degraded. If unset, only the process is monitored.`),
-    watchConf(
-      "false",
-      `a configuration change is reloaded once two consecutive monitors have seen it. Apache exits if it cannot
-apply a valid configuration. If false, changes`,
-    ),
     unit("apache2.service or httpd.service"),
   ],
   actions: [...ACTIONS.map((action) => (action.interval ? { ...action, timeout: 10 } : action)), ...MIGRATION],
@@ -169,9 +156,10 @@ export const LVS_DESCRIPTION: AgentDescription = {
 and removes real servers that fail their health checks. VRRP instances in the file are ignored. Run the resource as a
 clone. With 'lvs_sync_daemon INTERFACE' in global_defs, established connections survive a failover.
 
-The monitor detects changes to the configuration, including included files. Once two consecutive monitors see the same
-change, it is validated and reloaded without closing connections. If it is invalid, the last good configuration stays in
-use, even across restarts, and the monitor reports the resource as degraded, with keepalived's error message.
+${UNLOADED_CHANGES}
+
+A reload validates the files first, and closes no connection. If they are invalid, the last good configuration stays in
+use, even across restarts.
 
 The monitor fails if keepalived has exited or a virtual server is missing from the kernel's table. An enabled
 keepalived.service degrades the resource.
@@ -186,7 +174,6 @@ cluster node of that name.`,
     ),
     binary("keepalived"),
     pidFile("lvs", "Where keepalived's main process writes its pid."),
-    watchConf(),
     backendWait(`Seconds that start waits for any real server to enter the kernel's table. With the keyword 'alpha', a server does so
 only after its first health check. Start succeeds even if the time runs out. 0 disables the wait.`),
     parameter(

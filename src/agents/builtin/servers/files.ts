@@ -5,6 +5,7 @@
  */
 import { constants, type Stats } from "node:fs";
 import { access, readdir, readFile, stat } from "node:fs/promises";
+import { resolve } from "node:path";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { globMatcher } from "../../keepalived-files.js";
@@ -53,7 +54,7 @@ export async function onDisk<T>(call: AgentCall, operation: () => Promise<T>): P
  * Returns the result of a file operation, or undefined if the file cannot be used. A shortage in this process says
  * nothing about the file, and is thrown.
  */
-function tryOnDisk<T>(call: AgentCall, operation: () => Promise<T>): Promise<T | undefined> {
+export function tryOnDisk<T>(call: AgentCall, operation: () => Promise<T>): Promise<T | undefined> {
   return onDisk(call, () => operation().catch((error) => (isShortage(error) ? Promise.reject(error) : undefined)));
 }
 
@@ -104,7 +105,7 @@ export class SourceReader {
   /** By path. Each stamp is taken before the path is read, so that an edit in between counts as a change. */
   private readonly stamps = new Map<string, string>();
   private readonly files = new Set<string>();
-  private changedAt = 0;
+  private readonly directories = new Map<string, number>();
   private depth = 0;
   private bytesLeft = MAX_CONFIGURATION_BYTES;
   private lookupsLeft = Infinity;
@@ -133,9 +134,9 @@ export class SourceReader {
     return false;
   }
 
-  /** Returns whether no file or directory that has been read has changed after `time` (milliseconds since 1970). */
-  isOlderThan(time: number): boolean {
-    return this.changedAt <= time;
+  /** Returns the directories that have been listed, each with the time of its last change (milliseconds since 1970). */
+  directoriesListed(): ReadonlyMap<string, number> {
+    return this.directories;
   }
 
   async stat(path: string): Promise<Stats | undefined> {
@@ -145,7 +146,6 @@ export class SourceReader {
       this.stamps.set(path, stampOf(stats));
       await this.audit(path);
     }
-    this.changedAt = Math.max(this.changedAt, stats?.ctimeMs ?? 0);
     return stats;
   }
 
@@ -189,7 +189,8 @@ export class SourceReader {
   }
 
   async list(directory: string): Promise<string[]> {
-    await this.stat(directory);
+    const stats = await this.stat(directory);
+    if (stats?.isDirectory()) this.directories.set(resolve(directory), stats.ctimeMs);
     return listDirectory(this.call, directory);
   }
 

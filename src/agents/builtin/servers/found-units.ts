@@ -26,7 +26,7 @@ const RESTORE_MS: Millis = 10_000;
 /** The state files of a server in a unit. A pattern would also match those of another resource, whose id may have dots. */
 const STATE_KEYS = [
   ...["unit", "last-unit", "process", "certificate", "states", "released"],
-  ...["active", "active.pending", "active.rejected", "rejection"],
+  ...["active", "loaded", "copies", "active.rejected", "rejection"],
 ];
 
 interface FoundUnit {
@@ -59,6 +59,13 @@ export function listFoundUnits({ environment, instance }: AgentCall): FoundUnit[
   return (records ?? []).filter(({ resource }) => resource === instance);
 }
 
+/** Returns whether no resource has used the unit on this node yet. A record that cannot be read may say otherwise. */
+export function isNewUnit(call: AgentCall, unit: string): boolean {
+  if (call.loadState("process") !== undefined) return false;
+  const directory = call.environment.QUORATE_KEEP;
+  return !directory || unlessThrown(() => readRecords(directory).every(({ name }) => name !== unit)) === true;
+}
+
 /** Returns whether this stop is the resource's last, and the unit is meant to run without the cluster. */
 export function outlastsStop(call: AgentCall, unit: string): boolean {
   const isLast = call.parameter("CRM_meta_deleted") === "true" || isPackageRemoval(call);
@@ -79,7 +86,8 @@ export async function releaseUnits(
 ): Promise<void> {
   const units = readRecords(persistent).filter((each) => primitiveId(each.resource) === resource);
   for (const unit of units) {
-    for (const key of STATE_KEYS) rmSync(join(temporary, `${unit.agent}-${unit.resource}.${key}`), { force: true });
+    for (const key of STATE_KEYS)
+      rmSync(join(temporary, `${unit.agent}-${unit.resource}.${key}`), { recursive: true, force: true });
     if (release.kind === "pass-on") writeRecord(persistent, { ...unit, resource: release.successor });
     else rmSync(join(persistent, RECORDS, unit.name));
   }

@@ -18,7 +18,7 @@ import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
 import { listThreads, type ServerProcess } from "../processes.js";
 import { runProgram, SAFE_FILE } from "../programs.js";
 import { requireCopy, writeCopy } from "./configuration.js";
-import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./control.js";
+import { findMain, listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HAPROXY_DESCRIPTION } from "./descriptions.js";
 import { fromPath, SourceReader, statFile, toPath } from "./files.js";
 import { listPaths, listStatements, numericOption } from "./haproxy-configuration.js";
@@ -48,6 +48,7 @@ import {
   storeStates,
 } from "./haproxy-states.js";
 import { RESPONSE_CHECK_LEVEL } from "./health.js";
+import { hasLoadedAllFiles } from "./loaded-files.js";
 import { parseListener } from "./ports.js";
 import { checkCreatable } from "./readiness.js";
 import { MAX_SOCKET_REPLY_MIB, type NoReply, querySocket } from "./requests.js";
@@ -253,20 +254,20 @@ export class Haproxy implements ServerKind {
   }
 
   /**
-   * Applies changed server states, and returns whether there were any. Never fails, because the cluster would then
+   * Applies changed server states. Never fails, because the cluster would then
    * restart HAProxy. The monitor retries, and reports what is not in force.
    */
-  async applySettings(server: Server, text: string): Promise<boolean> {
-    if (!updateStates(server, text)) return false;
+  async applySettings(server: Server, text: string): Promise<void> {
+    if (!updateStates(server, text)) return;
     this.watchReloads(server);
     const { problem, needsReload } = await enforceStates(server, text);
     if (problem) server.call.log(problem);
-    if (needsReload && text && !server.unit) {
+    // The reload would also load a saved map or certificate.
+    if (needsReload && text && !server.unit && (await hasLoadedAllFiles(server, findMain(server), "configuration"))) {
       const reloadProblem = await problemOf(this.reload(server, text, text));
       if (reloadProblem) server.call.log(reloadProblem);
       else await this.afterLoad(server, text);
     }
-    return true;
   }
 
   selectOldWorkers(workers: readonly ServerProcess[]): readonly ServerProcess[] {

@@ -2,6 +2,7 @@
 
 import { constants } from "node:fs";
 import { dirname } from "node:path";
+import { listPaths } from "../../../core/cib/files/managed-files.js";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import { readSetting } from "../../../linux/sysctl.js";
@@ -23,7 +24,8 @@ import {
   seesFiles,
 } from "./configuration.js";
 import { advisory, canAccess, onDisk, SourceReader, statFile } from "./files.js";
-import { listFoundUnits } from "./found-units.js";
+import { isNewUnit, listFoundUnits } from "./found-units.js";
+import { readLoadState } from "./loaded-files.js";
 import { findPortConflict } from "./ports.js";
 import { type Configuration, isClone, problemOf, type Server, type ServerRunner } from "./server.js";
 import { refuseSharedUnit } from "./unit-runner.js";
@@ -113,11 +115,19 @@ async function describeStart(server: Server, runner: ServerRunner): Promise<stri
   const { call, kind, name, settings, unit } = server;
   if (!unit && settings.unit === "none") return `the cluster starts ${name} directly`;
   if (!unit) return `the cluster starts ${name} directly, because its unit is missing, masked or runs another instance`;
-  const start = (await runner.findMain(server))
-    ? `the cluster adopts ${unit.name}, which keeps running and loads any pending edit`
-    : `the cluster starts ${unit.name}`;
+  const main = await runner.findMain(server);
+  const start = main ? await describeAdoption(server, main, unit.name) : `the cluster starts ${unit.name}`;
   const isExpectedFile = call.parameter("conf") !== "" || kind.units?.defaultFiles.includes(settings.conf);
   return isExpectedFile ? start : `${start}; it reads ${settings.conf}, so use that path with --config and 'crm file'`;
+}
+
+async function describeAdoption(server: Server, main: ServerProcess, unit: string): Promise<string> {
+  const adoption = `the cluster adopts ${unit}, which keeps running`;
+  if (!isNewUnit(server.call, unit)) return adoption;
+  const state = await advisory(server.call, "look for changed files", readLoadState(server, main));
+  if (state?.kind !== "known") return `${adoption} and loads any pending edit`;
+  const paths = state.changes.map(({ path }) => path);
+  return paths.length > 0 ? `${adoption} and loads the newer ${listPaths(paths)}` : adoption;
 }
 
 async function warnAboutCertificates(

@@ -2,10 +2,11 @@
  * The actions of haproxy, nginx, httpd and lvs.
  *
  * A monitor fails only if a restart or a failover could help. Everything else is a warning, which degrades the resource.
- * It starts a process only to validate a configuration that has changed.
+ * It starts a process only to validate a configuration that has changed, and never loads one.
  */
 
 import { constants } from "node:fs";
+import type { LoadState } from "../../../core/cib/files/unloaded-files.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import type { ProxyInputs } from "../../../core/protocol/file-tasks.js";
 import { SystemdUnits } from "../../systemd/units.js";
@@ -18,13 +19,15 @@ import {
   notInstalled,
   waitUntil,
 } from "../agent.js";
-import { isTrue, timeToMs } from "../parameters.js";
+import { timeToMs } from "../parameters.js";
 import { noteChildren } from "../process-group.js";
 import { readProcess, type ServerProcess, sendSignal } from "../processes.js";
 import { hasProgram } from "../programs.js";
 import {
   ConfigurationWatch,
   findInvalidity,
+  findRejection,
+  forgetChanges,
   readConfiguration,
   readLastGood,
   reloadConfiguration,
@@ -32,10 +35,12 @@ import {
 } from "./configuration.js";
 import { isRecovery, listWorkers, wasAskedToStop } from "./control.js";
 import { DIRECT_RUNNER } from "./direct-runner.js";
+import { EditValidation } from "./edit-validation.js";
 import { advisory, canAccess } from "./files.js";
-import { outlastsStop } from "./found-units.js";
+import { isNewUnit, outlastsStop } from "./found-units.js";
 import { checkHealth, FULL_CHECK_LEVEL } from "./health.js";
 import { reportInputs } from "./input-report.js";
+import { type Comparison, LoadedFiles, readLoadState } from "./loaded-files.js";
 import { PortWatch } from "./ports.js";
 import { checkReadiness, checkStartAtBoot } from "./readiness.js";
 import {
@@ -53,6 +58,8 @@ import { UnitRunner } from "./unit-runner.js";
 
 export class ServerAgent implements BuiltInAgent {
   private readonly configuration = new ConfigurationWatch();
+  private readonly loaded = new LoadedFiles();
+  private readonly edits = new EditValidation();
   private readonly ports = new PortWatch();
   /** The unit of the watched process. */
   private watchedUnit: ServerUnit | undefined;
@@ -63,9 +70,7 @@ export class ServerAgent implements BuiltInAgent {
   ) {}
 
   async run(call: AgentCall): Promise<void> {
-    const described = await describeServer(this.kind, call);
-    const unit = await findUnit(described, this.systemd);
-    const server = unit ? withUnit(described, unit) : described;
+    const server = await this.describe(call);
     if (call.action !== "monitor" && call.action !== "stop") await validate(server);
     await this.dispatch(server);
     if (server.warnings.length > 0) throw new AgentFailure(OcfRc.degraded, server.warnings.join("; "));
@@ -92,6 +97,17 @@ export class ServerAgent implements BuiltInAgent {
     return this.kind.traffic?.read(since);
   }
 
+  async readLoadState(call: AgentCall): Promise<LoadState> {
+    const server = await this.describe(call);
+    return readLoadState(server, await this.runnerOf(server).findMain(server));
+  }
+
+  private async describe(call: AgentCall): Promise<Server> {
+    const described = await describeServer(this.kind, call);
+    const unit = await findUnit(described, this.systemd);
+    return unit ? withUnit(described, unit) : described;
+  }
+
   /** Runs the requested action. Warnings degrade only the actions that get `server` itself. */
   private async dispatch(server: Server): Promise<void> {
     const withoutWarnings = { ...server, warnings: [] };
@@ -109,8 +125,9 @@ export class ServerAgent implements BuiltInAgent {
         // No later result would replace a probe's warning.
         return this.monitor(server.call.isProbe ? withoutWarnings : server);
       case "reload":
-      case "reload-agent":
         return this.reload(withoutWarnings);
+      case "reload-agent":
+        return this.applySettings(withoutWarnings);
       case "ready":
         return checkReadiness(server, this.runnerOf(server));
       case "validate-all": {
@@ -126,15 +143,20 @@ export class ServerAgent implements BuiltInAgent {
   private async start(server: Server): Promise<void> {
     const { call, kind } = server;
     call.makeStateDirectory();
+    const isAdopting = mayAdopt(server);
     const main = await this.watchMain(server);
     if (main) {
       refuseSuspended(main);
-      await this.adopt(server, main);
+      if (isAdopting) await this.adopt(server, main);
+      await this.compare(server, main);
       await kind.applySettings?.(server, await this.configuration.activeText(server));
       return;
     }
+    this.loaded.forget(call);
+    const startedAt = Date.now();
     const text = await this.runnerOf(server).start(server);
     await kind.afterLoad?.(server, text);
+    await this.noteLoad(server, startedAt);
     await waitForBackend(server, text);
     await this.watchMain(server);
   }
@@ -144,14 +166,28 @@ export class ServerAgent implements BuiltInAgent {
    * written the configuration, so one that is newer than the server is loaded now.
    */
   private async adopt(server: Server, main: ServerProcess): Promise<void> {
-    const { call } = server;
     const load = async () => {
-      await this.configuration.followLoad(server, main);
-      const mayReload = isManaged(call) && isTrue(call.parameter("watch_conf") || "true");
-      if (!mayReload || (await this.configuration.activeText(server))) return;
-      await reloadConfiguration(server, this.runnerOf(server), await readConfiguration(server), "");
+      if ((await this.loaded.compare(server, main))?.changes.length !== 0) await this.loadFiles(server);
     };
-    if (server.unit && call.isInCluster) await advisory(call, `load ${server.settings.conf}`, load());
+    await advisory(server.call, `load ${server.settings.conf}`, load());
+  }
+
+  /** Validates and loads the files. Throws an AgentFailure if the previous ones remain in force. */
+  private async loadFiles(server: Server): Promise<void> {
+    const startedAt = Date.now();
+    const active = await this.configuration.activeText(server);
+    await reloadConfiguration(server, this.runnerOf(server), await readConfiguration(server), active);
+    await this.noteLoad(server, startedAt);
+  }
+
+  private async noteLoad(server: Server, startedAt: number): Promise<void> {
+    const main = await this.runnerOf(server).findMain(server);
+    if (main) await advisory(server.call, "record the loaded files", this.loaded.noteLoad(server, main, startedAt));
+    server.call.publishUnloaded(undefined);
+  }
+
+  private compare(server: Server, main: ServerProcess): Promise<Comparison | undefined> {
+    return advisory(server.call, "look for changed files", this.loaded.compare(server, main));
   }
 
   private async stop(server: Server): Promise<void> {
@@ -172,6 +208,8 @@ export class ServerAgent implements BuiltInAgent {
     kind.close?.();
     await runner.stop(server, configuration);
     call.tryTo("forget the stop", () => call.clearState("stopping"));
+    this.loaded.forget(call);
+    call.publishUnloaded(undefined);
     call.publishAttributes({});
   }
 
@@ -182,6 +220,8 @@ export class ServerAgent implements BuiltInAgent {
     if (reset) await advisory(call, "reset the states of the servers", reset);
     kind.close?.();
     await new UnitRunner(this.systemd, unit).leaveRunning(server, configuration);
+    this.loaded.forget(call);
+    call.publishUnloaded(undefined);
     call.publishAttributes({});
   }
 
@@ -190,26 +230,31 @@ export class ServerAgent implements BuiltInAgent {
    * cluster would recover from a failed reload with a restart, which closes connections.
    */
   private async reload(server: Server): Promise<void> {
-    const { call, kind } = server;
-    const isAgentReload = call.action === "reload-agent";
-    call.makeStateDirectory();
-    const runner = this.runnerOf(server);
-    const active = await this.configuration.activeText(server);
-    const isApplied = isAgentReload && (await runner.findMain(server)) && (await kind.applySettings?.(server, active));
-    const problem =
-      !isApplied && (await problemOf(reloadConfiguration(server, runner, await readConfiguration(server), active)));
+    server.call.makeStateDirectory();
+    const problem = await problemOf(this.loadFiles(server));
     const main = await this.watchMain(server);
     if (problem && !main) throw new AgentFailure(OcfRc.notRunning, problem);
     if (problem) throw new AgentFailure(OcfRc.degraded, `${problem}; the previous configuration is still active`);
-    if (!main) return;
-    const inspection = inspect(server, main, await this.configuration.activeText(server), FULL_CHECK_LEVEL);
+    if (main) limitOldWorkers(inspect(server, main, await this.configuration.activeText(server), FULL_CHECK_LEVEL));
+  }
+
+  /** Applies changed parameters. None of them needs a reload, which would load files that nobody has asked for. */
+  private async applySettings(server: Server): Promise<void> {
+    const { call, kind, name } = server;
+    call.makeStateDirectory();
+    const main = await this.watchMain(server);
+    if (!main) throw new AgentFailure(OcfRc.notRunning, `${name} is not running: start the resource instead`);
+    const active = await this.configuration.activeText(server);
+    await kind.applySettings?.(server, active);
+    const inspection = inspect(server, main, active, FULL_CHECK_LEVEL);
     limitOldWorkers(inspection);
-    if (isAgentReload && kind.report) await advisory(call, "report the servers", kind.report(inspection));
+    if (kind.report) await advisory(call, "report the servers", kind.report(inspection));
   }
 
   private async monitor(server: Server): Promise<void> {
     const { call, warnings } = server;
     const level = readCheckLevel(call);
+    const isAdopting = call.isProbe && mayAdopt(server);
     await this.runnerOf(server).monitor(server, async (main) => {
       warnings.splice(0);
       if (!main) throw new AgentFailure(OcfRc.notRunning, isRecurring(server) ? "the main process has exited" : "");
@@ -220,24 +265,42 @@ export class ServerAgent implements BuiltInAgent {
         if (call.isProbe) return;
         throw failure(`${main.name} accepts no connections, because a stop was interrupted`);
       }
-      if (call.isProbe) await this.adopt(server, main);
-      else if (server.unit) await advisory(call, "look for a reload", this.configuration.followLoad(server, main));
-      await this.check(inspect(server, main, await this.configuration.activeText(server), level));
+      if (isAdopting) await this.adopt(server, main);
+      const comparison = await this.compare(server, main);
+      await this.check(inspect(server, main, await this.configuration.activeText(server), level), comparison);
     });
   }
 
-  private async check(server: Inspection): Promise<void> {
+  private async check(server: Inspection, comparison: Comparison | undefined): Promise<void> {
     const { call, warnings } = server;
     const health = await checkHealth(server);
     if (call.isProbe) return;
     if (warnings.length === 0) await this.configuration.saveIfServed(server, health.hasServed);
     const checkHost = async () => [this.ports.check(server), checkStartAtBoot(server)];
     const competitors = (await advisory(call, "look for competing services", checkHost())) ?? [];
-    const configurationProblem = isManaged(call)
-      ? await this.configuration.reloadIfChanged(server, this.runnerOf(server), server.configuration)
-      : call.loadState("fallback");
+    const configurationProblem = comparison ? await this.reportChanges(server, comparison) : call.loadState("fallback");
     warnings.push(...[configurationProblem, ...competitors].filter((problem) => problem !== undefined));
     if (isManaged(call)) limitOldWorkers(server);
+  }
+
+  /** Publishes the files that the server has not loaded. Resolves with a warning if it could not load them. */
+  private async reportChanges(server: Inspection, { scan, changes }: Comparison): Promise<string | undefined> {
+    const { call } = server;
+    if (scan.text === server.configuration && call.loadState("fallback") !== undefined) {
+      forgetChanges(call);
+      await this.noteLoad(server, Date.now());
+      return undefined;
+    }
+    if (changes.length === 0) {
+      call.publishUnloaded(undefined);
+      return call.loadState("fallback");
+    }
+    const rejection = scan.text === server.configuration ? undefined : findRejection(call, scan.text);
+    const verdict = rejection
+      ? ({ validity: "invalid", problem: rejection } as const)
+      : await this.edits.judge(server, scan);
+    call.publishUnloaded({ validity: verdict.validity, paths: changes.map(({ path }) => path) });
+    return verdict.problem && `${verdict.problem}; still using the last good configuration`;
   }
 
   private async watchMain(server: Server): Promise<ServerProcess | undefined> {
@@ -255,6 +318,11 @@ export class ServerAgent implements BuiltInAgent {
   private runnerOf({ unit }: Server): ServerRunner {
     return unit ? new UnitRunner(this.systemd, unit) : DIRECT_RUNNER;
   }
+}
+
+/** Returns whether a running unit would be new to the cluster. A later probe, as after a cleanup, must load nothing. */
+function mayAdopt({ call, unit }: Server): boolean {
+  return unit !== undefined && call.isInCluster && isManaged(call) && isNewUnit(call, unit.name);
 }
 
 function isManaged(call: AgentCall): boolean {

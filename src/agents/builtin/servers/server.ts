@@ -178,8 +178,8 @@ export interface ServerKind {
   reload(server: Server, text: string, previous: string): Promise<void>;
   /** Runs after each start and reload by the agent. */
   afterLoad?(server: Server, text: string): Promise<void>;
-  /** Applies the parameters that need no reload. Resolves with whether any of them has changed. */
-  applySettings?(server: Server, text: string): Promise<boolean>;
+  /** Applies the parameters that need no reload. */
+  applySettings?(server: Server, text: string): Promise<void>;
 
   /** Selects the workers that are draining. `workers` are sorted oldest first. */
   selectOldWorkers?(workers: readonly ServerProcess[]): readonly ServerProcess[];

@@ -2,6 +2,7 @@
  * Runs a server in its systemd unit, which stays as the administrator has set it up: enabled or not, and with its own
  * `Restart=`. Others may reload and restart it at any time.
  */
+
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
@@ -37,6 +38,7 @@ import {
 } from "./control.js";
 import { statFile } from "./files.js";
 import { isPackageRemoval, rememberUnit } from "./found-units.js";
+import { hasLoadedAllFiles } from "./loaded-files.js";
 import { findPortConflict, SHARED_SERVER_ADVICE } from "./ports.js";
 import { isClone, isRecurring, type Server, type ServerRunner, type ServerUnit } from "./server.js";
 import { askSystemd, findOtherOwner, readUnit, saveUnit } from "./unit-lookup.js";
@@ -219,7 +221,7 @@ export class UnitRunner implements ServerRunner {
     if (!main || !isDraining()) return;
     const workers = listWorkers(main);
     const { text, exposedPath } = await readConfiguration(server);
-    if (text === configuration && !exposedPath) await this.reload(server);
+    if (text === configuration && !exposedPath && (await hasLoadedAllFiles(server, main))) await this.reload(server);
     const isFinished = () => !isDraining() || !workers.some(({ pid }) => readProcess(pid));
     await waitUntil(call, call.remainingMs - STOP_RESERVE_MS, isFinished);
   }

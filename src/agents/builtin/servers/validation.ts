@@ -21,9 +21,10 @@ const MAX_RUN_MS: Millis = 600_000;
 /** A list of system calls is longer than a message. */
 const MAX_PROPERTIES_BYTES = 2 ** 20;
 
-/** Reports a skipped validation to the rollout that has asked for it, if any. Returns undefined, as for no problem. */
+/** Reports a skipped validation to the rollout or monitor that has asked for it. Returns undefined, as for no problem. */
 export function skipValidation(call: AgentCall, cause: ValidationSkipCause): undefined {
-  if (call.environment[CANDIDATE_MOUNTS]) call.stderr += `${formatSkipCause(cause)}\n`;
+  if (call.environment[CANDIDATE_MOUNTS] || call.action === "validate-all")
+    call.stderr += `${formatSkipCause(cause)}\n`;
   return undefined;
 }
 

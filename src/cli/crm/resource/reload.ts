@@ -15,6 +15,6 @@ export async function reloadCommand({ args, session }: Invocation): Promise<void
   );
   // A reload distributes nothing, so each node loads what it has.
   for (const { kind, path, text, remedy } of fileProblems(state, Date.now()))
-    if (kind === "drifted" && paths.includes(path)) session.warn(`${text}; ${remedy}`);
+    if ((kind === "drifted" || kind === "unloaded") && paths.includes(path)) session.warn(`${text}; ${remedy}`);
   session.info(await session.request({ kind: "reload", resource, ...node }));
 }

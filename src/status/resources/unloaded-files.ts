@@ -1,0 +1,59 @@
+/** Describes the files that have changed on a node, and that its proxy has not loaded. */
+import { fileState } from "../../core/cib/files/file-status.js";
+import { findFile, listPaths, NO_FILES } from "../../core/cib/files/managed-files.js";
+import { type UnloadedReport, unloadedReports } from "../../core/cib/files/unloaded-files.js";
+import { isDegraded } from "../../core/cib/operations/operation-result.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
+import { shellLine } from "../../core/model/shell.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+
+const VALIDITY = { valid: "valid", invalid: "invalid", "not-validated": "could not be validated" } as const;
+
+interface Unloaded extends UnloadedReport {
+  readonly node: NodeName;
+  readonly proxy: ResourceId;
+  /** What the monitor says about files that are not known to be valid. */
+  readonly error: string | undefined;
+}
+
+/** Returns one entry for each proxy and node. Files that are being rolled out are left out. */
+export function findUnloaded({ revision, status }: ClusterState): Unloaded[] {
+  const changing = revision.files?.rollout?.files ?? [];
+  return Object.entries(status.nodes).flatMap(([node, { state, attributes, operations }]) =>
+    unloadedReports(attributes).flatMap(({ proxy, validity, paths: reported }) => {
+      const paths = reported.filter((path) => !findFile(changing, path));
+      const monitors = Object.values(operations).filter(
+        ({ resource, interval }) => primitiveId(resource) === proxy && interval > 0,
+      );
+      // Without a monitor, as in maintenance, nothing would end the report after a reload.
+      if (state !== "member" || monitors.length === 0 || paths.length === 0) return [];
+      const error = validity !== "valid" ? monitors.find(isDegraded)?.exitReason : undefined;
+      return { node, proxy, validity, paths, error };
+    }),
+  );
+}
+
+/** Returns the first path, the node, a description of the problem, and the advice. */
+export function describeUnloaded(state: ClusterState, unloaded: Unloaded) {
+  const { node, paths, validity, error } = unloaded;
+  const [has, is] = paths.length === 1 ? ["has", "is"] : ["have", "are"];
+  const action = validity === "invalid" ? "correct the change, and load it" : "load the change";
+  return {
+    path: paths[0] ?? "",
+    node,
+    text: `${listPaths(paths)} ${has} changed on ${node} and ${is} not loaded (${VALIDITY[validity]})`,
+    remedy: `${error ? `${error}; ` : ""}${action} with ${describeCommands(state, unloaded)}`,
+  };
+}
+
+function describeCommands({ revision: { files = NO_FILES }, status }: ClusterState, { node, proxy, paths }: Unloaded) {
+  const managed = paths.flatMap((path) => findFile(files.current, path) ?? []);
+  const edited = managed
+    .filter((file) => fileState(files, file, status, node).state === "drifted")
+    .map(({ path }) => path);
+  // A push would find nothing to do.
+  if (edited.length === 0) return `\`crm resource reload ${shellLine([proxy, node])}\``;
+  // A push is rejected while an unmanaged file has changed too.
+  if (managed.length < paths.length) return `\`crm file add ${shellLine([...paths, "--resource", proxy])}\` on ${node}`;
+  return `\`crm file push ${shellLine(edited)}\` on ${node}, or undo it with \`crm file restore ${shellLine(edited)}\``;
+}
