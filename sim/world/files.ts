@@ -16,7 +16,13 @@ import { isHaproxy } from "../../src/core/cib/health/server-states.js";
 import { primitiveId, type ResourceId } from "../../src/core/model/names.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { batchChunks, chunksOf, isLastChunk } from "../../src/core/protocol/content-chunks.js";
-import type { ContentTask, FileTask, FileTaskResult, ProxyInputs } from "../../src/core/protocol/file-tasks.js";
+import type {
+  ContentTask,
+  FileTask,
+  FileTaskResult,
+  ProxyInputs,
+  ReloadScope,
+} from "../../src/core/protocol/file-tasks.js";
 import { EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../src/core/survey/survey.js";
 import { chunkOf, contentHash, toNodeFile } from "../../src/formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../src/formats/managed-files/template.js";
@@ -63,6 +69,8 @@ export class Files {
   readonly #partial = new Map<string, Buffer>();
   readonly #failed = new Set<string>();
   readonly #preserved = new Map<string, StoredFile | undefined>();
+  /** The unloaded edits that are set aside for a reload, each with the text that stands in for it. */
+  readonly #edits = new Map<string, { readonly edit: string; readonly standIn: string }>();
   /** The file contents that each resource loaded at its last start or reload. */
   readonly #loaded = new Map<ResourceId, ReadonlyMap<string, StoredFile>>();
 
@@ -138,7 +146,7 @@ export class Files {
     if (task.kind === "read-chunks" || task.kind === "store-chunks" || task.kind === "sweep")
       return this.#runContentTask(task);
     if (task.kind === "list-inputs") return { inputs: this.#listInputs(primitiveId(task.operation.resource)) };
-    if (task.kind === "write") return {};
+    if (task.kind === "write") return { hasEditsAside: this.#edits.size > 0 };
     if (task.kind === "validate") {
       const isRefused = task.operations.length > 0 && this.#contain(task.files, "malformed");
       if (isRefused || this.#contain(task.files, "invalid")) return { error: "simulated: syntax error" };
@@ -148,6 +156,9 @@ export class Files {
       );
       return { certificates, ...(this.#contain(task.files, "exposed") && { skippedTests }) };
     }
+    for (const [path, { edit, standIn }] of this.#edits)
+      if (this.onDisk.get(path)?.text === standIn) this.edit(path, edit);
+    this.#edits.clear();
     const drifted = task.files.filter((file) => !this.isResultOf(file, this.onDisk.get(file.path)?.text));
     return {
       record: this.#record,
@@ -217,12 +228,25 @@ export class Files {
     return files.some((file) => this.#textOf(file)?.includes(word));
   }
 
+  /** Like a proxy, every simulated resource knows what it has loaded. */
+  #setAside({ readers, others }: ReloadScope): void {
+    for (const resource of readers.map(({ spec }) => spec.resource))
+      for (const file of others.filter(({ resources }) => resources.includes(primitiveId(resource)))) {
+        const edit = this.onDisk.get(file.path)?.text;
+        const standIn = this.loadedText(resource, file.path);
+        if (edit === undefined || standIn === undefined || edit === standIn || this.isResultOf(file, edit)) continue;
+        this.#edits.set(file.path, { edit, standIn });
+        this.edit(file.path, standIn);
+      }
+  }
+
   /** Returns the steps of a write task. Each step returns an error, or nothing. */
   #writeSteps({
     preserve,
     record,
     files,
     restore,
+    reload,
   }: Extract<FileTask, { kind: "write" }>): (() => string | undefined)[] {
     if (this.#contain(files, "invalid")) throw new Violation("installed a file that had failed validation", {});
     const store = (path: string, file: StoredFile | undefined) => {
@@ -234,6 +258,7 @@ export class Files {
     const prepare = () => {
       for (const path of preserve) this.#preserved.set(path, this.onDisk.get(path));
       this.#record = record;
+      if (reload && !this.isReadOnly) this.#setAside(reload.scope);
       return undefined;
     };
     const install = (file: ManagedFile) => () => {

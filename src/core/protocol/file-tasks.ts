@@ -29,20 +29,40 @@ export type ContentTask =
    */
   | { readonly kind: "sweep"; readonly keep?: readonly string[]; readonly committed: readonly ManagedFile[] };
 
+/** What else the reloads of an installation concern. A reload loads all of a resource's files. */
+export interface ReloadScope {
+  /** The resources to reload. `isActive` is what the core knows; a proxy's agent knows better. */
+  readonly readers: readonly { readonly spec: OperationSpec; readonly isActive: boolean }[];
+  /** The managed files that the installation does not write. */
+  readonly others: readonly ManagedFile[];
+}
+
+export type InstallationPurpose =
+  { readonly kind: "candidates"; readonly rollout: string } | { readonly kind: "undo" } | { readonly kind: "catch-up" };
+
 export type FileTask =
   | ContentTask
   /** Returns `file`. Fails if the path could not be managed. */
   | { readonly kind: "read"; readonly path: string }
   /** Returns `inputs`. `operation` is any operation of the proxy, and gives its agent and parameters. */
   | { readonly kind: "list-inputs"; readonly operation: OperationSpec }
-  /** Returns `record` and `drift`, and changes no managed file. There may be no `files`. */
-  | { readonly kind: "inspect"; readonly files: readonly ManagedFile[] }
+  /**
+   * Puts back the edits that a `write` has set aside, and returns `record` and `drift`. There may be no `files`. With
+   * `isSettled`, the node has installed and loaded all of them.
+   */
+  | { readonly kind: "inspect"; readonly files: readonly ManagedFile[]; readonly isSettled?: boolean }
   /**
    * Checks that `files` could be installed (safe path, known owner and group), and that the resources would accept
    * them, without changing what a running or starting resource sees. `operations` has the `ready` operation of each
    * resource that uses the files and may run on this node. It must not wait for their operations or delay them.
+   * Fails if a change in `scope` forbids a reload, and validates without the edits that a `write` would set aside.
    */
-  | { readonly kind: "validate"; readonly files: readonly ManagedFile[]; readonly operations: readonly OperationSpec[] }
+  | {
+      readonly kind: "validate";
+      readonly files: readonly ManagedFile[];
+      readonly operations: readonly OperationSpec[];
+      readonly scope?: ReloadScope;
+    }
   /** Performs the steps in the order of the fields, each synced to disk before the next, and stops at an error. */
   | {
       readonly kind: "write";
@@ -57,6 +77,8 @@ export type FileTask =
       readonly files: readonly ManagedFile[];
       /** Puts back what `preserve` last saved for these paths. May be repeated. Ignores a path that was not saved. */
       readonly restore: readonly string[];
+      /** Sets aside the edits that the reloads must not load, and those that a failed rollout must not destroy. */
+      readonly reload?: { readonly scope: ReloadScope; readonly purpose: InstallationPurpose };
     };
 
 export interface ProxyInput {
@@ -97,6 +119,10 @@ export interface FileTaskResult {
   readonly certificates?: readonly string[];
   /** For `validate`: the validations that the agents had to skip. Absent if there are none. */
   readonly skippedTests?: readonly SkippedTest[];
+  /** For `write`: edits wait for an `inspect`. */
+  readonly hasEditsAside?: boolean;
+  /** For `write`: by primitive, why it must not be reloaded. Absent if all may be. */
+  readonly blocked?: Values;
   /** For `inspect`: the stored record. A record that is missing or damaged is empty. */
   readonly record?: Values;
   /** For `inspect`: by path, how the disk differs, such as "the content differs". Omits the files that match. */

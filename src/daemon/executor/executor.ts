@@ -42,7 +42,7 @@ import type { Inspection, InspectionRequest } from "../../core/address-probe/tas
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
 import { inputListerOf } from "../../core/cib/agent-traits.js";
 import type { AgentName } from "../../core/cib/configuration.js";
-import { formatUnloaded, unloadedAttributeName } from "../../core/cib/files/unloaded-files.js";
+import { formatUnloaded, type LoadState, unloadedAttributeName } from "../../core/cib/files/unloaded-files.js";
 import type { CheckResult } from "../../core/cib/health/check-results.js";
 import type { CheckRun } from "../../core/cib/health/check-settings.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
@@ -193,6 +193,7 @@ export class Executor {
       listInputs: (spec) => this.listInputs(spec),
       reserved: [...ownFiles, PACKAGE_ROOT],
       validate: (spec, inView) => this.validateCandidates(spec, inView),
+      loadState: (spec) => this.readLoadState(spec),
     });
     this.traces = new RunTraces(join(stateDirectory, "trace"), callbacks.warn);
     this.processes = new ProcessWatch(async (resource) => {
@@ -362,6 +363,14 @@ export class Executor {
     const inputs = await this.builtIns.listInputs(type, environment.variables);
     // Our agent does not know the process that an init script has started, so the status decides.
     return isOwn ? inputs : { ...inputs, isRunning: true };
+  }
+
+  /** Resolves with what a proxy has loaded, or with undefined for any other resource. Bypasses the resource's queue. */
+  private async readLoadState(spec: OperationSpec): Promise<LoadState | undefined> {
+    const environment = ocfEnvironment(spec, { ...this.directories, sbin: this.sbin.path() });
+    if (!isBuiltIn(spec.agent) || !isFileName(spec.resource) || !environment.ok) return undefined;
+    const { agent, timeoutMs } = spec;
+    return this.builtIns.readLoadState({ type: agent.type, environment: environment.variables, timeoutMs });
   }
 
   /** Resolves with what the resource says about the files. A node without the agent cannot run it anyway. */

@@ -3,10 +3,11 @@
 import { readFile, readlink, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { linkTarget } from "../../core/cib/files/links.js";
-import { FILE_LIMITS, type ManagedFile, withFiles } from "../../core/cib/files/managed-files.js";
+import { FILE_LIMITS, findFile, type ManagedFile, withFiles } from "../../core/cib/files/managed-files.js";
 import type { SkippedTest } from "../../core/cib/files/skipped-tests.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import { OBSCURED } from "../../core/cib/secrets/passwords.js";
+import { at } from "../../core/model/collections.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { ContentTask, FileTask, FileTaskResult, ProxyInputs } from "../../core/protocol/file-tasks.js";
@@ -24,6 +25,7 @@ import { groupId, userIds } from "../system/accounts.js";
 import { type InView, withCandidates } from "./candidate-view.js";
 import { ContentStore } from "./content-store.js";
 import { checkDestination, describeUnexpectedLink } from "./destination.js";
+import { type EditHost, Edits } from "./edits.js";
 import { FileHashes } from "./file-hashes.js";
 import { FileStore } from "./file-store.js";
 import { installFiles, type LocalFile, removeLeftovers } from "./install.js";
@@ -44,11 +46,14 @@ export interface FileTaskHost {
   /** Resolves with what the resource says about the files that `inView` shows. */
   readonly validate: (operation: OperationSpec, inView: InView) => Promise<ValidationResult>;
   readonly listInputs: (operation: OperationSpec) => Promise<ProxyInputs>;
+  /** Resolves with what the resource has loaded, or with undefined if its agent cannot tell. */
+  readonly loadState?: EditHost["loadState"];
   readonly warn: (message: string) => void;
 }
 
 export class FileTasks {
   private readonly store: FileStore;
+  private readonly edits: Edits;
   private readonly contents: ContentStore;
   /** Settles when all tasks of the content store so far have ended. */
   private contentTasks: Promise<unknown> = Promise.resolve();
@@ -65,6 +70,14 @@ export class FileTasks {
     this.contents = new ContentStore(join(host.stateDirectory, "files", "contents"), host.warn);
     this.reserved = [host.runDirectory, host.stateDirectory, ...host.reserved];
     this.workDirectory = join(host.runDirectory, "candidates");
+    this.edits = new Edits(join(host.stateDirectory, "files", "edits"), {
+      loadState: async (spec) => host.loadState?.(spec),
+      read: (path) => this.read(path),
+      replace: (path, file) => (file ? installFiles([file], this.reserved) : this.remove(path)),
+      render: async (file) => at(await this.toLocalFiles([file]), 0),
+      keepCopy: (file) => this.store.keepReplaced(file, (findFile(this.managed, file.path)?.version ?? 0) + 1),
+      warn: host.warn,
+    });
   }
 
   /** Returns the managed files whose rollouts reload the resource, which may be an instance of a clone. */
@@ -81,15 +94,12 @@ export class FileTasks {
         return file ? { file: toNodeFile(file.content) } : {};
       }
       if (task.kind === "list-inputs") return { inputs: await this.host.listInputs(task.operation) };
-      if (task.kind === "inspect") return await this.inspect(task.files);
+      if (task.kind === "inspect") return await this.inspect(task);
       if (task.kind === "validate") return await this.validate(task);
-      if (task.kind === "write") await this.write(task);
-      else {
-        const result = this.contentTasks.then(() => this.runContentTask(task));
-        this.contentTasks = result.catch(() => undefined);
-        return await result;
-      }
-      return {};
+      if (task.kind === "write") return await this.write(task);
+      const result = this.contentTasks.then(() => this.runContentTask(task));
+      this.contentTasks = result.catch(() => undefined);
+      return await result;
     } catch (error) {
       return { error: oneLine(errorSummary(error)) };
     }
@@ -110,12 +120,14 @@ export class FileTasks {
     }
     await this.store
       .eraseSuperseded(task.committed)
+      .then(() => this.edits.discardReplaced(task.committed))
       .catch((error) => this.host.warn(`cannot erase a copy of a managed file: ${errorSummary(error)}`));
     return { stored: [...stored] };
   }
 
-  private async inspect(files: readonly ManagedFile[]): Promise<FileTaskResult> {
+  private async inspect({ files, isSettled = false }: Extract<FileTask, { kind: "inspect" }>): Promise<FileTaskResult> {
     this.managed = files;
+    await this.edits.putBack(files, isSettled);
     // A worker that was killed during a validation has left its candidates behind.
     await rm(this.workDirectory, { recursive: true, force: true }).catch(() => undefined);
     const drift: [string, string][] = [];
@@ -167,7 +179,11 @@ export class FileTasks {
     }
   }
 
-  private async validate({ files, operations }: Extract<FileTask, { kind: "validate" }>): Promise<FileTaskResult> {
+  private async validate({
+    files,
+    operations,
+    scope,
+  }: Extract<FileTask, { kind: "validate" }>): Promise<FileTaskResult> {
     const candidates = await this.toLocalFiles(files);
     const secrets = candidates.filter((_, index) => files[index]?.secret);
     const exposed = candidates.find((file) => !secrets.includes(file) && containsPrivateKey(file.content));
@@ -175,9 +191,17 @@ export class FileTasks {
     for (const { path } of files) await this.read(path);
     await this.refuseForeignLinks(files);
     const certificates = candidates.filter(({ content }) => isCertificateFile(content)).map(({ path }) => path);
+    const standIns = scope
+      ? await this.edits.prepareValidation(
+          scope,
+          files.map(({ path }) => path),
+        )
+      : [];
+    secrets.push(...standIns.filter(({ path }) => findFile(scope?.others ?? [], path)?.secret));
+    const shown = [...candidates, ...standIns];
     if (operations.length === 0) return { certificates };
     const skippedTests: SkippedTest[] = [];
-    await withCandidates(candidates, { workDirectory: this.workDirectory, reserved: this.reserved }, async (inView) => {
+    await withCandidates(shown, { workDirectory: this.workDirectory, reserved: this.reserved }, async (inView) => {
       for (const operation of operations) {
         const result = await this.host.validate(operation, inView);
         if (result.kind === "skipped")
@@ -213,22 +237,43 @@ export class FileTasks {
     return template ? renderTemplate(path, content, template.values) : content;
   }
 
-  private async write({ preserve, record, files, restore }: Extract<FileTask, { kind: "write" }>): Promise<void> {
+  private async write({
+    preserve,
+    record,
+    files,
+    restore,
+    reload,
+  }: Extract<FileTask, { kind: "write" }>): Promise<FileTaskResult> {
     const versions = await this.toLocalFiles(files);
     await this.refuseForeignLinks(files);
     await this.forgetAllExcept(Object.keys(record));
-    for (const path of preserve) await this.store.saveOriginal(path, await this.read(path));
+    const states = reload ? await this.edits.readStatesFor(reload.scope, reload.purpose) : [];
+    for (const path of preserve) await this.store.saveOriginal(path, await this.edits.originalOf(path, states));
     await this.store.writeRecord(record);
+    const originals = await this.readOriginals(restore);
+    const replacements = new Map([...versions.map((file) => [file.path, file] as const), ...originals]);
+    if (reload) await this.edits.saveOverwritten(replacements, this.knownHashes, reload.purpose);
     for (const [index, file] of files.entries())
       await this.keepUnknownContent(file.path, versions[index]?.content, file);
     await this.install(versions);
     this.managed = withFiles(this.managed, files);
-    for (const path of restore) {
-      const original = await this.store.readOriginal(path);
-      if (original === "not-saved") continue;
-      await this.keepUnknownContent(path, original === "absent" ? undefined : original.content);
-      await (original === "absent" ? this.remove(path) : this.install([original]));
+    for (const [path, original] of originals) {
+      await this.keepUnknownContent(path, original?.content);
+      await (original ? this.install([original]) : this.remove(path));
     }
+    if (!reload) return {};
+    const blocked = await this.edits.setAside(reload.scope, states, [...replacements.keys()], reload.purpose);
+    return { hasEditsAside: await this.edits.hasSaved(), ...(Object.keys(blocked).length > 0 && { blocked }) };
+  }
+
+  /** Returns the saved originals by path. One is undefined if there was no file. */
+  private async readOriginals(paths: readonly string[]): Promise<Map<string, LocalFile | undefined>> {
+    const originals = new Map<string, LocalFile | undefined>();
+    for (const path of paths) {
+      const original = await this.store.readOriginal(path);
+      if (original !== "not-saved") originals.set(path, original === "absent" ? undefined : original);
+    }
+    return originals;
   }
 
   /**

@@ -24,6 +24,8 @@ export interface InputScan {
   readonly text: string | undefined;
   /** The paths that the server would read now. */
   readonly inputs: ReadonlySet<string>;
+  /** The paths that it reads for each request. They need no reload, and are no inputs here. */
+  readonly readPerRequest: readonly string[];
   /** By path, the inputs and those of the former inputs that still exist. */
   readonly files: ReadonlyMap<string, ScannedFile>;
   /** The directories whose entries the server reads, each with the time of its last change. */
@@ -67,7 +69,8 @@ export async function scanInputs(
   for (const input of listed) if (!input.isReadPerRequest) await add(input);
   const inputs = new Set(files.keys());
   for (const input of former) await add(input);
-  return { text, inputs, files, directories: reader.directoriesListed(), reader };
+  const readPerRequest = listed.filter(({ isReadPerRequest }) => isReadPerRequest).map(({ path }) => path);
+  return { text, inputs, readPerRequest, files, directories: reader.directoriesListed(), reader };
 }
 
 /** Returns the fingerprint of a content, which has one character per byte. */

@@ -118,7 +118,11 @@ export async function readLoadState(server: Server, main: ServerProcess | undefi
   const scan = await scanInputs(server, previous?.files ?? []);
   const record = followLoad(server, main, load, scan, previous);
   const loaded = record.files.filter((file) => isUnchanged(file, scan)).map(({ path }) => path);
-  return { kind: "known", loaded, changes: listChanges(server.call, record, scan) };
+  return {
+    kind: "known",
+    loaded: [...loaded, ...scan.readPerRequest],
+    changes: listChanges(server.call, record, scan),
+  };
 }
 
 /** Returns whether a reload would load nothing new, apart from files of the `ignored` type. */

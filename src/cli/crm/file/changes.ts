@@ -113,7 +113,7 @@ async function rollOutEdits(
   return exitCode;
 }
 
-/** Says where the edits are after a failed push. The rollout has replaced them only if it has reached this node. */
+/** Says where the edits are after a failed push. A node that has rolled back puts them back in place. */
 async function reportEdits(
   session: Session,
   state: ClusterState,

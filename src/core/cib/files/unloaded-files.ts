@@ -2,9 +2,12 @@
  * The files that have changed on a node since its proxy loaded them. The proxy's monitor reports them in a node
  * attribute, and a rollout asks for them before each reload. See docs/internals/managed-files.md#unloaded-changes.
  */
+
 import { unlessThrown } from "../../model/invariant.js";
 import type { ResourceId } from "../../model/names.js";
+import { shellQuote } from "../../model/shell.js";
 import type { Values } from "../configuration.js";
+import { listPaths, type ManagedFile } from "./managed-files.js";
 
 const PREFIX = "unloaded-files.";
 const MAX_REPORTED_PATHS = 20;
@@ -28,6 +31,11 @@ export type LoadState =
   /** `loaded` are the paths whose present content the proxy has loaded. */
   | { readonly kind: "known"; readonly loaded: readonly string[]; readonly changes: readonly UnloadedChange[] };
 
+export interface ReaderState {
+  readonly resource: ResourceId;
+  readonly state: LoadState;
+}
+
 export interface UnloadedReport {
   /** Of all the proxy's files together, as they are on disk. */
   readonly validity: (typeof VALIDITIES)[number];
@@ -44,6 +52,46 @@ export function unmanagedChanges(state: LoadState, managed: readonly string[]): 
     const isRenewal = type === "certificate" && kind !== "removed";
     return !managed.includes(path) && !isRenewal && kind !== "missing";
   });
+}
+
+/** Returns the unloaded change of a path, if any of the resources reports one. */
+export function findChange(readers: readonly ReaderState[], path: string): UnloadedChange | undefined {
+  return readers
+    .flatMap(({ state }) => (state.kind === "known" ? state.changes : []))
+    .find((each) => each.path === path);
+}
+
+/** Returns whether an edit of the managed file, if it has one, is new to the resources. A loaded edit must stay loaded. */
+export function isUnloadedEdit({ path, resources }: ManagedFile, readers: readonly ReaderState[]): boolean {
+  if (readers.some(({ state }) => state.kind === "known" && state.loaded.includes(path))) return false;
+  return findChange(readers, path) !== undefined || readers.some(({ resource }) => resources.includes(resource));
+}
+
+/**
+ * Returns why a node must reject a rollout, or undefined. `managed` includes the candidates. `edited` are the other
+ * managed files that have an unloaded edit.
+ */
+export function findEditObstacle(
+  readers: readonly ReaderState[],
+  managed: readonly string[],
+  edited: readonly ManagedFile[],
+): string | undefined {
+  for (const { resource, state } of readers) {
+    const unmanaged = unmanagedChanges(state, managed).map(({ path }) => path);
+    if (unmanaged.length > 0) return describeUnmanaged(resource, unmanaged);
+    // To set the edit aside could take it out of service.
+    const unclear = edited.filter(({ resources }) => resources.includes(resource)).map(({ path }) => path);
+    if (state.kind === "unknown" && unclear.length > 0)
+      return `a reload of ${resource} would also load the edit of ${listPaths(unclear)}: push the edit on that node, or undo it with \`crm file restore\`, and name all edited files in one command`;
+  }
+  return undefined;
+}
+
+/** Returns the message for changed files that are not managed. */
+export function describeUnmanaged(resource: ResourceId, paths: readonly string[]): string {
+  const name = shellQuote(resource);
+  const ways = `undo the change, roll it out with \`crm file add --resource ${name} PATH...\` on that node, or load it untested with \`crm resource reload ${name}\``;
+  return `a reload of ${resource} would also load a change of the unmanaged ${listPaths(paths)}: ${ways}`;
 }
 
 export function unloadedAttributeName(proxy: ResourceId): string {

@@ -5,6 +5,7 @@
  */
 
 import {
+  findFile,
   forNode,
   listPaths,
   type ManagedFile,
@@ -14,21 +15,22 @@ import {
   resourcesOf,
   withFiles,
 } from "../../cib/files/managed-files.js";
+import { unloadedReports } from "../../cib/files/unloaded-files.js";
 import type { RolloutVerdict } from "../../cib/health/conditions.js";
 import { isFailedOperation, isProbe } from "../../cib/operations/operation-result.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
-import { primitiveId } from "../../model/names.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import { cause, traceCause } from "../../model/trace.js";
-import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
+import type { FileTask, FileTaskResult, InstallationPurpose, ReloadScope } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
 import { retest } from "../readiness/schedule.js";
 import { canaryPhase, followAddress, followRelease, resumeSampling, startDueSurvey } from "./canary.js";
 import { findUnstored, runTask, sweepSoon, updateContents } from "./contents.js";
-import { type InstallationPlan, planInstallation } from "./record.js";
+import { type InstallationPlan, installedVersions, isUndo, planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";
 import { buildReport, sendReport } from "./report.js";
 import type { Installation, Reload, StepContext } from "./state.js";
@@ -53,6 +55,7 @@ export function updateFiles(context: StepContext): void {
   const files = newestRevision(state).files ?? (state.files.record && NO_FILES);
   if (!files) return;
   if (files.rollout) checkResourceFailures(context, files.rollout);
+  followUnloaded(context);
   const isIdle = state.files.idleWith === files && context.now.mono < state.files.inspectAt;
   if (!state.files.job && !isIdle) startNextJob(context, files);
   sendReport(context);
@@ -65,27 +68,39 @@ export function inspectFilesNow(context: StepContext): void {
   if (record) setFilesState(context, { inspectAt: now, failure: failure && { ...failure, retryAt: now } });
 }
 
+/** Inspects the files when a monitor has seen one change. The status needs both to advise the right command. */
+function followUnloaded(context: StepContext): void {
+  const { seenAttributes, job } = context.state.files;
+  const attributes = context.state.status.nodes[context.self]?.attributes;
+  if (job || !attributes || attributes === seenAttributes) return;
+  setFilesState(context, { seenAttributes: attributes });
+  if (!deepEqual(unloadedReports(attributes), unloadedReports(seenAttributes))) inspectFilesNow(context);
+}
+
 function startNextJob(context: StepContext, files: ManagedFiles): void {
-  const { record, inspectAt, verdict, failure } = context.state.files;
+  const { record, inspectAt, verdict, failure, hasEditsAside } = context.state.files;
   if (context.state.files.idleWith) setFilesState(context, { idleWith: undefined });
   const { rollout } = files;
   const candidates = selectCandidates(context, rollout);
   const wanted = candidates ? withFiles(files.current, candidates.files) : files.current;
-  const isInspectionDue = inspectAt <= context.now.mono;
+  const isInspectionDue = hasEditsAside || inspectAt <= context.now.mono;
   if (!record && isInspectionDue) {
-    inspect(context, wanted);
+    inspect(context, wanted, false);
     return;
   }
   // Until the node has joined, its revision may be an old one.
-  if (!currentQuorum(context.state)) return;
+  if (!currentQuorum(context.state)) {
+    if (hasEditsAside) inspect(context, wanted, false);
+    return;
+  }
   const plan = record && planInstallation(files, wanted, record);
   const unstored = plan && findUnstored(context.state, plan.task.files);
-  if (record && !unstored && startInstallation(context, plan, candidates)) return;
+  if (record && !unstored && startInstallation(context, files, plan, candidates)) return;
   // Old files that cannot be installed must not hold up the new ones, which may be the repair.
   if (!plan || !candidates) resumeSampling(context);
-  if (isInspectionDue) inspect(context, wanted);
-  // After a failed write, the report depends on what the inspection finds.
-  if (isInspectionDue && failure) return;
+  if (isInspectionDue) inspect(context, wanted, !plan);
+  // After a failed write, the report depends on what the inspection finds. A rollback ends only with the edits in place.
+  if (isInspectionDue && (failure || hasEditsAside)) return;
   if (verdict && verdict.id !== rollout?.id) setFilesState(context, { verdict: undefined, installedAt: undefined });
   // The validator needs the other files too, so it waits for them while there is hope.
   const isCatchingUp = unstored !== undefined && context.state.files.contents.error === undefined;
@@ -112,10 +127,11 @@ function selectCandidates(context: StepContext, rollout: Rollout | undefined): R
   return phase.kind === "new-files" || phase.kind === "passed" ? released : undefined;
 }
 
-function inspect(context: StepContext, wanted: readonly ManagedFile[]): void {
+function inspect(context: StepContext, wanted: readonly ManagedFile[], isSettled: boolean): void {
   const files = wanted.map((file) => forNode(file, context.self));
   setFilesState(context, {
-    job: { kind: "inspect", correlationId: runTask(context, { kind: "inspect", files }), files },
+    job: { kind: "inspect", correlationId: runTask(context, { kind: "inspect", files, isSettled }), files },
+    hasEditsAside: false,
   });
 }
 
@@ -141,12 +157,46 @@ function validate(context: StepContext, { id, files }: Rollout): void {
     kind: "validate",
     files: files.map((file) => forNode(file, context.self)),
     operations,
+    scope: reloadScope(context, resourcesOf(files), files),
   });
   setFilesState(context, { job: { kind: "validate", correlationId, rollout: id } });
 }
 
+function reloadScope(
+  context: StepContext,
+  resources: readonly ResourceId[],
+  written: readonly ManagedFile[],
+): ReloadScope {
+  const readers = resources.flatMap((resource) => {
+    const [active] = activeInstances(context.state, resource);
+    const spec = getOwn(computePlan(context, "eventually").targets, resource)?.spec ?? active;
+    return spec ? { spec, isActive: active !== undefined } : [];
+  });
+  const { current } = newestRevision(context.state).files ?? NO_FILES;
+  const installed = installedVersions(context.state.files.record ?? {});
+  // An outdated file is no edit.
+  const others = current.filter(({ path, rollout }) => !findFile(written, path) && getOwn(installed, path) === rollout);
+  return { readers, others: others.map((file) => forNode(file, context.self)) };
+}
+
+function writeTask(
+  context: StepContext,
+  files: ManagedFiles,
+  plan: InstallationPlan,
+  rollout: Rollout | undefined,
+): InstallationPlan["task"] {
+  const kind = isUndo(files, plan, context.state.files.record ?? {}) ? "undo" : "catch-up";
+  const purpose: InstallationPurpose = rollout ? { kind: "candidates", rollout: rollout.id } : { kind };
+  return {
+    ...plan.task,
+    files: plan.task.files.map((file) => forNode(file, context.self)),
+    reload: { scope: reloadScope(context, plan.resources, plan.task.files), purpose },
+  };
+}
+
 function startInstallation(
   context: StepContext,
+  files: ManagedFiles,
   plan: InstallationPlan | undefined,
   rollout: Rollout | undefined,
 ): boolean {
@@ -154,9 +204,7 @@ function startInstallation(
   if (!plan && !failure?.record) return false;
   if (failure && context.now.mono < failure.retryAt && deepEqual(failure.record, plan?.record ?? record)) return false;
   // If only storing the record has failed, that is repeated.
-  const task = plan
-    ? { ...plan.task, files: plan.task.files.map((file) => forNode(file, context.self)) }
-    : recordTask(record);
+  const task = plan ? writeTask(context, files, plan, rollout) : recordTask(record);
   const installation = { record: plan?.record ?? record, resources: plan?.resources ?? [], rollout: rollout?.id };
   const job = { kind: "write", correlationId: runTask(context, task), installation } as const;
   setFilesState(context, { job, record: task.record });
@@ -202,8 +250,9 @@ export function handleFileTaskResult(context: StepContext, correlationId: number
       failure: undefined,
       inspected: [],
       installedAt: job.installation.rollout ? wall : undefined,
+      hasEditsAside: result.hasEditsAside === true,
     });
-    continueInstallation(context, job.installation);
+    continueInstallation(context, { ...job.installation, blocked: result.blocked });
   } else {
     setFilesState(context, { record: job.installation.record, inspectAt: mono + INSPECTION_INTERVAL_MS });
   }
@@ -221,7 +270,9 @@ function continueInstallation(context: StepContext, installation: Installation):
   const [resource, ...resources] = installation.resources;
   if (resource !== undefined) {
     setFilesState(context, { job: { kind: "reload", installation: { ...installation, resources } } });
-    queueReload(context, resource);
+    const error = getOwn(installation.blocked ?? {}, resource);
+    if (error === undefined) queueReload(context, resource);
+    else onReloadEnded(context, { resource, done: [], error });
     retest(context, context.now.mono, (id) => id === resource);
   } else if (!deepEqual(context.state.files.record, installation.record)) {
     const correlationId = runTask(context, recordTask(installation.record));

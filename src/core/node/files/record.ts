@@ -67,3 +67,11 @@ export function planInstallation(
     record: target,
   };
 }
+
+/** Returns whether the plan takes back candidates, or repeats an installation that may have loaded some. */
+export function isUndo({ rollout, results }: ManagedFiles, { task }: InstallationPlan, record: Values): boolean {
+  const failed = results.filter(({ outcome }) => outcome !== "committed").map(({ id }) => id);
+  const installed = installedVersions(record);
+  const replaced = task.files.flatMap(({ path }) => getOwn(installed, path) ?? []);
+  return task.restore.length > 0 || replaced.some((id) => id === "" || id === rollout?.id || failed.includes(id));
+}

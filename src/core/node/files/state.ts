@@ -34,6 +34,10 @@ export interface FilesSlice {
   readonly drift: Values;
   /** Monotonic time. */
   readonly inspectAt: number;
+  /** The last write has set edits aside, so an inspection must follow its reloads. */
+  readonly hasEditsAside: boolean;
+  /** This node's attributes when they were last examined for unloaded files. */
+  readonly seenAttributes: Values;
   /** The last inspection or write failed. A write of the same `record` is not repeated before `retryAt` (monotonic). */
   readonly failure: { readonly error: string; readonly record?: Values; readonly retryAt: number } | undefined;
   /** A reload failed outside a rollout. This matters while the instances that were active then (`specs`) still are. */
@@ -125,6 +129,8 @@ export interface Installation {
   readonly record: Values;
   /** The resources that have yet to be reloaded. */
   readonly resources: readonly ResourceId[];
+  /** By resource, why it must not be reloaded. */
+  readonly blocked?: Values | undefined;
   /** Set if the files include the candidates of this rollout. */
   readonly rollout: string | undefined;
 }
@@ -197,6 +203,8 @@ export const INITIAL_FILES_STATE: FilesSlice = {
   inspected: [],
   drift: {},
   inspectAt: Number.NEGATIVE_INFINITY,
+  hasEditsAside: false,
+  seenAttributes: {},
   failure: undefined,
   staleResource: undefined,
   verdict: undefined,

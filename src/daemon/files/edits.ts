@@ -1,0 +1,232 @@
+/**
+ * Keeps the edits that nobody has asked to load out of a rollout's reloads, and keeps a rollback from destroying them.
+ * See docs/internals/managed-files.md#unloaded-changes.
+ *
+ * For the time of a reload, a *stand-in* takes the place of such an edit: the content that the proxy has loaded, or else
+ * the cluster's version. Never: an edit is put back over anything but its stand-in.
+ */
+import { readFile } from "node:fs/promises";
+import { findFile, type ManagedFile } from "../../core/cib/files/managed-files.js";
+import {
+  describeUnmanaged,
+  findChange,
+  findEditObstacle,
+  isUnloadedEdit,
+  type LoadState,
+  type ReaderState,
+  type UnloadedChange,
+  unmanagedChanges,
+} from "../../core/cib/files/unloaded-files.js";
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
+import { errorSummary } from "../../core/model/invariant.js";
+import { primitiveId, type ResourceId } from "../../core/model/names.js";
+import type { InstallationPurpose, ReloadScope } from "../../core/protocol/file-tasks.js";
+import { EditStore, identify, type SavedEdit } from "./edit-store.js";
+import type { LocalFile } from "./install.js";
+
+export interface EditHost {
+  /** Resolves with undefined if the resource's agent cannot tell. */
+  loadState(spec: OperationSpec): Promise<LoadState | undefined>;
+  /** Resolves with undefined if there is no file. Rejects if the path is unsafe. */
+  read(path: string): Promise<LocalFile | undefined>;
+  /** Installs the file, or removes the path. */
+  replace(path: string, file: LocalFile | undefined): Promise<void>;
+  /** Returns the cluster's version as this node installs it. */
+  render(file: ManagedFile): Promise<LocalFile>;
+  /** Saves a copy for the administrator, and returns its path. */
+  keepCopy(file: LocalFile): Promise<string>;
+  warn(message: string): void;
+}
+
+interface Substitution {
+  readonly path: string;
+  /** Each is undefined for the absence of a file. */
+  readonly edit: LocalFile | undefined;
+  readonly standIn: LocalFile | undefined;
+}
+
+export class Edits {
+  private readonly store: EditStore;
+
+  constructor(
+    directory: string,
+    private readonly host: EditHost,
+  ) {
+    this.store = new EditStore(directory);
+  }
+
+  /** Returns what each resource has loaded at this moment. Rejects if a proxy's files cannot be examined. */
+  private async readStates({ readers }: ReloadScope): Promise<ReaderState[]> {
+    const states: ReaderState[] = [];
+    for (const { spec, isActive } of readers) {
+      const resource = primitiveId(spec.resource);
+      const state = await this.host.loadState(spec).catch((error) => {
+        throw new Error(`cannot tell which files ${resource} has loaded: ${errorSummary(error)}`);
+      });
+      states.push({ resource, state: state ?? { kind: isActive ? "unknown" : "stopped" } });
+    }
+    return states;
+  }
+
+  /** Returns the stand-ins with which the candidates are validated. Rejects if another change forbids the rollout. */
+  async prepareValidation(scope: ReloadScope, candidates: readonly string[]): Promise<LocalFile[]> {
+    const states = await this.readStates(scope);
+    const substitutions = await this.substituteManaged(scope.others, states);
+    const edited = substitutions.flatMap(({ path }) => findFile(scope.others, path) ?? []);
+    const obstacle = findEditObstacle(states, [...candidates, ...scope.others.map(({ path }) => path)], edited);
+    if (obstacle) throw new Error(obstacle);
+    return substitutions.flatMap(({ standIn }) => standIn ?? []);
+  }
+
+  /** Returns the states before an installation. An undo or a catch-up cannot be rejected, so it goes on without them. */
+  readStatesFor(scope: ReloadScope, purpose: InstallationPurpose): Promise<ReaderState[]> {
+    return this.readStates(scope).catch((error): ReaderState[] => {
+      if (purpose.kind === "candidates") throw error;
+      this.host.warn(errorSummary(error));
+      return scope.readers.map(({ spec }) => ({ resource: primitiveId(spec.resource), state: { kind: "unknown" } }));
+    });
+  }
+
+  /**
+   * Returns, by resource, why it must not be reloaded, after replacing the unloaded edits with their stand-ins. `states`
+   * are from before the paths in `written` were installed, because a file that only those name is no edit.
+   */
+  async setAside(
+    scope: ReloadScope,
+    states: readonly ReaderState[],
+    written: readonly string[],
+    purpose: InstallationPurpose,
+  ) {
+    const running = states.filter(({ state }) => state.kind !== "stopped");
+    for (const substitution of await this.substituteManaged(scope.others, running)) await this.apply(substitution);
+    const managed = [...written, ...scope.others.map(({ path }) => path)];
+    const blocked: Record<ResourceId, string> = {};
+    for (const reader of running) {
+      const remaining = await this.setAsideUnmanaged(unmanagedChanges(reader.state, managed));
+      if (remaining.length === 0) continue;
+      // Files that have failed their test are worse than a change that has had none.
+      const afterUndo = purpose.kind === "undo" ? await this.readStates(scope) : [];
+      const mustReload = written.some((path) => findChange(afterUndo, path));
+      if (mustReload) this.host.warn(`the rollback also loads the change of ${remaining.join(", ")}`);
+      else blocked[reader.resource] = describeUnmanaged(reader.resource, remaining);
+    }
+    return blocked;
+  }
+
+  /** Returns the file to which a failed registration returns: as the proxy has loaded it, if that is known. */
+  async originalOf(path: string, states: readonly ReaderState[]): Promise<LocalFile | undefined> {
+    const change = findChange(states, path);
+    const substitution = change && (await this.substituteLoaded(change));
+    return substitution ? substitution.standIn : this.host.read(path);
+  }
+
+  /**
+   * Saves the edits that an installation is about to overwrite, so that they return if its rollout fails. `replacements`
+   * are by path. `knownHashes` has the content that the cluster has last seen or written at each.
+   */
+  async saveOverwritten(
+    replacements: ReadonlyMap<string, LocalFile | undefined>,
+    knownHashes: ReadonlyMap<string, string>,
+    purpose: InstallationPurpose,
+  ): Promise<void> {
+    if (purpose.kind === "catch-up") return;
+    const saved = await this.store.list();
+    for (const [path, replacement] of replacements) {
+      const file = await this.host.read(path);
+      const earlier = saved.find((each) => each.path === path);
+      const isEdited = file !== undefined && identify(file) !== knownHashes.get(path);
+      if (purpose.kind === "candidates") {
+        const isDeleted = !file && replacement?.special?.kind === "deleted";
+        if (isEdited || isDeleted) await this.store.save({ path, file, rollout: purpose.rollout });
+        else if (earlier && earlier.rollout !== purpose.rollout) await this.store.delete(path);
+        continue;
+      }
+      // A daemon that has restarted knows no hash, and finds the candidate.
+      const edit = isEdited && knownHashes.has(path) ? { ...earlier, path, file } : earlier;
+      if (edit) await this.store.save({ ...edit, standIn: identify(replacement) });
+    }
+  }
+
+  async hasSaved(): Promise<boolean> {
+    return (await this.store.list()).length > 0;
+  }
+
+  /**
+   * Puts the edits back. One that a candidate has replaced waits until the node has installed and loaded (`isSettled`)
+   * another of the `wanted` versions. After an error, the next call tries again.
+   */
+  async putBack(wanted: readonly ManagedFile[], isSettled: boolean): Promise<void> {
+    for (const edit of await this.store.list()) {
+      const { path, rollout } = edit;
+      if (rollout !== undefined && (!isSettled || findFile(wanted, path)?.rollout === rollout)) continue;
+      await this.putBackOne(edit).catch((error) =>
+        this.host.warn(`cannot put back the edit of ${path}: ${errorSummary(error)}`),
+      );
+    }
+  }
+
+  /** Deletes the edits that these versions have replaced for good. */
+  async discardReplaced(committed: readonly ManagedFile[]): Promise<void> {
+    for (const { path, rollout } of await this.store.list())
+      if (rollout !== undefined && findFile(committed, path)?.rollout === rollout) await this.store.delete(path);
+  }
+
+  private async putBackOne({ path, file, standIn }: SavedEdit): Promise<void> {
+    const present = identify(await this.host.read(path));
+    if (present !== identify(file) && standIn !== undefined) {
+      if (present === standIn) await this.host.replace(path, file);
+      else if (file)
+        this.host.warn(`${path} has changed again: saved its earlier edit as ${await this.host.keepCopy(file)}`);
+    }
+    await this.store.delete(path);
+  }
+
+  private async apply({ path, edit, standIn }: Substitution): Promise<void> {
+    await this.store.save({ path, file: edit, standIn: identify(standIn) });
+    if (identify(await this.host.read(path)) !== identify(edit)) throw new Error(`${path} is being edited: try again`);
+    await this.host.replace(path, standIn);
+  }
+
+  /** Returns the paths that have no stand-in. */
+  private async setAsideUnmanaged(changes: readonly UnloadedChange[]): Promise<string[]> {
+    const remaining: string[] = [];
+    for (const change of changes) {
+      const substitution = await this.substituteLoaded(change).catch(() => undefined);
+      if (substitution) await this.apply(substitution);
+      else remaining.push(change.path);
+    }
+    return remaining;
+  }
+
+  private async substituteManaged(
+    files: readonly ManagedFile[],
+    states: readonly ReaderState[],
+  ): Promise<Substitution[]> {
+    const substitutions: Substitution[] = [];
+    for (const file of files.filter((each) => isUnloadedEdit(each, states))) {
+      const { path } = file;
+      const edit = await this.host.read(path);
+      const change = findChange(states, path);
+      // Without a change, the proxy already runs without the deleted file.
+      if (edit ? identify(edit) === file.hash && !file.template && !file.special : !change) continue;
+      const version = await this.host.render(file);
+      if (identify(edit) === identify(version)) continue;
+      const loaded = change?.kind === "changed" ? await this.substituteLoaded(change) : undefined;
+      substitutions.push(loaded ?? { path, edit, standIn: version });
+    }
+    return substitutions;
+  }
+
+  /** Returns undefined if the loaded content is not known. */
+  private async substituteLoaded({ path, kind, loadedCopy }: UnloadedChange): Promise<Substitution | undefined> {
+    const edit = await this.host.read(path);
+    if (kind === "added") return { path, edit, standIn: undefined };
+    const content = loadedCopy && (await readFile(loadedCopy).catch(() => undefined));
+    if (!content || edit?.special) return undefined;
+    return {
+      path,
+      edit,
+      standIn: { path, content, uid: edit?.uid ?? 0, gid: edit?.gid ?? 0, mode: edit?.mode ?? 0o600 },
+    };
+  }
+}
