@@ -31,6 +31,7 @@ export function projectFiles(files: ManagedFiles, visible: Configuration, output
     previous: files.previous.map(projectFile),
     ...(files.rollout && { rollout: { id: files.rollout.id, files: files.rollout.files.map(projectFile) } }),
     results,
+    ...(files.refusedRenewals && { refusedRenewals: files.refusedRenewals.map((each) => pick(each, "paths", "node")) }),
   };
 }
 

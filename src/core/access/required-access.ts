@@ -64,6 +64,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "change-credentials":
     case "roll-out-files":
     case "unregister-files":
+    case "record-refused-renewal":
     case "store-contents":
     case "read-contents":
     case "inspect-host":

@@ -106,6 +106,7 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
       return withTicketChange(state, { ticket: change.ticket, set: { standby: "true" }, remove: [] });
     case "roll-out-files":
     case "unregister-files":
+    case "record-refused-renewal":
     case "reload":
     case "force-operation":
     case "change-credentials":

@@ -5,7 +5,7 @@
 
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { Edit } from "../cib/editing/edits.js";
-import type { FileUpdate, ManagedFiles } from "../cib/files/managed-files.js";
+import type { FileUpdate, ManagedFiles, Renewal } from "../cib/files/managed-files.js";
 import type { JoinTokenInfo } from "../cib/membership/credentials.js";
 import type { MembershipConfig } from "../cib/membership/membership-config.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
@@ -79,6 +79,7 @@ export const REQUEST_CLASSES: Readonly<
   "change-credentials": "revision",
   "roll-out-files": "revision",
   "unregister-files": "revision",
+  "record-refused-renewal": "revision",
   move: "status",
   "set-status-attributes": "status",
   "change-ticket": "status",
@@ -160,7 +161,10 @@ export type RequestBody =
       readonly files: readonly FileUpdate[];
       readonly skipsCanary?: boolean;
       readonly comment: string;
+      readonly renewal?: Renewal;
     }
+  /** Adds the warning about a push of certificates that has failed before its rollout. */
+  | { readonly kind: "record-refused-renewal"; readonly renewal: Renewal; readonly comment: string }
   /** Stops managing the paths. The files stay on the nodes. */
   | { readonly kind: "unregister-files"; readonly paths: readonly string[]; readonly comment: string }
   /** Stores one batch (content-chunks.ts) on the receiving node, for a request that follows. Only root may send it. */

@@ -14,6 +14,7 @@ const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
   "restore-backup": "restore a backup",
   "roll-out-files": "change managed files",
   "unregister-files": "change managed files",
+  "record-refused-renewal": "change managed files",
   "store-contents": "change managed files",
   "read-contents": "read managed files",
   "read-node-file": "read managed files",

@@ -301,7 +301,7 @@ const MANAGED_FILE = z.object({
 });
 
 const FILE_PROBLEM = z.object({
-  kind: z.enum(["drifted", "unloaded", "outdated", "expiring", "expired", "orphaned"]),
+  kind: z.enum(["drifted", "unloaded", "outdated", "expiring", "expired", "orphaned", "refused-renewal"]),
   path: z.string(),
   node: z.string().optional(),
   text: z.string(),

@@ -18,7 +18,7 @@ export interface FileRow extends Omit<ManagedFile, "template" | "hash" | "size" 
 }
 
 export interface FileProblem {
-  readonly kind: "drifted" | "unloaded" | "outdated" | "expiring" | "expired" | "orphaned";
+  readonly kind: "drifted" | "unloaded" | "outdated" | "expiring" | "expired" | "orphaned" | "refused-renewal";
   readonly path: string;
   /** Absent if the problem is the same on all nodes. */
   readonly node?: NodeName;
@@ -48,6 +48,7 @@ export function fileProblems(state: ClusterState, now: number): FileProblem[] {
     kind === "drifted" && unloaded.some((each) => each.node === node && each.paths.includes(path));
   const problems = rows.flatMap((row) => [
     ...expiryProblems(row, now),
+    ...renewalProblems(row, state),
     ...orphanProblems(row, state),
     ...nodeProblems(row),
   ]);
@@ -79,6 +80,14 @@ function expiryProblems({ path, expires }: FileRow, now: number): FileProblem[] 
   const [kind, verb] = expires < now ? (["expired", "expired"] as const) : (["expiring", "expires"] as const);
   const remedy = `renew it, and run \`crm file push ${shellQuote(path)}\``;
   return [{ kind, path, text: `certificate ${path} ${verb} on ${formatExpiry(expires)}`, remedy }];
+}
+
+function renewalProblems({ path }: FileRow, { revision }: ClusterState): FileProblem[] {
+  const renewal = revision.files?.refusedRenewals?.find(({ paths }) => paths.includes(path));
+  if (!renewal) return [];
+  const repeat = renewal.command ? `run \`${renewal.command}\`` : "repeat the push";
+  const remedy = `${repeat} on ${renewal.node}, or keep the old certificate with \`crm file restore ${shellQuote(path)}\``;
+  return [{ kind: "refused-renewal", path, text: `the renewal of ${path} was refused`, remedy }];
 }
 
 /**

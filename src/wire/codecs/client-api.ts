@@ -27,7 +27,7 @@ import { refusalCode, revisionVersion, stringMap } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentialChange, joinTokenInfo } from "./credentials.js";
 import { journalEntry } from "./journal.js";
-import { chunk, chunkRef, fileUpdate, managedFiles, nodeFile } from "./managed-files.js";
+import { chunk, chunkRef, fileUpdate, managedFiles, nodeFile, renewal } from "./managed-files.js";
 import { etcdOptions, ticketOptions } from "./membership-config.js";
 import { operationSpec } from "./operations.js";
 import { appliedFile, revision } from "./revision.js";
@@ -87,7 +87,14 @@ const requestBody = union<RequestBody>({
   move: { resource: text, to: optional(text), from: optional(text) },
   restart: { resource: text, skipsCanary: optional(flag) },
   reload: { resource: text, node: optional(text) },
-  "roll-out-files": { id: text, files: list(fileUpdate), comment: text, skipsCanary: optional(flag) },
+  "roll-out-files": {
+    id: text,
+    files: list(fileUpdate),
+    renewal: optional(renewal),
+    comment: text,
+    skipsCanary: optional(flag),
+  },
+  "record-refused-renewal": { renewal, comment: text },
   "unregister-files": { paths: list(text), comment: text },
   "read-node-file": { node: text, path: text },
   "store-contents": { chunks: list(chunk) },

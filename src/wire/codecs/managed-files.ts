@@ -9,6 +9,7 @@ import type {
   FileUpdate,
   ManagedFile,
   ManagedFiles,
+  Renewal,
   Rollout,
   RolloutResult,
   RolloutSummary,
@@ -83,6 +84,8 @@ const rolloutResult = record<RolloutResult>({
   time: number,
 });
 
+export const renewal = record<Renewal>({ paths: list(text), node: text, command: optional(text) });
+
 export const managedFiles = record<ManagedFiles>({
   current: list(managedFile),
   previous: list(managedFile),
@@ -90,9 +93,11 @@ export const managedFiles = record<ManagedFiles>({
     record<Rollout>({
       id: text,
       files: list(managedFile),
+      renewal: optional(renewal),
       keepPrevious: optionalItems(list(text)),
       skipsCanary: optional(flag),
     }),
   ),
   results: list(rolloutResult),
+  refusedRenewals: optionalItems(list(renewal)),
 });

@@ -691,6 +691,10 @@ const requestBody = oneOf<Request>({
   "change-membership": fc.record({ edits: fc.array(membershipEdit, few), force: fc.boolean(), comment: text }),
   reload: withOptional({ resource: text }, { node: text }),
   "roll-out-files": fc.record({ id: text, files: fc.array(fileUpdate, few), comment: text }),
+  "record-refused-renewal": fc.record({
+    renewal: fc.record({ paths: texts, node: text, command: text }),
+    comment: text,
+  }),
   "unregister-files": fc.record({ paths: texts, comment: text }),
   "read-node-file": fc.record({ node: text, path: text }),
   "store-contents": fc.record({ chunks }),

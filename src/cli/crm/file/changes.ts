@@ -3,7 +3,14 @@
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { linkTarget } from "../../../core/cib/files/links.js";
-import { type FileUpdate, findFile, listPaths, resourcesOf } from "../../../core/cib/files/managed-files.js";
+import {
+  type FileUpdate,
+  findFile,
+  listPaths,
+  type ManagedFile,
+  type Renewal,
+  resourcesOf,
+} from "../../../core/cib/files/managed-files.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { fileProblems } from "../../../status/resources/files.js";
@@ -15,6 +22,7 @@ import { describeNothingManaged } from "./inputs.js";
 import { findMaintainer } from "./maintainers.js";
 import { clusterState, managedFiles, requireFile, selectFiles, withLinkTargets } from "./paths.js";
 import { confirmDeletions, type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
+import { recordRefusal, renewalOf } from "./renewals.js";
 import { rollOut } from "./rollout.js";
 import { assignSources, type Entry, readLocalEntry } from "./sources.js";
 import { findEdit, registration } from "./updates.js";
@@ -70,17 +78,29 @@ export async function pushFiles(call: Invocation): Promise<number> {
   const named = selectFiles(state, args);
   if (named.length === 0) throw noSuchObject(describeNothingManaged(state));
   const files = options.from === undefined ? withLinkTargets(state, named) : named;
+  try {
+    return await pushSelected(call, state, files);
+  } catch (error) {
+    // Without paths, the certificates may have nothing to do with the error.
+    const renewal = args.length > 0 && renewalOf(call, files, state.self);
+    if (renewal) await recordRefusal(session, renewal, error);
+    throw error;
+  }
+}
+
+async function pushSelected(call: Invocation, state: ClusterState, files: readonly ManagedFile[]): Promise<number> {
+  const { args, options, session } = call;
   const sources = assignSources(
     files.map(({ path }) => path),
     options.from,
   );
-  const outdated = fileProblems(state, Date.now()).flatMap(({ kind, path }) =>
-    kind === "outdated" && args.length > 0 ? path : [],
+  const unsettled = fileProblems(state, Date.now()).flatMap(({ kind, path }) =>
+    (kind === "outdated" || kind === "refused-renewal") && args.length > 0 ? path : [],
   );
   const edits: FileUpdate[] = [];
   for (const [index, file] of files.entries()) {
-    // The same content is sent again if a node is outdated, because the cluster may have lost it.
-    const found = await findEdit(session, state, file, sources[index], outdated.includes(file.path));
+    // The same content is sent again if a node is outdated, because the cluster may have lost it, and to end a warning.
+    const found = await findEdit(session, state, file, sources[index], unsettled.includes(file.path));
     edits.push(...found.map((edit) => ({ ...edit, ...(options.keepPrevious === true && { keepPrevious: true }) })));
   }
   if (args.length > 0 && options.from === undefined) await warnOfNewFiles(session, state, resourcesOf(files));
@@ -92,7 +112,9 @@ export async function pushFiles(call: Invocation): Promise<number> {
     session.info("nothing to push: the cluster already has this content");
     return ExitCode.ok;
   }
-  return options.from === undefined ? rollOutEdits(call, state, proposal) : rollOut(call, edits);
+  if (options.from !== undefined) return rollOut(call, edits, undefined, renewalOf(call, files, state.self));
+  const edited = files.filter(({ path }) => edits.some((edit) => edit.path === path && !edit.data?.special));
+  return rollOutEdits(call, state, proposal, renewalOf(call, edited, state.self));
 }
 
 /** Rolls out files from their own paths on this node, and says what remains there after a failure. */
@@ -100,12 +122,13 @@ async function rollOutEdits(
   call: Invocation,
   state: ClusterState,
   { updates, confirmation }: Proposal,
+  renewal?: Renewal,
 ): Promise<number> {
   const { session } = call;
   const managed = updates.filter(({ path }) => findFile(managedFiles(state), path));
   const added = updates.filter((update) => !managed.includes(update)).map(({ path }) => path);
   const edits = await readLocalFiles(managed);
-  const exitCode = await rollOut(call, updates, confirmation);
+  const exitCode = await rollOut(call, updates, confirmation, renewal);
   if (exitCode === ExitCode.ok) return exitCode;
   if (managed.length > 0) await reportEdits(session, state, managed, edits);
   if (added.length > 0)

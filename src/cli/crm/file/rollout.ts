@@ -2,7 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { reloadedResources } from "../../../core/change/reloads.js";
-import { type FileUpdate, listPaths } from "../../../core/cib/files/managed-files.js";
+import { type FileUpdate, listPaths, type Renewal } from "../../../core/cib/files/managed-files.js";
 import { faultsOfKind } from "../../../core/cib/health/node-faults.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { listNames } from "../../../core/services/faults.js";
@@ -24,11 +24,19 @@ export async function rollOut(
   { line, session }: Invocation,
   files: readonly FileUpdate[],
   confirmation?: Confirmation,
+  renewal?: Renewal,
 ): Promise<number> {
   const id = randomUUID().slice(0, 18);
   const paths = files.map(({ path }) => path);
   const skipsCanary = session.options.force || session.options.noUndo === true;
-  const request = { kind: "roll-out-files", id, files, skipsCanary, comment: session.options.comment ?? line } as const;
+  const request = {
+    kind: "roll-out-files",
+    id,
+    files,
+    skipsCanary,
+    ...(renewal && { renewal }),
+    comment: session.options.comment ?? line,
+  } as const;
   const before = await clusterState(session);
   const hasEarlierChange = session.hasChanged;
   await afterOtherRollouts(session, paths, () => session.request(request, confirmation));

@@ -22,6 +22,7 @@ import {
   resourcesOf,
   withFiles,
 } from "./managed-files.js";
+import { withoutRefusedRenewals, withRefusedRenewal } from "./refused-renewals.js";
 
 const KEPT_RESULTS = 10;
 const ROLLOUT_ID = /^[A-Za-z0-9-]{1,32}$/;
@@ -217,6 +218,8 @@ export function findReloadTarget(configuration: Configuration, id: ResourceId): 
 /** Ends the rollout in progress. Only a committed one changes the current versions. */
 export function endRollout({ rollout, ...files }: ManagedFiles, result: RolloutResult): ManagedFiles {
   const results = [...files.results, result].slice(-KEPT_RESULTS);
+  if (rollout?.renewal && result.outcome !== "committed")
+    return withRefusedRenewal({ ...files, results }, rollout.renewal);
   if (!rollout || result.outcome !== "committed") return { ...files, results };
   const current = withFiles(files.current, rollout.files);
   const replaced = files.current.filter((file) => !isSameData(file, findFile(current, file.path) ?? file));
@@ -227,7 +230,13 @@ export function endRollout({ rollout, ...files }: ManagedFiles, result: RolloutR
     .filter((file) => !isErased(file))
     .map((file) => (findFile(current, file.path)?.secret ? { ...file, secret: true } : file));
   while (totalSize(previous) > FILE_LIMITS.totalBytes) previous.shift();
-  return { current, previous, results };
+  // `crm file add` of a proxy's unchanged files renews nothing. Only a restore of certificates alone gives up a renewal.
+  const isRestore = rollout.files.every(({ expires, secret }) => expires !== undefined || secret);
+  const settled = rollout.files.filter(({ restores, version }) => isRestore || restores !== version);
+  return withoutRefusedRenewals(
+    { ...files, current, previous, results },
+    settled.map(({ path }) => path),
+  );
 }
 
 export function unregisterFiles(files: ManagedFiles, paths: readonly string[]): ManagedFiles | Refusal {
@@ -238,7 +247,8 @@ export function unregisterFiles(files: ManagedFiles, paths: readonly string[]): 
   const isKept = ({ path }: ManagedFile) => !paths.includes(path);
   const current = files.current.filter(isKept);
   const brokenLink = findBrokenLink(current, paths);
-  return brokenLink ? invalid(brokenLink) : { ...files, current, previous: files.previous.filter(isKept) };
+  if (brokenLink) return invalid(brokenLink);
+  return { ...withoutRefusedRenewals(files, paths), current, previous: files.previous.filter(isKept) };
 }
 
 function notManaged(path: string): Refusal {

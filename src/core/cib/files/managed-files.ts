@@ -89,12 +89,24 @@ export interface FileUpdate {
   readonly keepPrevious?: boolean;
 }
 
+/** A push of certificates. */
+export interface Renewal {
+  /** Of the certificates among the pushed files. */
+  readonly paths: readonly Name[];
+  /** Where it was run. */
+  readonly node: NodeName;
+  /** The shell command that repeats it. Absent if it is too long, or the reader may not see it. */
+  readonly command?: string;
+}
+
 export interface Rollout {
   readonly id: Name;
   /** The candidates. They become current when every member has installed them. */
   readonly files: readonly ManagedFile[];
   /** The paths whose replaced version is kept although it is secret. */
   readonly keepPrevious?: readonly Name[];
+  /** Becomes a refused renewal unless the rollout is committed. */
+  readonly renewal?: Renewal;
   /** The administrator accepts that the files may lose a backend, a listener or a check. */
   readonly skipsCanary?: boolean;
 }
@@ -135,6 +147,8 @@ export interface ManagedFiles {
   readonly rollout?: Rollout;
   /** The latest finished rollouts, oldest first. */
   readonly results: readonly RolloutResult[];
+  /** At most one for each path (refused-renewals.ts). Absent if there are none. */
+  readonly refusedRenewals?: readonly Renewal[];
 }
 
 export const NO_FILES: ManagedFiles = { current: [], previous: [], results: [] };
@@ -174,14 +188,14 @@ export function listPaths(paths: readonly string[], separator = ", "): string {
 
 /** Applies `change` to every version of every file. */
 export function mapFiles(
-  { current, previous, rollout, results }: ManagedFiles,
+  { current, previous, rollout, ...rest }: ManagedFiles,
   change: (file: ManagedFile) => ManagedFile,
 ): ManagedFiles {
   return {
     current: current.map(change),
     previous: previous.map(change),
     ...(rollout && { rollout: { ...rollout, files: rollout.files.map(change) } }),
-    results,
+    ...rest,
   };
 }
 

@@ -1,6 +1,8 @@
 /** The requests that change managed files, and `reload`. */
+
 import { beginRollout, findReloadTarget, unregisterFiles } from "../../cib/files/file-changes.js";
-import { NO_FILES } from "../../cib/files/managed-files.js";
+import { type ManagedFiles, NO_FILES } from "../../cib/files/managed-files.js";
+import { MAX_RENEWAL_COMMAND_LENGTH, withRefusedRenewal } from "../../cib/files/refused-renewals.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
@@ -15,24 +17,17 @@ import { setFilesDcState } from "./writer.js";
 
 const MAX_RELOAD_REQUESTS = 16;
 
+type FileRequest = RequestOf<"roll-out-files" | "unregister-files" | "record-refused-renewal">;
+
 export function changeFiles(
   context: StepContext,
   { from, id, author }: QueuedRequest,
-  request: RequestOf<"roll-out-files" | "unregister-files">,
+  request: FileRequest,
 ): Refusal | undefined {
   const obstacle = findChangeObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change the managed files: ${obstacle}` };
-  const { files: before = NO_FILES, configuration, membership, previousMembership } = context.dc.replication.revision;
-  const files =
-    request.kind === "roll-out-files"
-      ? beginRollout(
-          before,
-          configuration,
-          request.files,
-          { rollout: request.id, author, time: context.now.wall },
-          request.skipsCanary,
-        )
-      : unregisterFiles(before, request.paths);
+  const { configuration, membership, previousMembership } = context.dc.replication.revision;
+  const files = applyRequest(context, request, author);
   if ("code" in files) return files;
   const { comment, attempt } = request;
   const draft = { requestId: attempt?.id, author, comment, configuration, membership, previousMembership, files };
@@ -41,6 +36,19 @@ export function changeFiles(
   const to = { node: from, id };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to, revision, message: "" }));
   return undefined;
+}
+
+function applyRequest(context: StepContext, request: FileRequest, author: string): ManagedFiles | Refusal {
+  const { files: before = NO_FILES, configuration } = context.dc.replication.revision;
+  if (request.kind === "unregister-files") return unregisterFiles(before, request.paths);
+  const { renewal } = request;
+  if ((renewal?.command?.length ?? 0) > MAX_RENEWAL_COMMAND_LENGTH)
+    return { code: "invalid", message: `the command of a renewal may have ${MAX_RENEWAL_COMMAND_LENGTH} characters` };
+  if (request.kind === "record-refused-renewal") return withRefusedRenewal(before, request.renewal);
+  const origin = { rollout: request.id, author, time: context.now.wall };
+  const files = beginRollout(before, configuration, request.files, origin, request.skipsCanary);
+  if ("code" in files || !files.rollout || !renewal) return files;
+  return { ...files, rollout: { ...files.rollout, renewal } };
 }
 
 export function reloadResource(

@@ -247,6 +247,8 @@ function describeRequest(request: Request): CommandSummary {
     }
     case "roll-out-files":
       return { ...base, names: request.files.map(({ path }) => path), comment: request.comment };
+    case "record-refused-renewal":
+      return { ...base, names: request.renewal.paths, comment: request.comment };
     case "unregister-files":
       return { ...base, names: request.paths, comment: request.comment };
     case "replace-configuration":

@@ -160,6 +160,7 @@ function executeRequest(
       return reloadResource(context, client, request);
     case "roll-out-files":
     case "unregister-files":
+    case "record-refused-renewal":
       return changeFiles(context, queued, request);
     case "restart":
       return restartResource(context, client, request);
