@@ -1,9 +1,11 @@
 // Tags: full
 /** `crm file` against a simulated cluster, whose nodes have disks of their own. */
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { before, test } from "node:test";
+import { makeCertificate } from "../unit/daemon/files/certificate.js";
 import { openFixture } from "./support/cluster-fixture.js";
 
 const skip = process.getuid?.() !== 0 && "needs root";
@@ -50,6 +52,24 @@ test("a file becomes secret when it gets a private key", { skip }, async () => {
   await crmFile("rollback /srv/site.pem");
   await crmFile("push /srv/site.pem --from key");
   assert.match(await crmFile("rollback /srv/site.pem", 78), /erased when it is replaced/);
+});
+
+test("a renewal that the command or a node refuses stays a warning", { skip }, async () => {
+  const { certificate } = makeCertificate("shop", 90);
+  writeFileSync(join(runner.folder, "pem"), certificate);
+  writeFileSync(join(runner.folder, "bad-pem"), `invalid\n${certificate}`);
+  await crmFile("add /srv/shop.pem --from pem --resource proxy");
+  await crmFile("push /srv/shop.pem --from absent --dry-run", 66);
+  for (const [source, exitCode, cure] of [
+    ["absent", 66, "restore /srv/shop.pem"],
+    ["bad-pem", 78, "push /srv/shop.pem --from pem"],
+  ] as const) {
+    assert.doesNotMatch(await crmFile("list"), /renewal/);
+    await crmFile(`push /srv/shop.pem --from ${source}`, exitCode);
+    assert.ok((await crmFile("list")).includes(`crm file push /srv/shop.pem --from ${join(runner.folder, source)}`));
+    await crmFile(cure);
+  }
+  assert.doesNotMatch(await crmFile("list"), /renewal/);
 });
 
 test("a template has values for every node, and keeps them when it is pushed", { skip }, async () => {

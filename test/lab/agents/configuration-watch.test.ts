@@ -1,11 +1,10 @@
-/** The proxy agents reload a changed configuration file and survive an invalid one. */
+/** The proxy agents report a changed configuration file and survive an invalid one. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { Params } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
 import { httpGet } from "./http-client.js";
@@ -14,27 +13,24 @@ import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js"
 const DEGRADED = 190;
 
 await inLab(import.meta.url, () => {
-  for (const kind of SERVERS.filter((each) => each.watchesConfiguration)) {
+  for (const kind of SERVERS.filter((each) => each.survivesFailedReload)) {
     const testServer = (title: string, body: (subject: ServerUnderTest) => Promise<void>) =>
       serverTest(kind, title, body);
 
-    testServer("a change is reloaded once two monitors have seen it", async (subject) => {
+    testServer("a change is loaded only by a reload", async (subject) => {
       await start(subject);
       subject.configure("second");
-      assert.deepEqual(await runMonitor(subject), 0);
-      assert.equal(await httpGet(subject.url), "first", "the file may still be incomplete");
-      assert.equal(await runMonitor(subject), 0);
+      for (let run = 0; run < 3; run++) assert.equal(await runMonitor(subject), 0);
+      assert.equal(await httpGet(subject.url), "first");
+      await reload(subject);
       await waitForResponse(subject, "second");
       assert.equal((await subject.run("monitor")).stderr, "");
     });
 
-    testServer("probes, and monitors with watch_conf=false, ignore a change", async (subject) => {
+    testServer("a probe ignores a change", async (subject) => {
       await start(subject);
       subject.breakConfiguration();
-      const unwatched: Params[] = [{ CRM_meta_interval: "0" }, { watch_conf: "false" }];
-      for (const params of unwatched) {
-        for (const _ of ["first", "second"]) assert.equal((await subject.run("monitor", params)).rc, 0);
-      }
+      assert.equal((await subject.run("monitor", { CRM_meta_interval: "0" })).rc, 0);
     });
 
     testServer(
@@ -42,7 +38,6 @@ await inLab(import.meta.url, () => {
       async (subject) => {
         await start(subject);
         subject.breakConfiguration();
-        assert.equal(await runMonitor(subject), 0);
         const { rc, reason } = await subject.run("monitor");
         assert.equal(rc, DEGRADED);
         assert.match(reason, /server\.conf: .*(bogus|unexpected end of file).*last good configuration/);
@@ -51,13 +46,13 @@ await inLab(import.meta.url, () => {
         assert.equal(await httpGet(subject.url), "first");
         assert.equal(await runMonitor(subject), DEGRADED);
         subject.configure("repaired");
-        assert.deepEqual([await runMonitor(subject), await runMonitor(subject)], [0, 0]);
+        await reload(subject);
         await waitForResponse(subject, "repaired");
       },
     );
 
     testServer(
-      "a valid configuration that fails to load is rolled back, and not retried until it changes",
+      "a valid configuration that fails to load is rolled back, and reported until it changes",
       async (subject) => {
         await start(subject);
         const portBlocker = createServer().listen(0, "127.0.0.1").unref();
@@ -72,7 +67,7 @@ await inLab(import.meta.url, () => {
         await waitForResponse(subject, "first"); // HAProxy itself pauses up to 2 s while it tries to bind
         assert.equal((await subject.run("monitor", shortTimeout)).rc, DEGRADED);
         subject.configure("second");
-        assert.deepEqual([await runMonitor(subject), await runMonitor(subject)], [0, 0]);
+        await reload(subject);
         await waitForResponse(subject, "second");
       },
     );
@@ -81,7 +76,7 @@ await inLab(import.meta.url, () => {
   const nginx = SERVERS.find(({ agent }) => agent === "nginx");
   assert.ok(nginx);
 
-  serverTest(nginx, "included files are watched and are part of the last good copy", async (subject) => {
+  serverTest(nginx, "included files are part of the last good copy", async (subject) => {
     const included = join(subject.directory, "site-1.part");
     const original = readFileSync(subject.conf, "utf8");
     writeFileSync(included, "return 200 included;");
@@ -89,7 +84,7 @@ await inLab(import.meta.url, () => {
     await start(subject);
     assert.equal(await httpGet(subject.url), "included");
     writeFileSync(included, "return 200 changed;");
-    assert.deepEqual([await runMonitor(subject), await runMonitor(subject)], [0, 0]);
+    await reload(subject);
     await waitForResponse(subject, "changed");
     writeFileSync(included, "bogus");
     await subject.run("stop");
@@ -112,6 +107,11 @@ function serverTest(kind: ServerKind, title: string, body: (subject: ServerUnder
 async function start(subject: ServerUnderTest): Promise<void> {
   const run = await subject.run("start");
   assert.equal(run.rc, 0, run.stderr);
+}
+
+async function reload(subject: ServerUnderTest): Promise<void> {
+  assert.equal((await subject.run("reload")).rc, 0);
+  assert.equal(await runMonitor(subject), 0);
 }
 
 function waitForResponse(subject: ServerUnderTest, body: string): Promise<void> {

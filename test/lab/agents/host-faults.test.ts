@@ -35,11 +35,10 @@ await inLab(import.meta.url, () => {
       await expect(subject, "start", 0, /starting with the last good configuration/);
       assert.equal(await httpGet(subject.url), "first");
       await expect(subject, "monitor", DEGRADED, /198\.18\.0\.200.*last good configuration/);
-      await expect(subject, "monitor", DEGRADED, /last good configuration/, { watch_conf: "false" });
       await expect(subject, "ready", DEGRADED, /only the last good configuration works/);
       subject.configure("second");
       await expect(subject, "reload", 0);
-      await expect(subject, "monitor", 0, /^$/, { watch_conf: "false" });
+      await expect(subject, "monitor", 0, /^$/);
     });
 
     serverTest(kind, "a configuration that has not served does not become the last good one", async (subject) => {

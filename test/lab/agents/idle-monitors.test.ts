@@ -1,4 +1,5 @@
 /** The recurring monitors of the servers, as the executor runs them: within its process, with memory between runs. */
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -8,6 +9,7 @@ import { signalProcess } from "../../../lab/namespaces/processes.js";
 import type { AgentHost } from "../../../src/agents/builtin/agent.js";
 import { BuiltInAgents } from "../../../src/agents/builtin/built-in-agents.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
+import type { UnloadedReport } from "../../../src/core/cib/files/unloaded-files.js";
 import { alive, listChildPids, type Params } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
@@ -17,14 +19,18 @@ import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js"
 class MonitoredServer extends ServerUnderTest {
   private readonly agents = new BuiltInAgents();
   attributes: Values = {};
+  unloaded: UnloadedReport | undefined;
   private log = "";
 
   /** Resolves with the exit code, and with whether any child process has run meanwhile. */
   async monitor(params: Params = {}): Promise<{ rc: number; hasForked: boolean }> {
-    const defaults = { url: this.url, watch_conf: "true", CRM_meta_interval: "1000" };
+    const defaults = { url: this.url, CRM_meta_interval: "1000" };
     // The launcher starts the programs, so only the trace shows them.
     const environment = { ...this.environment({ ...defaults, ...params }), OCF_TRACE_RA: "1" };
     const host: AgentHost = {
+      publishUnloaded: (report) => {
+        this.unloaded = report;
+      },
       publishAttributes: (values) => {
         this.attributes = values;
       },
@@ -34,6 +40,13 @@ class MonitoredServer extends ServerUnderTest {
     if (result.kind !== "exited") throw new Error(JSON.stringify(result));
     this.log = result.stderr;
     return { rc: result.rc, hasForked: childPageFaults() !== before || this.log.includes(": running ") };
+  }
+
+  async expectUnloaded(path: string): Promise<void> {
+    await eventually("the monitor reports the edit", async () => {
+      await this.monitor();
+      assert.deepEqual(this.unloaded, { validity: "valid", paths: [path] });
+    });
   }
 
   async settle(params: Params = {}): Promise<void> {
@@ -62,11 +75,9 @@ await inLab(import.meta.url, () => {
       await subject.run("start");
       await subject.settle();
       subject.configure("other");
-      assert.deepEqual([await subject.monitor(), await subject.monitor()], [QUIET, { rc: 0, hasForked: true }]);
-      await subject.settle();
-      await eventually("the edit is active", async () =>
-        assert.equal(await httpGet(subject.url).catch(() => ""), "other"),
-      );
+      await subject.expectUnloaded(subject.conf);
+      assert.deepEqual(await subject.monitor(), QUIET);
+      assert.equal(await httpGet(subject.url), "first");
     });
   }
 

@@ -15,8 +15,8 @@ export interface ServerKind {
   readonly workerCount: number;
   /** The endpoint that the monitor queries in addition to checking the process. */
   readonly healthCheck: "stats socket" | "url";
-  /** True if the monitor detects changes to the configuration file. */
-  readonly watchesConfiguration: boolean;
+  /** False if the server exits when it cannot apply a valid configuration. */
+  readonly survivesFailedReload: boolean;
 }
 
 const haproxy: ServerKind = {
@@ -24,7 +24,7 @@ const haproxy: ServerKind = {
   skipReason: missing("haproxy"),
   workerCount: 1,
   healthCheck: "stats socket",
-  watchesConfiguration: true,
+  survivesFailedReload: true,
   configuration: (directory, port, body) => `global
   stats socket ${directory}/stats.sock mode 600
 defaults
@@ -45,7 +45,7 @@ const nginx: ServerKind = {
   skipReason: missing("nginx"),
   workerCount: 1,
   healthCheck: "url",
-  watchesConfiguration: true,
+  survivesFailedReload: true,
   configuration: (directory, port, body) => `user root;
 pid ${directory}/nginx.pid;
 error_log ${directory}/error.log;
@@ -69,7 +69,7 @@ const httpd: ServerKind = {
   skipReason: missing("apache2") || singleUserSkipReason(),
   workerCount: 3,
   healthCheck: "url",
-  watchesConfiguration: false,
+  survivesFailedReload: false,
   configuration: (directory, port, body) => {
     mkdirSync(join(directory, body), { recursive: true });
     writeFileSync(join(directory, body, "index.html"), body);

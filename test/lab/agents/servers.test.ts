@@ -93,7 +93,7 @@ await inLab(import.meta.url, () => {
       assert.match(reason, /bogus|unexpected end of file/);
       assert.equal(await httpGet(subject.url), "first");
       assert.equal(subject.watchedPid(), pid);
-      assert.equal((await subject.run("monitor")).rc, kind.watchesConfiguration ? DEGRADED : 0);
+      assert.equal((await subject.run("monitor")).rc, DEGRADED);
     });
 
     testServer("start reports a port that is already in use", async (subject) => {

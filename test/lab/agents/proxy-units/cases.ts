@@ -67,9 +67,11 @@ export const EVERYDAY_CASES: Cases = {
 };
 
 export const OCCASIONAL_CASES: Cases = {
-  async "an edited file is reloaded through the unit"(pair, holder) {
+  async "an edited file is reported, and then reloaded through the unit"(pair, holder) {
     await pair.withoutFailedRequest(async () => {
       await pair.editSite(holder);
+      await pair.expectStatus(/not\s+loaded\s+\(valid\)/);
+      await pair.crm(`resource reload lb-proxy ${holder.name}`);
       await pair.expectEditServed(holder);
     });
   },

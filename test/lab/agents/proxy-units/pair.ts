@@ -81,7 +81,7 @@ export class Pair {
     await this.crm("--yes configure property two-node-mode=auto readiness-check-interval=3s");
     if (agent !== "httpd") await this.crm(`setup load-balancer --vip ${VIP} --proxy ${agent} --yes`);
     else
-      await this.cluster.configure(`primitive lb-proxy ocf:quorate:httpd params watch_conf=true
+      await this.cluster.configure(`primitive lb-proxy ocf:quorate:httpd
         primitive lb-vip ocf:quorate:vip params ip=${VIP} meta resource-stickiness=100
         clone lb-proxies lb-proxy
         colocation lb-vip-with-proxy inf: lb-vip lb-proxies

@@ -1,4 +1,4 @@
-import { AgentCall, AgentFailure, type Environment } from "../../../../src/agents/builtin/agent.js";
+import { AgentCall, AgentFailure, type AgentHost, type Environment } from "../../../../src/agents/builtin/agent.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { OcfRc } from "../../../../src/core/model/ocf.js";
 
@@ -15,7 +15,12 @@ export async function outcomeOf(action: Promise<unknown>): Promise<string> {
 }
 
 /** An action with these parameters, which never times out. */
-export function agentCall(action: string, params: Values = {}, environment: Environment = {}): AgentCall {
+export function agentCall(
+  action: string,
+  params: Values = {},
+  environment: Environment = {},
+  host?: AgentHost,
+): AgentCall {
   const variables = Object.fromEntries(Object.entries(params).map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
-  return new AgentCall("test", action, { ...variables, ...environment }, new AbortController().signal);
+  return new AgentCall("test", action, { ...variables, ...environment }, new AbortController().signal, host);
 }

@@ -2,11 +2,10 @@
 /** The server and process agents, with shell scripts as their programs. */
 
 import assert from "node:assert/strict";
-import { chmodSync, existsSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { chmodSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
-import { setTimeout as delay } from "node:timers/promises";
-import { type BuiltInAgent, failure, readIfPresent } from "../../../../src/agents/builtin/agent.js";
+import { type AgentHost, type BuiltInAgent, failure, readIfPresent } from "../../../../src/agents/builtin/agent.js";
 import { PROCESS_AGENT } from "../../../../src/agents/builtin/process/process-agent.js";
 import { readProcess } from "../../../../src/agents/builtin/processes.js";
 import { startDaemon } from "../../../../src/agents/builtin/servers/control.js";
@@ -43,10 +42,16 @@ function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (direct
   const read = (name: string) => readIfPresent(path(name)).trim();
   const environment = { HA_RSCTMP: directory, QUORATE_WATCH: path("watch") };
   writeFileSync(path("program"), PROGRAM);
+  let unloaded = "";
+  const host: AgentHost = {
+    publishUnloaded(report) {
+      unloaded = report ? `${report.validity} ${report.paths.map((each) => basename(each)).join(" ")}` : "";
+    },
+  };
 
   async function expect(action: string, outcome: RegExp, params: Values = {}): Promise<void> {
     process.env.QUORATE_SYSTEMD_RUN = paramsIn(directory).unit === "" ? directory : path("no-systemd");
-    const call = agentCall(action, { unit: "none", ...paramsIn(directory), ...params }, environment);
+    const call = agentCall(action, { unit: "none", ...paramsIn(directory), ...params }, environment, host);
     assert.match(await outcomeOf(agent.run(call)), outcome);
   }
 
@@ -73,6 +78,7 @@ function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (direct
     read,
     expect,
     findSkipCause,
+    unloaded: () => unloaded,
     signal,
     isAlive: (pidFile: string) => readProcess(Number(read(pidFile))) !== undefined,
   };
@@ -88,7 +94,7 @@ function serverOf(context: TestContext, runner: "direct start" | "unit" = "direc
     if (text === "invalid" || text === "unusable") throw failure("cannot load");
     // The clock of a file system is coarse, so a later edit must wait for its next tick.
     loadedAt = Date.now() + 1;
-    while (Date.now() < loadedAt + 11);
+    while (Date.now() < loadedAt + 21);
   };
   const kind: ServerKind = {
     description: NGINX.description,
@@ -96,7 +102,15 @@ function serverOf(context: TestContext, runner: "direct start" | "unit" = "direc
     stopSignal: "SIGUSR1",
     listeners: NGINX.listeners,
     findError: () => undefined,
-    render: ({ settings }, reader) => reader.read(settings.conf),
+    async render({ settings }, reader) {
+      let text = await reader.read(settings.conf);
+      for (const file of await reader.glob(resource.path("sites/*"))) text += await reader.read(file);
+      return text;
+    },
+    referencedFiles: async () => [
+      { path: resource.path("map"), type: "data" },
+      { path: resource.path("pem"), type: "certificate" },
+    ],
     units: { names: ["web.service"], defaultFiles: [], reloadSignal: "SIGHUP", filesIn: (command) => command.slice(1) },
     codeFiles: new Haproxy().codeFiles,
     writtenPaths: new Haproxy().writtenPaths,
@@ -125,9 +139,9 @@ function serverOf(context: TestContext, runner: "direct start" | "unit" = "direc
     binary: "/bin/sh",
     conf: join(directory, "conf"),
     pidfile: join(directory, "pid"),
-    watch_conf: "true",
   }));
   const configure = (text: string) => writeFileSync(resource.path("conf"), text);
+  mkdirSync(resource.path("sites"));
   configure("good");
   return { ...resource, unit, loaded, tested, configure };
 }
@@ -169,40 +183,39 @@ for (const runner of ["direct start", "unit"] as const) {
       assert.ok(!isAlive("watch"));
     });
 
-    test("the second monitor reloads a change, and a bad one only degrades the server", async (context) => {
-      const { expect, configure, loaded } = serverOf(context, runner);
+    test("an edit is validated once and reported, and only a reload loads it", async (context) => {
+      const { expect, configure, loaded, tested, unloaded } = serverOf(context, runner);
       await expect("start", /^ok$/);
-      for (const [text, outcome, attempts] of [
-        ["good", /^ok$/, []],
-        ["half", /^ok$/, []],
-        ["better", /^ok$/, []],
-        ["better", /^ok$/, ["better"]],
-        ["invalid", /^ok$/, []],
-        ["invalid", /^degraded: .*syntax error/, []],
-        ["unusable", /^ok$/, []],
-        ["unusable", /^degraded: (cannot load|web.service failed to reload)/, ["unusable"]],
-        ["unusable", /^degraded: (cannot load|web.service failed to reload)/, []],
-        ["better", /^ok$/, []],
+      for (const [text, outcome, report] of [
+        ["good", /^ok$/, ""],
+        ["invalid", /^degraded: .*syntax error/, "invalid conf"],
+        ["good", /^ok$/, ""],
+        ["better", /^ok$/, "valid conf"],
       ] as const) {
-        const before = loaded.length;
         configure(text);
-        await expect("monitor", outcome);
-        assert.deepEqual(loaded.slice(before), attempts, text);
+        for (let run = 0; run < 3; run++) await expect("monitor", outcome);
+        assert.equal(unloaded(), report, text);
       }
-      configure("invalid");
+      for (const action of ["monitor", "start", "reload-agent"])
+        await expect(action, /^ok$/, { CRM_meta_timeout: "20000" });
+      assert.deepEqual([loaded, tested], [["good"], ["invalid", "better"]]);
+      await expect("reload", /^ok$/);
+      await expect("monitor", /^ok$/);
+      assert.deepEqual([loaded, unloaded()], [["good", "better"], ""]);
+      configure("unusable");
       await expect("reload", /^degraded: .*previous configuration is still active/);
-      await expect("monitor", /^ok$/, { watch_conf: "false" });
-      await expect("monitor", /^ok$/, { CRM_meta_interval: "0" });
+      await expect("monitor", /^degraded: (cannot load|web.service failed to reload)/);
     });
 
-    test("the monitors of an unmanaged server do not reload it", async (context) => {
-      const { expect, configure, loaded } = serverOf(context, runner);
+    test("maps, certificates and the entries of an included directory are watched", async (context) => {
+      const { expect, path, unloaded } = serverOf(context, runner);
+      for (const name of ["map", "pem", "sites/old", "available"]) writeFileSync(path(name), "one");
       await expect("start", /^ok$/);
-      configure("edited");
-      for (let run = 0; run < 3; run++) await expect("monitor", /^ok$/, { CRM_meta_is_managed: "false" });
-      assert.ok(!loaded.includes("edited"));
-      for (let run = 0; run < 2; run++) await expect("monitor", /^ok$/);
-      assert.ok(loaded.includes("edited"));
+      for (const name of ["map", "pem"]) writeFileSync(path(name), "two");
+      rmSync(path("sites/old"));
+      symlinkSync(path("available"), path("sites/new"));
+      await expect("monitor", /^ok$/);
+      assert.equal(unloaded(), "valid old map pem new");
     });
 
     test("a crash is reported at once, and a recovery starts the server again", async (context) => {
@@ -249,15 +262,18 @@ test("a running unit is adopted, and reloaded only if its file is newer and it i
   }
 });
 
-test("a certificate that was replaced before the adoption is reported until the server has loaded it", async (context) => {
-  const { expect, unit, path } = serverOf(context, "unit");
+test("a later probe does not load what the adoption has left unloaded", async (context) => {
+  const { expect, unit, path, configure, loaded, unloaded } = serverOf(context, "unit");
   await unit.run();
-  await delay(100);
-  writeFileSync(path("pem"), makeCertificate("new", 90).certificate);
-  await expect("start", /^ok$/);
-  await expect("ready", /^degraded: .*has not loaded the current certificate/);
-  await expect("reload", /^ok$/);
-  await expect("ready", /^ok$/);
+  configure("edited");
+  writeFileSync(path("pem"), "renewed");
+  for (const isManaged of ["false", "true"])
+    await expect("monitor", /^ok$/, { CRM_meta_timeout: "20000", CRM_meta_is_managed: isManaged });
+  await expect("monitor", /^ok$/);
+  assert.deepEqual([loaded, unloaded()], [["good"], "valid conf pem"]);
+  await unit.reload();
+  await expect("monitor", /^ok$/);
+  assert.equal(unloaded(), "");
 });
 
 test("a reload from outside is not repeated, and a restart is no failure", async (context) => {
@@ -417,7 +433,7 @@ test("a start falls back on the configuration that has served, but a proposal or
   await expect("ready", /^error: .*syntax error/, { CRM_meta_candidate: "true" });
   await expect("start", /^ok$/);
   assert.deepEqual(loaded, ["good", "invalid", "good"]);
-  await expect("monitor", /^degraded: .*using the last good/, { watch_conf: "false" });
+  await expect("monitor", /^degraded: .*using the last good/);
 });
 
 test("a server needs its program and a valid configuration", async (context) => {

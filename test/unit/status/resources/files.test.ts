@@ -1,9 +1,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { endRollout, unregisterFiles } from "../../../../src/core/cib/files/file-changes.js";
+import {
+  type ManagedFiles,
+  NO_FILES,
+  type Rollout,
+  type RolloutResult,
+} from "../../../../src/core/cib/files/managed-files.js";
 import { findProblems } from "../../../../src/status/health/problems.js";
 import { statusJson } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { fileProblems } from "../../../../src/status/resources/files.js";
+import { HAPROXY, member, record } from "../cluster-states.js";
 import { SITE_PEM, stateWithFile } from "../file-states.js";
 
 test("a certificate is a warning for 14 days, and critical once it has expired", () => {
@@ -46,4 +54,43 @@ test("a file whose resource was deleted is reported", () => {
     fileProblems({ ...state, revision: { ...state.revision, configuration } }, 0).map(({ text }) => text),
     ["/etc/site.pem is registered for haproxy, which no longer exists"],
   );
+});
+
+function problemsWithUnloaded(report: string, drift = {}) {
+  const state = stateWithFile({ lb1: { drift } });
+  const result = report.startsWith("invalid") ? { rc: 190, exitReason: "line 3" } : {};
+  const { operations } = member([record(HAPROXY, "monitor", { interval: 10_000, ...result })]);
+  const lb1 = {
+    ...member([]),
+    ...state.status.nodes.lb1,
+    operations,
+    attributes: { "unloaded-files.haproxy": report },
+  };
+  const status = { ...state.status, nodes: { ...state.status.nodes, lb1 } };
+  return findProblems(buildStatusModel({ ...state, status }, 0))
+    .filter(({ topic, text }) => topic === "files" || text.includes("degraded"))
+    .map(({ text, advice }) => `${text}: ${advice}`);
+}
+
+test("a file that is not loaded is one problem, with its validity and the command that loads it", () => {
+  assert.deepEqual(problemsWithUnloaded("not-validated /etc/my%20map"), [
+    "/etc/my map has changed on lb1 and is not loaded (could not be validated): load the change with `crm resource reload haproxy lb1`",
+  ]);
+  assert.deepEqual(problemsWithUnloaded("invalid /etc/site.pem", { [SITE_PEM.path]: "the content differs" }), [
+    "/etc/site.pem has changed on lb1 and is not loaded (invalid): line 3; correct the change, and load it with `crm file push /etc/site.pem` on lb1, or undo it with `crm file restore /etc/site.pem`",
+  ]);
+  assert.deepEqual(problemsWithUnloaded("valid %"), []);
+});
+
+test("a refused renewal is a warning until that file is rolled out or removed", () => {
+  const state = stateWithFile();
+  const renewal = { paths: [SITE_PEM.path], node: "lb2", command: "crm file push /etc/site.pem --from /root/new.pem" };
+  const end = (files: ManagedFiles, rollout: Omit<Rollout, "id">, outcome: RolloutResult["outcome"]) =>
+    endRollout({ ...files, rollout: { id: "r", ...rollout } }, { id: "r", paths: [], outcome, reason: "", time: 0 });
+  let files = end({ ...NO_FILES, current: [SITE_PEM] }, { files: [SITE_PEM], renewal }, "rolled-back");
+  for (let run = 0; run < 12; run++) files = end(files, { files: [{ ...SITE_PEM, path: "/etc/other" }] }, "committed");
+  const problems = fileProblems({ ...state, revision: { ...state.revision, files } }, 0);
+  assert.match(problems.find(({ kind }) => kind === "refused-renewal")?.remedy ?? "", /--from \/root\/new.pem` on lb2/);
+  for (const settled of [end(files, { files: [SITE_PEM] }, "committed"), unregisterFiles(files, renewal.paths)])
+    assert.ok("current" in settled && !settled.refusedRenewals);
 });
