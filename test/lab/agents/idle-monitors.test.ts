@@ -92,8 +92,7 @@ await inLab(import.meta.url, () => {
     await subject.run("start");
     await subject.settle();
     writeFileSync(join(sites, "one", "new.part"), "return 200 new;");
-    await subject.settle();
-    await eventually("the file is active", async () => assert.equal(await httpGet(subject.url).catch(() => ""), "new"));
+    await subject.expectUnloaded(join(sites, "one", "new.part"));
   });
 
   serverTest(haproxy, "servers are counted without a stats socket", async (subject) => {

@@ -190,8 +190,12 @@ function isUnchanged({ path, fingerprint }: LoadedFile, scan: InputScan): boolea
 
 /** A file that only an edit names is no change of its own: it is loaded with that edit, or not at all. */
 function listChanges(call: AgentCall, record: LoadRecord, scan: InputScan): UnloadedChange[] {
-  const isIncluded = (path: string, type: ServerInput["type"]) =>
-    type !== "data" && record.directories.includes(dirname(path)) && scan.directories.has(dirname(path));
+  // A pattern may also match a directory that is itself new, or gone.
+  const isSearched = (directory: string): boolean => {
+    const listings = [record.directories.includes(directory), scan.directories.has(directory)].filter(Boolean).length;
+    return listings === 2 || (listings === 1 && directory !== "/" && isSearched(dirname(directory)));
+  };
+  const isIncluded = (path: string, type: ServerInput["type"]) => type !== "data" && isSearched(dirname(path));
   const changed = record.files
     .filter((file) => !isUnchanged(file, scan))
     .map(({ path, type, fingerprint }): UnloadedChange => {

@@ -24,6 +24,7 @@ async function setUp(context: TestContext) {
       ...{ runDirectory: join(own, "run"), stateDirectory: own, reserved: [] },
       validate: async () => ({ kind: "no-objection" }),
       loadState: async () => proxy.state,
+      listInputs: () => assert.fail("no task lists the inputs"),
       warn: () => undefined,
     });
   let tasks = open();
