@@ -77,10 +77,7 @@ export class ServerAgent implements BuiltInAgent {
   }
 
   async listInputs(call: AgentCall): Promise<ProxyInputs> {
-    const described = await describeServer(this.kind, call);
-    // A reload does not apply a command line that has changed since the start.
-    const unit = parseSavedUnit(call.loadState("unit")) ?? (await findUnit(described, this.systemd));
-    const server = unit ? withUnit(described, unit) : described;
+    const server = await this.describeRunning(call);
     return reportInputs(server, (await this.runnerOf(server).findMain(server)) !== undefined);
   }
 
@@ -98,13 +95,18 @@ export class ServerAgent implements BuiltInAgent {
   }
 
   async readLoadState(call: AgentCall): Promise<LoadState> {
-    const server = await this.describe(call);
+    const server = await this.describeRunning(call);
     return readLoadState(server, await this.runnerOf(server).findMain(server));
   }
 
-  private async describe(call: AgentCall): Promise<Server> {
+  /** A reload does not apply a command line that has changed since the start. */
+  private describeRunning(call: AgentCall): Promise<Server> {
+    return this.describe(call, parseSavedUnit(call.loadState("unit")));
+  }
+
+  private async describe(call: AgentCall, knownUnit?: ServerUnit): Promise<Server> {
     const described = await describeServer(this.kind, call);
-    const unit = await findUnit(described, this.systemd);
+    const unit = knownUnit ?? (await findUnit(described, this.systemd));
     return unit ? withUnit(described, unit) : described;
   }
 
