@@ -7,6 +7,7 @@
  * A proxy that has loaded the word `deaf` has no listener, and an HAProxy with `mute` no statistics. Agents skip the
  * validation of a file with the word `exposed`. A file with the word `certificate` counts as a certificate.
  * A proxy reads every file on the disk that is not registered for other resources only, unless it has the word `unread`.
+ * With the word `moved`, port 80 becomes 8000.
  */
 
 import type { Values } from "../../src/core/cib/configuration.js";
@@ -130,7 +131,18 @@ export class Files {
     const proxies = servers.filter(isHaproxy).map(({ resource }) => resource);
     const survey = { ...EMPTY_SURVEY, reporting: proxies.filter((resource) => !this.#hasLoaded(resource, "mute")) };
     if (servers.every(({ resource }) => this.#hasLoaded(resource, "deaf"))) return survey;
-    return { ...survey, listeners: addresses.flatMap(({ address }) => ports.map((port) => ({ address, port }))) };
+    const listeners = addresses.flatMap(({ address }) => this.movePorts(ports).map((port) => ({ address, port })));
+    return {
+      ...survey,
+      listeners,
+      ports: listeners.map((each) => ({ ...each, protocol: "tcp", paths: [], hostPatterns: [] })),
+    };
+  }
+
+  /** Returns the ports on which this machine listens in place of the usual ones. */
+  movePorts(usual: readonly number[]): readonly number[] {
+    const hasMoved = [...this.#loaded.keys()].some((resource) => this.#hasLoaded(resource, "moved"));
+    return hasMoved ? usual.map((port) => (port === 80 ? 8000 : port)) : usual;
   }
 
   #hasLoaded(resource: ResourceId, word: string): boolean {

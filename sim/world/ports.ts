@@ -1,4 +1,5 @@
 /** The ports behind the service addresses, as the address probe finds them. */
+
 import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../../src/core/address-probe/tasks.js";
 import { isHaproxy } from "../../src/core/cib/health/server-states.js";
 import type { NodeName } from "../../src/core/model/names.js";
@@ -13,6 +14,7 @@ import type {
   ServiceGroup,
 } from "../../src/core/survey/node-survey.js";
 import { EMPTY_SURVEY, type Offer } from "../../src/core/survey/survey.js";
+import type { Files } from "./files.js";
 
 /** The core never parses a node's own address, so the node's name can stand for it. */
 const OWN_ADDRESS_PREFIX = "address-of-";
@@ -56,7 +58,10 @@ export class Ports {
   /** By service, the node that has last inspected it. */
   readonly #holders = new Map<string, NodeName>();
 
-  constructor(private readonly detached: ReadonlySet<NodeName>) {}
+  constructor(
+    private readonly detached: ReadonlySet<NodeName>,
+    private readonly filesOn: (node: NodeName) => Files | undefined,
+  ) {}
 
   damage(node: NodeName, kind: Damage, ports?: readonly number[]): void {
     ({ blocked: this.firewalled, filtered: this.filtered, deaf: this.deaf })[kind].add(node, ports);
@@ -85,9 +90,10 @@ export class Ports {
     });
   }
 
-  /** Returns the result of a host task of the address probe, or undefined for any other. */
+  /** Returns the result of a host task of the address probe or the survey, or undefined for any other. */
   runTask(node: NodeName, { task, subject }: HostTask): unknown {
     if (task === "try-ports") return this.attempt(node, JSON.parse(subject));
+    if (task === "survey-servers") return this.filesOn(node)?.survey(JSON.parse(subject), this.listening);
     return task === "inspect-service" ? this.inspect(node, [JSON.parse(subject)])[0] : undefined;
   }
 
@@ -141,7 +147,8 @@ export class Ports {
   }
 
   #portsOn(node: NodeName): readonly number[] {
-    return this.listening?.filter((port) => !this.deaf.has(node, port)) ?? [];
+    const usual = this.listening?.filter((port) => !this.deaf.has(node, port)) ?? [];
+    return this.filesOn(node)?.movePorts(usual) ?? usual;
   }
 
   #isCutOff(from: NodeName, to: NodeName, port: number): boolean {

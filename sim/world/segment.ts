@@ -16,7 +16,7 @@ export class Segment {
   readonly withoutGateway = new Set<NodeName>();
   /** The share of each node's packets that the segment loses in each direction, from 0 to 1. It affects only probes. */
   readonly loss = new Map<NodeName, number>();
-  readonly ports = new Ports(this.detached);
+  readonly ports = new Ports(this.detached, (node) => this.machines.get(node)?.resources.files);
   hasGateway = true;
   readonly #announcedBy = new Map<ResourceId, NodeName>();
 

@@ -14,14 +14,14 @@ test(
     const preview = await push("deaf", "--dry-run");
     assert.match(preview, /vip will be reloaded on lb2, lb3, lb1. A dry run cannot know .* a standby tests them first/);
     assert.doesNotMatch(preview, /no service/);
-    assert.match(await push("deaf"), /^69 .*rolled back: on lb2, .*nothing listens on port 80 .*--no-undo/);
-    assert.match(await push("deaf", "--no-undo"), /^0 /);
+    assert.match(await push("deaf"), /^69 .*rolled back: on lb2, .*nothing listens on port 80 .*--accept-loss port:80/);
+    assert.match(await push("deaf", "--no-undo"), /^0 .*WARNING: not tested: whether vip serves .* skip the test/);
     assert.match(await push("good"), /^0 /);
 
     cluster.step("ports blocked lb1 lb2 lb3");
     cluster.runFor(15_000);
     assert.match(await push("deaf", "--dry-run"), /they will stay even if/);
-    assert.match(await push("deaf"), /^0 /);
+    assert.match(await push("deaf"), /^0 .*WARNING: not tested: whether vip serves .* it was down/);
   },
 );
 
@@ -53,7 +53,26 @@ test("a push names the tests that it has skipped, and no others", AS_ROOT, async
   assert.match(unvalidated, /^0 .*WARNING: the validation of proxy was skipped on lb1 lb2 lb3: another user can/);
   assert.doesNotMatch(unvalidated, /backends/);
   assert.doesNotMatch(await push("good"), /skipped/);
+  assert.match(await push("deaf exposed"), /^69 .*the validation of proxy was skipped on lb1 lb2 lb3/);
   const untested = await push("mute exposed");
   assert.match(untested, /^0 .*WARNING: the test of the backends of proxy was skipped on lb1 lb2 lb3: it did not/);
   assert.match(untested, /the validation of proxy was skipped/);
 });
+
+for (const meta of ["", " meta client-ports=80"])
+  test(
+    `the next holder probes the port that has replaced a ${meta ? "stated" : "learned"} one`,
+    AS_ROOT,
+    async (context) => {
+      const { cluster, runner, push } = await openCluster(context, WEB.replace("\n", `${meta}\n`));
+      const verdictAfter = async (step: string) => {
+        cluster.step(step);
+        cluster.runFor(15_000);
+        return (await runner.run("crm_mon", ["-s"])).stdout;
+      };
+      const output = await push("moved", "--accept-loss", "port:80");
+      assert.equal(output.includes("the stated ports of vip are now: 8000"), meta !== "");
+      assert.match(await verdictAfter("crm resource ban vip lb1"), /^CLUSTER WARN: ban constraint: vip on lb1\n/);
+      assert.match(await verdictAfter("ports blocked lb1 lb2 lb3"), /CRIT.*port 8000/);
+    },
+  );

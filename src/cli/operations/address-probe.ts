@@ -139,7 +139,16 @@ export async function surveyHolder(
   const servers = plan.servers.filter(({ agent }) => traitsOf(agent).role === "proxy");
   if (servers.length === 0) return undefined;
   const addresses = plan.addresses.map(({ address, statedPorts }) => ({ address, ports: statedPorts }));
-  return ask<Survey>(session, holder, "survey-servers", { servers, addresses, requests }).catch(ignoring());
+  return surveyNode(session, holder, { servers, addresses, requests });
+}
+
+/** Returns the survey, or undefined if the node cannot be asked. */
+export function surveyNode(
+  session: SessionServices,
+  node: NodeName,
+  request: SurveyRequest,
+): Promise<Survey | undefined> {
+  return ask<Survey>(session, node, "survey-servers", request).catch(ignoring());
 }
 
 async function ask<T>(

@@ -1,7 +1,7 @@
 /** Derives from the configuration how each service is probed. The daemon, `crm setup` and `crm why` share it. */
 
 import { isAddressAgent, mayBeUnit, traitsOf } from "../cib/agent-traits.js";
-import { type Configuration, type Primitive, primitivesOf } from "../cib/configuration.js";
+import { type Configuration, type Primitive, primitivesOf, type Values } from "../cib/configuration.js";
 import { backendId, expectationsOf } from "../cib/health/backend-states.js";
 import {
   type CheckSettings,
@@ -17,11 +17,12 @@ import { primitiveValues } from "../cib/options/attribute-sets.js";
 import { addressesIn } from "../cib/setups/setups.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { Name, ResourceId } from "../model/names.js";
+import { getOwn } from "../model/records.js";
 import { sha256 } from "../model/sha256.js";
 import type { Service } from "../scheduler/services.js";
 import type { Inspection, InspectionRequest, PortRequest, ProbedServer } from "./tasks.js";
 
-const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
+export const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
 /** An HTTP check with a longer interval may be too expensive to repeat every few seconds. */
 const MAX_REPEATED_INTERVAL_MS: Millis = 5000;
 /** Bounds the packets of a round, and the size of the status. */
@@ -53,8 +54,15 @@ export interface ProbePlan {
   readonly digest: Name;
 }
 
-/** Returns a plan for each service that has an uncloned `ocf:quorate:vip`, or another address with stated ports. */
-export function planAddressProbes(configuration: Configuration, services: readonly Service[]): ProbePlan[] {
+/**
+ * Returns a plan for each service that has an uncloned `ocf:quorate:vip`, or another address with stated ports.
+ * `portChanges` are those of the managed files. They affect only the digest.
+ */
+export function planAddressProbes(
+  configuration: Configuration,
+  services: readonly Service[],
+  portChanges?: Values,
+): ProbePlan[] {
   const byId = new Map(
     configuration.resources.flatMap((top) => primitivesOf(top).map((primitive) => [primitive.id, { primitive, top }])),
   );
@@ -81,6 +89,7 @@ export function planAddressProbes(configuration: Configuration, services: readon
       servers.map(({ agent }) => agent.type),
       programs.map((each) => primitiveValues(each, configuration).params.conf),
       checks.map(({ port, settings }) => [port, isRepeatable(settings) && settings.target]),
+      ...addresses.flatMap(({ address }) => getOwn(portChanges, address) ?? []),
     ];
     return {
       service: service.id,

@@ -6,6 +6,7 @@
  */
 
 import { PROBE_INTERVAL_MS } from "../address-probe/tasks.js";
+import { type CanaryReport, mergeReports, portLossName } from "../cib/files/canary-report.js";
 import type { SkippedTest } from "../cib/files/skipped-tests.js";
 import { checkIntervalOf } from "../cib/health/backend-attributes.js";
 import { backendId } from "../cib/health/backend-states.js";
@@ -13,18 +14,13 @@ import type { NodeFacts } from "../cib/health/node-faults.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import { isHaproxy } from "../cib/health/server-states.js";
 import type { Millis } from "../model/duration.js";
-import { type Endpoint, requestsToRepeat, type Survey, type SurveyRequest } from "../survey/survey.js";
-import {
-  findLosses,
-  helpersIn,
-  includesLoss,
-  type Loss,
-  mayBeDueToClients,
-  repliesSince,
-  type Sample,
-  silentProxies,
-} from "./losses.js";
+import { pick } from "../model/records.js";
+import { type Endpoint, NO_REPEATS, requestsToRepeat, type Survey, type SurveyRequest } from "../survey/survey.js";
+import { findCoverage } from "./coverage.js";
+import { acceptedLosses, expectLosses, findPortChanges, followBackends } from "./intentions.js";
+import { findLosses, helpersIn, includesLoss, mayBeDueToClients, repliesSince, silentProxies } from "./losses.js";
 import type { CanaryPlan } from "./plan.js";
+import type { Loss, Sample } from "./sample.js";
 
 export const SAMPLE_INTERVAL_MS: Millis = 300;
 /** So many samples in a row must be free of losses. As many with a loss confirm it, also if only every other request fails. */
@@ -53,6 +49,10 @@ export type CanaryPhase =
       readonly kind: "new-files";
       /** The times of the samples with a loss, from the beginning of the phase. */
       readonly lostAt: readonly Millis[];
+      /** The accepted losses that any sample has shown. */
+      readonly accepted: readonly Loss[];
+      /** The latest sample for which the node has made requests. */
+      readonly visited?: Sample;
     })
   | (Comparison & {
       readonly kind: "old-files";
@@ -63,7 +63,12 @@ export type CanaryPhase =
       readonly isReproduced: boolean;
     })
   /** A standby keeps its baseline, in case it gets the address before the rollout ends. */
-  | { readonly kind: "passed"; readonly skippedTests: readonly SkippedTest[]; readonly standbyBaseline?: Sample }
+  | {
+      readonly kind: "passed";
+      readonly skippedTests: readonly SkippedTest[];
+      readonly report?: CanaryReport;
+      readonly standbyBaseline?: Sample;
+    }
   | { readonly kind: "failed"; readonly losses: readonly Loss[] };
 
 export interface Canary {
@@ -72,6 +77,8 @@ export interface Canary {
   readonly isRollback: boolean;
   /** Losses that clients can cause count too. False for certificates, so that a client cannot prevent their renewal. */
   readonly testsTraffic: boolean;
+  /** The names of the losses that the administrator intends. */
+  readonly intended: readonly string[];
   /** Counts from 1. */
   readonly attempt: number;
   readonly phase: CanaryPhase;
@@ -86,9 +93,15 @@ export interface Observation {
   readonly isHolder: boolean;
 }
 
-export function nextSurvey({ plan: { servers, addresses }, phase }: Canary): SurveyRequest {
-  if (!("baseline" in phase)) return { servers, addresses, requests: "configured" };
-  return { servers, addresses, requests: hasEndedRequests(phase) ? [] : requestsToRepeat(phase.baseline) };
+export function nextSurvey({ plan: { servers, addresses }, intended, phase }: Canary): SurveyRequest {
+  if (!("baseline" in phase)) return { servers, addresses, requests: NO_REPEATS };
+  // Any port may replace a stated one that is meant to close.
+  const isClosing = (port: number) => phase.kind === "new-files" && intended.includes(portLossName(port));
+  return {
+    servers,
+    addresses: addresses.map((each) => (each.ports?.some(isClosing) ? { address: each.address } : each)),
+    requests: hasEndedRequests(phase) ? "none" : requestsToRepeat(phase.baseline),
+  };
 }
 
 /** Returns the test after one more sample. */
@@ -112,7 +125,12 @@ export function advanceCanary(canary: Canary, observation: Observation): Canary 
 /** Returns the test that a node resumes when it has become the holder, or undefined if it has not passed as a standby. */
 export function resumeAsHolder(canary: Canary): Canary | undefined {
   const baseline = canary.phase.kind === "passed" ? canary.phase.standbyBaseline : undefined;
-  return baseline && { ...canary, phase: { kind: "new-files", baseline, sound: 0, lostAt: [] } };
+  return baseline && { ...canary, phase: beginComparison(baseline) };
+}
+
+/** Returns the phase in which the new files are compared with `baseline`. */
+export function beginComparison(baseline: Sample): CanaryPhase {
+  return { kind: "new-files", baseline, sound: 0, lostAt: [], accepted: [] };
 }
 
 function hasEndedRequests({ sound, countedFrom }: Comparison): boolean {
@@ -123,12 +141,18 @@ function withCounters<Phase extends Comparison>(phase: Phase, { sample }: Observ
   return hasEndedRequests(phase) ? { countedFrom: sample.frontends, ...phase } : phase;
 }
 
-function compare({ baseline, countedFrom }: Comparison, sample: Sample, testsTraffic: boolean): Loss[] {
+function compare({ testsTraffic, isRollback }: Canary, { baseline, countedFrom }: Comparison, sample: Sample): Loss[] {
+  const optional = followBackends(baseline, sample)
+    .filter(({ expectation }) => expectation === "optional")
+    .map(backendId);
   const losses = findLosses(baseline, {
     ...sample,
+    backends: sample.backends.filter((each) => !optional.includes(backendId(each))),
     frontends: countedFrom ? repliesSince(countedFrom, sample.frontends) : [],
   });
-  return losses.filter((loss) => testsTraffic || !mayBeDueToClients(loss, sample));
+  // A rollback removes the sites and certificates that the last version has added.
+  const isUndone = ({ kind }: Loss) => isRollback && (kind === "site" || kind === "certificate");
+  return losses.filter((loss) => !isUndone(loss) && (testsTraffic || !mayBeDueToClients(loss, sample)));
 }
 
 function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }: Observation): CanaryPhase {
@@ -137,7 +161,7 @@ function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }
   const mayDropPorts = isRollback || plan.probedPorts.some((port) => !includesEndpoint(sample.listeners, port));
   const listeners = sample.listeners.filter((each) => !mayDropPorts || includesEndpoint(plan.probedPorts, each));
   const replies = sample.replies.filter((each) => includesEndpoint(listeners, each));
-  return { kind: "new-files", baseline: { ...sample, listeners, replies }, sound: 0, lostAt: [] };
+  return beginComparison({ ...sample, listeners, replies });
 }
 
 function includesEndpoint(endpoints: readonly Endpoint[], wanted: Endpoint): boolean {
@@ -145,25 +169,53 @@ function includesEndpoint(endpoints: readonly Endpoint[], wanted: Endpoint): boo
 }
 
 function judgeNewFiles(
-  { plan, attempt, testsTraffic }: Canary,
-  phase: Extract<CanaryPhase, { kind: "new-files" }>,
+  canary: Canary,
+  earlier: Extract<CanaryPhase, { kind: "new-files" }>,
   observation: Observation,
 ): CanaryPhase {
   const { sample, elapsedMs } = observation;
-  const { baseline } = phase;
-  const losses = compare(phase, sample, testsTraffic);
+  const { plan, attempt, intended } = canary;
+  const { baseline } = earlier;
+  const found = compare(canary, earlier, sample);
+  const accepted = acceptedLosses(found, intended, earlier.accepted);
+  const losses = found.filter((loss) => !accepted.includes(loss));
+  const phase = {
+    ...earlier,
+    accepted: [...earlier.accepted, ...accepted.filter((loss) => !includesLoss(earlier.accepted, loss))],
+    visited: (hasEndedRequests(earlier) && earlier.visited) || sample,
+  };
   if (losses.length === 0) {
     const sound = phase.sound + 1;
     const knowsBackends = !hasUntestedBackend(sample) && silentProxies(baseline, sample).length === 0;
     const isCertain = sound >= SAMPLES && elapsedMs >= holdMs(plan, observation) && knowsBackends;
     if (!isCertain && elapsedMs < MAX_PHASE_MS) return { ...phase, sound };
-    const passed = { kind: "passed", skippedTests: skippedBackendTests(plan, baseline, sample) } as const;
+    const report = buildReport(canary, phase, sample);
+    const passed = { kind: "passed", skippedTests: skippedBackendTests(plan, baseline, sample), report } as const;
     return observation.isHolder ? passed : { ...passed, standbyBaseline: baseline };
   }
   const lostAt = [...phase.lostAt, elapsedMs];
   const isConfirmed = lostAt.length >= SAMPLES && (attempt === 1 || elapsedMs - Math.min(...lostAt) >= PATIENCE_MS);
   if (!isConfirmed) return { ...phase, sound: 0, lostAt };
   return { kind: "old-files", baseline, sound: 0, suspects: losses, minMs: elapsedMs, isReproduced: false };
+}
+
+function buildReport(
+  { plan, intended }: Canary,
+  {
+    baseline,
+    accepted,
+    visited,
+  }: Required<Pick<Extract<CanaryPhase, { kind: "new-files" }>, "baseline" | "accepted" | "visited">>,
+  last: Sample,
+): CanaryReport {
+  return mergeReports([
+    {
+      ...findCoverage(plan, { ...visited, faults: last.faults }),
+      ...findPortChanges(plan, baseline, last, intended),
+      losses: accepted.map((loss) => pick(loss, "name", "reason")),
+      expectations: [...followBackends(baseline, last), ...expectLosses(accepted, last)],
+    },
+  ]);
 }
 
 /** Returns an entry for each HAProxy whose backends could not be compared. That needs their states in both samples. */
@@ -179,12 +231,13 @@ function skippedBackendTests({ servers }: CanaryPlan, baseline: Sample, sample: 
 
 /** Waits for the recovery even if the verdict is clear, so that the next rollout does not take the damage for its baseline. */
 function judgeOldFiles(
-  { plan, attempt, testsTraffic }: Canary,
+  canary: Canary,
   phase: Extract<CanaryPhase, { kind: "old-files" }>,
   observation: Observation,
 ): CanaryPhase {
   const { sample, elapsedMs } = observation;
-  const losses = compare(phase, sample, testsTraffic);
+  const { plan, attempt } = canary;
+  const losses = compare(canary, phase, sample);
   const isReproduced = phase.isReproduced || losses.some((loss) => !loss.lags && includesLoss(phase.suspects, loss));
   const sound = losses.length > 0 || hasUntestedBackend(sample) ? 0 : phase.sound + 1;
   const limitMs = hasUntestedBackend(sample) ? MAX_PHASE_MS : RECOVERY_MS + holdMs(plan, observation);

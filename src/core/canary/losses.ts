@@ -4,16 +4,15 @@
  * Never: a fault that the first sample has too is a loss.
  */
 import { describeLimit, describeMissingListener } from "../address-probe/judge.js";
-import type { Configuration } from "../cib/configuration.js";
-import { backendId, expectationsOf, requiredBackends } from "../cib/health/backend-states.js";
+import { portLossName } from "../cib/files/canary-report.js";
+import { backendId } from "../cib/health/backend-states.js";
 import { formatClientPort } from "../cib/health/client-ports.js";
-import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
-import type { ProbeFailure } from "../cib/health/probe-results.js";
 import { groupBy } from "../model/collections.js";
 import { FAULT_TEXTS } from "../services/fault-texts.js";
-import { failingBackends, isRequired, missingListeners, serves, worsenedReplies } from "../survey/compare.js";
-import { type FrontendReplies, type Survey, type SurveyedBackend, urlOf } from "../survey/survey.js";
-import type { CanaryPlan } from "./plan.js";
+import { failingBackends, missingListeners, removedBackends, serves } from "../survey/compare.js";
+import type { FrontendReplies, Survey, SurveyedBackend } from "../survey/survey.js";
+import { type Loss, requiredUpstreams, type Sample, unusedBackends } from "./sample.js";
+import { lostHandshakes, lostSites, worseCertificates, worseReplies } from "./site-losses.js";
 
 /** Fewer replies say nothing about a frontend. */
 const MIN_REPLIES = 20;
@@ -23,54 +22,6 @@ const ERROR_LIMITS = [
   { count: "rejected", maxRise: 0.2, outcome: "get a 4xx status" },
   { count: "denied", maxRise: 0.8, outcome: "are denied" },
 ] as const;
-
-/** The findings of the address probe that come from the connections and requests of real clients. */
-const PROBED_TRAFFIC: Partial<Record<ProbeFailure["cause"], Loss["kind"]>> = {
-  limit: "limit",
-  "not-accepting": "limit",
-  "server-errors": "traffic",
-};
-
-export interface Loss {
-  readonly kind: "backend" | "listener" | "reply" | "limit" | "traffic" | "check" | "address-probe";
-  /** Tells it from the other losses of its kind. */
-  readonly subject: string;
-  /** A clause, such as `nothing listens on port 80 of 192.0.2.10`. */
-  readonly reason: string;
-  /** It is read from the status, which lags by some seconds. */
-  readonly lags?: boolean;
-}
-
-/** A survey without the optional backends, together with what only the node's status knows. */
-export interface Sample extends Survey {
-  readonly faults: readonly Loss[];
-  /** The backends that are optional only because they get no clients. */
-  readonly unusedBackends?: readonly SurveyedBackend[];
-}
-
-/** Returns a sample. The backends of a proxy that the host cannot ask, such as LVS, are those of its last monitor. */
-export function takeSample(plan: CanaryPlan, survey: Survey, configuration: Configuration, node: NodeFacts): Sample {
-  const monitored = requiredBackends(configuration, node.attributes).filter(
-    ({ resource }) => plan.resources.includes(resource) && !survey.reporting.includes(resource),
-  );
-  const backends = [...survey.backends.filter((each) => isRequired(configuration, each)), ...monitored];
-  const unusedBackends = survey.backends.filter(
-    ({ resource, backend, unused }) => unused && !expectationsOf(configuration, resource).has(backend),
-  );
-  const faults = nodeFaults(configuration, node).flatMap((fault): Loss | [] => {
-    const { kind, resource } = fault;
-    if (kind === "check" && plan.checks.includes(resource)) {
-      const reason = `${FAULT_TEXTS.check.statement(resource, "")} (${fault.reason})`;
-      return { kind, subject: resource, reason, lags: true };
-    }
-    if (kind === "address-probe" && plan.services.includes(fault.service) && fault.cause !== "duplicate") {
-      const subject = [resource, fault.address, fault.port, fault.backendName].join();
-      return { kind: PROBED_TRAFFIC[fault.cause] ?? kind, subject, reason: fault.reason, lags: true };
-    }
-    return [];
-  });
-  return { ...survey, backends, unusedBackends, faults };
-}
 
 export function includesLoss(losses: readonly Loss[], { kind, subject }: Loss): boolean {
   return losses.some((each) => each.kind === kind && each.subject === subject);
@@ -82,8 +33,13 @@ export function findLosses(before: Sample, after: Sample): Loss[] {
     ...lostListeners(before, after),
     ...lostBackends(before, after),
     ...lostHelpers(before, after),
+    ...closedServers(before, after),
     ...reachedLimits(before, after),
+    ...lostSites(before, after),
     ...worseReplies(before, after),
+    ...bypassedBackends(before, after),
+    ...lostHandshakes(before, after),
+    ...worseCertificates(before, after, after.time),
     ...after.frontends.flatMap((frontend) => risenErrors(before, frontend) ?? []),
     ...after.faults.filter((fault) => !includesLoss(before.faults, fault)),
   ];
@@ -100,7 +56,10 @@ export function mayBeDueToClients({ kind }: Loss, { limits, faults }: Sample): b
     case "address-probe":
       return limits.length > 0 || faults.some((fault) => fault.kind === "limit");
     case "backend":
+    case "server":
     case "listener":
+    case "site":
+    case "certificate":
       return false;
   }
 }
@@ -113,10 +72,12 @@ export function silentProxies(before: Survey, after: Survey): Survey["reporting"
 function lostListeners(before: Sample, after: Sample): Loss[] {
   const tcp = missingListeners(before.listeners, after.listeners).map((listener) => ({
     subject: formatClientPort(listener),
+    name: portLossName(listener.port),
     reason: describeMissingListener(listener),
   }));
   const udp = missingListeners(before.udpListeners, after.udpListeners).map((listener) => ({
     subject: `udp ${formatClientPort(listener)}`,
+    name: portLossName(listener.port, true),
     reason: `nothing listens on UDP port ${listener.port} of ${listener.address}`,
   }));
   return [...tcp, ...udp].map((loss) => ({ ...loss, kind: "listener" }));
@@ -132,19 +93,27 @@ function lostBackends(before: Sample, after: Sample): Loss[] {
     const later = after.backends.filter((each) => each.resource === resource);
     if (later.length === 0 && silentProxies(before, after).includes(resource)) return [];
     const lags = !after.reporting.includes(resource);
-    const putToUse = (before.unusedBackends ?? [])
+    const putToUse = unusedBackends(before)
       .filter(serves)
       .filter((old) => later.some((each) => backendId(each) === backendId(old)));
     const lost = failingBackends([...earlier, ...putToUse], later);
     if (lost.length === 0 && earlier.some(serves) && !later.some(serves))
-      return [{ kind: "backend", subject: resource, reason: `no backend of ${resource} has a usable server`, lags }];
-    return lost.map((each) => ({ kind: "backend", subject: backendId(each), reason: describeBackend(each), lags }));
+      return [
+        {
+          kind: "backend",
+          subject: resource,
+          name: `backend:${resource}`,
+          reason: `no backend of ${resource} has a usable server`,
+          lags,
+        },
+      ];
+    return lost.map((each) => ({ ...backendLoss(each), lags }));
   });
 }
 
 /** Returns the unused backends whose state the proxy's rules read. */
-export function helpersIn({ unusedBackends = [] }: Sample): SurveyedBackend[] {
-  return unusedBackends.filter(({ unused }) => unused === "helper");
+export function helpersIn(sample: Sample): SurveyedBackend[] {
+  return unusedBackends(sample).filter(({ unused }) => unused === "helper");
 }
 
 /**
@@ -155,8 +124,42 @@ function lostHelpers(before: Sample, after: Sample): Loss[] {
   return [...groupBy(helpersIn(after), ({ resource }) => resource)].flatMap(([resource, later]) => {
     const earlier = helpersIn(before).filter((each) => each.resource === resource);
     const lost = later.some(serves) ? [] : failingBackends(earlier, later);
-    return lost.map((each): Loss => ({ kind: "backend", subject: backendId(each), reason: describeBackend(each) }));
+    return lost.map((each) => backendLoss(each));
   });
+}
+
+/** Returns the backends that still exist, but no longer get clients. That is no loss if another has taken their place. */
+function bypassedBackends(before: Sample, after: Sample): Loss[] {
+  if (removedBackends(after.backends, before.backends).length > 0) return [];
+  const served = new Set(before.backends.filter(serves).map(backendId));
+  return unusedBackends(after)
+    .filter((each) => served.has(backendId(each)))
+    .map((each) => backendLoss(each, `no frontend sends clients to backend ${each.backend}`));
+}
+
+/** Returns the servers that accept no connection, and have either done so before or are new. The proxy does not check them. */
+function closedServers(before: Sample, after: Sample): Loss[] {
+  const doubtful = new Set(
+    before.upstreams.flatMap(({ endpoint, state }) => (state === "closed" || state === "untried" ? endpoint : [])),
+  );
+  const unseen = silentProxies(after, before);
+  // The loss of a whole backend includes its servers.
+  const lost = new Set(failingBackends(before.backends, after.backends).map(backendId));
+  return requiredUpstreams(after)
+    .filter(
+      ({ state, endpoint, resource }) => state === "closed" && !doubtful.has(endpoint) && !unseen.includes(resource),
+    )
+    .filter((each) => !lost.has(backendId(each)))
+    .map(({ endpoint }) => ({
+      kind: "server",
+      subject: endpoint,
+      name: `server:${endpoint}`,
+      reason: `the server ${endpoint} accepts no connection`,
+    }));
+}
+
+function backendLoss(lost: SurveyedBackend, reason = describeBackend(lost)): Loss {
+  return { kind: "backend", subject: backendId(lost), name: `backend:${lost.backend}`, reason };
 }
 
 function describeBackend({ backend, state, detail }: SurveyedBackend): string {
@@ -167,19 +170,12 @@ function describeBackend({ backend, state, detail }: SurveyedBackend): string {
 function reachedLimits(before: Sample, after: Sample): Loss[] {
   return after.limits
     .filter(({ resource }) => !before.limits.some((each) => each.resource === resource))
-    .map((limit) => ({ kind: "limit", subject: limit.resource, reason: describeLimit(limit) }));
-}
-
-/** Returns a loss for each request that gets a worse reply, unless the new configuration shows that this is meant. */
-export function worseReplies(before: Survey, after: Survey): Loss[] {
-  return worsenedReplies(before, after).map(({ earlier, later }) => {
-    const url = urlOf(later);
-    return {
-      kind: "reply",
-      subject: url,
-      reason: `${url} gives ${later.description} instead of ${earlier.description}`,
-    };
-  });
+    .map((limit) => ({
+      kind: "limit",
+      subject: limit.resource,
+      name: `limit:${limit.resource}`,
+      reason: describeLimit(limit),
+    }));
 }
 
 /** Returns the replies that the frontends have sent between two readings of their counters. */
@@ -215,5 +211,5 @@ function risenErrors(before: Sample, later: FrontendReplies): Loss | undefined {
   });
   if (!exceeded) return undefined;
   const reason = `${later[exceeded.count]} of ${total} requests to frontend ${frontend} ${exceeded.outcome}`;
-  return { kind: "traffic", subject: `${resource} ${frontend}`, reason };
+  return { kind: "traffic", subject: `${resource} ${frontend}`, name: `traffic:${frontend}`, reason };
 }

@@ -1,8 +1,9 @@
 /** Derives what a canary test looks at on one node. See docs/internals/managed-files.md. */
+import { LOOPBACK } from "../address-probe/plan.js";
 import { ATTEMPT_TIMEOUT_MS, type ProbedServer } from "../address-probe/tasks.js";
 import { isAddressAgent, mayBeUnit, traitsOf } from "../cib/agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf } from "../cib/configuration.js";
-import { type CheckSettings, parseCheck } from "../cib/health/check-settings.js";
+import { type CheckSettings, checkedPort, parseCheck } from "../cib/health/check-settings.js";
 import { isNeededBy, listChecks } from "../cib/health/checks.js";
 import { CLIENT_PORTS, parseClientPorts } from "../cib/health/client-ports.js";
 import { clientFaults } from "../cib/health/node-faults.js";
@@ -16,6 +17,16 @@ import { getOwn } from "../model/records.js";
 import type { Service } from "../scheduler/services.js";
 import type { Endpoint, SurveyRequest } from "../survey/survey.js";
 
+/** A health check that asks a port of its own node for a reply. */
+export interface PortCheck {
+  readonly id: ResourceId;
+  readonly port: number;
+  readonly isUdp: boolean;
+  readonly host?: string | undefined;
+  /** Empty unless it asks by HTTP. */
+  readonly path: string;
+}
+
 export interface CanaryPlan extends Pick<SurveyRequest, "servers" | "addresses"> {
   /** The primitives that run on the node, and load the files. */
   readonly resources: readonly ResourceId[];
@@ -25,6 +36,8 @@ export interface CanaryPlan extends Pick<SurveyRequest, "servers" | "addresses">
   /** The ports that the address probe expects to answer. */
   readonly probedPorts: readonly Endpoint[];
   readonly checks: readonly ResourceId[];
+  readonly portChecks: readonly PortCheck[];
+  readonly commandChecks: readonly ResourceId[];
   /** The longest time that one of the checks takes to change its result. */
   readonly checkDelayMs: Millis;
 }
@@ -63,6 +76,8 @@ export function planCanary(cluster: Cluster, node: NodeName, resources: readonly
     addressResources: addresses.map(({ id }) => id),
     probedPorts,
     checks: checks.map(({ id }) => id),
+    portChecks: checks.flatMap(({ id, settings }) => toPortCheck(id, settings) ?? []),
+    commandChecks: checks.flatMap(({ id, settings }) => (settings.target.kind === "command" ? id : [])),
     checkDelayMs: Math.max(0, ...checks.map(({ settings }) => delayOf(settings))),
   };
 }
@@ -106,6 +121,15 @@ function findChecks(configuration: Configuration, parts: Service["parts"]) {
     if (!parsed.ok || ["ping", "interface"].includes(parsed.settings.target.kind)) return [];
     return { id: check.id, settings: parsed.settings };
   });
+}
+
+/** A TCP check is none, because a proxy accepts a connection whatever its servers do. */
+function toPortCheck(id: ResourceId, { target }: CheckSettings): PortCheck | undefined {
+  const asked = checkedPort(target);
+  if (!asked || !LOOPBACK.test(asked.host) || target.kind === "tcp") return undefined;
+  const check = { id, port: asked.port, isUdp: asked.protocol === "udp", path: "" };
+  if (target.kind !== "http") return check;
+  return { ...check, host: target.host?.toLowerCase().replace(/:\d+$/, ""), path: new URL(target.url).pathname };
 }
 
 /**

@@ -10,7 +10,7 @@ import { findCheck } from "../cib/health/checks.js";
 import type { RestartResult } from "../cib/health/conditions.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import { advanceCanary, type Canary, type Observation, SAMPLE_INTERVAL_MS } from "./canary.js";
+import { advanceCanary, beginComparison, type Canary, type Observation, SAMPLE_INTERVAL_MS } from "./canary.js";
 import { type CanaryPlan, planCanary } from "./plan.js";
 
 /** How long a server may take after its start until it listens and has found its backends. */
@@ -49,7 +49,14 @@ export function planRestartTest(
 }
 
 export function beginRestartTest(plan: CanaryPlan, now: number): RestartTest {
-  const canary: Canary = { plan, isRollback: false, testsTraffic: false, attempt: 1, phase: { kind: "baseline" } };
+  const canary: Canary = {
+    plan,
+    isRollback: false,
+    testsTraffic: false,
+    intended: [],
+    attempt: 1,
+    phase: { kind: "baseline" },
+  };
   return { stage: "baseline", canary, since: now, wasHolder: false };
 }
 
@@ -61,7 +68,7 @@ export function afterRestart(test: RestartTest, isHolder: boolean, now: number):
   const mayDropPorts =
     test.wasHolder && !isHolder && plan.servers.some(({ agent }) => traitsOf(agent).role !== "proxy");
   const baseline = mayDropPorts ? { ...phase.baseline, listeners: [], udpListeners: [] } : phase.baseline;
-  const canary: Canary = { ...test.canary, phase: { kind: "new-files", baseline, sound: 0, lostAt: [] } };
+  const canary: Canary = { ...test.canary, phase: beginComparison(baseline) };
   return { ...test, stage: "testing", canary, since: now };
 }
 
@@ -78,7 +85,7 @@ export function advanceRestartTest(
   if (phase.kind === "new-files" && test.stage === "baseline")
     return { ...test, stage: "ready", canary, wasHolder: observation.isHolder };
   if (phase.kind !== "old-files") return { ...test, canary };
-  const again: Canary = { ...canary, phase: { kind: "new-files", baseline: phase.baseline, sound: 0, lostAt: [] } };
+  const again: Canary = { ...canary, phase: beginComparison(phase.baseline) };
   // A check that has failed while the server was stopped needs time to pass again.
   if (test.stage === "testing" && elapsedMs < STARTUP_MS + plan.checkDelayMs) return { ...test, canary: again };
   return { ...test, stage: "worse", canary: again, since: now, loss: phase.suspects[0]?.reason };

@@ -160,6 +160,7 @@ export type RequestBody =
       readonly id: string;
       readonly files: readonly FileUpdate[];
       readonly skipsCanary?: boolean;
+      readonly acceptedLosses?: readonly string[];
       readonly comment: string;
       readonly renewal?: Renewal;
     }

@@ -18,11 +18,14 @@ import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
 import { backendLoss } from "../services/standbys.js";
 import {
+  certificateFault,
+  covers,
   failingBackends,
   isRequired,
   isSameSite,
   missingListeners,
   removedBackends,
+  siteNamesOf,
   worsenedReplies,
 } from "../survey/compare.js";
 import {
@@ -319,7 +322,7 @@ function compareCertificates(pair: Pair): Outcome {
   if (served.certificates.length === 0) return INAPPLICABLE;
   const findings = served.certificates.flatMap((expected): Finding | [] => {
     const shown = counterpartOf(pair, expected);
-    const reason = shown && certificateFault(pair, expected, shown);
+    const reason = shown && reasonToRefuse(pair, expected, shown);
     return reason ? { subject: urlOf({ ...expected, scheme: "https" }), reason } : [];
   });
   const isUnseen = offered.certificates.length === 0;
@@ -340,27 +343,9 @@ function counterpartOf({ served, offered }: Pair, expected: SurveyedCertificate)
 }
 
 /** Returns why a client that accepts the holder's certificate would refuse the standby's. Each node may have its own. */
-function certificateFault(
-  pair: Pair,
-  expected: SurveyedCertificate,
-  shown: SurveyedCertificate,
-): PublicText | undefined {
-  const { now } = pair.seen;
-  const isValid = ({ validFrom, validTo }: SurveyedCertificate) => validFrom <= now && now <= validTo;
-  if (isValid(expected) && !isValid(shown))
-    return shown.validTo < now ? publicText`its certificate has expired` : publicText`its certificate is not valid yet`;
-  // A single label, such as `localhost` or the common name of a placeholder, is not the name of a site.
-  const siteNames = expected.names.filter((name) => /[.:]/.test(name));
-  const names: readonly Name[] = expected.host === undefined ? siteNames : [expected.host.toLowerCase()];
+function reasonToRefuse(pair: Pair, expected: SurveyedCertificate, shown: SurveyedCertificate): PublicText | undefined {
+  const names: readonly Name[] = expected.host === undefined ? siteNamesOf(expected) : [expected.host.toLowerCase()];
   const lacking = names.find((name) => covers(expected, name) && !covers(shown, name) && !namesHolder(pair, name));
   if (lacking) return publicText`its certificate is not valid for ${lacking}`;
-  // Another authority may sign with its root, and so need no chain.
-  if (expected.hasChain && !shown.hasChain && shown.issuer === expected.issuer)
-    return publicText`its certificate lacks the chain`;
-  return shown.isSelfSigned && !expected.isSelfSigned ? publicText`its certificate is self-signed` : undefined;
-}
-
-/** Returns whether the certificate is valid for the name. A wildcard stands for one label (RFC 9525, section 6.3). */
-function covers({ names }: SurveyedCertificate, name: Name): boolean {
-  return names.includes(name) || names.includes(name.replace(/^[^.]+/, "*"));
+  return certificateFault(expected, shown, pair.seen.now);
 }

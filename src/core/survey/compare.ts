@@ -8,7 +8,16 @@ import { expectationOf } from "../cib/health/backend-states.js";
 import { formatClientPort } from "../cib/health/client-ports.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import type { Name } from "../model/names.js";
-import { type Endpoint, type Offer, REPLY_GRADES, type SurveyedBackend, type SurveyedReply } from "./survey.js";
+import { type PublicText, publicText } from "../model/public-text.js";
+import {
+  type Endpoint,
+  type Offer,
+  REPLY_GRADES,
+  type Site,
+  type SurveyedBackend,
+  type SurveyedCertificate,
+  type SurveyedReply,
+} from "./survey.js";
 
 export function missingListeners<Listener extends Endpoint>(
   before: readonly Listener[],
@@ -61,12 +70,14 @@ export function worsenedReplies(
 ): { readonly earlier: SurveyedReply; readonly later: SurveyedReply }[] {
   return after.replies.flatMap((later) => {
     const earlier = before.replies.find((each) => isSameSite(each, later));
-    if (!earlier || REPLY_GRADES.indexOf(later.grade) <= REPLY_GRADES.indexOf(earlier.grade)) return [];
+    if (!earlier || !isWorse(later, earlier)) return [];
     return isNoSite(later, before, after) ? [] : { earlier, later };
   });
 }
 
-type Site = Endpoint & { readonly host?: Name };
+export function isWorse(reply: SurveyedReply, other: SurveyedReply): boolean {
+  return REPLY_GRADES.indexOf(reply.grade) > REPLY_GRADES.indexOf(other.grade);
+}
 
 export function isSameSite(a: Site, b: Site): boolean {
   return isSamePort(a, b) && a.host === b.host;
@@ -79,4 +90,32 @@ export function isSameSite(a: Site, b: Site): boolean {
 function isNoSite({ host, grade }: SurveyedReply, before: Offer, after: Offer): boolean {
   if (host === undefined) return grade === "rejected" && after.hosts.length > 0;
   return !after.hosts.includes(host) && after.hosts.every((each) => before.hosts.includes(each));
+}
+
+/**
+ * Returns why a client that accepts the `expected` certificate would refuse the one that is `shown`, whatever name it asks
+ * for. `now` is in milliseconds since 1970.
+ */
+export function certificateFault(
+  expected: SurveyedCertificate,
+  shown: SurveyedCertificate,
+  now: number,
+): PublicText | undefined {
+  const isValid = ({ validFrom, validTo }: SurveyedCertificate) => validFrom <= now && now <= validTo;
+  if (isValid(expected) && !isValid(shown))
+    return shown.validTo < now ? publicText`its certificate has expired` : publicText`its certificate is not valid yet`;
+  // Another authority may sign with its root, and so need no chain.
+  if (expected.hasChain && !shown.hasChain && shown.issuer === expected.issuer)
+    return publicText`its certificate lacks the chain`;
+  return shown.isSelfSigned && !expected.isSelfSigned ? publicText`its certificate is self-signed` : undefined;
+}
+
+/** Returns the names of sites in a certificate. A single label, such as `localhost` or that of a placeholder, is none. */
+export function siteNamesOf({ names }: SurveyedCertificate): Name[] {
+  return names.filter((name) => /[.:]/.test(name));
+}
+
+/** Returns whether the certificate is valid for the name. A wildcard stands for one label (RFC 9525, section 6.3). */
+export function covers({ names }: SurveyedCertificate, name: Name): boolean {
+  return names.includes(name) || names.includes(name.replace(/^[^.]+/, "*"));
 }

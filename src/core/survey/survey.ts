@@ -1,8 +1,11 @@
 /** A survey is the host's look at the servers on its own node. It needs no service address, so it works on a standby. */
+
 import type { Inspection, ProbedServer } from "../address-probe/tasks.js";
+import type { PortProtocol } from "../cib/files/canary-report.js";
 import type { Backend } from "../cib/health/backend-states.js";
 import { formatClientPort } from "../cib/health/client-ports.js";
 import type { Name, ResourceId } from "../model/names.js";
+import { pick } from "../model/records.js";
 
 /** A port of a service address. */
 export interface Endpoint {
@@ -15,10 +18,13 @@ export interface SurveyedListener extends Endpoint {
   readonly isBoundToAddress?: boolean;
 }
 
-export interface HttpEndpoint extends Endpoint {
-  readonly scheme: "http" | "https";
-  /** The name of the site. Without it, the request names the address. */
+export interface Site extends Endpoint {
+  /** The name that the client asks for. Without it, the client names the address. */
   readonly host?: Name;
+}
+
+export interface HttpEndpoint extends Site {
+  readonly scheme: "http" | "https";
 }
 
 export interface SurveyedAddress {
@@ -33,11 +39,20 @@ export interface SurveyRequest {
   readonly servers: readonly ProbedServer[];
   readonly addresses: readonly SurveyedAddress[];
   /**
-   * Where to ask for `/`. `configured`: wherever the configuration of a server says that it speaks HTTP. `loaded`: as in
-   * the comparison of standbys, which also knows the sites in HAProxy's pattern files.
+   * - `none`: nothing is sent to a site.
+   * - `loaded`: the sites are requested as in the comparison of standbys.
+   * - `Repeats`: they are requested for a comparison with another moment of this node, and the upstream servers are tried.
    */
-  readonly requests: readonly HttpEndpoint[] | "configured" | "loaded";
+  readonly requests: "none" | "loaded" | Repeats;
 }
+
+/** What an earlier survey has asked for. It is asked for again, in addition to the sites that are configured now. */
+export interface Repeats {
+  readonly roots: readonly HttpEndpoint[];
+  readonly handshakes: readonly Site[];
+}
+
+export const NO_REPEATS: Repeats = { roots: [], handshakes: [] };
 
 /**
  * From the best to the worst. `rejected`: a 4xx status. `failed`: a 5xx status, or a timeout.
@@ -52,8 +67,7 @@ export interface SurveyedReply extends HttpEndpoint {
 }
 
 /** The certificate that a TLS handshake with the endpoint shows. `host` is the name that was asked for, if any. */
-export interface SurveyedCertificate extends Endpoint {
-  readonly host?: Name;
+export interface SurveyedCertificate extends Site {
   /** The DNS names and addresses for which it is valid, in lower case. A name may begin with `*.`. */
   readonly names: readonly Name[];
   /** Both in milliseconds since 1970. */
@@ -106,7 +120,7 @@ export interface Offer {
   readonly listeners: readonly SurveyedListener[];
   /** The same for UDP. */
   readonly udpListeners: readonly SurveyedListener[];
-  /** The names of sites in the servers' configurations. For the comparison of standbys, also those in pattern files. */
+  /** The names of sites in the servers' configurations and pattern files. */
   readonly hosts: readonly Name[];
   /** Omits the endpoints that this node cannot reach. */
   readonly replies: readonly SurveyedReply[];
@@ -116,8 +130,32 @@ export interface Offer {
   readonly certificates: readonly SurveyedCertificate[];
 }
 
+/** What the configuration says about a listener. */
+export interface SurveyedPort extends SurveyedListener {
+  readonly protocol: PortProtocol;
+  /** The paths that have rules of their own, as written: prefixes, suffixes or regular expressions. */
+  readonly paths: readonly { readonly path: string; readonly host?: Name | undefined }[];
+  /** The patterns for the names of sites, such as `*.example.com`. They cannot be requested. */
+  readonly hostPatterns: readonly string[];
+}
+
+/** A server to which a proxy passes clients. */
+export interface Upstream extends Pick<Backend, "resource" | "backend"> {
+  /** `HOST:PORT`. */
+  readonly endpoint: string;
+  /** The result of a TCP handshake. `watched`: there was none, because the proxy checks the server or has disabled it. */
+  readonly state: "open" | "closed" | "untried" | "watched";
+}
+
 export interface Survey extends Offer, Pick<Inspection, "limits"> {
   readonly frontends: readonly FrontendReplies[];
+  /** Unlike the listeners, they include the ports that the stated ones exclude. */
+  readonly ports: readonly SurveyedPort[];
+  readonly upstreams: readonly Upstream[];
+  /** The sites that have accepted a connection for a TLS handshake, but have shown no certificate. */
+  readonly failedHandshakes: readonly Site[];
+  /** A name that `hosts` lacks is certainly not a site. */
+  readonly hasAllHosts: boolean;
 }
 
 export const EMPTY_SURVEY: Survey = {
@@ -130,6 +168,10 @@ export const EMPTY_SURVEY: Survey = {
   backends: [],
   frontends: [],
   limits: [],
+  ports: [],
+  upstreams: [],
+  failedHandshakes: [],
+  hasAllHosts: false,
 };
 
 /** Returns the URL that a request to the endpoint asks for. */
@@ -138,6 +180,9 @@ export function urlOf({ scheme, host, address, port }: HttpEndpoint): string {
 }
 
 /** Returns the requests whose reply can get worse. They stay the same, because clients do not adapt to new files either. */
-export function requestsToRepeat({ replies }: Survey): HttpEndpoint[] {
-  return replies.filter(({ grade }) => grade !== "broken");
+export function requestsToRepeat({ replies, certificates }: Survey): Repeats {
+  return {
+    roots: replies.filter(({ grade }) => grade !== "broken"),
+    handshakes: certificates.map((each) => pick(each, "address", "port", "host")),
+  };
 }

@@ -3,14 +3,12 @@ import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { DetailedPeerCertificate } from "node:tls";
 import { canonicalAddress } from "../../core/model/ip-address.js";
-import type { SurveyedCertificate } from "../../core/survey/survey.js";
+import type { Site, SurveyedCertificate } from "../../core/survey/survey.js";
 
 const MAX_NAMES = 256;
 const MAX_ISSUER_LENGTH = 256;
 /** Every reader of the status may see the names, so any other text is dropped. */
 const DNS_NAME = /^(?=.{1,253}$)(\*\.)?[a-z\d_][a-z\d_.-]*$/;
-
-export type Site = Pick<SurveyedCertificate, "address" | "port" | "host">;
 
 /** Returns the facts about `shown`, whose chain must have only what the server has sent. Throws if it is empty. */
 export function describeCertificate(

@@ -23,9 +23,9 @@ import type { Inspection, ProbedServer } from "../../core/address-probe/tasks.js
 import { backendState } from "../../core/cib/health/backend-states.js";
 import { groupBy } from "../../core/model/collections.js";
 import { printable } from "../../core/model/printable.js";
-import type { Survey, SurveyedBackend } from "../../core/survey/survey.js";
+import type { Survey, SurveyedBackend, Upstream } from "../../core/survey/survey.js";
 import { parseAlternativeNames } from "./certificates.js";
-import { isClosed, MAX_HANDSHAKES } from "./handshakes.js";
+import { tryServers } from "./handshakes.js";
 import { HOST_NAME, type PatternFile } from "./http-ports.js";
 import { lastUnit, loadedConfiguration, stateFile } from "./state-files.js";
 
@@ -33,6 +33,7 @@ import { lastUnit, loadedConfiguration, stateFile } from "./state-files.js";
 const SHOW_STATISTICS = { sections: "show stat -1 3 -1", servers: "show stat" };
 /** A worker, which is not root, chooses the number of rows and the addresses in them. */
 const MAX_SECTIONS = 2000;
+const MAX_UPSTREAMS = 2000;
 const MAX_NAME_LENGTH = 100;
 const MAX_CERTIFICATES = 32;
 const MAX_PATTERN_FILES = 16;
@@ -120,15 +121,27 @@ export async function surveyBackends(proxy: ProbedServer, directory: string) {
     askWorker(proxy, directory, "show servers state").then(parseServerTable),
   ]);
   if (!survey || !table) return undefined;
+  const handshakes = await tryUncheckedServers(table);
+  const upstreams = survey.statistics.servers.slice(0, MAX_UPSTREAMS).map(
+    (server): Upstream => ({
+      resource: proxy.resource,
+      backend: server.backend.slice(0, MAX_NAME_LENGTH),
+      endpoint: printable(server.endpoint.slice(0, MAX_NAME_LENGTH)),
+      state: handshakes.get(nameOf(server)) ?? "watched",
+    }),
+  );
   const unused = findUnusedBackends(loadedConfiguration(proxy, directory), lastUnit(proxy, directory));
-  const backends = (await rateBackends(survey, table)).map((each) =>
+  const backends = rateBackends(survey, table, findObstacles(table, handshakes)).map((each) =>
     unused.has(each.backend) ? { ...each, unused: unused.get(each.backend) } : each,
   );
-  return { ...survey, backends };
+  return { ...survey, upstreams, backends };
 }
 
-async function rateBackends({ proxy: { resource }, statistics }: HaproxySurvey, table: readonly HaproxyServer[]) {
-  const obstacles = await findObstacles(table);
+function rateBackends(
+  { proxy: { resource }, statistics }: HaproxySurvey,
+  table: readonly HaproxyServer[],
+  obstacles: ReadonlyMap<string, string>,
+) {
   const servers = statistics.servers.map((each) => {
     const obstacle = obstacles.get(nameOf(each));
     return obstacle ? { ...each, status: "DOWN", checkDescription: obstacle } : each;
@@ -155,17 +168,27 @@ function isTested(servers: readonly ServerStatistics[]): boolean {
   );
 }
 
-/** Resolves with the reasons why servers that HAProxy calls up would serve no client, by `BACKEND/SERVER`. */
-async function findObstacles(table: readonly HaproxyServer[]): Promise<Map<string, string>> {
-  const usable = table.filter(({ admin, health }) => admin === "ready" && (health === "up" || health === "unchecked"));
-  const weightless = usable.filter(({ weight }) => weight === "0").map(nameOf);
-  const obstacles = new Map(weightless.map((name) => [name, "it has the weight 0"]));
-  const targets = usable.flatMap((server) => (server.unchecked ? { ...server.unchecked, name: nameOf(server) } : []));
-  await Promise.all(
-    targets.slice(0, MAX_HANDSHAKES).map(async ({ name, ...target }) => {
-      if (await isClosed(target)) obstacles.set(name, "it accepts no connection");
-    }),
-  );
+function isUsable({ admin, health }: HaproxyServer): boolean {
+  return admin === "ready" && (health === "up" || health === "unchecked");
+}
+
+/** Resolves with the result of a handshake with each server that gets clients on a port without a check, by `BACKEND/SERVER`. */
+async function tryUncheckedServers(table: readonly HaproxyServer[]): Promise<Map<string, Upstream["state"]>> {
+  const targets = table
+    .filter((server) => isUsable(server) && server.weight !== "0")
+    .flatMap((server) => (server.unchecked ? { ...server.unchecked, name: nameOf(server) } : []));
+  const resultOf = await tryServers(targets);
+  return new Map(targets.map((target) => [target.name, resultOf(target)]));
+}
+
+/** Returns the reasons why servers that HAProxy calls up would serve no client, by `BACKEND/SERVER`. */
+function findObstacles(table: readonly HaproxyServer[], handshakes: ReadonlyMap<string, Upstream["state"]>) {
+  const obstacles = new Map<string, string>();
+  for (const server of table.filter(isUsable)) {
+    const name = nameOf(server);
+    if (server.weight === "0") obstacles.set(name, "it has the weight 0");
+    if (handshakes.get(name) === "closed") obstacles.set(name, "it accepts no connection");
+  }
   return obstacles;
 }
 
@@ -188,30 +211,36 @@ export async function listCertificateNames(proxy: ProbedServer, directory: strin
 
 /**
  * Resolves with the complete host names among the keys that the current worker has loaded from these files, or with
- * undefined if it does not answer.
+ * undefined if it does not answer. A name is left out if its map selects none of `backends`, because HAProxy ignores that.
  */
 export async function listPatternHosts(
   proxy: ProbedServer,
   directory: string,
   files: readonly PatternFile[],
+  backends: ReadonlySet<string>,
 ): Promise<string[] | undefined> {
-  const commands: string[] = [];
+  const queries: { readonly command: string; readonly selectsBackend: boolean }[] = [];
   for (const [kind, wanted] of groupBy(files, (file) => file.kind)) {
     const index = await askWorker(proxy, directory, `show ${kind}`);
     if (!index.startsWith("# id") || !index.endsWith("\n\n")) return undefined;
     for (const [line, id, path] of index.matchAll(/^(\d+) \((\S+)\) .*/gm)) {
       const size = Number(/ entry_cnt=(\d+)$/.exec(line)?.[1] ?? 0);
+      const uses = wanted.filter((file) => file.path === path);
+      if (size > MAX_PATTERNS || uses.length === 0) continue;
       // The command has the file's number, because a semicolon in its name would begin another command.
-      if (size <= MAX_PATTERNS && wanted.some((file) => file.path === path)) commands.push(`show ${kind} #${id}`);
+      queries.push({ command: `show ${kind} #${id}`, selectsBackend: uses.some((file) => file.selectsBackend) });
     }
   }
   const replies = await Promise.all(
-    commands.slice(0, MAX_PATTERN_FILES).map((each) => askWorker(proxy, directory, each)),
+    queries.slice(0, MAX_PATTERN_FILES).map(({ command }) => askWorker(proxy, directory, command)),
   );
   // Each entry begins with its address in memory, and a complete reply ends with an empty line.
   if (!replies.every((reply) => reply === "\n" || (reply.startsWith("0x") && reply.endsWith("\n\n")))) return undefined;
-  return replies
-    .flatMap((reply) => reply.split("\n", MAX_PATTERNS))
-    .map((entry) => entry.split(" ", 2)[1] ?? "")
-    .filter((key) => HOST_NAME.test(key));
+  return replies.flatMap((reply, index) =>
+    reply.split("\n", MAX_PATTERNS).flatMap((entry) => {
+      const [, key = "", value = ""] = entry.split(" ", 3);
+      const isIgnored = queries[index]?.selectsBackend && !backends.has(value);
+      return HOST_NAME.test(key) && !isIgnored ? key : [];
+    }),
+  );
 }

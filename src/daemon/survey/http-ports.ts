@@ -1,60 +1,122 @@
-/** Reads from a proxy's configuration on which ports it speaks HTTP, and for which sites. */
+/** Reads from a proxy's configuration which protocol each port speaks, and for which sites and paths. */
+
 import { listBinds, listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import type { Listener } from "../../agents/builtin/servers/server.js";
-import type { Endpoint, HttpEndpoint } from "../../core/survey/survey.js";
+import type { PortProtocol } from "../../core/cib/files/canary-report.js";
+import { append } from "../../core/model/collections.js";
+import type { Endpoint, HttpEndpoint, SurveyedPort } from "../../core/survey/survey.js";
 import { listNginxServers, type NginxServer } from "./nginx-configuration.js";
 
 export const HOST_NAME = /^(?=.{1,253}$)([a-z\d-]+\.)+[a-z][a-z\d-]*$/i;
 /** The criteria of an ACL that compare the name of the site. */
-const HOST_CRITERION = /^((req\.)?hdr(_dom|_end|_beg)?\(host\)|ssl_fc_sni)/i;
+const HOST_CRITERION = /^((req\.)?hdr(_[a-z]+)?\(host\)|ssl_fc_sni|req[._]ssl_sni)/i;
+const PATH_CRITERION = /^(path|url|base)(_(beg|dir|end|reg|sub))?(,|$)/;
+/** The samples with which HAProxy reads the ClientHello of a connection that it passes on. */
+const HELLO_SAMPLE = /\breq[._]ssl_/;
+const RULES = /^(acl|use_backend|use-server|http-request|tcp-request|redirect)$/;
+/** HTTPS and the API of Kubernetes. Unlike a mail server, theirs do not count a connection without a request as an attack. */
+const HTTPS_PORTS = [443, 6443, 8443];
+const MAX_PATTERNS = 100;
 /** The Host header or the SNI, with the converters after which it is still a complete name. */
 const HOST_SAMPLE = String.raw`(?:(?:req\.)?f?hdr(?:_dom|_end)?\(host\)|ssl_fc_sni(?:_end)?|req[._]ssl_sni)(?:,(?:lower|host_only|(?:word|field)\(1,:\)|regsub\(:[^)]*\)))*`;
 const HOST_MAP = new RegExp(String.raw`[ []${HOST_SAMPLE},map(?:_str|_dom|_end)?(?:_int|_ip)?\(([^,)]+)`, "gi");
 const HOST_ACL = new RegExp(String.raw` ${HOST_SAMPLE}((?: -[inM]| -m (?:str|dom|end)| -f \S+)+)`, "gi");
 
-export interface ConfiguredPort extends Listener {
-  /** `tls`: another protocol than HTTP, within TLS. */
-  readonly protocol: HttpEndpoint["scheme"] | "tls" | "other";
+type Routing = Pick<SurveyedPort, "paths" | "hostPatterns">;
+
+export interface ConfiguredPort extends Listener, Routing {
+  readonly protocol: Exclude<PortProtocol, "udp">;
 }
+
+/** What a frontend of HAProxy, or a `server` block of nginx, does with its clients. */
+interface Frontend extends Routing {
+  readonly isHttp: boolean;
+  readonly readsHello: boolean;
+}
+
+/** The words of a statement that may have a condition. */
+type Rule = readonly string[];
 
 /** Returns the ports of all `bind` lines. `httpFrontends` are the names of those that HAProxy runs in HTTP mode. */
 export function haproxyPorts(text: string, httpFrontends: readonly string[]): ConfiguredPort[] {
+  const rulesByFrontend = listFrontendRules(text);
   return listBinds(text).flatMap(({ section, endpoint, options }) => {
-    return toPorts(endpoint.replace(/^(ipv|tcp)[46]?@/, ""), httpFrontends.includes(section), options);
+    const rules = rulesByFrontend.get(section) ?? [];
+    return toPorts(endpoint.replace(/^(ipv|tcp)[46]?@/, ""), options, {
+      isHttp: httpFrontends.includes(section),
+      readsHello: rules.flat().some((word) => HELLO_SAMPLE.test(word)),
+      paths: listPatterns(rules, PATH_CRITERION).map((path) => ({ path })),
+      hostPatterns: listPatterns(rules, HOST_CRITERION).filter((word) => !HOST_NAME.test(word.replace(/:\d+$/, ""))),
+    });
   });
+}
+
+function listFrontendRules(text: string): Map<string, Rule[]> {
+  const rules = new Map<string, Rule[]>();
+  let frontend = "";
+  for (const { words } of listStatements(text, new RegExp(`${RULES.source}|^(frontend|listen|backend|defaults)$`))) {
+    const [keyword = "", name = ""] = words;
+    if (RULES.test(keyword)) append(rules, frontend, words);
+    else frontend = keyword === "frontend" || keyword === "listen" ? name : "";
+  }
+  return rules;
+}
+
+/** Returns the values with which the ACLs in these rules compare a criterion. Pattern files are not read. */
+function listPatterns(rules: readonly Rule[], criterion: RegExp): string[] {
+  return rules.flatMap(listAcls).flatMap(([sample = "", ...words]) => {
+    const isValue = (word: string, index: number) => !word.startsWith("-") && !/^-[fmu]$/.test(words[index - 1] ?? "");
+    return criterion.test(sample) ? words.filter(isValue) : [];
+  });
+}
+
+/** Returns the words of each ACL in a rule, from the criterion on. An anonymous ACL stands between braces. */
+function listAcls(rule: Rule): Rule[] {
+  if (rule[0] === "acl") return [rule.slice(2)];
+  const [, ...conditions] = rule.join(" ").split(/ !?\{ /);
+  return conditions.map((text) => text.replace(/ \}.*/, "").split(" "));
 }
 
 /** Returns the TCP ports of all `listen` directives. `text` has its includes expanded. */
 export function nginxPorts(text: string): ConfiguredPort[] {
-  return listNginxServers(text).flatMap(({ module, listens }) =>
-    listens.flatMap(({ endpoint, options, isUdp }) => (isUdp ? [] : toPorts(endpoint, module === "http", options))),
-  );
+  return listNginxServers(text).flatMap(({ module, listens, names, readsHello, locations }) => {
+    const host = names.find((name) => HOST_NAME.test(name));
+    const frontend = {
+      isHttp: module === "http",
+      readsHello,
+      paths: locations.map((path) => ({ path, host })),
+      hostPatterns: names.filter((name) => /^[~.]|\*/.test(name)),
+    };
+    // Without a directive, nginx listens on port 80.
+    if (listens.length === 0 && frontend.isHttp) return toPorts("80", [], frontend);
+    return listens.flatMap(({ endpoint, options, isUdp }) => (isUdp ? [] : toPorts(endpoint, options, frontend)));
+  });
 }
 
 /** Returns the complete host names that the ACLs compare. Pattern files are not read. */
 export function haproxyHosts(text: string): string[] {
-  return listStatements(text, /^(acl|use_backend|http-request|redirect)$/).flatMap(({ words }) => {
-    const start = words.findIndex((word) => HOST_CRITERION.test(word));
-    return start < 0 ? [] : words.slice(start + 1).filter((word) => HOST_NAME.test(word));
-  });
+  const rules = listStatements(text, RULES).map(({ words }) => words);
+  return listPatterns(rules, HOST_CRITERION).filter((word) => HOST_NAME.test(word));
 }
 
 /** A file of patterns that HAProxy loads for a map or an ACL. */
 export interface PatternFile {
   readonly kind: "map" | "acl";
   readonly path: string;
+  /** Its values are the names of backends. */
+  readonly selectsBackend?: boolean;
 }
 
 /** Returns the files in which HAProxy looks up the name of the site. */
 export function haproxyHostFiles(text: string): PatternFile[] {
-  const statements = listStatements(text, /^(acl|use_backend|use-server|http-request|tcp-request|redirect)$/);
-  return statements.flatMap(({ words }): PatternFile[] => {
+  return listStatements(text, RULES).flatMap(({ words }): PatternFile[] => {
     const line = words.join(" ");
     const maps = [...line.matchAll(HOST_MAP)];
     const lists = [...line.matchAll(HOST_ACL)].flatMap(([, flags = ""]) => [...flags.matchAll(/ -f (\S+)/g)]);
+    const selector = /^use_backend %\[[^\s\]]*,map\w*\(([^\s,)]+)(,[^\s)]*)?\)\]( |$)/.exec(line)?.[1];
     return [
-      ...maps.map(([, path = ""]) => ({ kind: "map", path }) as const),
+      ...maps.map(([, path = ""]) => ({ kind: "map", path, selectsBackend: path === selector }) as const),
       ...lists.map(([, path = ""]) => ({ kind: "acl", path }) as const),
     ];
   });
@@ -65,14 +127,24 @@ export function nginxHosts(servers: readonly NginxServer[]): string[] {
   return servers.flatMap(({ names }) => names).filter((word) => HOST_NAME.test(word));
 }
 
-function toPorts(endpoint: string, isHttp: boolean, options: readonly string[]): ConfiguredPort[] {
-  return parseListener(endpoint).map((listener) => ({ ...listener, protocol: protocolOf(isHttp, options) }));
+function toPorts(endpoint: string, options: readonly string[], frontend: Frontend): ConfiguredPort[] {
+  return parseListener(endpoint).map((listener) => ({
+    ...listener,
+    protocol: protocolOfLine(listener, options, frontend),
+    paths: frontend.paths.filter(({ path }) => path !== "/"),
+    hostPatterns: frontend.hostPatterns,
+  }));
 }
 
-function protocolOf(isHttp: boolean, options: readonly string[]): ConfiguredPort["protocol"] {
-  if (options.includes("accept-proxy") || options.includes("proxy_protocol")) return "other";
+function protocolOfLine(
+  { ports }: Listener,
+  options: readonly string[],
+  { isHttp, readsHello }: Frontend,
+): ConfiguredPort["protocol"] {
+  if (options.includes("accept-proxy") || options.includes("proxy_protocol")) return "tcp";
   if (options.includes("ssl")) return isHttp ? "https" : "tls";
-  return isHttp ? "http" : "other";
+  if (isHttp) return "http";
+  return readsHello || ports.every((port) => HTTPS_PORTS.includes(port)) ? "passthrough" : "tcp";
 }
 
 /** Returns the lines that may apply to the endpoint. */
@@ -82,12 +154,28 @@ export function linesFor<Line extends Listener>({ address, port }: Endpoint, con
     .filter(({ ports: [first, last] }) => first <= port && port <= last);
 }
 
-/** Returns undefined unless all lines that may apply to the endpoint speak HTTP. nginx needs `ssl` on only one of them. */
+/** Returns `tcp` unless all lines that may apply to the endpoint agree. nginx needs `ssl` on only one of them. */
+export function protocolOf(endpoint: Endpoint, configured: readonly ConfiguredPort[]): ConfiguredPort["protocol"] {
+  const protocols = new Set(linesFor(endpoint, configured).map(({ protocol }) => protocol));
+  if (protocols.has("https")) protocols.delete("http");
+  const [only = "tcp"] = protocols.size === 1 ? protocols : [];
+  return only;
+}
+
+/** Returns undefined unless the endpoint speaks HTTP. */
 export function schemeOf(
   endpoint: Endpoint,
   configured: readonly ConfiguredPort[],
 ): HttpEndpoint["scheme"] | undefined {
-  const protocols = linesFor(endpoint, configured).map(({ protocol }) => protocol);
-  if (protocols.length === 0 || protocols.includes("other") || protocols.includes("tls")) return undefined;
-  return protocols.includes("https") ? "https" : "http";
+  const protocol = protocolOf(endpoint, configured);
+  return protocol === "http" || protocol === "https" ? protocol : undefined;
+}
+
+/** Returns the paths and host patterns of all lines that may apply to the endpoint. */
+export function routingOf(endpoint: Endpoint, configured: readonly ConfiguredPort[]): Routing {
+  const lines = linesFor(endpoint, configured);
+  return {
+    paths: lines.flatMap(({ paths }) => paths).slice(0, MAX_PATTERNS),
+    hostPatterns: lines.flatMap(({ hostPatterns }) => hostPatterns).slice(0, MAX_PATTERNS),
+  };
 }

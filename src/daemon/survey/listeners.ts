@@ -46,8 +46,9 @@ export interface FoundListener extends Endpoint {
 }
 
 export interface Listeners extends Readonly<Record<Protocol, readonly FoundListener[]>> {
-  /** Includes the TCP ports that the stated ones exclude. */
-  readonly allTcp: readonly Endpoint[];
+  /** These include the ports that the stated ones exclude. */
+  readonly allTcp: readonly FoundListener[];
+  readonly allUdp: readonly FoundListener[];
   /** The processes of all servers are known. */
   readonly isComplete: boolean;
 }
@@ -93,10 +94,12 @@ export async function findListeners(subject: Subject, snapshot: Snapshot, host: 
     };
     const isWanted = ({ port }: Endpoint) => ports?.includes(port) ?? true;
     const allTcp = listenersOf("tcp");
-    return { allTcp, tcp: allTcp.filter(isWanted), udp: listenersOf("udp").filter(isWanted) };
+    const allUdp = listenersOf("udp");
+    return { allTcp, allUdp, tcp: allTcp.filter(isWanted), udp: allUdp.filter(isWanted) };
   });
   return {
     allTcp: found.flatMap(({ allTcp }) => allTcp),
+    allUdp: found.flatMap(({ allUdp }) => allUdp),
     tcp: found.flatMap(({ tcp }) => tcp),
     udp: found.flatMap(({ udp }) => udp),
     isComplete: own.isComplete,

@@ -26,7 +26,12 @@ export interface NginxServer {
     readonly options: readonly string[];
     readonly isUdp: boolean;
   }[];
+  /** Those in `server_name`, or the keys of the maps in which it may look up the SNI. */
   readonly names: readonly string[];
+  /** It reads the ClientHello of the connections that it passes on. */
+  readonly readsHello: boolean;
+  /** The paths and patterns of its `location` blocks, except for those that clients cannot ask for. */
+  readonly locations: readonly string[];
   /** The arguments of `proxy_pass` and its relatives, in all locations. */
   readonly passes: readonly string[];
   /** It shows `stub_status` on a port of its own, and serves nothing else. */
@@ -47,6 +52,11 @@ export function listNginxServers(text: string): NginxServer[] {
         named("server", each).map(({ values }) => values),
       ]),
     );
+    const mappedNames = named("map", module)
+      .filter(({ values }) => values[0] === "$ssl_preread_server_name")
+      .flatMap(({ children }) => children.map(({ name }) => name));
+    const readsHello = (server: Directive) =>
+      [...named("ssl_preread", server), ...named("ssl_preread", module)][0]?.values[0] === "on";
     return named("server", module).map((server) => ({
       module: module.name,
       listens: named("listen", server).map(({ values: [endpoint = "", ...options] }) => ({
@@ -54,7 +64,12 @@ export function listNginxServers(text: string): NginxServer[] {
         options,
         isUdp: options.includes("udp") || options.includes("quic"),
       })),
-      names: named("server_name", server).flatMap(({ values }) => values),
+      names: [
+        ...named("server_name", server).flatMap(({ values }) => values),
+        ...(readsHello(server) ? mappedNames : []),
+      ],
+      readsHello: readsHello(server),
+      locations: listLocations(server),
       passes: listPasses(server),
       isStatusPage: isStatusPage(server),
       upstreams,
@@ -99,6 +114,12 @@ function isStatusPage(server: Directive): boolean {
     all.some(({ name }) => name === "stub_status") &&
     all.every(({ name, values }) => STATUS_DIRECTIVE.test(name) || (name === "return" && values[0]?.startsWith("4")))
   );
+}
+
+function listLocations(block: Directive): string[] {
+  return named("location", block)
+    .filter((location) => !location.values[0]?.startsWith("@") && named("internal", location).length === 0)
+    .flatMap((location) => [...location.values.slice(-1), ...listLocations(location)]);
 }
 
 function listPasses({ name, values, children }: Directive): string[] {

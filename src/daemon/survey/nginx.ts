@@ -7,8 +7,8 @@ import type { Millis } from "../../core/model/duration.js";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { getOwn } from "../../core/model/records.js";
-import type { Endpoint, SurveyedBackend } from "../../core/survey/survey.js";
-import { isClosed, MAX_HANDSHAKES } from "./handshakes.js";
+import type { Endpoint, SurveyedBackend, Upstream } from "../../core/survey/survey.js";
+import { type HandshakeResult, tryServers } from "./handshakes.js";
 import type { NginxServer } from "./nginx-configuration.js";
 
 const MAX_BACKENDS = 256;
@@ -21,6 +21,8 @@ const DEFAULT_PORTS: Readonly<Record<string, number>> = { https: 443, grpcs: 443
 export interface NginxBackend {
   readonly name: string;
   readonly servers: readonly {
+    /** `HOST:PORT`, as written. */
+    readonly name: string;
     readonly isBackup: boolean;
     /** Empty if it cannot be tried: a Unix socket, or a name that has not been resolved. */
     readonly endpoints: readonly Endpoint[];
@@ -51,6 +53,7 @@ export async function listNginxBackends(
   const backends = written.map(({ upstream, servers }) => ({
     name: upstream ?? servers.map(nameTarget).join(),
     servers: servers.map(({ host, port, isBackup }) => ({
+      name: host === "" ? "a Unix socket" : formatClientPort({ address: host, port }),
       isBackup,
       endpoints: addresses.get(host)?.map((address) => ({ address, port })) ?? [],
     })),
@@ -111,27 +114,38 @@ export async function rateNginxBackends(
   resource: ResourceId,
   backends: readonly NginxBackend[],
 ): Promise<SurveyedBackend[]> {
-  const endpoints = backends.flatMap(({ servers }) => servers.flatMap((server) => server.endpoints));
-  const tried = [...new Map(endpoints.map((each) => [formatClientPort(each), each]))].slice(0, MAX_HANDSHAKES);
-  const closed = new Map(await Promise.all(tried.map(async ([key, each]) => [key, await isClosed(each)] as const)));
+  const resultOf = await tryBackends(backends);
   return backends.map(({ name, servers }) => {
-    const results = (isBackup: boolean) =>
-      servers
-        .filter((server) => server.isBackup === isBackup)
-        .flatMap(({ endpoints }) =>
-          endpoints.length > 0 ? endpoints.map((each) => closed.get(formatClientPort(each))) : undefined,
-        );
+    const results = (isBackup: boolean) => servers.filter((server) => server.isBackup === isBackup).map(resultOf);
     return { resource, backend: name, state: rateBackend(results(false), results(true)) };
   });
 }
 
-/** Each list says for each address of a server whether it is closed, or has undefined if it was not tried. */
+/** Resolves with the state of each server that these blocks name. */
+export async function tryNginxUpstreams(resource: ResourceId, blocks: readonly NginxServer[]): Promise<Upstream[]> {
+  const backends = await listNginxBackends(blocks, () => false);
+  const resultOf = await tryBackends(backends);
+  return backends.flatMap(({ name, servers }) =>
+    servers.map((server) => ({ resource, backend: name, endpoint: server.name, state: resultOf(server) })),
+  );
+}
+
+/** Resolves with a function that returns the result for a server. nginx tries all addresses of a name, so one is enough. */
+async function tryBackends(backends: readonly NginxBackend[]) {
+  const resultOf = await tryServers(backends.flatMap(({ servers }) => servers.flatMap(({ endpoints }) => endpoints)));
+  return ({ endpoints }: NginxBackend["servers"][number]): HandshakeResult => {
+    const results = endpoints.map(resultOf);
+    if (results.includes("open")) return "open";
+    return results.length === 0 || results.includes("untried") ? "untried" : "closed";
+  };
+}
+
 function rateBackend(
-  regular: readonly (boolean | undefined)[],
-  backups: readonly (boolean | undefined)[],
+  regular: readonly HandshakeResult[],
+  backups: readonly HandshakeResult[],
 ): SurveyedBackend["state"] {
   if (regular.length + backups.length === 0) return "serverless";
-  if (regular.includes(false)) return "up";
-  if (regular.includes(undefined)) return "untested";
-  return backups.every((each) => each === true) ? "empty" : "backup-only";
+  if (regular.includes("open")) return "up";
+  if (regular.includes("untried")) return "untested";
+  return backups.every((each) => each === "closed") ? "empty" : "backup-only";
 }

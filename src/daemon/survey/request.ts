@@ -13,13 +13,14 @@ import { unlessThrown } from "../../core/model/invariant.js";
 import {
   type Endpoint,
   type HttpEndpoint,
+  type Site,
   type SurveyedCertificate,
   type SurveyedReply,
   urlOf,
 } from "../../core/survey/survey.js";
 import { sourceAddress } from "../../linux/half-open.js";
 import { connectOverLoopback } from "../../linux/loopback-connection.js";
-import { describeCertificate, type Site } from "./certificates.js";
+import { describeCertificate } from "./certificates.js";
 
 /** A standby reaches a wildcard listener at the node's own address, and any other over the loopback interface. */
 export type Route = "service-address" | "node-address" | "loopback";
@@ -38,6 +39,7 @@ interface RequestContext {
 export interface Visit {
   readonly reply?: SurveyedReply;
   readonly certificate?: SurveyedCertificate | undefined;
+  readonly failedHandshake?: Site;
 }
 
 type Grade = Pick<SurveyedReply, "grade" | "description">;
@@ -63,18 +65,19 @@ export async function requestRoot(endpoint: HttpEndpoint, context: RequestContex
 }
 
 /**
- * Resolves with the certificate of a port that speaks another protocol within TLS. Only the ClientHello is sent, which is
- * enough in TLS 1.3. After a whole handshake the proxy would connect to a server, which may count that as an attack.
+ * Resolves with the certificate that a TLS handshake shows. The extent `hello` sends only the ClientHello, which is enough
+ * in TLS 1.3. After a whole handshake a proxy in TCP mode would connect to a server, which may count that as an attack.
  */
-export async function peekAtCertificate(site: Site, route: Route): Promise<Visit> {
-  const certificate = await withConnection(site, route, async (socket, limit, timeout) => {
-    const tls = await startTls(site, passFirstWrite(socket), "TLSv1.3");
+export async function shakeHands(site: Site, route: Route, extent: "hello" | "whole"): Promise<Visit> {
+  const visit = await withConnection(site, route, async (socket, limit, timeout): Promise<Visit> => {
+    const tls = await (extent === "hello" ? startTls(site, passFirstWrite(socket), "TLSv1.3") : startTls(site, socket));
     limit.onEnd(() => tls.connection.destroy());
     const ended = new Promise((resolve) => tls.connection.on("secureConnect", resolve).on("close", resolve));
     await Promise.race([ended, timeout]);
-    return tls.certificate();
+    const certificate = tls.certificate();
+    return certificate ? { certificate } : { failedHandshake: site };
   });
-  return { certificate };
+  return visit ?? {};
 }
 
 /** Returns a stream that receives all that the socket does, but discards every write after the first. */

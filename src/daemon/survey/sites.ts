@@ -1,11 +1,22 @@
 /** Finds the sites in the configurations of proxies, and requests them. */
+
 import type { ProbedServer } from "../../core/address-probe/tasks.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
+import { pick } from "../../core/model/records.js";
 import { isSameSite } from "../../core/survey/compare.js";
-import { type Endpoint, type HttpEndpoint, MAX_HOSTS, type Offer, type Survey } from "../../core/survey/survey.js";
+import {
+  type Endpoint,
+  type HttpEndpoint,
+  MAX_HOSTS,
+  type Offer,
+  type Repeats,
+  type Site,
+  type Survey,
+  type SurveyedPort,
+} from "../../core/survey/survey.js";
 import { sourceAddress } from "../../linux/half-open.js";
 import { listCertificateNames, listPatternHosts } from "./haproxy.js";
 import {
@@ -16,11 +27,13 @@ import {
   linesFor,
   nginxHosts,
   nginxPorts,
+  protocolOf,
+  routingOf,
   schemeOf,
 } from "./http-ports.js";
 import type { FoundListener, Listeners, Subject } from "./listeners.js";
 import { isNginx, listServingBlocks } from "./nginx-configuration.js";
-import { peekAtCertificate, requestRoot, type Visit } from "./request.js";
+import { requestRoot, shakeHands, type Visit } from "./request.js";
 
 const MAX_REQUESTS = 32;
 const MAX_PEEKS = 8;
@@ -42,80 +55,117 @@ export interface LoadedServer extends ProbedServer {
   readonly configuration: string;
 }
 
-export interface SiteContext extends Pick<Subject, "addresses">, Pick<Survey, "frontends"> {
+export interface SiteContext extends Pick<Subject, "addresses">, Pick<Survey, "frontends" | "backends"> {
   readonly servers: readonly LoadedServer[];
   readonly listeners: Listeners;
 }
 
-export type Sites = Pick<Offer, "hosts" | "replies" | "certificates">;
+type Sites = Pick<Offer, "hosts" | "replies" | "certificates">;
 
 export interface FoundSites extends Sites {
   /** The proxies that have not listed their pattern files, so that `hosts` may be incomplete. */
   readonly silent: readonly ResourceId[];
 }
 
-/** Resolves with the replies to these requests, for a comparison with another moment of this node. */
-export async function visitSites(
-  context: SiteContext,
-  requests: readonly HttpEndpoint[] | "configured",
-): Promise<Sites> {
-  const hosts = listHosts(context);
-  const endpoints =
-    requests === "configured" ? selectHttpEndpoints(context.listeners.tcp, listPorts(context), hosts, []) : requests;
-  return { hosts, ...collect(await requestAll(endpoints, context)) };
+/** The names that clients may ask for, in lower case. They are sorted, so that all nodes choose the same if there are too many. */
+interface Names extends Pick<FoundSites, "hosts" | "silent"> {
+  /** Those of `hosts` that the configuration itself has. The others are in pattern files. */
+  readonly configured: readonly string[];
+  /** One name of each certificate, unless it is among `configured`. */
+  readonly tlsNames: readonly string[];
 }
 
-/** Resolves with all sites that the proxies have loaded, for a comparison with another node. */
-export async function findSites(context: SiteContext, directory: string): Promise<FoundSites> {
-  const secure = context.servers.filter((each) => isHaproxy(each) && /\sssl\s/.test(each.configuration));
-  const asked = context.listeners.tcp.length > 0 ? secure : [];
+async function findNames(context: SiteContext, directory: string): Promise<Names> {
   const proxies = context.servers.filter(isHaproxy);
-  const [names, hosts] = await Promise.all([
-    Promise.all(asked.map((proxy) => listCertificateNames(proxy, directory))),
-    Promise.all(proxies.map((proxy) => listPatternHosts(proxy, directory, haproxyHostFiles(proxy.configuration)))),
+  const secure = proxies.filter((each) => context.listeners.tcp.length > 0 && /\sssl\s/.test(each.configuration));
+  const readPatterns = (proxy: LoadedServer) => {
+    const files = haproxyHostFiles(proxy.configuration);
+    const backends = context.backends.flatMap(({ resource, backend }) => (resource === proxy.resource ? backend : []));
+    if (backends.length === 0 && files.some(({ selectsBackend }) => selectsBackend)) return undefined;
+    return listPatternHosts(proxy, directory, files, new Set(backends));
+  };
+  const [certificateNames, patternHosts] = await Promise.all([
+    Promise.all(secure.map((proxy) => listCertificateNames(proxy, directory))),
+    Promise.all(proxies.map(readPatterns)),
   ]);
-  const sites = await visitComparableSites(
-    context,
-    [...new Set(names.flat())],
-    hosts.flatMap((each) => each ?? []),
-  );
-  return { ...sites, silent: proxies.flatMap(({ resource }, index) => (hosts[index] ? [] : resource)) };
-}
-
-/**
- * Resolves with the sites. It omits what a sound standby may answer differently from
- * the holder. `certificateNames` are asked for in addition to the sites, wherever there is TLS. `patternHosts` are the
- * sites in pattern files. They are requested last, because there may be so many that no request would be left for a certificate.
- */
-async function visitComparableSites(
-  context: SiteContext,
-  certificateNames: readonly string[],
-  patternHosts: readonly string[],
-): Promise<Sites> {
-  // The nodes must choose the same sites if there are too many.
   const normalize = (names: readonly string[]) =>
     [...new Set(names.map((name) => name.toLowerCase()))].sort().slice(0, MAX_HOSTS);
   const configured = normalize(listHosts(context));
-  const hosts = normalize([...configured, ...patternHosts]);
-  const tlsNames = certificateNames.filter((name) => !configured.includes(name));
+  return {
+    configured,
+    hosts: normalize([...configured, ...patternHosts.flatMap((each) => each ?? [])]),
+    tlsNames: [...new Set(certificateNames.flat())].filter((name) => !configured.includes(name)),
+    silent: proxies.flatMap(({ resource }, index) => (patternHosts[index] ? [] : resource)),
+  };
+}
+
+/** Resolves with the sites that the proxies have loaded and those in `repeats`, for a comparison with another moment of this node. */
+export async function visitSites(
+  context: SiteContext,
+  directory: string,
+  repeats: Repeats,
+): Promise<Sites & Pick<Survey, "failedHandshakes" | "hasAllHosts">> {
+  const { tcp } = context.listeners;
+  const { hosts, configured, tlsNames, silent } = await findNames(context, directory);
+  const ports = listPorts(context);
+  const newRoots = selectHttpEndpoints(tcp, ports, [...new Set([...configured, ...hosts])], []).filter(
+    (root) => !repeats.roots.some((each) => isSameSite(each, root) && each.scheme === root.scheme),
+  );
+  const roots = [...repeats.roots, ...newRoots];
+  const secureRoots = roots.filter(({ scheme }) => scheme === "https");
+  const secure = tcp.filter((each) => ["https", "tls", "passthrough"].includes(protocolOf(each, ports)));
+  const tlsSites = listSites(secure, [...new Set([...tlsNames, ...hosts])], 2 * MAX_REQUESTS);
+  const newSites = withoutSites(withoutSites(tlsSites, secureRoots).slice(0, MAX_REQUESTS), repeats.handshakes);
+  const handshakes = [...withoutSites(repeats.handshakes, secureRoots), ...newSites];
+  const visits = (await Promise.all([requestAll(roots, context), shakeAll(handshakes, ports, context)])).flat();
+  return {
+    hosts,
+    hasAllHosts: silent.length === 0 && hosts.length < MAX_HOSTS,
+    failedHandshakes: visits.flatMap(({ failedHandshake }) => failedHandshake ?? []),
+    ...collect(visits),
+  };
+}
+
+/** Returns what the configurations say about each listener. */
+export function describePorts(context: SiteContext): SurveyedPort[] {
+  const ports = listPorts(context);
+  const { allTcp, allUdp } = context.listeners;
+  const describe = (listener: FoundListener) => pick(listener, "address", "port", "isBoundToAddress");
+  return [
+    ...allTcp.map((each) => ({ ...describe(each), protocol: protocolOf(each, ports), ...routingOf(each, ports) })),
+    ...allUdp.map((each): SurveyedPort => ({ ...describe(each), protocol: "udp", paths: [], hostPatterns: [] })),
+  ];
+}
+
+/**
+ * Resolves with all sites that the proxies have loaded, for a comparison with another node. It omits what a sound standby
+ * may answer differently from the holder. The sites in pattern files are requested last, because there may be so many
+ * that no request would be left for a certificate.
+ */
+export async function findSites(context: SiteContext, directory: string): Promise<FoundSites> {
+  const { hosts, configured, tlsNames, silent } = await findNames(context, directory);
   const ports = listPorts(context);
   const code = codeOf(context);
   const first = selectHttpEndpoints(context.listeners.tcp, ports, configured, tlsNames);
-  const others = selectHttpEndpoints(context.listeners.tcp, ports, hosts, []).filter(
-    (request) => !first.some((each) => isSameSite(each, request)),
-  );
+  const others = withoutSites(selectHttpEndpoints(context.listeners.tcp, ports, hosts, []), first);
   const requests = [...first, ...others].slice(0, MAX_REQUESTS);
   const reachable = context.listeners.tcp.filter((each) => isReachedLikeHolder(each, ports, code));
+  const tls = reachable.filter((each) => protocolOf(each, ports) === "tls");
   const [requested, peeked] = await Promise.all([
     requestAll(
       requests.filter((request) => reachable.some((each) => isSamePort(each, request))),
       context,
     ),
-    peekAtAll(reachable, ports, [...configured, ...tlsNames]),
+    shakeAll(listSites(tls, [...configured, ...tlsNames], MAX_PEEKS), ports, context),
   ]);
   const { replies, certificates } = collect([...requested, ...peeked]);
   const dependsOnSender = DEPENDS_ON_SENDER.some((rule) => rule.test(code));
-  return { hosts, certificates, replies: replies.filter(({ grade }) => grade === "served" || !dependsOnSender) };
+  return {
+    hosts,
+    silent,
+    certificates,
+    replies: replies.filter(({ grade }) => grade === "served" || !dependsOnSender),
+  };
 }
 
 /** Returns whether the proxy treats a connection over the listener's route like one to the service address. */
@@ -139,14 +189,31 @@ function requestAll(endpoints: readonly HttpEndpoint[], context: SiteContext): P
   );
 }
 
-/** Resolves with the certificates of the listeners that speak another protocol than HTTP within TLS. */
-function peekAtAll(listeners: readonly FoundListener[], ports: readonly ConfiguredPort[], names: readonly string[]) {
-  const bare = listeners.filter((listener) => {
-    const lines = linesFor(listener, ports);
-    return lines.length > 0 && lines.every(({ protocol }) => protocol === "tls");
-  });
-  const named = names.slice(0, MAX_PEEKS).flatMap((host) => bare.map((listener) => ({ ...listener, host })));
-  return Promise.all([...bare, ...named].slice(0, MAX_PEEKS).map((site) => peekAtCertificate(site, site.route)));
+/** Resolves with the result of a TLS handshake with each site. A failure is left out if the test itself may have caused it. */
+function shakeAll(sites: readonly Site[], ports: readonly ConfiguredPort[], context: SiteContext): Promise<Visit[]> {
+  const code = codeOf(context);
+  const limitsConnections = /\b(track-sc|limit_conn\b)/.test(code);
+  const dependsOnSender = DEPENDS_ON_SENDER.some((rule) => rule.test(code));
+  return Promise.all(
+    sites.map(async (site) => {
+      const route = context.listeners.tcp.find((each) => isSamePort(each, site))?.route;
+      if (!route) return {};
+      const visit = await shakeHands(site, route, protocolOf(site, ports) === "tls" ? "hello" : "whole");
+      const mayBeTurnedAway = limitsConnections || (route === "loopback" && dependsOnSender);
+      return mayBeTurnedAway ? { certificate: visit.certificate } : visit;
+    }),
+  );
+}
+
+/** Returns up to `limit` sites: the endpoints without a name, and then with each name. */
+function listSites(endpoints: readonly Endpoint[], names: readonly string[], limit: number): Site[] {
+  const bare = endpoints.map(({ address, port }) => ({ address, port }));
+  const named = names.slice(0, limit).flatMap((host) => bare.map((endpoint) => ({ ...endpoint, host })));
+  return [...bare, ...named].slice(0, limit);
+}
+
+function withoutSites<T extends Site>(sites: readonly T[], others: readonly Site[]): T[] {
+  return sites.filter((site) => !others.some((each) => isSameSite(each, site)));
 }
 
 function collect(visits: readonly Visit[]): Omit<Sites, "hosts"> {

@@ -91,6 +91,7 @@ const requestBody = union<RequestBody>({
     id: text,
     files: list(fileUpdate),
     renewal: optional(renewal),
+    acceptedLosses: optionalItems(list(text)),
     comment: text,
     skipsCanary: optional(flag),
   },

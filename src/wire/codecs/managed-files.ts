@@ -31,6 +31,7 @@ import {
   text,
   union,
 } from "../codec.js";
+import { canaryReport } from "./canary-report.js";
 
 const settings = { owner: text, group: text, mode: count, secret: flag, resources: list(text) };
 const content = { hash: text, size: count };
@@ -79,7 +80,7 @@ const rolloutResult = record<RolloutResult>({
   paths: list(text),
   outcome: enumeration(enums.RolloutStep, ["committed", "rejected", "rolled-back"]),
   reason: text,
-  hasFailedCanary: optional(flag),
+  report: optional(canaryReport),
   skippedTests: optionalItems(list(record<NodeSkippedTest>({ ...skippedTestFields, node: text }))),
   time: number,
 });
@@ -96,8 +97,10 @@ export const managedFiles = record<ManagedFiles>({
       renewal: optional(renewal),
       keepPrevious: optionalItems(list(text)),
       skipsCanary: optional(flag),
+      acceptedLosses: optionalItems(list(text)),
     }),
   ),
   results: list(rolloutResult),
   refusedRenewals: optionalItems(list(renewal)),
+  portChanges: optionalItems(dictionary(text)),
 });

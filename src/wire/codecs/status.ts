@@ -59,6 +59,7 @@ import {
   text,
   union,
 } from "../codec.js";
+import { canaryReport } from "./canary-report.js";
 import { nameList, stringMap, viewId } from "./common.js";
 import { skippedTest } from "./managed-files.js";
 import { agentName } from "./resources.js";
@@ -135,6 +136,7 @@ export const fileReport = record<FileReport>({
       state: enumeration(enums.VerdictState, ["valid", "invalid", "failed", "testing", "harmful"]),
       reason: text,
       skippedTests: optionalItems(list(skippedTest)),
+      report: optional(canaryReport),
     }),
   ),
 });

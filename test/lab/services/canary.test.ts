@@ -18,6 +18,7 @@ const HAPROXY = `defaults
   timeout connect 5s
 frontend app
   bind 127.0.0.1:8080
+  bind 127.0.0.1:9443 crt /run/site.pem ssl
   http-request return status 200
 frontend web
   bind ${VIP}:80 transparent
@@ -33,6 +34,10 @@ listen raw
   mode tcp
   bind :5432
   server db 127.0.0.1:8080 weight 1
+listen passthrough
+  mode tcp
+  bind :6443
+  server api 127.0.0.1:9443
 `;
 
 const NGINX = `events {}
@@ -46,6 +51,7 @@ const MISTAKES = [
   ["8080 check", "8081 check", /no server is up in backend servers: servers\/app .*8081.*Connection refused/],
   ["8080 weight", "8081 weight", /backend raw: raw\/db \(127.0.0.1:8081\): it accepts no connection/],
   ["use_backend servers", "http-request deny", /shop.example:80\/ gives HTTP status 403/],
+  ["api 127.0.0.1:9443", "api 127.0.0.1:8080", /the TLS handshake with 198.18.0.100:6443 fails/],
   [":80 ", ":81 ", /nothing listens on port 80 of 198.18.0.100/],
   ["default_backend servers", "", /:80\/ gives HTTP status 503 instead of HTTP status 200/],
   ["ssl crt /run/site.pem", "", /https:.*:8443\/ gives no HTTP reply/],
@@ -62,10 +68,10 @@ await inLab(import.meta.url, () => {
   let client: Machine;
 
   const crm = (line: string) => cluster.crm(...line.split(" "));
-  const push = async (path: string, text: string) => {
+  const push = async (path: string, text: string, ...options: string[]) => {
     const node = cluster.node("lb1");
     await write(node.machine, "/run/edited", text);
-    const { code, stderr } = await node.command("crm", "file", "push", path, "--from", "/run/edited");
+    const { code, stderr } = await node.command("crm", "file", "push", path, "--from", "/run/edited", ...options);
     return `exit ${code}: ${stderr}`;
   };
 
@@ -95,7 +101,7 @@ await inLab(import.meta.url, () => {
       const edited = HAPROXY.replaceAll("servers", "renamed")
         .replace("default_backend", allowList)
         .replace(":8404", "127.0.0.1:8404");
-      assert.match(await push(FILE, edited), /^exit 0/);
+      assert.match(await push(FILE, edited), /^exit 0.*WARNING: not tested on port 5432: the replies; .*--check/s);
       const load = await stopLoad();
       assert.deepEqual([load.failed, load.firstError, load.succeeded > 0], [0, "", true]);
     });
@@ -109,6 +115,15 @@ await inLab(import.meta.url, () => {
       await client.runOrFail(["curl", "--fail", "--silent", `http://${VIP}/`]);
     });
 
+    test("the probe and the expectations follow a moved port and a renamed backend", async () => {
+      await crm("backend expect raw one");
+      const edited = HAPROXY.replace(":80 ", ":81 ").replace("listen raw", "listen db");
+      const output = await push(FILE, edited, "--accept-loss", "port:80");
+      assert.match(output, /^exit 0.*tested on port 81: the status of GET .*lb2 reaches ports .*81/s);
+      assert.doesNotMatch(output, /WARNING: nothing listens/);
+      assert.match(await crm("setup show lb"), /expect: db=one\n/);
+    });
+
     test("nginx, which reports no backends, is judged by its reply, also with another --config", async () => {
       await crm(
         "setup load-balancer --yes --name n --proxy nginx --config /run/nginx.conf --prefer lb1 --vip 198.18.0.101",
@@ -116,7 +131,7 @@ await inLab(import.meta.url, () => {
       await crm("file add /run/nginx.conf --resource n-proxy --force");
       assert.match(
         await push("/run/nginx.conf", NGINX.replace("8080", "8081")),
-        /rolled back: on lb2, .*HTTP status 502/,
+        /rolled back: on lb2, .*the server 127.0.0.1:8081 accepts no connection.*HTTP status 502/,
       );
       for (const { machine } of cluster.nodes) await write(machine, "/run/other.conf", NGINX.replace("8080", "8081"));
       await assert.rejects(

@@ -9,6 +9,11 @@ const FROM_OPTION = {
     "Read the content from this file (- is standard input) instead of the path. Repeat it to concatenate the sources of one path, or to give one source for each path.",
 };
 
+const ACCEPT_LOSS_OPTION = {
+  flags: "--accept-loss <loss...>",
+  summary: "Do not roll back for this intended loss, such as port:80. Everything else is still tested.",
+};
+
 export const FILE: Commands = {
   add: {
     arguments: "[path...]",
@@ -27,6 +32,7 @@ export const FILE: Commands = {
       },
       { flags: "--unset <key...>", summary: "Remove the value of NODE:NAME or NAME." },
       { flags: "--literal", summary: "Stop treating the file as a template." },
+      ACCEPT_LOSS_OPTION,
     ],
     run: addFiles,
   },
@@ -40,6 +46,7 @@ export const FILE: Commands = {
         flags: "--keep-previous",
         summary: "Keep the replaced version of a secret file for a rollback, instead of erasing it.",
       },
+      ACCEPT_LOSS_OPTION,
     ],
     run: pushFiles,
   },
@@ -68,11 +75,13 @@ export const FILE: Commands = {
   rollback: {
     arguments: "<path...>",
     summary: "Roll out the previous version of files.",
+    options: [ACCEPT_LOSS_OPTION],
     run: (call) => rollOutStored(call, { previous: true }),
   },
   restore: {
     arguments: "<path...>",
     summary: "Undo local changes: install the cluster's version of files on all nodes again.",
+    options: [ACCEPT_LOSS_OPTION],
     run: (call) => rollOutStored(call, {}),
   },
   remove: { arguments: "<path...>", summary: "Stop managing files. They stay on the nodes.", run: removeFiles },

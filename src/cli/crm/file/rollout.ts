@@ -14,6 +14,7 @@ import type { Confirmation } from "../../operations/pending-changes.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { reportActivation } from "./activation.js";
+import { askAboutLosses, previewCanary, readCanaryOptions, reportCanary } from "./canary.js";
 import { clusterState } from "./paths.js";
 import { describeSkippedTests } from "./skipped-tests.js";
 
@@ -21,23 +22,24 @@ const MAX_ATTEMPTS = 10;
 
 /** Returns 0 if the rollout was committed, 78 if validation rejected it, and 69 if it was rolled back. */
 export async function rollOut(
-  { line, session }: Invocation,
+  call: Invocation,
   files: readonly FileUpdate[],
   confirmation?: Confirmation,
   renewal?: Renewal,
 ): Promise<number> {
+  const { line, session } = call;
   const id = randomUUID().slice(0, 18);
   const paths = files.map(({ path }) => path);
-  const skipsCanary = session.options.force || session.options.noUndo === true;
   const request = {
     kind: "roll-out-files",
     id,
     files,
-    skipsCanary,
     ...(renewal && { renewal }),
+    ...readCanaryOptions(call),
     comment: session.options.comment ?? line,
   } as const;
   const before = await clusterState(session);
+  if (session.options.dryRun) await previewCanary(session, before, request);
   const hasEarlierChange = session.hasChanged;
   await afterOtherRollouts(session, paths, () => session.request(request, confirmation));
   session.info(`rolling out ${listPaths(paths, " ")}`);
@@ -45,9 +47,10 @@ export async function rollOut(
   const result = state.revision.files?.results.find((each) => each.id === id);
   if (!result)
     throw new RequestError("outcome-unknown", "the result of the rollout is not recorded; run: crm file history");
+  for (const line of describeSkippedTests(result.skippedTests ?? [])) session.warn(line);
   if (result.outcome === "committed") {
     await reportCommitted(session, state, paths);
-    for (const line of describeSkippedTests(result.skippedTests ?? [])) session.warn(line);
+    await reportCanary(session, before, request, result.report);
     warnOfServers(session, before, state, reloadedResources(state, request));
     return ExitCode.ok;
   }
@@ -55,8 +58,8 @@ export async function rollOut(
   const isRejected = result.outcome === "rejected";
   const outcome = isRejected ? "rejected, nothing was installed" : "rolled back";
   session.terminal.printError(`ERROR: ${outcome}: ${result.reason}`);
-  if (result.hasFailedCanary)
-    session.info("if that is intended, run the command again with --no-undo (--force implies it)");
+  const acceptLoss = result.report && (await askAboutLosses(session, request, result.report));
+  if (acceptLoss) return rollOut({ ...call, options: { ...call.options, acceptLoss } }, files, undefined, renewal);
   for (const { kind, path, text } of fileProblems(state, Date.now()))
     if (kind === "outdated" && paths.includes(path)) session.warn(text);
   return isRejected ? ExitCode.invalidConfiguration : ExitCode.undone;

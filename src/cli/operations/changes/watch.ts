@@ -1,6 +1,6 @@
 /** Waits for a lasting verdict on the services of a command. The watch of a change also tries them through their addresses. */
 import type { ProbePlan } from "../../../core/address-probe/plan.js";
-import { worseReplies } from "../../../core/canary/losses.js";
+import { worseReplies } from "../../../core/canary/site-losses.js";
 import {
   firstVerdict,
   type JudgedService,
@@ -18,7 +18,7 @@ import type { ResourceId } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { assessServices } from "../../../core/services/assessment.js";
-import { requestsToRepeat, type Survey } from "../../../core/survey/survey.js";
+import { NO_REPEATS, requestsToRepeat, type Survey } from "../../../core/survey/survey.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { commandFailed, ignoring } from "../../common/command-error.js";
 import { describeActivity } from "../activity.js";
@@ -51,7 +51,7 @@ export async function findReachedPorts(session: SessionServices, { before, servi
     const round = await probeNow(session, model, previous).catch(ignoring());
     if (!round) return undefined;
     const disturbsServer = round.plan.servers.some(({ resource }) => disturbed.includes(resource));
-    const survey = disturbsServer ? await surveyHolder(session, round, "configured") : undefined;
+    const survey = disturbsServer ? await surveyHolder(session, round, NO_REPEATS) : undefined;
     return round.passed.length > 0 || survey
       ? { service: id, plan: round.plan, ports: round.passed, survey }
       : undefined;

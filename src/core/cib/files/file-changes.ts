@@ -6,6 +6,7 @@ import type { Refusal } from "../../model/refusal.js";
 import { shellQuote } from "../../model/shell.js";
 import { allResources, type Configuration, type Primitive, primitivesOf } from "../configuration.js";
 import { quoteInput } from "../validation/issue.js";
+import { isLossName, LOSS_NAME_SYNTAX, MAX_REPORTED } from "./canary-report.js";
 import { findBrokenLink } from "./links.js";
 import {
   FILE_LIMITS,
@@ -18,6 +19,7 @@ import {
   type ManagedFile,
   type ManagedFiles,
   mapFiles,
+  type Rollout,
   type RolloutResult,
   resourcesOf,
   withFiles,
@@ -36,7 +38,7 @@ export function beginRollout(
   configuration: Configuration,
   updates: readonly FileUpdate[],
   origin: Origin,
-  skipsCanary = false,
+  { skipsCanary, acceptedLosses = [] }: Pick<Rollout, "skipsCanary" | "acceptedLosses"> = {},
 ): ManagedFiles | Refusal {
   const id = origin.rollout;
   if (files.rollout) return rolloutInProgress(files.rollout.files);
@@ -45,6 +47,8 @@ export function beginRollout(
     return { code: "already-exists", message: `the rollout id ${id} has been used before` };
   if (updates.length === 0) return invalid("a rollout needs at least one file");
   if (updates.length > FILE_LIMITS.files) return tooManyFiles();
+  if (acceptedLosses.length > MAX_REPORTED || !acceptedLosses.every(isLossName))
+    return invalid(`a rollout accepts up to ${MAX_REPORTED} losses, each of the form ${LOSS_NAME_SYNTAX}`);
   const candidates: ManagedFile[] = [];
   for (const update of updates) {
     const candidate = buildCandidate(files, configuration, update, origin);
@@ -76,6 +80,7 @@ export function beginRollout(
       id,
       files: candidates,
       ...(skipsCanary && { skipsCanary }),
+      ...(acceptedLosses.length > 0 && { acceptedLosses }),
       ...(keepPrevious.length > 0 && { keepPrevious }),
     },
   };
@@ -217,7 +222,7 @@ export function findReloadTarget(configuration: Configuration, id: ResourceId): 
 
 /** Ends the rollout in progress. Only a committed one changes the current versions. */
 export function endRollout({ rollout, ...files }: ManagedFiles, result: RolloutResult): ManagedFiles {
-  const results = [...files.results, result].slice(-KEPT_RESULTS);
+  const results = appendResult(files.results, result);
   if (rollout?.renewal && result.outcome !== "committed")
     return withRefusedRenewal({ ...files, results }, rollout.renewal);
   if (!rollout || result.outcome !== "committed") return { ...files, results };
@@ -233,10 +238,18 @@ export function endRollout({ rollout, ...files }: ManagedFiles, result: RolloutR
   // `crm file add` of a proxy's unchanged files renews nothing. Only a restore of certificates alone gives up a renewal.
   const isRestore = rollout.files.every(({ expires, secret }) => expires !== undefined || secret);
   const settled = rollout.files.filter(({ restores, version }) => isRestore || restores !== version);
+  const closed = result.report?.closedPorts.map(({ address }) => [address, rollout.id]) ?? [];
+  const portChanges = { ...files.portChanges, ...Object.fromEntries(closed) };
   return withoutRefusedRenewals(
-    { ...files, current, previous, results },
+    { ...files, current, previous, results, ...(closed.length > 0 && { portChanges }) },
     settled.map(({ path }) => path),
   );
+}
+
+/** Drops the older reports. Only the command that waits for a rollout reads its report, and every revision would repeat it. */
+function appendResult(earlier: readonly RolloutResult[], result: RolloutResult): RolloutResult[] {
+  const older = earlier.slice(0, -1).map(({ report: _, ...others }) => others);
+  return [...older, ...earlier.slice(-1), result].slice(-KEPT_RESULTS);
 }
 
 export function unregisterFiles(files: ManagedFiles, paths: readonly string[]): ManagedFiles | Refusal {

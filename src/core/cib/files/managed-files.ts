@@ -7,6 +7,7 @@ import type { Name, NodeName, ResourceId } from "../../model/names.js";
 import { memoize, pick } from "../../model/records.js";
 import type { Values } from "../configuration.js";
 import { quoteInput } from "../validation/issue.js";
+import type { CanaryReport } from "./canary-report.js";
 import type { NodeSkippedTest } from "./skipped-tests.js";
 
 const MIB = 1024 * 1024;
@@ -109,6 +110,8 @@ export interface Rollout {
   readonly renewal?: Renewal;
   /** The administrator accepts that the files may lose a backend, a listener or a check. */
   readonly skipsCanary?: boolean;
+  /** The names of the losses that do not fail the canary test, such as `port:80`. */
+  readonly acceptedLosses?: readonly string[];
 }
 
 /** The details of a rollout that `crm file history` shows. */
@@ -131,9 +134,9 @@ export interface RolloutResult {
   readonly outcome: "committed" | "rejected" | "rolled-back";
   /** Names the node and the step that failed. Empty if committed. */
   readonly reason: string;
-  /** The files could be loaded, so `skipsCanary` would get them committed. */
-  readonly hasFailedCanary?: boolean;
-  /** The tests without which the files were committed. Absent if there are none. */
+  /** Present if the canary test has passed on a node, or has caused the rollback. Only the latest results keep it. */
+  readonly report?: CanaryReport;
+  /** The tests that the nodes have skipped. Absent if there are none. */
   readonly skippedTests?: readonly NodeSkippedTest[];
   /** Milliseconds since 1970. */
   readonly time: number;
@@ -149,6 +152,8 @@ export interface ManagedFiles {
   readonly results: readonly RolloutResult[];
   /** At most one for each path (refused-renewals.ts). Absent if there are none. */
   readonly refusedRenewals?: readonly Renewal[];
+  /** By address, the last rollout that has closed a port on purpose. The address probe then learns the ports anew. */
+  readonly portChanges?: Values;
 }
 
 export const NO_FILES: ManagedFiles = { current: [], previous: [], results: [] };

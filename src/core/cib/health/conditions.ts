@@ -5,6 +5,7 @@
 
 import type { Name, ResourceId } from "../../model/names.js";
 import type { Values } from "../configuration.js";
+import type { CanaryReport } from "../files/canary-report.js";
 import type { SkippedTest } from "../files/skipped-tests.js";
 import type { OperationRecord } from "../operations/operation-record.js";
 import type { BackendTrend } from "./backend-attributes.js";
@@ -91,6 +92,8 @@ export interface RolloutVerdict {
   readonly reason: string;
   /** Absent if there are none. */
   readonly skippedTests?: readonly SkippedTest[];
+  /** Present once a canary test has ended. */
+  readonly report?: CanaryReport;
 }
 
 /**

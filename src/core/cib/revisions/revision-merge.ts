@@ -243,7 +243,14 @@ function mergeFiles({ base, preferred, other }: MergeInput, omitted: Path[]): Ma
     (each) => each && !results.some(({ id }) => id === each.id),
   );
   if (second && second.id !== rollout?.id) omitted.push(...second.files.map(({ path }) => ["files", path]));
-  return { current: withFiles([], current), previous, ...(rollout && { rollout }), results };
+  const portChanges = deepEqual(ours.portChanges, base?.files?.portChanges) ? theirs.portChanges : ours.portChanges;
+  return {
+    current: withFiles([], current),
+    previous,
+    ...(rollout && { rollout }),
+    results,
+    ...(portChanges && { portChanges }),
+  };
 }
 
 /**

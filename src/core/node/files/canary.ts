@@ -7,8 +7,8 @@ import {
   resumeAsHolder,
   SAMPLE_INTERVAL_MS,
 } from "../../canary/canary.js";
-import { takeSample } from "../../canary/losses.js";
 import { planCanary } from "../../canary/plan.js";
+import { takeSample } from "../../canary/sample.js";
 import { type ManagedFile, type Rollout, resourcesOf } from "../../cib/files/managed-files.js";
 import { NEW_NODE_STATUS } from "../../cib/status.js";
 import type { ResourceId } from "../../model/names.js";
@@ -35,16 +35,16 @@ export function followRelease(context: StepContext, released: Rollout | undefine
   });
 }
 
-function beginTest(context: StepContext, { files, skipsCanary }: Rollout): Canary | undefined {
+function beginTest(context: StepContext, { files, skipsCanary, acceptedLosses = [] }: Rollout): Canary | undefined {
   const { state, self } = context;
   const resources = resourcesOf(files).filter((id) => isActive(state, id));
   const view = skipsCanary || resources.length === 0 ? undefined : idleView(context);
   if (!view) return undefined;
   const cluster = { configuration: view.input.configuration, status: state.status, services: findServices(view) };
   const plan = planCanary(cluster, self, resources);
-  const isRollback = files.some(({ restores }) => restores !== undefined);
+  const isRollback = files.every(({ restores }) => restores !== undefined);
   const testsTraffic = !changesOnlyCertificates(state.files, files);
-  return plan && { plan, isRollback, testsTraffic, attempt: 1, phase: { kind: "baseline" } };
+  return plan && { plan, isRollback, testsTraffic, intended: acceptedLosses, attempt: 1, phase: { kind: "baseline" } };
 }
 
 /** Returns whether there are certificates among the candidates, and this node has all the other candidates already. */
@@ -116,7 +116,7 @@ function judgeSurvey({ state, self, now }: StepContext, test: Canary, survey: Su
   if (!plan.resources.some((id) => isActive(state, id))) return { ...test, phase: PASSED };
   const node = state.status.nodes[self] ?? NEW_NODE_STATUS;
   return advanceCanary(test, {
-    sample: takeSample(plan, survey, newestRevision(state).configuration, node),
+    sample: takeSample(plan, survey, newestRevision(state).configuration, node, now.wall),
     elapsedMs: now.mono - since,
     node,
     isHolder: isHolder(state, test),

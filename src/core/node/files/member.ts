@@ -4,6 +4,8 @@
  * Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
  */
 
+import type { Loss } from "../../canary/sample.js";
+import { EMPTY_REPORT, mergeReports } from "../../cib/files/canary-report.js";
 import {
   findFile,
   forNode,
@@ -22,7 +24,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode } from "../../model/ocf.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, pick } from "../../model/records.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { FileTask, FileTaskResult, InstallationPurpose, ReloadScope } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
@@ -120,11 +122,15 @@ function selectCandidates(context: StepContext, rollout: Rollout | undefined): R
   followRelease(context, released);
   followAddress(context);
   const phase = canaryPhase(context.state);
-  if (released && phase.kind === "failed") {
-    const reasons = phase.losses.slice(0, MAX_NAMED_LOSSES).map(({ reason }) => reason);
-    setVerdict(context, { id: released.id, state: "harmful", reason: reasons.join("; ").slice(0, MAX_REASON_LENGTH) });
-  }
+  if (released && phase.kind === "failed")
+    setVerdict(context, { id: released.id, state: "harmful", ...describeLosses(phase.losses) });
   return phase.kind === "new-files" || phase.kind === "passed" ? released : undefined;
+}
+
+function describeLosses(losses: readonly Loss[]): Pick<RolloutVerdict, "reason" | "report"> {
+  const report = mergeReports([{ ...EMPTY_REPORT, losses: losses.map((loss) => pick(loss, "name", "reason")) }]);
+  const reasons = report.losses.slice(0, MAX_NAMED_LOSSES).map(({ reason }) => reason);
+  return { reason: reasons.join("; ").slice(0, MAX_REASON_LENGTH), report };
 }
 
 function inspect(context: StepContext, wanted: readonly ManagedFile[], isSettled: boolean): void {
@@ -322,9 +328,10 @@ function checkResourceFailures(context: StepContext, { id, files }: Rollout): vo
  * Records this node's verdict on a rollout. The first failure stands. A failure is reported at once, although the node
  * is about to restore the current files.
  */
-function setVerdict(context: StepContext, verdict: RolloutVerdict): void {
+function setVerdict(context: StepContext, news: RolloutVerdict): void {
   const { verdict: previous, report } = context.state.files;
-  if (previous?.id === verdict.id && previous.state !== "valid") return;
+  if (previous?.id === news.id && previous.state !== "valid") return;
+  const verdict = previous?.id === news.id ? { ...previous, ...news } : news;
   if (verdict.state !== "valid") traceCause(context, cause(verdict.state, [context.self], verdict.reason));
   setFilesState(context, { verdict, report: report && { ...report, rollout: verdict } });
 }

@@ -47,7 +47,11 @@ export function buildReport(
 function withCanary(verdict: RolloutVerdict, phase: CanaryPhase): RolloutVerdict {
   if (phase.kind !== "passed") return { ...verdict, state: "testing" };
   const skippedTests = [...(verdict.skippedTests ?? []), ...phase.skippedTests];
-  return skippedTests.length > 0 ? { ...verdict, skippedTests } : verdict;
+  return {
+    ...verdict,
+    ...(skippedTests.length > 0 && { skippedTests }),
+    ...(phase.report && { report: phase.report }),
+  };
 }
 
 /** Sends the report if the status shows another one. */

@@ -46,7 +46,7 @@ function applyRequest(context: StepContext, request: FileRequest, author: string
     return { code: "invalid", message: `the command of a renewal may have ${MAX_RENEWAL_COMMAND_LENGTH} characters` };
   if (request.kind === "record-refused-renewal") return withRefusedRenewal(before, request.renewal);
   const origin = { rollout: request.id, author, time: context.now.wall };
-  const files = beginRollout(before, configuration, request.files, origin, request.skipsCanary);
+  const files = beginRollout(before, configuration, request.files, origin, request);
   if ("code" in files || !files.rollout || !renewal) return files;
   return { ...files, rollout: { ...files.rollout, renewal } };
 }

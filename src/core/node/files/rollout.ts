@@ -6,7 +6,9 @@
  * committed while one of the `rolloutMembers` lacks its files, or is still testing them.
  */
 
+import { withStatedChanges } from "../../canary/stated-changes.js";
 import { isAddressAgent } from "../../cib/agent-traits.js";
+import { mergeReports } from "../../cib/files/canary-report.js";
 import { endRollout } from "../../cib/files/file-changes.js";
 import { rolloutMembers, rolloutProgress } from "../../cib/files/file-status.js";
 import {
@@ -48,7 +50,7 @@ const HOLDER_TIMEOUT_MS: Millis = 30_000;
 /** The time that a new DC gives the members' journals to arrive. */
 const JOURNAL_SYNC_MS: Millis = 2000;
 
-type Ending = Pick<RolloutResult, "outcome" | "reason" | "hasFailedCanary" | "skippedTests">;
+type Ending = Pick<RolloutResult, "outcome" | "reason" | "skippedTests" | "report">;
 
 /**
  * Advances the rollout, and proposes its end once the outcome is known. The timeouts are long, so noticing them at a
@@ -100,7 +102,7 @@ function fail(
   const failure = {
     outcome: hasInstalled ? "rolled-back" : "rejected",
     reason,
-    ...(kind === "harmful" && { hasFailedCanary: true }),
+    ...collectTests(context, id, kind === "harmful" ? nodes : []),
   } as const;
   setFilesDcState(context, { rolloutWait: { id, step: "", since: context.now.mono, failure } });
   return failure;
@@ -126,18 +128,33 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
     return undefined;
   // A node that has shut down stays in the view for a moment. It catches up when it returns.
   const remaining = rolloutMembers(files, context.state.status).filter((node) => !done.includes(node));
-  if (remaining.length === 0) return awaitsHolder(context, rollout) ? undefined : commitEnding(context, done);
+  if (remaining.length === 0)
+    return awaitsHolder(context, rollout)
+      ? undefined
+      : { outcome: "committed", reason: "", ...collectTests(context, id, done) };
   const [next] = standbysFirst(currentSchedulerInput(context), resourcesOf(rollout.files), remaining);
   if (next) instructNode(context, rollout, next.node);
   return undefined;
 }
 
-/** Copies the skipped tests from the verdicts of `nodes`, which end with the rollout. */
-function commitEnding({ state: { status } }: StepContext, nodes: readonly NodeName[]): Ending {
-  const skippedTests = nodes.flatMap(
-    (node) => status.nodes[node]?.conditions?.files?.rollout?.skippedTests?.map((each) => ({ ...each, node })) ?? [],
+/** Returns the tests that any member has skipped, and the report of the `testers`. The verdicts end with the rollout. */
+function collectTests(
+  { state, dc }: StepContext,
+  id: string,
+  testers: readonly NodeName[],
+): Pick<Ending, "skippedTests" | "report"> {
+  const verdictOf = (node: NodeName) => {
+    const verdict = state.status.nodes[node]?.conditions?.files?.rollout;
+    return verdict?.id === id ? verdict : undefined;
+  };
+  const skippedTests = memberNames(dc.view).flatMap(
+    (node) => verdictOf(node)?.skippedTests?.map((each) => ({ ...each, node })) ?? [],
   );
-  return { outcome: "committed", reason: "", ...(skippedTests.length > 0 && { skippedTests }) };
+  const reports = testers.flatMap((node) => verdictOf(node)?.report ?? []);
+  return {
+    ...(skippedTests.length > 0 && { skippedTests }),
+    ...(reports.length > 0 && { report: mergeReports(reports) }),
+  };
 }
 
 /** Returns whether an address may have just left with its node. Its next holder has to test the files with clients. */
@@ -206,7 +223,7 @@ function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollo
   const draft = {
     author: CLUSTER_AUTHOR,
     comment: traceCause(context, cause(result.outcome, [result.id], text)),
-    configuration: revision.configuration,
+    configuration: ending.report ? withStatedChanges(revision.configuration, ending.report) : revision.configuration,
     membership: revision.membership,
     files: endRollout(files, result),
   };

@@ -172,7 +172,7 @@ interface RolloutWait {
   readonly id: string;
   readonly step: string;
   readonly since: number;
-  readonly failure?: Pick<RolloutResult, "outcome" | "reason" | "hasFailedCanary">;
+  readonly failure?: Pick<RolloutResult, "outcome" | "reason" | "skippedTests" | "report">;
 }
 
 export interface ReloadRequest {

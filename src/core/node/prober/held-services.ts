@@ -16,10 +16,12 @@ export function updateHeldServices(context: StepContext): void {
   const { state } = context;
   const { services, running } = state.serving;
   const before = state.prober;
-  if (services === before.services && running === before.running) return;
-  const plans =
-    services === before.services ? before.plans : planAddressProbes(newestRevision(state).configuration, services);
-  setProberState(context, { plans, services, running });
+  const { configuration, files } = newestRevision(state);
+  const portChanges = files?.portChanges;
+  const hasSamePlans = services === before.services && portChanges === before.portChanges;
+  if (hasSamePlans && running === before.running) return;
+  const plans = hasSamePlans ? before.plans : planAddressProbes(configuration, services, portChanges);
+  setProberState(context, { plans, services, running, portChanges });
   const held = plans
     .filter(({ service }) => running.includes(service))
     .map((plan) => {

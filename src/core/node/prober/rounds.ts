@@ -11,6 +11,8 @@ import {
   withInspection,
   withoutProber,
 } from "../../address-probe/tracker.js";
+import { portLossName } from "../../cib/files/canary-report.js";
+import { resourcesOf } from "../../cib/files/managed-files.js";
 import { actingView } from "../../membership/membership.js";
 import { append } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
@@ -59,7 +61,7 @@ export function handleInspections(context: StepContext, round: number, inspectio
     const tracker = withInspection(each.tracker, inspection, now.wall);
     const prober = chooseProber(context, tracker);
     if (!prober) return endRound(context, withoutProber(tracker), nextAt);
-    const ports = portsToTry(tracker, inspection);
+    const ports = portsToTry(tracker, inspection).filter(({ port }) => !isClosing(context, tracker, port));
     if (ports.length === 0) return endRound(context, withAttempts(tracker, inspection, [], now.wall), nextAt);
     for (const port of ports) append(portsByProber, prober, { ...port, service });
     return {
@@ -71,6 +73,14 @@ export function handleInspections(context: StepContext, round: number, inspectio
   setHeld(context, held);
   if (view)
     for (const [prober, ports] of portsByProber) context.send([prober], { kind: "try-ports", view, round, ports });
+}
+
+/** Returns whether this node is installing files that are meant to close the port. The commit then ends its probing. */
+function isClosing({ state, self }: StepContext, { plan }: Tracker, port: number): boolean {
+  const rollout = newestRevision(state).files?.rollout;
+  if (!rollout?.acceptedLosses?.includes(portLossName(port))) return false;
+  const isReloaded = plan.servers.some(({ resource }) => resourcesOf(rollout.files).includes(resource));
+  return isReloaded && state.status.nodes[self]?.conditions?.installing === rollout.id;
 }
 
 function chooseProber({ state, self }: StepContext, { plan, turn }: Tracker): NodeName | undefined {

@@ -3,6 +3,7 @@
 import type { ProbePlan } from "../../address-probe/plan.js";
 import type { Inspection } from "../../address-probe/tasks.js";
 import type { Tracker } from "../../address-probe/tracker.js";
+import type { Values } from "../../cib/configuration.js";
 import type { ProbeResults } from "../../cib/health/probe-results.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Slice } from "../context/state.js";
@@ -40,6 +41,7 @@ export interface ProberSlice {
   readonly held: readonly HeldService[];
   /** The inputs from which the two lists were derived. */
   readonly services: ServingSlice["services"];
+  readonly portChanges?: Values | undefined;
   readonly running: readonly ResourceId[];
   /** The results that the status should show for `held`. */
   readonly results: ProbeResults;

@@ -1,7 +1,6 @@
 /** Follows the restart requests in the status, takes the samples of their tests, and derives the results to report. */
 
 import { nextSurvey } from "../../canary/canary.js";
-import { takeSample } from "../../canary/losses.js";
 import {
   advanceRestartTest,
   afterRestart,
@@ -9,6 +8,7 @@ import {
   type RestartTest,
   samplePauseMs,
 } from "../../canary/restart-test.js";
+import { takeSample } from "../../canary/sample.js";
 import type { RestartResult } from "../../cib/health/conditions.js";
 import { awaitsOwnCheck } from "../../cib/health/node-faults.js";
 import { hasRestarted, isTestedRestart, type TestedRestart } from "../../cib/health/restart-results.js";
@@ -120,7 +120,7 @@ export function handleSurvey(context: StepContext, correlationId: number, survey
     const { clone, test: before, sampling } = run;
     if (!before || sampling.kind !== "surveying" || sampling.correlationId !== correlationId) return run;
     const node = state.status.nodes[self] ?? NEW_NODE_STATUS;
-    const sample = takeSample(before.canary.plan, survey, newestRevision(state).configuration, node);
+    const sample = takeSample(before.canary.plan, survey, newestRevision(state).configuration, node, now.wall);
     const test = advanceRestartTest(before, { sample, node, isHolder: isHolder(state, before) }, now.mono);
     if (test.stage !== before.stage) logResult(context, clone, test);
     return withTest(context, run, test);

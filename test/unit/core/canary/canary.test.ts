@@ -1,9 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { advanceCanary, type Canary, SAMPLE_INTERVAL_MS } from "../../../../src/core/canary/canary.js";
-import type { Sample } from "../../../../src/core/canary/losses.js";
 import type { CanaryPlan } from "../../../../src/core/canary/plan.js";
-import type { SurveyedBackend, SurveyedReply } from "../../../../src/core/survey/survey.js";
+import type { Sample } from "../../../../src/core/canary/sample.js";
+import {
+  EMPTY_SURVEY,
+  type SurveyedBackend,
+  type SurveyedCertificate,
+  type SurveyedReply,
+  type Upstream,
+} from "../../../../src/core/survey/survey.js";
 
 const address = "198.18.0.100";
 const PLAN: CanaryPlan = {
@@ -14,6 +20,8 @@ const PLAN: CanaryPlan = {
   addressResources: ["vip"],
   probedPorts: [{ address, port: 80 }],
   checks: [],
+  portChecks: [],
+  commandChecks: [],
   checkDelayMs: 0,
 };
 
@@ -38,18 +46,34 @@ const traffic = (total: number, { denied = 0, rejected = 0, failed = 0 }) => ({
     },
   ],
 });
+const upstream = (endpoint: string, state: Upstream["state"]) => ({
+  upstreams: [{ resource: "proxy", backend: "app", endpoint, state }],
+});
+const CERTIFICATE = {
+  address,
+  port: 443,
+  names: ["shop.example"],
+  validFrom: -2,
+  validTo: 1,
+  isSelfSigned: false,
+  issuer: "CA",
+  hasChain: true,
+};
+const shows = (...changes: Partial<SurveyedCertificate>[]) => ({
+  certificates: changes.map((each) => ({ ...CERTIFICATE, ...each })),
+});
 const FAILING_CHECK = { faults: [{ kind: "check", subject: "web", reason: "", lags: true } as const] };
 const APP_DOWN = backends({ app: "empty", api: "up" });
 const SOUND: Sample = {
+  ...EMPTY_SURVEY,
   ...listeners(80, 8404),
   ...backends({ app: "up", api: "up" }),
   ...reply("served"),
   ...traffic(0, {}),
-  hosts: [],
-  udpListeners: [],
-  certificates: [],
+  hasAllHosts: true,
+  allBackends: [],
+  time: 0,
   reporting: ["proxy"],
-  limits: [],
   faults: [],
 };
 
@@ -62,6 +86,7 @@ function run(world: World, settings: Partial<Canary> = {}, isHolder = false): st
     plan: PLAN,
     isRollback: false,
     testsTraffic: true,
+    intended: [],
     attempt: 1,
     phase: { kind: "baseline" },
     ...settings,
@@ -91,7 +116,19 @@ const EDITS: [name: string, before: Partial<Sample>, after: Partial<Sample>, out
   ["denies everybody", {}, reply("rejected"), "reply"],
   ["turns 404 into 503", reply("rejected"), reply("failed"), "reply"],
   ["drops TLS where the address got 503", reply("failed"), reply("broken"), "reply"],
-  ["misspells a site", site("served", "shop.example"), site("failed", "shpo.example"), "reply"],
+  ["misspells a site", site("served", "shop.example"), site("failed", "shpo.example"), "site"],
+  ["sends a site to the default one", site("served", "shop.example"), site("served", "shpo.example"), "site"],
+  ["hides its sites", site("served", "shop.example"), { ...site("served"), hasAllHosts: false }, "passed"],
+  ["mistypes an upstream", upstream("web:80", "open"), upstream("web:8", "closed"), "server"],
+  ["keeps a dead upstream", upstream("web:80", "closed"), upstream("web:80", "closed"), "passed"],
+  ["drops a UDP listener", { udpListeners: [{ address, port: 53 }] }, {}, "listener"],
+  ["breaks a TLS handshake", shows({}), { failedHandshakes: [{ address, port: 443 }] }, "reply"],
+  ["shows the certificate of another name", shows({}), shows({ names: ["blog.example"] }), "certificate"],
+  ["shows an expired certificate", shows({}), shows({ validTo: -1 }), "certificate"],
+  ["omits the chain", shows({}), shows({ hasChain: false }), "certificate"],
+  ["renews a certificate as a wildcard", shows({}), shows({ names: ["*.example"], validTo: 9 }), "passed"],
+  ["replaces a placeholder", shows({ isSelfSigned: true }), shows({ names: ["blog.example"] }), "passed"],
+  ["adds a default certificate", shows({}), shows({ names: ["a.example"] }, { host: "shop.example" }), "passed"],
   ["fails a check", {}, FAILING_CHECK, "check"],
   ["sets a tiny maxconn", {}, { limits: [{ resource: "proxy", section: "global", limit: 1 }] }, "limit"],
   ["renames a backend", {}, backends({ shop: "up", api: "up" }), "passed"],
@@ -100,7 +137,7 @@ const EDITS: [name: string, before: Partial<Sample>, after: Partial<Sample>, out
   ["adds a backend that is not deployed yet", {}, backends({ app: "up", api: "up", next: "empty" }), "passed"],
   ["keeps an empty backend", APP_DOWN, APP_DOWN, "passed"],
   ["keeps a failing check", FAILING_CHECK, FAILING_CHECK, "passed"],
-  ["retires a site", site("served", "shop.example"), site("failed"), "passed"],
+  ["retires a site", site("served", "shop.example"), site("failed"), "site"],
   ["denies unknown sites", {}, { ...reply("rejected"), hosts: ["shop.example"] }, "passed"],
   ["corrects a mistyped port", listeners(81), listeners(80), "passed"],
 ];
@@ -239,4 +276,34 @@ test("the holder judges what its clients get, unless the old files give them the
     assert.equal(judge(errors, errors), "passed");
   }
   assert.equal(judge({}, { denied: 0.5 }), "passed");
+});
+
+test("an intended loss passes, and any other still fails", () => {
+  const outcome = (after: Partial<Sample>, ...intended: string[]) => run(({ isNew }) => isNew && after, { intended });
+  assert.equal(outcome(listeners(8404), "port:80"), "passed");
+  assert.equal(outcome(listeners(8404), "port:80/udp"), "listener");
+  assert.equal(outcome(listeners(), "port:80"), "listener");
+  assert.equal(outcome({ ...listeners(8404), ...APP_DOWN }, "port:80"), "backend");
+  assert.equal(outcome(FAILING_CHECK, "check:web"), "check");
+});
+
+test("the errors of clients are accepted only with a loss that explains them", () => {
+  const outcome = (after: Partial<Sample>) =>
+    run(
+      ({ isNew, ageMs }) => isNew && { ...after, ...traffic(ageMs, { failed: 1 }) },
+      { intended: ["backend:app"] },
+      true,
+    );
+  assert.deepEqual([outcome(APP_DOWN), outcome({})], ["passed", "traffic"]);
+});
+
+test("a site that moves to another port must work there", () => {
+  const on = (port: number, grade: SurveyedReply["grade"]): Partial<Sample> => ({
+    ...listeners(port),
+    ports: [{ address, port, protocol: "http", paths: [], hostPatterns: [] }],
+    replies: reply(grade).replies.map((each) => ({ ...each, port })),
+  });
+  const outcome = (grade: SurveyedReply["grade"]) =>
+    run(({ isNew }) => (isNew ? on(8000, grade) : on(80, "served")), { intended: ["port:80"] });
+  assert.deepEqual([outcome("served"), outcome("failed")], ["passed", "reply"]);
 });

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Sample } from "../../../../src/core/canary/losses.js";
 import type { CanaryPlan } from "../../../../src/core/canary/plan.js";
 import {
   advanceRestartTest,
@@ -8,6 +7,7 @@ import {
   beginRestartTest,
   samplePauseMs,
 } from "../../../../src/core/canary/restart-test.js";
+import type { Sample } from "../../../../src/core/canary/sample.js";
 import { EMPTY_SURVEY, type SurveyedBackend } from "../../../../src/core/survey/survey.js";
 
 const address = "198.18.0.100";
@@ -19,6 +19,8 @@ const PLAN: CanaryPlan = {
   addressResources: ["vip"],
   probedPorts: [],
   checks: [],
+  portChecks: [],
+  commandChecks: [],
   checkDelayMs: 0,
 };
 
@@ -35,6 +37,8 @@ const SOUND: Sample = {
   listeners: [{ address, port: 80 }],
   reporting: ["proxy"],
   faults: [],
+  allBackends: [],
+  time: 0,
 };
 
 interface Options {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findLosses, takeSample } from "../../../../src/core/canary/losses.js";
+import { findLosses } from "../../../../src/core/canary/losses.js";
 import type { CanaryPlan } from "../../../../src/core/canary/plan.js";
+import { takeSample } from "../../../../src/core/canary/sample.js";
 import { EMPTY_SURVEY, type SurveyedBackend } from "../../../../src/core/survey/survey.js";
 import { CONFIGURATION } from "../../status/cluster-states.js";
 
@@ -12,9 +13,8 @@ function sampleOf(text: string) {
     return { resource: "haproxy", backend, state, unused } as SurveyedBackend;
   });
   // The plan only selects from the node's status, which is empty.
-  return takeSample({} as CanaryPlan, { ...EMPTY_SURVEY, reporting: ["haproxy"], backends }, CONFIGURATION, {
-    attributes: {},
-  });
+  const plan = { servers: [] } as unknown as CanaryPlan;
+  return takeSample(plan, { ...EMPTY_SURVEY, reporting: ["haproxy"], backends }, CONFIGURATION, { attributes: {} }, 0);
 }
 
 const CASES = [
@@ -22,6 +22,7 @@ const CASES = [
   ["all helpers fail", "app:up a:up:helper b:empty:helper", "app:up a:empty:helper b:empty:helper", /backend a$/],
   ["an idle backend fails", "app:up old:up:idle", "app:up old:empty:idle", /^$/],
   ["the last route is dropped", "app:up a:up:helper", "app:up:idle a:up:helper", /no backend of haproxy/],
+  ["one route is dropped", "app:up api:up", "app:up api:up:idle", /no frontend sends clients to backend api/],
   ["clients switch to a sound backend", "blue:up green:up:idle", "blue:up:idle green:up", /^$/],
   [
     "clients switch to an empty backend",

@@ -7,6 +7,7 @@ import {
   haproxyPorts,
   nginxHosts,
   nginxPorts,
+  routingOf,
   schemeOf,
 } from "../../../../src/daemon/survey/http-ports.js";
 import { listNginxServers } from "../../../../src/daemon/survey/nginx-configuration.js";
@@ -65,4 +66,32 @@ frontend web
   stats uri /stats
   default_backend app`;
   assert.deepEqual(listStatisticsSections(text), ["stats", "metrics"]);
+});
+
+test("a port in TCP mode gets a TLS handshake only if its rules or its number say so", () => {
+  const haproxy = "listen a\n bind :443,:993\nlisten b\n bind :9000\n use-server x if { req.ssl_sni -i a.example }";
+  const nginx = `stream { map $ssl_preread_server_name $to { a.example x; default y; }
+    server { listen 443; listen 993; } server { listen 9000; ssl_preread on; } }`;
+  for (const ports of [haproxyPorts(haproxy, []), nginxPorts(nginx)])
+    assert.deepEqual(
+      ports.map(({ protocol }) => protocol),
+      ["passthrough", "tcp", "passthrough"],
+    );
+  assert.deepEqual([haproxyHosts(haproxy), nginxHosts(listNginxServers(nginx))], [["a.example"], ["a.example"]]);
+});
+
+test("the paths and host patterns of a port are those in its own rules", () => {
+  const haproxy = `frontend web
+  bind :80
+  acl api path -m beg /api
+  use_backend files if { hdr_end(host) -i .example.org } !{ path_end index.php }
+frontend other
+  acl admin path_beg /admin`;
+  const nginx = `http { server { listen 81; location /admin {} } server { server_name .example.org;
+    location / { location /api {} } location ~ index.php {} location @app {} location /auth { internal; } } }`;
+  for (const ports of [haproxyPorts(haproxy, ["web"]), nginxPorts(nginx)]) {
+    const { paths, hostPatterns } = routingOf({ address: "198.18.0.100", port: 80 }, ports);
+    assert.deepEqual([...paths.map(({ path }) => path), ...hostPatterns], ["/api", "index.php", ".example.org"]);
+  }
+  assert.deepEqual(haproxyHosts(haproxy), []);
 });

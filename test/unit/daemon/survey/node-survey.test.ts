@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { SystemdUnits } from "../../../../src/agents/systemd/units.js";
+import { formatClientPort } from "../../../../src/core/cib/health/client-ports.js";
 import { findCloud } from "../../../../src/daemon/survey/cloud.js";
 import { findListeners, type Snapshot } from "../../../../src/daemon/survey/listeners.js";
 import { listNginxBackends } from "../../../../src/daemon/survey/nginx.js";
@@ -57,9 +58,13 @@ test("nginx's backends are the upstream blocks and the literal targets that are 
   }
   stream { server { listen 53 udp; proxy_pass 198.18.0.25:53; } }`;
   const backends = await listNginxBackends(listNginxServers(text), (address) => address === "198.18.0.11");
-  const server = (address: string, port: number) => ({ isBackup: false, endpoints: [{ address, port }] });
+  const server = (address: string, port: number) => ({
+    name: formatClientPort({ address, port }),
+    isBackup: false,
+    endpoints: [{ address, port }],
+  });
   assert.deepEqual(backends, [
-    { name: "app", servers: [server("198.18.0.21", 80), { isBackup: true, endpoints: [] }] },
+    { name: "app", servers: [server("198.18.0.21", 80), { name: "a Unix socket", isBackup: true, endpoints: [] }] },
     { name: "[2001:2::21]:443", servers: [server("2001:2::21", 443)] },
     { name: "localhost:9000", servers: [server("198.18.0.11", 9000)] },
   ]);

@@ -1,0 +1,128 @@
+/** The words for what the canary test has tested on each port, and for the checks that would test the rest. */
+import type { Coverage } from "../../../core/canary/coverage.js";
+import type { Configuration } from "../../../core/cib/configuration.js";
+import type { Gap, Page, PortCoverage } from "../../../core/cib/files/canary-report.js";
+import { addressesOf, listSetups } from "../../../core/cib/setups/setups.js";
+import { at, groupBy } from "../../../core/model/collections.js";
+import { shellLine, shellQuote } from "../../../core/model/shell.js";
+import { listNames } from "../../../core/services/faults.js";
+import { readSetup } from "../../../formats/setups/stored.js";
+import type { Session } from "../../operations/session.js";
+
+const DNS_PORT = 53;
+const LITERAL_PATH = /^\/[\w./-]*$/;
+const LITERAL_HOST = /^\w[\w.-]*\w$/;
+
+const HEADINGS = {
+  result: { tested: "tested", untested: "not tested" },
+  preview: { tested: "would test", untested: "would not test" },
+};
+
+/** Prints what is tested, and warns of each gap. Ports with the same result share a line. */
+export function printCoverage(
+  session: Pick<Session, "info" | "warn">,
+  configuration: Configuration,
+  coverage: Coverage,
+  occasion: keyof typeof HEADINGS,
+): void {
+  const { tested, untested } = HEADINGS[occasion];
+  const ports = coverage.ports.toSorted((a, b) => a.port - b.port);
+  const compared = ports.filter(({ gaps }) => gaps.every(({ kind }) => kind !== "unstated"));
+  for (const [tests, same] of groupBy(compared, describeTests))
+    session.info(`${tested} on ${namePorts(same, ports)}: ${tests}`);
+  const plain = ports.filter(({ roots }) => roots > 0);
+  if (plain.length > 0)
+    session.info(
+      `${untested} on ${namePorts(plain, ports)}: other paths, and which page or server answers, unless a --check asks for that`,
+    );
+  const gaps = ports.flatMap((port) => port.gaps.map((gap) => ({ port, gap })));
+  for (const same of groupBy(gaps, ({ port, gap }) => `${port.protocol} ${describeGap(gap, port)}`).values()) {
+    const { port, gap } = at(same, 0);
+    const statement = `${untested} on ${namePorts(
+      same.map((each) => each.port),
+      ports,
+    )}: ${describeGap(gap, port)}`;
+    if (gap.kind === "replies" && coverage.commandChecks.length > 0)
+      session.info(`${statement}, unless the command of the check ${listNames(coverage.commandChecks)} asks for them`);
+    else session.warn(`${statement}; ${adviseOnGap(gap, port)}`);
+  }
+  if (coverage.untriedUpstreams.length > 0)
+    session.warn(
+      `${untested}: the connection to ${listNames(coverage.untriedUpstreams)}; add a --check for a page that it serves`,
+    );
+  const checkable = gaps.filter(({ gap }) => gap.kind !== "unstated");
+  for (const line of new Set(checkable.map(({ port }) => explainChecks(configuration, port)))) session.info(line);
+}
+
+/** Returns a phrase such as `ports 80, 53/udp`. It names the address if the port has another result on another one. */
+function namePorts(ports: readonly PortCoverage[], all: readonly PortCoverage[]): string {
+  const label = ({ port, protocol }: PortCoverage) => (protocol === "udp" ? `${port}/udp` : String(port));
+  const others = new Set(all.filter((each) => !ports.includes(each)).map(label));
+  const names = new Set(
+    ports.map((each) => (others.has(label(each)) ? `${label(each)} of ${each.address}` : label(each))),
+  );
+  return `${names.size > 1 ? "ports" : "port"} ${[...names].join(", ")}`;
+}
+
+function describeTests({ roots, handshakes, checks }: PortCoverage): string {
+  const times = (test: string, count: number) => (count > 1 ? `${test} for ${count} names` : test);
+  const tests = [
+    ...(handshakes > 0 ? [times("the TLS handshake", handshakes)] : []),
+    ...(roots > 0 ? [times("the status of GET /", roots)] : []),
+    ...checks.map((id) => `the check ${id}`),
+  ];
+  return tests.join(", ") || "only that the port is open";
+}
+
+function describeGap({ kind, examples, count }: Gap, { protocol }: PortCoverage): string {
+  const more = count > examples.length ? ` and ${count - examples.length} more` : "";
+  const list = (describe: (page: Page) => string) => examples.map(describe).join(", ") + more;
+  switch (kind) {
+    case "unstated":
+      return "anything, because --port does not name it";
+    case "replies":
+      return protocol === "udp" ? "the replies and the servers" : "the replies";
+    case "failing-sites":
+      return list(({ host, reply }) => `${host ? `the site ${host}` : "the default site"}, which gives ${reply}`);
+    case "other-sites":
+      return `${count > 1 ? "the sites" : "the site"} ${list(({ host = "" }) => host)}`;
+    case "paths":
+      return `${count > 1 ? "the paths" : "the path"} ${list(({ host, path = "" }) => (host ? `${path} of ${host}` : path))}`;
+  }
+}
+
+function adviseOnGap(gap: Gap, port: PortCoverage): string {
+  if (gap.kind === "unstated") return "add it there if clients use it";
+  const listener = port.isBoundToAddress ? `listen on ${loopbackOf(port)} too, and ` : "";
+  const condition = gap.kind === "failing-sites" ? "if that is no mistake" : "to test that";
+  return `${condition}, ${listener}add --check ${shellQuote(suggestCheck(gap, port))}`;
+}
+
+function loopbackOf({ address, port }: PortCoverage): string {
+  return `${address.includes(":") ? "[::1]" : "127.0.0.1"}:${port}`;
+}
+
+/** Returns a check for the first example of the gap. Words in capitals are for the administrator to replace. */
+function suggestCheck({ kind, examples }: Gap, coverage: PortCoverage): string {
+  const { protocol, port } = coverage;
+  const endpoint = loopbackOf(coverage);
+  if (protocol === "udp" && port === DNS_PORT) return `dns://${endpoint}/NAME`;
+  if (protocol === "udp" || protocol === "tcp" || protocol === "tls") return `command:CLIENT ${endpoint}`;
+  const { host, path = kind === "failing-sites" ? "" : "/" } = examples[0] ?? {};
+  return [
+    `${protocol === "http" ? "http" : "https"}://${endpoint}${LITERAL_PATH.test(path) ? path : "/PATH"}`,
+    ...(host ? [`host=${LITERAL_HOST.test(host) ? host : "NAME"}`] : []),
+    ...(protocol === "http" ? [] : ["verify=false"]),
+  ].join(" ");
+}
+
+/** Returns the command that takes the option. It does not quote the existing checks, which may contain passwords. */
+function explainChecks(configuration: Configuration, { address }: PortCoverage): string {
+  const caution = "a check runs all the time, so choose a request that has no effects";
+  const setup = listSetups(configuration).find(({ vips }) => vips.flatMap(addressesOf).includes(address));
+  if (!setup) return `without a set-up, --check stands for a resource of the type ocf:quorate:check; ${caution}`;
+  const others = readSetup(setup).values.check?.length
+    ? `, which must repeat the checks in \`crm setup show ${shellQuote(setup.name)}\``
+    : "";
+  return `--check is an option of \`crm setup ${shellLine([setup.kind, "--name", setup.name])}\`${others}; ${caution}`;
+}

@@ -1,0 +1,133 @@
+/**
+ * Says for each port what a sample has tested, and what it has not.
+ *
+ * Never: a reply with an error, or a check that fails, counts as a test that has passed.
+ */
+import type { CanaryReport, Gap, Page, PortCoverage } from "../cib/files/canary-report.js";
+import { isSamePort } from "../cib/health/probe-results.js";
+import { groupBy } from "../model/collections.js";
+import { pick } from "../model/records.js";
+import type { SurveyedPort } from "../survey/survey.js";
+import type { CanaryPlan, PortCheck } from "./plan.js";
+import { requiredUpstreams, type Sample } from "./sample.js";
+
+const MAX_EXAMPLES = 3;
+const MAX_EXAMPLE_LENGTH = 260;
+
+export type Coverage = Pick<CanaryReport, "services" | "ports" | "commandChecks" | "untriedUpstreams">;
+
+/** Returns the coverage of a sample whose survey has made requests. */
+export function findCoverage(plan: CanaryPlan, sample: Sample): Coverage {
+  const passes = (id: string) => !sample.faults.some(({ kind, subject }) => kind === "check" && subject === id);
+  const checks = plan.portChecks.filter(({ id }) => passes(id));
+  // The kernel serves the ports of LVS, so only the address probe knows them.
+  const probed = plan.probedPorts.map(
+    (each): SurveyedPort => ({ ...each, protocol: "tcp", paths: [], hostPatterns: [] }),
+  );
+  const ports = sample.ports.length > 0 ? sample.ports : probed;
+  return {
+    services: plan.services,
+    ports: ports.map((port) => coverPort(port, sample, checks)),
+    commandChecks: plan.commandChecks.filter(passes),
+    untriedUpstreams: requiredUpstreams(sample).flatMap(({ endpoint, state }) => (state === "untried" ? endpoint : [])),
+  };
+}
+
+function coverPort(port: SurveyedPort, sample: Sample, allChecks: readonly PortCheck[]): PortCoverage {
+  const checks = allChecks.filter((each) => each.port === port.port && each.isUdp === (port.protocol === "udp"));
+  const own = onPort(port, sample);
+  return {
+    ...pick(port, "address", "port", "protocol"),
+    isBoundToAddress: port.isBoundToAddress === true,
+    roots: own.replies.filter(({ grade }) => grade === "served").length,
+    handshakes: own.certificates.length,
+    checks: checks.map(({ id }) => id),
+    gaps: findGaps(port, sample, checks),
+  };
+}
+
+/** Returns the results of the requests and handshakes that the port has got. */
+function onPort(port: SurveyedPort, { replies, certificates, failedHandshakes }: Sample) {
+  const isOwn = (site: Pick<SurveyedPort, "address" | "port">) => port.protocol !== "udp" && isSamePort(site, port);
+  return {
+    replies: replies.filter(isOwn),
+    certificates: certificates.filter(isOwn),
+    failedHandshakes: failedHandshakes.filter(isOwn),
+  };
+}
+
+function findGaps(port: SurveyedPort, sample: Sample, checks: readonly PortCheck[]): Gap[] {
+  const compared = port.protocol === "udp" ? sample.udpListeners : sample.listeners;
+  const isUnstated = sample.ports.includes(port) && !compared.some((each) => isSamePort(each, port));
+  if (isUnstated && checks.length === 0) return [{ kind: "unstated", examples: [], count: 0 }];
+  const hasReplies = onPort(port, sample).replies.length > 0 || checks.length > 0;
+  const toGap = (kind: Gap["kind"], pages: readonly Page[]): Gap[] => {
+    const unchecked = pages.filter((page) => !checks.some((check) => asksFor(check, page, sample)));
+    const distinct = [...groupBy(unchecked, ({ host, path }) => `${host} ${path}`).values()].flatMap((same) =>
+      same.slice(0, 1),
+    );
+    return distinct.length > 0
+      ? [{ kind, examples: distinct.slice(0, MAX_EXAMPLES).map(shorten), count: distinct.length }]
+      : [];
+  };
+  return [
+    ...(hasReplies ? [] : [{ kind: "replies", examples: [], count: 0 } as const]),
+    ...toGap("failing-sites", failingSites(port, sample)),
+    ...(hasReplies ? toGap("other-sites", otherSites(port, sample)) : []),
+    ...toGap("paths", port.paths),
+  ];
+}
+
+/**
+ * Returns the sites whose request or handshake has failed. Every site is asked for on every port, so a failure says
+ * nothing if the port serves others, and the site has another port of that protocol.
+ */
+function failingSites(port: SurveyedPort, sample: Sample): Page[] {
+  const resultsOn = (each: SurveyedPort) => {
+    const { replies, certificates, failedHandshakes } = onPort(each, sample);
+    if (each.protocol === "http" || each.protocol === "https")
+      return replies.map(({ host, grade, description }) => ({
+        host,
+        reply: grade === "served" ? undefined : description,
+      }));
+    return [
+      ...certificates.map(({ host }) => ({ host, reply: undefined })),
+      ...failedHandshakes.map(({ host }) => ({ host, reply: "no TLS handshake" })),
+    ];
+  };
+  const results = resultsOn(port);
+  const failures = results.filter(({ reply }) => reply !== undefined);
+  if (failures.length === results.length) return failures;
+  const alike = sample.ports.filter(({ protocol }) => protocol === port.protocol).flatMap(resultsOn);
+  return failures.filter(({ host }) => host && !alike.some((each) => each.host === host && each.reply === undefined));
+}
+
+/** Returns the sites that have got no request on this port. */
+function otherSites(port: SurveyedPort, sample: Sample): Page[] {
+  if (port.protocol === "tcp" || port.protocol === "udp") return [];
+  const asked = new Set(onPort(port, sample).replies.map(({ host }) => host));
+  return [...sample.hosts.filter((host) => !asked.has(host)), ...port.hostPatterns].map((host) => ({ host }));
+}
+
+/** Returns whether the check tests that site or path. A check without a name reaches the site of a proxy that has only one. */
+function asksFor(check: PortCheck, { host, path }: Page, { hosts }: Sample): boolean {
+  const checkedHost = check.host ?? (hosts.length === 1 ? hosts[0] : undefined);
+  const isSameHost = host === undefined || (checkedHost !== undefined && matchesHost(host, checkedHost));
+  return isSameHost && (path === undefined || check.path.startsWith(path) || check.path.endsWith(path));
+}
+
+/** A pattern may be `*.example.com`, `.example.com`, `www.*` or `www.`. Regular expressions never match. */
+function matchesHost(pattern: string, host: string): boolean {
+  const part = pattern.replace("*", "");
+  return (
+    host === part || (part.startsWith(".") && host.endsWith(part)) || (part.endsWith(".") && host.startsWith(part))
+  );
+}
+
+function shorten({ host, path, reply }: Page): Page {
+  return {
+    ...(host && { host: host.slice(0, MAX_EXAMPLE_LENGTH) }),
+    ...(path && { path: path.slice(0, MAX_EXAMPLE_LENGTH) }),
+    ...(reply && { reply }),
+  };
+}

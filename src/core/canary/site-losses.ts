@@ -1,0 +1,101 @@
+/** The losses that the canary test finds with its own requests and TLS handshakes. */
+import { formatClientPort } from "../cib/health/client-ports.js";
+import { isSamePort } from "../cib/health/probe-results.js";
+import { certificateFault, covers, isSameSite, isWorse, siteNamesOf, worsenedReplies } from "../survey/compare.js";
+import { type Site, type Survey, type SurveyedCertificate, type SurveyedReply, urlOf } from "../survey/survey.js";
+import type { Loss } from "./sample.js";
+
+/** Returns a loss for each site that is no longer configured. Its requests may still succeed, at the default site. */
+export function lostSites(before: Survey, after: Survey): Loss[] {
+  return removedHosts(before, after).map((host) => ({
+    kind: "site",
+    subject: host,
+    name: `site:${host}`,
+    reason: `the proxy has no route for the site ${host}`,
+  }));
+}
+
+function removedHosts(before: Survey, after: Survey): string[] {
+  const remaining = new Set(after.hosts);
+  return after.hasAllHosts ? before.hosts.filter((host) => !remaining.has(host)) : [];
+}
+
+/** Returns a loss for each request that gets a worse reply, unless the new configuration shows that this is meant. */
+export function worseReplies(before: Survey, after: Survey): Loss[] {
+  return [...worsenedReplies(before, after), ...worsenedByMove(before, after)].map(({ earlier, later }) => {
+    const url = urlOf(later);
+    return {
+      kind: "reply",
+      subject: url,
+      name: later.host === undefined ? `reply:${later.port}` : `site:${later.host}`,
+      reason: `${url} gives ${later.description} instead of ${earlier.description}`,
+    };
+  });
+}
+
+/** Returns the requests whose port has closed, and that get a worse reply on every port that has opened instead. */
+function worsenedByMove(before: Survey, after: Survey): { earlier: SurveyedReply; later: SurveyedReply }[] {
+  const isOpen = (ports: readonly Site[], site: Site) => ports.some((each) => isSamePort(each, site));
+  const onNewPorts = after.replies.filter((reply) => !isOpen(before.ports, reply));
+  return before.replies.flatMap((earlier) => {
+    const successors = onNewPorts.filter(({ address, host }) => address === earlier.address && host === earlier.host);
+    const [later] = successors;
+    return later && !isOpen(after.listeners, earlier) && successors.every((each) => isWorse(each, earlier))
+      ? { earlier, later }
+      : [];
+  });
+}
+
+/** Returns a loss for each site that has shown a certificate before, and now fails the handshake. */
+export function lostHandshakes(before: Survey, after: Survey): Loss[] {
+  const removed = removedHosts(before, after);
+  return after.failedHandshakes
+    .filter((site) => before.certificates.some((each) => isSameSite(each, site)) && !removed.includes(site.host ?? ""))
+    .map((site) => ({
+      kind: "reply",
+      subject: `tls ${nameSite(site)}`,
+      name: site.host === undefined ? `tls:${site.port}` : `site:${site.host}`,
+      reason: `the TLS handshake with ${nameSite(site)} fails`,
+    }));
+}
+
+/** Returns a loss for each certificate that clients would refuse, unlike its predecessor. `now` is in milliseconds since 1970. */
+export function worseCertificates(before: Survey, after: Survey, now: number): Loss[] {
+  const removed = removedHosts(before, after);
+  return before.certificates.flatMap((expected): Loss[] => {
+    const shown = after.certificates.find((each) => isSameSite(each, expected));
+    if (!shown || removed.includes(expected.host ?? "")) return [];
+    const loss = (subject: string, reason: string): Loss => ({
+      kind: "certificate",
+      subject,
+      name: `certificate:${subject}`,
+      reason: `clients would refuse ${nameSite(shown)}: ${reason}`,
+    });
+    const lacking = lostNames(expected, shown, after).filter((name) => !removed.includes(name));
+    if (lacking.length > 0) return lacking.map((name) => loss(name, `its certificate is not valid for ${name}`));
+    // The default certificate may now be that of another site, and each server behind the proxy may have its own.
+    const isSuccessor = expected.names.some((name) => covers(shown, name)) && !isPassedThrough(expected, after);
+    const fault = isSuccessor && certificateFault(expected, shown, now);
+    return fault ? [loss(expected.names[0] ?? "", fault)] : [];
+  });
+}
+
+/** Returns the names in `expected` for which a client no longer gets a valid certificate. */
+function lostNames(expected: SurveyedCertificate, shown: SurveyedCertificate, after: Survey): string[] {
+  // The first real certificate replaces a placeholder, whose names mean nothing.
+  if (expected.isSelfSigned && !shown.isSelfSigned) return [];
+  const { host } = expected;
+  const asked = host?.includes(".") && covers(expected, host) && !covers(shown, host) ? [host] : [];
+  if (isPassedThrough(expected, after)) return asked;
+  const onPort = after.certificates.filter((each) => isSamePort(each, expected));
+  const dropped = siteNamesOf(expected).filter((name) => !onPort.some((each) => covers(each, name)));
+  return [...new Set([...asked, ...dropped])];
+}
+
+function isPassedThrough(site: Site, { ports }: Survey): boolean {
+  return ports.some((each) => isSamePort(each, site) && each.protocol === "passthrough");
+}
+
+function nameSite({ host, address, port }: Site): string {
+  return formatClientPort({ address: host ?? address, port });
+}

@@ -1,0 +1,80 @@
+/** The parts of a canary test's report: its gaps, and the expectations that follow the files. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { findCoverage } from "../../../../src/core/canary/coverage.js";
+import { expectLosses, followBackends } from "../../../../src/core/canary/intentions.js";
+import type { CanaryPlan, PortCheck } from "../../../../src/core/canary/plan.js";
+import type { Sample } from "../../../../src/core/canary/sample.js";
+import type { Expectation } from "../../../../src/core/cib/health/backend-expectations.js";
+import { EMPTY_SURVEY, type SurveyedPort, type SurveyedReply } from "../../../../src/core/survey/survey.js";
+
+const ENDPOINT = { address: "198.18.0.100", port: 80 };
+const NOTHING: Sample = { ...EMPTY_SURVEY, reporting: ["proxy"], faults: [], allBackends: [], time: 0 };
+const CHECK: PortCheck = { id: "api", port: 80, isUdp: false, path: "/api/health" };
+
+function reply(grade: SurveyedReply["grade"], host?: string): SurveyedReply {
+  return { ...ENDPOINT, scheme: "http", grade, description: grade, host };
+}
+
+function gapsOf(port: Partial<SurveyedPort>, changes: Partial<Sample> = {}, portChecks: PortCheck[] = []) {
+  const plan = { services: [], probedPorts: [], commandChecks: [], portChecks } as unknown as CanaryPlan;
+  const ports = [{ ...ENDPOINT, protocol: "http", paths: [], hostPatterns: [], ...port } as const];
+  const sample = { ...NOTHING, ports, listeners: ports, udpListeners: ports, replies: [reply("served")], ...changes };
+  const gaps = findCoverage(plan, sample).ports.flatMap((each) => each.gaps);
+  return gaps.map(({ kind, examples }) => [kind, ...examples.flatMap(Object.values)].join(" "));
+}
+
+test("a port has a gap for everything that nothing has asked for", () => {
+  assert.deepEqual(gapsOf({}), []);
+  assert.deepEqual(gapsOf({}, { listeners: [] }), ["unstated"]);
+  assert.deepEqual(gapsOf({ protocol: "tcp" }, { replies: [] }), ["replies"]);
+  assert.deepEqual(gapsOf({ protocol: "udp" }, {}, [CHECK]), ["replies"]);
+  assert.deepEqual(gapsOf({ hostPatterns: ["*.example"] }, { hosts: ["a.example"] }), [
+    "other-sites a.example *.example",
+  ]);
+});
+
+test("an error is not a test that has passed", () => {
+  assert.deepEqual(gapsOf({}, { replies: [reply("rejected")] }), ["failing-sites rejected"]);
+  const replies = [reply("failed"), reply("served", "a.example"), reply("failed", "b.example")];
+  assert.deepEqual(gapsOf({}, { replies }), ["failing-sites b.example failed"]);
+});
+
+test("a check closes the gap of its own path and site, while it passes", () => {
+  const paths = [{ path: "/api" }, { path: "/cron" }, { host: "b.example", path: "/api" }];
+  assert.deepEqual(gapsOf({ paths }, {}, [CHECK]), ["paths /cron b.example /api"]);
+  const faults = [{ kind: "check", subject: "api", reason: "" } as const];
+  assert.deepEqual(gapsOf({ paths }, { faults }, [CHECK]), ["paths /api /cron b.example /api"]);
+});
+
+/** Each backend is `NAME SERVER [EXPECTATION]`. One whose server is `dead` is empty. */
+function withBackends(list: string): Sample {
+  const backends = list.split(", ").map((text) => {
+    const [backend = "", endpoint = "", stated] = text.split(" ");
+    const state = endpoint === "dead" ? "empty" : "up";
+    return { resource: "proxy", backend, endpoint, state, stated: stated as Expectation } as const;
+  });
+  return {
+    ...NOTHING,
+    backends,
+    allBackends: backends,
+    upstreams: backends.map((each) => ({ ...each, state: "watched" })),
+  };
+}
+
+test("an expectation follows a rename only if it is clear which backend has succeeded which", () => {
+  const follow = (before: string, after: string) =>
+    followBackends(withBackends(before), withBackends(after)).map((each) => `${each.backend}=${each.expectation}`);
+  assert.deepEqual(follow("db a one, web b", "pg a, web b"), ["pg=one", "db=all"]);
+  assert.deepEqual(follow("db a one, web b", "web b"), ["db=all"]);
+  assert.deepEqual(follow("db a one", "pg a optional"), ["db=all"]);
+  assert.deepEqual(follow("test a optional", "shop b"), []);
+  assert.deepEqual(follow("test a optional, web a", "staging a, shop a"), []);
+});
+
+test("a backend that is emptied on purpose becomes optional, unless it is the last", () => {
+  const accepted = [{ kind: "backend", subject: "proxy.old", reason: "" } as const];
+  const optional = { resource: "proxy", backend: "old", expectation: "optional" };
+  assert.deepEqual(expectLosses(accepted, withBackends("old dead, other dead, web a")), [optional]);
+  assert.deepEqual(expectLosses(accepted, withBackends("old dead")), []);
+});
