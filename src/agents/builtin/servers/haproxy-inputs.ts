@@ -3,8 +3,7 @@ import { isAbsolute, join, resolve } from "node:path";
 import { optionValues } from "../../host-programs.js";
 import { type SourceReader, toPath } from "./files.js";
 import { listStatements } from "./haproxy-configuration.js";
-import type { ServerInput } from "./inputs.js";
-import { type Server, unlessFailed } from "./server.js";
+import { type Server, type ServerInput, unlessFailed } from "./server.js";
 
 /** The statements that take TLS options. `load` belongs to a `crt-store`. */
 const TLS_STATEMENT = /^(bind|server|default-server|server-template|ssl-f-use|load)$/;

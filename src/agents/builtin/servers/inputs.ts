@@ -1,19 +1,10 @@
 /** Lists the *inputs* of a server: every file that it reads for its configuration. */
 import { isAbsolute, normalize } from "node:path";
 import { SourceReader } from "./files.js";
-import { type Server, unlessFailed } from "./server.js";
+import { type Server, type ServerInput, unlessFailed } from "./server.js";
 
 /** Each name costs a look-up and an audit of its path. */
 const MAX_NAMES = 10_000;
-
-export interface ServerInput {
-  /** As the server opens it, so it may be a symbolic link. */
-  readonly path: string;
-  /** `certificate` includes keys, revocation lists and key parameters. `data` is the rest: maps, error pages, code. */
-  readonly type: "configuration" | "certificate" | "data";
-  /** The server opens the file for each request, so a change takes effect without a reload. */
-  readonly isReadPerRequest?: boolean;
-}
 
 export interface ServerInputs {
   /** The configuration with its includes expanded. Undefined if it cannot be read. */

@@ -14,9 +14,8 @@ import { readProcessFile, type ServerProcess } from "../processes.js";
 import { findFallbackTime, seesFiles, setActiveCopy } from "./configuration.js";
 import { readText } from "./files.js";
 import { fingerprintOf, type InputScan, scanInputs } from "./input-scan.js";
-import type { ServerInput } from "./inputs.js";
 import { findLastLoad, isSameLoad } from "./last-load.js";
-import { type Load, type Server, trySaveState } from "./server.js";
+import { type Load, type Server, type ServerInput, trySaveState } from "./server.js";
 
 /** The start of a process is known only in clock ticks. */
 const CLOCK_ERROR_MS: Millis = 10;

@@ -18,11 +18,17 @@ import { readCopy } from "./configuration.js";
 import { listWorkers, preparePidFile, replaceWorkers, startDaemon } from "./control.js";
 import { NGINX_DESCRIPTION } from "./descriptions.js";
 import { advisory, fromPath, onDisk, readText, stampOf, statFile, toPath } from "./files.js";
-import type { ServerInput } from "./inputs.js";
 import { listWrittenPaths, withoutComment } from "./nginx-paths.js";
 import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
-import { type Configuration, errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
+import {
+  type Configuration,
+  errorIn,
+  type Server,
+  type ServerInput,
+  type ServerKind,
+  unitTestCommand,
+} from "./server.js";
 import { publishProxyAttributes } from "./server-attributes.js";
 import { runValidation, skipValidation } from "./validation.js";
 import { eventLoops } from "./worker-threads.js";

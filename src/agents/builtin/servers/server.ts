@@ -10,7 +10,6 @@ import type { AgentDescription } from "../description.js";
 import { readParameters } from "../parameters.js";
 import type { ServerProcess } from "../processes.js";
 import type { SourceReader } from "./files.js";
-import type { ServerInput } from "./inputs.js";
 import type { TrafficLog } from "./traffic-log.js";
 
 /** The parameters, with their defaults. */
@@ -75,6 +74,16 @@ export interface ServerRunner {
   reload(server: Server, text: string, previous: string): Promise<void>;
   /** Stops the server, whatever its state. `configuration` is the active text. */
   stop(server: Server, configuration: string): Promise<void>;
+}
+
+/** A file that a server reads for its configuration. */
+export interface ServerInput {
+  /** As the server opens it, so it may be a symbolic link. */
+  readonly path: string;
+  /** `certificate` includes keys, revocation lists and key parameters. `data` is the rest: maps, error pages, code. */
+  readonly type: "configuration" | "certificate" | "data";
+  /** The server opens the file for each request, so a change takes effect without a reload. */
+  readonly isReadPerRequest?: boolean;
 }
 
 /** A start or a reload. */
