@@ -67,16 +67,18 @@ test("a site is added together with an edit, and is disabled by deleting its lin
   assert.equal(fileOn("lb3", "enabled")?.target, at("site"));
 
   rmSync(at("enabled"));
-  assert.match(await crm("file push", 107), /delete enabled on all nodes.*--yes/);
-  assert.match(await crm("file push --yes"), /enabled: deleted on lb1 lb2 lb3/);
+  assert.match(await crm("file push"), /enabled: deleted on lb1 lb2 lb3/);
   assert.equal(fileOn("lb3", "enabled"), undefined);
   await crm("file rollback enabled");
   assert.match(await crm("file list"), /enabled -> site 3 - - proxy - in sync/);
 });
 
 test("a file is active only where a running proxy reads it", AS_ROOT, async (context) => {
-  const { crm, write } = await setUp(context);
+  const { at, crm, write } = await setUp(context);
   assert.match(await crm("file add main"), /version 1 is installed on lb1 lb2 lb3/);
+  rmSync(at("main"));
+  assert.match(await crm("file push", 107), /delete main on all nodes.*--yes/, "nothing would test the deletion");
+  write("main", "one");
   write("site", "unread");
   assert.match(
     await crm("file add site --resource proxy"),

@@ -106,7 +106,7 @@ async function pushSelected(call: Invocation, state: ClusterState, files: readon
   if (args.length > 0 && options.from === undefined) await warnOfNewFiles(session, state, resourcesOf(files));
   const proposal =
     args.length > 0
-      ? { updates: edits, confirmation: confirmDeletions(edits) }
+      ? { updates: edits, confirmation: confirmDeletions(state, edits) }
       : await proposePush(session, state, edits);
   if (proposal.updates.length === 0) {
     session.info("nothing to push: the cluster already has this content");

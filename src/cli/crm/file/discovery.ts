@@ -24,7 +24,7 @@ export interface ProposedFile {
   readonly isSecret: boolean;
 }
 
-export interface OmittedFile {
+interface OmittedFile {
   /** `foreign`: another program maintains it. `different`: the nodes do not agree. */
   readonly kind: "foreign" | "different" | "unmanageable";
   readonly path: string;

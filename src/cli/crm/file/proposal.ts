@@ -65,10 +65,10 @@ export async function proposePush(
     else if (isManaged && newPaths(discovery).length > 0) withNewFiles.push(discovery);
     else warnOfUnpushed(session, discovery, edits.length === 0);
   }
-  if (withNewFiles.length === 0) return { updates: edits, confirmation: confirmDeletions(edits) };
+  if (withNewFiles.length === 0) return { updates: edits, confirmation: confirmDeletions(state, edits) };
   const { yes, force } = session.options;
   if (session.terminal.isTty && !yes && !force) return propose(session, state, withNewFiles, edits);
-  const consent = confirmDeletions(edits) ? " --yes" : "";
+  const consent = confirmDeletions(state, edits) ? " --yes" : "";
   const lines = withNewFiles.map((listing) => describeNewFiles(listing) + consent);
   throw commandFailed([...lines, "nothing was pushed; to push without the new files, name the paths"].join("\n"));
 }
@@ -85,9 +85,20 @@ export async function warnOfNewFiles(
   }
 }
 
-/** Returns a question if the updates delete files. A file may be missing by accident, so even a script must consent. */
-export function confirmDeletions(updates: readonly FileUpdate[]): Confirmation | undefined {
-  const paths = updates.filter(({ data }) => data?.special?.kind === "deleted").map(({ path }) => path);
+/**
+ * Returns a question if the updates delete a certificate, a secret, or a file of no proxy, which may be missing by
+ * accident. Deleting a part of a proxy's configuration is an edit like any other: the canary test asks about its losses.
+ */
+export function confirmDeletions(state: ClusterState, updates: readonly FileUpdate[]): Confirmation | undefined {
+  const proxies = listProxies(state);
+  const paths = updates
+    .filter(({ data }) => data?.special?.kind === "deleted")
+    .flatMap(({ path }) => findFile(managedFiles(state), path) ?? [])
+    .filter(
+      ({ secret, expires, resources }) =>
+        secret || expires !== undefined || !resources.some((id) => proxies.includes(id)),
+    )
+    .map(({ path }) => path);
   return paths.length > 0 ? { question: `Do you want to delete ${paths.join(", ")} on all nodes` } : undefined;
 }
 
@@ -124,7 +135,7 @@ async function propose(
   );
   const asks = session.terminal.isTty || session.options.no;
   const question = `Do you want to keep these files as they are on ${state.self} on all nodes`;
-  return { updates, confirmation: asks ? { question } : confirmDeletions(updates) };
+  return { updates, confirmation: asks ? { question } : confirmDeletions(state, updates) };
 }
 
 function describeUpdate({ data }: FileUpdate, added: ProposedFile | undefined): string {
