@@ -72,6 +72,37 @@ await inLab(import.meta.url, () => {
   const [haproxy, nginx, httpd] = SERVERS;
   assert.ok(haproxy && nginx && httpd);
 
+  proxyTest(haproxy, "a reload fails while the state file overrides a changed server", async (subject) => {
+    const stateFile = `${subject.directory}/servers.state`;
+    const head = readFileSync(subject.conf, "utf8").replace("global\n", `global\nserver-state-file ${stateFile}\n`);
+    const load = (action: string, server: string, source = "global") => {
+      writeFileSync(subject.conf, `${head}backend db\nload-server-state-from-file ${source}\nserver one ${server}\n`);
+      return subject.run(action);
+    };
+    const old = "127.0.0.9:81 check port 90 addr 127.0.0.8";
+    await load("start", old);
+    const socket = `UNIX-CONNECT:${subject.directory}/stats.sock`;
+    writeFileSync(stateFile, execFileSync("socat", ["-t", "30", "-", socket], { input: "show servers state\n" }));
+    const moved = old.replace(":81", ":82");
+    for (const [server, reason] of [
+      [moved, /db\/one still has the port 81 instead of 82.*remove 'load-server-state-from-file'/],
+      [`${moved} weight 2`, /port 81 instead of 82/],
+      [`${old} port 91`, /check port 90 instead of 91/],
+      [`${old} addr 127.0.0.7`, /check address 127.0.0.8 instead of 127.0.0.7/],
+      [`${old} ssl verify none`, /no-ssl instead of ssl/],
+      [old.replace("127.0.0.9", "localhost"), /address 127.0.0.9 instead of localhost/],
+    ] as const) {
+      const { rc, stderr } = await load("reload", server);
+      assert.equal(rc, DEGRADED, server);
+      assert.match(stderr, reason);
+    }
+    assert.equal((await load("reload", old)).rc, 0);
+    const added =
+      "server two localhost:83 check check-ssl verify none\nserver three [::1]:84 ssl verify none\nserver four 127.0.0.1";
+    assert.equal((await load("reload", `${old.replace(".9:", ".6:")}\n${added}`)).rc, 0);
+    assert.equal((await load("reload", moved, "none")).rc, 0);
+  });
+
   for (const kind of [haproxy, nginx]) {
     proxyTest(kind, "start waits for the backend, and then the proxy serves", async (subject) => {
       const started = subject.run("start", { url: subject.url, backend_wait: "20" });

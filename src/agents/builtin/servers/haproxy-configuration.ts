@@ -23,6 +23,9 @@ export interface ConfiguredServer {
   readonly lineIndex: number;
   /** A `server` line that defines only this server. */
   readonly code: string;
+  /** The address and port, as written. */
+  readonly endpoint: string;
+  readonly isConditional: boolean;
   /** The words of the `default-server` lines that apply, followed by its own. The last option wins. */
   readonly options: readonly string[];
 }
@@ -95,7 +98,10 @@ export function listServers(text: string): Map<string, ConfiguredServer> {
   const defaults = new Map<string, string[]>();
   let backend = "";
   let inherited: string[] = [];
-  for (const { words, code, lineIndex } of listStatements(text, new RegExp(`${SECTIONS.source}|^(default-)?server`))) {
+  for (const { words, code, lineIndex, isConditional } of listStatements(
+    text,
+    new RegExp(`${SECTIONS.source}|^(default-)?server`),
+  )) {
     const [keyword = "", name = "", range = ""] = words;
     if (SECTIONS.test(keyword)) {
       backend = keyword === "backend" || keyword === "listen" ? name : "";
@@ -104,14 +110,20 @@ export function listServers(text: string): Map<string, ConfiguredServer> {
       if (keyword === "defaults") defaults.set(name, inherited).set("", inherited);
     } else if (keyword === "default-server") inherited.push(...words.slice(1));
     else if (backend && keyword === "server")
-      servers.set(`${backend}/${name}`, { lineIndex, code, options: [...inherited, ...words.slice(3)] });
+      servers.set(`${backend}/${name}`, {
+        lineIndex,
+        code,
+        endpoint: words[2] ?? "",
+        isConditional,
+        options: [...inherited, ...words.slice(3)],
+      });
     else if (backend && keyword === "server-template") {
       // A template is equivalent to one server line per number.
       const [first = 1, last = 0] = (range.includes("-") ? range : `1-${range}`).split("-").map(Number);
       const rest = code.replace(/^\s*\S+\s+\S+\s+\S+/, "");
-      const options = [...inherited, ...words.slice(4)];
+      const shared = { lineIndex, endpoint: words[3] ?? "", isConditional, options: [...inherited, ...words.slice(4)] };
       for (let number = first; number <= Math.min(last, first + MAX_TEMPLATE_SERVERS); number++)
-        servers.set(`${backend}/${name}${number}`, { lineIndex, code: `  server ${name}${number}${rest}`, options });
+        servers.set(`${backend}/${name}${number}`, { ...shared, code: `  server ${name}${number}${rest}` });
     }
   }
   return servers;

@@ -2,8 +2,10 @@
  * Parses HAProxy's replies into typed rows (Management Guide, "CSV format" and "show servers state"). Columns are found by
  * the names in the header. A worker, which is not root, writes the replies, so a row with an invalid name is dropped.
  */
+import { isIP } from "node:net";
 import { isServerName, type ServerOverrides } from "../../../core/cib/health/server-states.js";
 import { groupBy } from "../../../core/model/collections.js";
+import { canonicalAddress } from "../../../core/model/ip-address.js";
 import type { ServerState } from "./server-attributes.js";
 import type { TrafficCounters } from "./traffic-log.js";
 
@@ -60,9 +62,20 @@ export interface ServerStatistics {
   readonly checkMs: number;
 }
 
+/** Where HAProxy connects for a server, and how. A setting is undefined if it is not known. */
+export interface ServerTarget {
+  readonly address?: string | undefined;
+  readonly port?: string | undefined;
+  /** `none` if the checks go to `address`. */
+  readonly checkAddress?: string | undefined;
+  readonly checkPort?: string | undefined;
+  readonly tls?: "ssl" | "no-ssl" | undefined;
+}
+
 /** A server in the reply to `show servers state`. */
 export interface HaproxyServer extends ServerState {
   readonly adminFlags: number;
+  readonly target: ServerTarget;
   /** It has the keyword `disabled`, and has not been enabled since. */
   readonly isDisabledInFile: boolean;
   /** It is a slot that waits for an address from DNS or from the runtime API, as those of a `server-template` do. */
@@ -211,8 +224,22 @@ export function parseServerTable(reply: string): HaproxyServer[] | undefined {
     const port = toCount(row("srv_port"));
     const isPortChecked = working === "up" && (toCount(row("srv_check_port")) || port) === port;
     const unchecked = isPortChecked ? {} : { unchecked: { address, port } };
-    return { ...server, admin, adminFlags, health, isDisabledInFile, isVacant, ...unchecked };
+    return { ...server, admin, adminFlags, health, isDisabledInFile, isVacant, target: toTarget(row), ...unchecked };
   });
+}
+
+function toTarget(row: Row): ServerTarget {
+  const addressIn = (column: string) => (isIP(row(column)) ? canonicalAddress(row(column)) : undefined);
+  const port = toCount(row("srv_port"));
+  const endpoint = { address: addressIn("srv_addr"), port: String(port) };
+  // Old versions of HAProxy neither report nor save the other settings.
+  if (row("srv_check_addr") === "") return endpoint;
+  return {
+    ...endpoint,
+    checkAddress: addressIn("srv_check_addr") ?? "none",
+    checkPort: String(toCount(row("srv_check_port")) || port),
+    tls: row("srv_use_ssl") === "1" ? "ssl" : "no-ssl",
+  };
 }
 
 /**

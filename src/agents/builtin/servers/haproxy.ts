@@ -35,6 +35,7 @@ import {
 } from "./haproxy-replies.js";
 import { findUnusedBackends } from "./haproxy-routes.js";
 import { classifyServers } from "./haproxy-servers.js";
+import { findIgnoredChange } from "./haproxy-state-file.js";
 import {
   type Enforcement,
   enforceStates,
@@ -119,6 +120,7 @@ export class Haproxy implements ServerKind {
     filesIn: listSources,
   };
   readonly referencedFiles = listReferencedFiles;
+  readonly findIgnoredChange = findIgnoredChange;
   readonly traffic = new TrafficLog();
   private readonly reloads = new ReloadWatch();
   private readonly outages = new ServerOutageWatch();

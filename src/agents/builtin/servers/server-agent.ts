@@ -233,11 +233,16 @@ export class ServerAgent implements BuiltInAgent {
    */
   private async reload(server: Server): Promise<void> {
     server.call.makeStateDirectory();
+    const previous = await this.configuration.activeText(server);
     const problem = await problemOf(this.loadFiles(server));
     const main = await this.watchMain(server);
     if (problem && !main) throw new AgentFailure(OcfRc.notRunning, problem);
     if (problem) throw new AgentFailure(OcfRc.degraded, `${problem}; the previous configuration is still active`);
-    if (main) limitOldWorkers(inspect(server, main, await this.configuration.activeText(server), FULL_CHECK_LEVEL));
+    if (!main) return;
+    const active = await this.configuration.activeText(server);
+    limitOldWorkers(inspect(server, main, active, FULL_CHECK_LEVEL));
+    const ignored = await server.kind.findIgnoredChange?.(server, active, previous);
+    if (ignored) throw new AgentFailure(OcfRc.degraded, ignored);
   }
 
   /** Applies changed parameters. None of them needs a reload, which would load files that nobody has asked for. */

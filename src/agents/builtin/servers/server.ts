@@ -187,6 +187,8 @@ export interface ServerKind {
   reload(server: Server, text: string, previous: string): Promise<void>;
   /** Runs after each start and reload by the agent. */
   afterLoad?(server: Server, text: string): Promise<void>;
+  /** Resolves with a problem if the server has reloaded `text`, but has not applied one of its changes to `previous`. */
+  findIgnoredChange?(server: Server, text: string, previous: string): Promise<string | undefined>;
   /** Applies the parameters that need no reload. */
   applySettings?(server: Server, text: string): Promise<void>;
 

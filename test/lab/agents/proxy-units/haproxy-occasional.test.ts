@@ -1,7 +1,6 @@
 // Tags: nightly, long
 /** HAProxy in Debian's unit: the cases that take too long for haproxy.test.ts. */
 import assert from "node:assert/strict";
-import { documentedCommands } from "../../../../lab/common/guides.js";
 import type { SystemdNode } from "../../../../lab/systemd/node.js";
 import { LAST_CASES, OCCASIONAL_CASES, SETUP_CASES } from "./cases.js";
 import { type Pair, testProxyUnit } from "./pair.js";
@@ -50,21 +49,6 @@ await testProxyUnit(import.meta.url, HAPROXY, {
       await keepsServerDisabled(pair, holder);
     });
     await holder.sh("systemctl restart haproxy");
-  },
-
-  async "with the manual's state file, a disabled server gets no request during reloads"(pair, holder) {
-    await holder.sh(documentedCommands("backends.md", "Keep a server out during a reload"));
-    await withDisabledServer(pair, holder, async () => {
-      const results = await pair.withoutFailedRequest(async () => {
-        // The cluster cannot reach the new worker, so only the state file can keep the server out.
-        await holder.sh("mv /run/haproxy-master.sock /run/hidden.sock");
-        for (let reloads = 0; reloads < 3; reloads++) await loadEdit(pair, holder, "reload");
-      });
-      await holder.sh("mv --update=none /run/hidden.sock /run/haproxy-master.sock");
-      assert.deepEqual([...new Set(results.map(({ servedBy }) => servedBy))], ["web2"]);
-    });
-    await loadEdit(pair, holder, "restart");
-    await pair.expectOutput(holder, FOUR_REQUESTS, /web1/);
   },
 
   async "a file that the user haproxy owns gets a warning, and only the unit loads it"(pair, holder) {
