@@ -29,10 +29,9 @@ export async function haproxyExcerpts(
   const configuration = loadedConfiguration({ resource, agent }, directory);
   const unused = findUnusedBackends(configuration, unit);
   // The servers of unused backends are often down by design, and must not displace the others.
-  const servers = [...(survey?.statistics.servers ?? [])].sort(
-    (a, b) => Number(unused.has(a.backend)) - Number(unused.has(b.backend)),
-  );
-  const lines = describeDownServers(servers).slice(0, MAX_LINES);
+  const servers = survey?.statistics.servers ?? [];
+  const needed = describeDownServers(servers.filter(({ backend }) => !unused.has(backend)));
+  const lines = (needed.length > 0 ? needed : describeDownServers(servers)).slice(0, MAX_LINES);
   if (lines.length > 0) return [{ source: "HAProxy's checks of its servers", lines, command: "crm backend list" }];
   if (unit) return unitExcerpts(unit.name, failedAt);
   if (!isSystemdRunning()) return [];
