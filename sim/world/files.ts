@@ -7,7 +7,7 @@
  * A proxy that has loaded the word `deaf` has no listener, and an HAProxy with `mute` no statistics. Agents skip the
  * validation of a file with the word `exposed`. A file with the word `certificate` counts as a certificate.
  * A proxy reads every file on the disk that is not registered for other resources only, unless it has the word `unread`.
- * With the word `moved`, port 80 becomes 8000.
+ * With the word `moved`, port 80 becomes 8000, and with `opaque` the survey fails.
  */
 
 import type { Values } from "../../src/core/cib/configuration.js";
@@ -127,7 +127,8 @@ export class Files {
   }
 
   /** Returns what the canary test finds, if sound servers listen on `ports`. */
-  survey({ servers, addresses }: SurveyRequest, ports: readonly number[] = [80]): Survey {
+  survey({ servers, addresses }: SurveyRequest, ports: readonly number[] = [80]): Survey | undefined {
+    if (servers.some(({ resource }) => this.#hasLoaded(resource, "opaque"))) return undefined;
     const proxies = servers.filter(isHaproxy).map(({ resource }) => resource);
     const survey = { ...EMPTY_SURVEY, reporting: proxies.filter((resource) => !this.#hasLoaded(resource, "mute")) };
     if (servers.every(({ resource }) => this.#hasLoaded(resource, "deaf"))) return survey;

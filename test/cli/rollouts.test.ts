@@ -57,6 +57,8 @@ test("a push names the tests that it has skipped, and no others", AS_ROOT, async
   const untested = await push("mute exposed");
   assert.match(untested, /^0 .*WARNING: the test of the backends of proxy was skipped on lb1 lb2 lb3: it did not/);
   assert.match(untested, /the validation of proxy was skipped/);
+  await push("opaque", "--no-undo");
+  assert.match(await push("good"), /^0 .*WARNING: the canary test of proxy was skipped on lb1 lb2 lb3/);
 });
 
 for (const meta of ["", " meta client-ports=80"])

@@ -122,6 +122,13 @@ export function advanceCanary(canary: Canary, observation: Observation): Canary 
   }
 }
 
+/** Returns the test after the survey for its baseline has failed. An empty baseline would let any file pass as tested. */
+export function withoutBaseline(canary: Canary, elapsedMs: Millis): Canary {
+  if (elapsedMs < RECOVERY_MS) return canary;
+  const skippedTests = canary.plan.resources.map((resource): SkippedTest => ({ resource, cause: "no-survey" }));
+  return { ...canary, phase: { kind: "passed", skippedTests } };
+}
+
 /** Returns the test that a node resumes when it has become the holder, or undefined if it has not passed as a standby. */
 export function resumeAsHolder(canary: Canary): Canary | undefined {
   const baseline = canary.phase.kind === "passed" ? canary.phase.standbyBaseline : undefined;

@@ -1,7 +1,9 @@
 /** Asks the proxy on this node for `/` or for its certificate, as a client of its service address would. */
+
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { Duplex } from "node:stream";
+import { setImmediate as yieldToEvents } from "node:timers/promises";
 import type { SecureVersion } from "node:tls";
 import { AttemptLimit } from "../../agents/builtin/attempt-limit.js";
 import { type HttpReply, httpGet } from "../../agents/builtin/http-client.js";
@@ -116,6 +118,8 @@ async function withConnection<T>(
     const socket = await Promise.race([open(endpoint, route, limit).catch(() => undefined), timeout]);
     return socket && (await use(socket, limit, timeout));
   } finally {
+    // Node.js 20 crashes if a socket is destroyed during a callback of the TLS connection that wraps it.
+    await yieldToEvents();
     limit.end();
   }
 }

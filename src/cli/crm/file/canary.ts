@@ -130,7 +130,7 @@ function warnOfUntestedServices(
   if (first === undefined) return;
   const reason = request.skipsCanary
     ? `--no-undo and --force skip the test; if a port has closed on purpose, name the others with \`${portCommand(before.revision.configuration, first, "PORTS")}\``
-    : "it was down, or has no port or health check; see `crm status`";
+    : "it was down, or no node could observe it; see `crm status`";
   session.warn(`not tested: whether ${listNames(untested)} serves clients with these files, because ${reason}`);
 }
 

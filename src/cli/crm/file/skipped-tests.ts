@@ -13,6 +13,7 @@ const TEXTS: Readonly<Record<SkippedTest["cause"], readonly [test: string, reaso
   "unit-user": [VALIDATION, "its unit does not run as root"],
   "unit-script": [VALIDATION, "its unit starts it through a script"],
   "no-statistics": [BACKEND_TEST, "it did not report them; check its stats sockets"],
+  "no-survey": ["the canary test", "the node could not list what it serves; see the log of quorated there"],
   "pending-checks": [BACKEND_TEST, "it had not checked their servers after a minute; see `crm backend list`"],
 };
 

@@ -12,7 +12,7 @@ export const VALIDATION_SKIP_CAUSES = [
 ] as const;
 export type ValidationSkipCause = (typeof VALIDATION_SKIP_CAUSES)[number];
 
-export const SKIP_CAUSES = [...VALIDATION_SKIP_CAUSES, "no-statistics", "pending-checks"] as const;
+export const SKIP_CAUSES = [...VALIDATION_SKIP_CAUSES, "no-statistics", "pending-checks", "no-survey"] as const;
 
 /** Has no free text, so every reader may see it. */
 export interface SkippedTest {

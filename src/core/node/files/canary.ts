@@ -6,6 +6,7 @@ import {
   nextSurvey,
   resumeAsHolder,
   SAMPLE_INTERVAL_MS,
+  withoutBaseline,
 } from "../../canary/canary.js";
 import { planCanary } from "../../canary/plan.js";
 import { takeSample } from "../../canary/sample.js";
@@ -96,7 +97,7 @@ export function startDueSurvey(context: StepContext): void {
   context.emit({ kind: "survey-servers", correlationId, request: nextSurvey(canary.test) });
 }
 
-export function handleSurvey(context: StepContext, correlationId: number, survey = EMPTY_SURVEY): void {
+export function handleSurvey(context: StepContext, correlationId: number, survey: Survey | undefined): void {
   const { canary } = context.state.files;
   if (!canary?.test || canary.sampling.kind !== "surveying" || canary.sampling.correlationId !== correlationId) return;
   const { since } = canary.sampling;
@@ -110,13 +111,19 @@ export function handleSurvey(context: StepContext, correlationId: number, survey
   context.trace("info", "config.canary", { phase: test.phase.kind }, `canary test: ${describePhase(test.phase)}`);
 }
 
-function judgeSurvey({ state, self, now }: StepContext, test: Canary, survey: Survey, since: number): Canary {
+function judgeSurvey(
+  { state, self, now }: StepContext,
+  test: Canary,
+  survey: Survey | undefined,
+  since: number,
+): Canary {
   const { plan } = test;
   // The cluster has stopped the servers, as for a standby. The remaining nodes run tests of their own.
   if (!plan.resources.some((id) => isActive(state, id))) return { ...test, phase: PASSED };
+  if (!survey && test.phase.kind === "baseline") return withoutBaseline(test, now.mono - since);
   const node = state.status.nodes[self] ?? NEW_NODE_STATUS;
   return advanceCanary(test, {
-    sample: takeSample(plan, survey, newestRevision(state).configuration, node, now.wall),
+    sample: takeSample(plan, survey ?? EMPTY_SURVEY, newestRevision(state).configuration, node, now.wall),
     elapsedMs: now.mono - since,
     node,
     isHolder: isHolder(state, test),
