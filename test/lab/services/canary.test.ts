@@ -116,12 +116,12 @@ await inLab(import.meta.url, () => {
     });
 
     test("the probe and the expectations follow a moved port and a renamed backend", async () => {
-      await crm("backend expect raw one");
-      const edited = HAPROXY.replace(":80 ", ":81 ").replace("listen raw", "listen db");
+      await crm("backend expect passthrough one");
+      const edited = HAPROXY.replace(":80 ", ":81 ").replace("listen passthrough", "listen api");
       const output = await push(FILE, edited, "--accept-loss", "port:80");
       assert.match(output, /^exit 0.*tested on port 81: the status of GET .*lb2 reaches ports .*81/s);
       assert.doesNotMatch(output, /WARNING: nothing listens/);
-      assert.match(await crm("setup show lb"), /expect: db=one\n/);
+      assert.match(await crm("setup show lb"), /expect: api=one\n/);
     });
 
     test("nginx, which reports no backends, is judged by its reply, also with another --config", async () => {
