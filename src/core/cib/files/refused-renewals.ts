@@ -1,4 +1,5 @@
 /** A failed push of certificates is remembered until it is made good, because certbot does not repeat its hook. */
+import { deepEqual } from "../../model/deep-equal.js";
 import { findFile, type ManagedFiles, type Renewal } from "./managed-files.js";
 
 /** Every revision carries the commands. */
@@ -21,4 +22,16 @@ export function withoutRefusedRenewals(
     .map((renewal) => ({ ...renewal, paths: renewal.paths.filter((path) => !settled.includes(path)) }))
     .filter(({ paths }) => paths.length > 0);
   return remaining.length > 0 ? { ...files, refusedRenewals: remaining } : files;
+}
+
+/** Returns the warnings after a split: those that either side has added since `base`, and those that neither has settled. */
+export function mergeRefusedRenewals(base: ManagedFiles, ours: ManagedFiles, theirs: ManagedFiles): Renewal[] {
+  const has = ({ refusedRenewals = [] }: ManagedFiles, renewal: Renewal) =>
+    refusedRenewals.some((each) => deepEqual(each, renewal));
+  const own = (ours.refusedRenewals ?? []).filter((each) => !has(base, each) || has(theirs, each));
+  const { refusedRenewals: others = [] } = withoutRefusedRenewals(
+    theirs,
+    own.flatMap(({ paths }) => paths),
+  );
+  return [...own, ...others.filter((each) => !has(base, each))];
 }

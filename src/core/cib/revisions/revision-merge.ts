@@ -4,6 +4,7 @@
  *
  * Never: a change of either side is left out without being named in the result.
  */
+
 import { deepEqual } from "../../model/deep-equal.js";
 import { getOwn, pick } from "../../model/records.js";
 import type { Configuration } from "../configuration.js";
@@ -17,6 +18,7 @@ import {
   resourcesOf,
   withFiles,
 } from "../files/managed-files.js";
+import { mergeRefusedRenewals } from "../files/refused-renewals.js";
 import {
   formatServerStates,
   haproxyResources,
@@ -243,6 +245,7 @@ function mergeFiles({ base, preferred, other }: MergeInput, omitted: Path[]): Ma
     (each) => each && !results.some(({ id }) => id === each.id),
   );
   if (second && second.id !== rollout?.id) omitted.push(...second.files.map(({ path }) => ["files", path]));
+  const refusedRenewals = mergeRefusedRenewals(base?.files ?? NO_FILES, ours, theirs);
   const portChanges = deepEqual(ours.portChanges, base?.files?.portChanges) ? theirs.portChanges : ours.portChanges;
   return {
     current: withFiles([], current),
@@ -250,6 +253,7 @@ function mergeFiles({ base, preferred, other }: MergeInput, omitted: Path[]): Ma
     ...(rollout && { rollout }),
     results,
     ...(portChanges && { portChanges }),
+    ...(refusedRenewals.length > 0 && { refusedRenewals }),
   };
 }
 

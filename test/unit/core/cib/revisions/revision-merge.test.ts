@@ -145,3 +145,16 @@ test("a rollout is committed if either side has committed it", () => {
   assert.deepEqual(merge(revision(1, []), committed, rolledBack).files?.results, committed.files?.results);
   assert.deepEqual(merge(revision(1, []), rolledBack, committed).files?.results, committed.files?.results);
 });
+
+test("a refused renewal stays unless either side has settled it", () => {
+  const side = (number: number, ...paths: string[]) => {
+    const refusedRenewals = paths.map((path) => ({ paths: [path], node: "a" }));
+    return revision(number, [], { files: { ...NO_FILES, refusedRenewals } });
+  };
+  const { files } = merge(
+    side(1, "/old", "/x", "/y"),
+    side(2, "/old", "/x", "/ours"),
+    side(3, "/old", "/y", "/theirs"),
+  );
+  assert.deepEqual(files?.refusedRenewals, side(4, "/old", "/ours", "/theirs").files?.refusedRenewals);
+});
