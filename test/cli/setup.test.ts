@@ -86,7 +86,7 @@ test("a second run changes nothing, and other options keep the administrator's c
   );
   assert.match(
     (await crm(`${SETUP.replace("haproxy", "lvs")} --yes`)).stdout,
-    /lvs runs on.*push \/etc\/keepalived\/lvs.conf/s,
+    /lvs runs on.*crm file add --resource lb-proxy/s,
   );
   assert.match((await crm("setup load-balancer --proxy nginx --vip 198.18.0.101 --yes")).stdout, /nginx runs on/);
   const { stdout } = await crm("configure show");

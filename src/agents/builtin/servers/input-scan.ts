@@ -10,7 +10,7 @@ import type { Server, ServerInput } from "./server.js";
 /** Beyond this amount in one scan, a file is known by its size and modification time. */
 const MAX_HASHED_BYTES = 64 * 2 ** 20;
 
-export interface ScannedFile {
+interface ScannedFile {
   readonly type: ServerInput["type"];
   readonly fingerprint: string;
   /** In milliseconds since 1970. */

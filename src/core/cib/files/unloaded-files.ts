@@ -89,8 +89,7 @@ export function findEditObstacle(
 
 /** Returns the message for changed files that are not managed. */
 export function describeUnmanaged(resource: ResourceId, paths: readonly string[]): string {
-  const name = shellQuote(resource);
-  const ways = `undo the change, roll it out with \`crm file add --resource ${name} PATH...\` on that node, or load it untested with \`crm resource reload ${name}\``;
+  const ways = `undo the change, roll it out with \`crm file add PATH --resource ${shellQuote(resource)}\` on that node, or load it untested with \`crm resource reload ${shellQuote(resource)}\``;
   return `a reload of ${resource} would also load a change of the unmanaged ${listPaths(paths)}: ${ways}`;
 }
 

@@ -1,4 +1,4 @@
-// Tags: isolated
+// Tags: full, isolated
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
