@@ -16,6 +16,7 @@ import type {
   Template,
   Values,
 } from "../cib/configuration.js";
+import { withoutUnloadedPaths } from "../cib/files/unloaded-files.js";
 import { BACKEND_EXPECT, parseExpectations } from "../cib/health/backend-expectations.js";
 import { checkAgentType } from "../cib/health/check-settings.js";
 import { listChecks } from "../cib/health/checks.js";
@@ -74,7 +75,8 @@ const INTERPRETED_ATTRIBUTE =
   /^(?:(?:standby|maintenance|shutdown|terminate|pingd|#node-unfenced)$|#health|master-|(?:servers-(?:up|down|backup|disabled|unused|changed|interval)|held-connections|drain-deadline|stop-limit|unloaded-files)\.)/;
 /** The values that mean something there. Agents can store any text under those names. */
 const NUMBERS = /^[-+]?(?:[\d., ]+|INFINITY)$/i;
-const KEYWORD = /^(?:true|false|on|off|yes|no|y|n|red|yellow|green|probing|free|in-use|yielding|(?:un)?reachable)$/i;
+const KEYWORD =
+  /^(?:true|false|on|off|yes|no|y|n|red|yellow|green|probing|free|in-use|yielding|(?:un)?reachable|(?:in)?valid|not-validated)$/i;
 /** A backend and the states of its servers, which the haproxy agent reports as `servers.RESOURCE.BACKEND`. */
 const SERVER_REPORTS = /^\S+(?: [\w.:-]+(?:,(?:ready|drain|maint|up|down|unchecked|unresolved|\d+))+)+$/;
 
@@ -101,13 +103,14 @@ export const publicAttributes = memoize((configuration: Configuration): ValueFil
     isCompared ? attribute : [],
   );
   const compared = new Set(["site-name", ...levelAttributes, ...checkAttributes, ...comparedAttributes(configuration)]);
-  return obscureUnless((name, value) => {
+  const filter = obscureUnless((name, value) => {
     // The cluster's own attributes, which begin with `#`, can hold an agent's output or a private attribute.
     if (compared.has(name) && !name.startsWith("#")) return true;
     if (name.startsWith("servers.")) return SERVER_REPORTS.test(value);
     const isInterpreted = compared.has(name) || INTERPRETED_ATTRIBUTE.test(name) || failureAttributeResource(name);
     return Boolean(isInterpreted) && (NUMBERS.test(value) || KEYWORD.test(value));
   });
+  return (values) => filter(withoutUnloadedPaths(values));
 });
 
 /**

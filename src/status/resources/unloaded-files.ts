@@ -25,8 +25,9 @@ export function findUnloaded({ revision, status }: ClusterState): Unloaded[] {
       const monitors = Object.values(operations).filter(
         ({ resource, interval }) => primitiveId(resource) === proxy && interval > 0,
       );
+      const isChanging = changing.length > 0 && paths.length === 0;
       // Without a monitor, as in maintenance, nothing would end the report after a reload.
-      if (state !== "member" || monitors.length === 0 || paths.length === 0) return [];
+      if (state !== "member" || monitors.length === 0 || isChanging) return [];
       const error = validity !== "valid" ? monitors.find(isDegraded)?.exitReason : undefined;
       return { node, proxy, validity, paths, error };
     }),
@@ -35,18 +36,19 @@ export function findUnloaded({ revision, status }: ClusterState): Unloaded[] {
 
 /** Returns the first path, the node, a description of the problem, and the advice. */
 export function describeUnloaded(state: ClusterState, unloaded: Unloaded) {
-  const { node, paths, validity, error } = unloaded;
-  const [has, is] = paths.length === 1 ? ["has", "is"] : ["have", "are"];
+  const { node, proxy, paths, validity, error } = unloaded;
+  const [has, is] = paths.length <= 1 ? ["has", "is"] : ["have", "are"];
   const action = validity === "invalid" ? "correct the change, and load it" : "load the change";
   return {
     path: paths[0] ?? "",
     node,
-    text: `${listPaths(paths)} ${has} changed on ${node} and ${is} not loaded (${VALIDITY[validity]})`,
+    text: `${listPaths(paths) || `a file of ${proxy}`} ${has} changed on ${node} and ${is} not loaded (${VALIDITY[validity]})`,
     remedy: `${error ? `${error}; ` : ""}${action} with ${describeCommands(state, unloaded)}`,
   };
 }
 
 function describeCommands({ revision: { files = NO_FILES }, status }: ClusterState, { node, proxy, paths }: Unloaded) {
+  if (paths.length === 0) return "the command that `crm status` shows to root";
   const managed = paths.flatMap((path) => findFile(files.current, path) ?? []);
   const edited = managed
     .filter((file) => fileState(files, file, status, node).state === "drifted")

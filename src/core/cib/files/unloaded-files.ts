@@ -5,6 +5,7 @@
 
 import { unlessThrown } from "../../model/invariant.js";
 import type { ResourceId } from "../../model/names.js";
+import { mapValues } from "../../model/records.js";
 import { shellQuote } from "../../model/shell.js";
 import type { Values } from "../configuration.js";
 import { listPaths, type ManagedFile } from "./managed-files.js";
@@ -39,6 +40,7 @@ export interface ReaderState {
 export interface UnloadedReport {
   /** Of all the proxy's files together, as they are on disk. */
   readonly validity: (typeof VALIDITIES)[number];
+  /** Empty in the public view. */
   readonly paths: readonly string[];
 }
 
@@ -102,6 +104,11 @@ export function formatUnloaded({ validity, paths }: UnloadedReport): string {
   return [validity, ...paths.slice(0, MAX_REPORTED_PATHS).map(encodeURI)].join(" ");
 }
 
+/** Returns the attributes with only the validity of each report. The names in a proxy's directories may be private. */
+export function withoutUnloadedPaths(attributes: Values): Values {
+  return mapValues(attributes, (value, name) => (name.startsWith(PREFIX) ? value.replace(/ .*/s, "") : value));
+}
+
 /** Returns the reports in a node's attributes, except malformed ones. */
 export function unloadedReports(attributes: Values): (UnloadedReport & { readonly proxy: ResourceId })[] {
   return Object.keys(attributes)
@@ -110,6 +117,6 @@ export function unloadedReports(attributes: Values): (UnloadedReport & { readonl
       const [first, ...words] = (attributes[name] ?? "").split(" ");
       const validity = VALIDITIES.find((each) => each === first);
       const paths = unlessThrown(() => words.map(decodeURI));
-      return validity && paths?.length ? [{ proxy: name.slice(PREFIX.length), validity, paths }] : [];
+      return validity && paths ? [{ proxy: name.slice(PREFIX.length), validity, paths }] : [];
     });
 }

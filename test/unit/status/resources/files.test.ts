@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { publicAttributes } from "../../../../src/core/access/public-configuration.js";
+import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { endRollout, unregisterFiles } from "../../../../src/core/cib/files/file-changes.js";
 import {
   type ManagedFiles,
@@ -93,4 +95,15 @@ test("a refused renewal is a warning until that file is rolled out or removed", 
   assert.match(problems.find(({ kind }) => kind === "refused-renewal")?.remedy ?? "", /--from \/root\/new.pem` on lb2/);
   for (const settled of [end(files, { files: [SITE_PEM] }, "committed"), unregisterFiles(files, renewal.paths)])
     assert.ok("current" in settled && !settled.refusedRenewals);
+});
+
+test("the public view shows an unloaded change without its path", () => {
+  const [report = ""] = Object.values(
+    publicAttributes(EMPTY_CONFIGURATION)({ "unloaded-files.haproxy": "valid /etc/private" }),
+  );
+  assert.equal(report, "valid");
+  assert.match(
+    problemsWithUnloaded(report).join(),
+    /a file of haproxy has changed on lb\d and is not loaded \(valid\)/,
+  );
 });
