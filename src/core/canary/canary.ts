@@ -21,6 +21,7 @@ import { acceptedLosses, expectLosses, findPortChanges, followBackends } from ".
 import { findLosses, helpersIn, includesLoss, mayBeDueToClients, repliesSince, silentProxies } from "./losses.js";
 import type { CanaryPlan } from "./plan.js";
 import type { Loss, Sample } from "./sample.js";
+import { withoutRemovedSites } from "./site-losses.js";
 
 export const SAMPLE_INTERVAL_MS: Millis = 300;
 /** So many samples in a row must be free of losses. As many with a loss confirm it, also if only every other request fails. */
@@ -217,7 +218,7 @@ function buildReport(
 ): CanaryReport {
   return mergeReports([
     {
-      ...findCoverage(plan, { ...visited, faults: last.faults }),
+      ...findCoverage(plan, { ...withoutRemovedSites(baseline, visited), faults: last.faults }),
       ...findPortChanges(plan, baseline, last, intended),
       losses: accepted.map((loss) => pick(loss, "name", "reason")),
       expectations: [...followBackends(baseline, last), ...expectLosses(accepted, last)],

@@ -7,7 +7,7 @@ import type { CanaryReport, Gap, Page, PortCoverage } from "../cib/files/canary-
 import { isSamePort } from "../cib/health/probe-results.js";
 import { groupBy } from "../model/collections.js";
 import { pick } from "../model/records.js";
-import type { SurveyedPort } from "../survey/survey.js";
+import type { Site, SurveyedPort } from "../survey/survey.js";
 import type { CanaryPlan, PortCheck } from "./plan.js";
 import { requiredUpstreams, type Sample } from "./sample.js";
 
@@ -39,11 +39,16 @@ function coverPort(port: SurveyedPort, sample: Sample, allChecks: readonly PortC
   return {
     ...pick(port, "address", "port", "protocol"),
     isBoundToAddress: port.isBoundToAddress === true,
-    roots: own.replies.filter(({ grade }) => grade === "served").length,
-    handshakes: own.certificates.length,
+    roots: countSites(own.replies.filter(({ grade }) => grade === "served")),
+    handshakes: countSites(own.certificates),
     checks: checks.map(({ id }) => id),
     gaps: findGaps(port, sample, checks),
   };
+}
+
+/** The bare address leads to one of the named sites, if there are any. */
+function countSites(sites: readonly Site[]): number {
+  return sites.filter(({ host }) => host !== undefined).length || sites.length;
 }
 
 /** Returns the results of the requests and handshakes that the port has got. */
@@ -113,7 +118,13 @@ function otherSites(port: SurveyedPort, sample: Sample): Page[] {
 function asksFor(check: PortCheck, { host, path }: Page, { hosts }: Sample): boolean {
   const checkedHost = check.host ?? (hosts.length === 1 ? hosts[0] : undefined);
   const isSameHost = host === undefined || (checkedHost !== undefined && matchesHost(host, checkedHost));
-  return isSameHost && (path === undefined || check.path.startsWith(path) || check.path.endsWith(path));
+  return isSameHost && (path === undefined || matchesPath(path, check.path));
+}
+
+/** A directory needs a page below it, because a wrong rewrite often maps the directory itself to a page that works. */
+function matchesPath(pattern: string, path: string): boolean {
+  if (pattern.endsWith("/")) return path.startsWith(pattern) && path !== pattern;
+  return path.startsWith(pattern) || path.endsWith(pattern);
 }
 
 /** A pattern may be `*.example.com`, `.example.com`, `www.*` or `www.`. Regular expressions never match. */

@@ -3,7 +3,7 @@ import { formatClientPort } from "../cib/health/client-ports.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import { certificateFault, covers, isSameSite, isWorse, siteNamesOf, worsenedReplies } from "../survey/compare.js";
 import { type Site, type Survey, type SurveyedCertificate, type SurveyedReply, urlOf } from "../survey/survey.js";
-import type { Loss } from "./sample.js";
+import type { Loss, Sample } from "./sample.js";
 
 /** Returns a loss for each site that is no longer configured. Its requests may still succeed, at the default site. */
 export function lostSites(before: Survey, after: Survey): Loss[] {
@@ -13,6 +13,18 @@ export function lostSites(before: Survey, after: Survey): Loss[] {
     name: `site:${host}`,
     reason: `the proxy has no route for the site ${host}`,
   }));
+}
+
+/** Returns `after` without the results of the sites that were asked for only because `before` had them. */
+export function withoutRemovedSites(before: Survey, after: Sample): Sample {
+  const removed = removedHosts(before, after);
+  const remains = ({ host = "" }: Site) => !removed.includes(host);
+  return {
+    ...after,
+    replies: after.replies.filter(remains),
+    certificates: after.certificates.filter(remains),
+    failedHandshakes: after.failedHandshakes.filter(remains),
+  };
 }
 
 function removedHosts(before: Survey, after: Survey): string[] {

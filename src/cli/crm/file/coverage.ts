@@ -9,6 +9,8 @@ import { listNames } from "../../../core/services/faults.js";
 import { readSetup } from "../../../formats/setups/stored.js";
 import type { Session } from "../../operations/session.js";
 
+/** With more gaps, as in a range of ports, those of one kind share a line and the check of their first port. */
+const MAX_SEPARATE_GAPS = 8;
 const DNS_PORT = 53;
 const LITERAL_PATH = /^\/[\w./-]*$/;
 const LITERAL_HOST = /^\w[\w.-]*\w$/;
@@ -36,7 +38,9 @@ export function printCoverage(
       `${untested} on ${namePorts(plain, ports)}: other paths, and which page or server answers, unless a --check asks for that`,
     );
   const gaps = ports.flatMap((port) => port.gaps.map((gap) => ({ port, gap })));
-  for (const same of groupBy(gaps, ({ port, gap }) => `${port.protocol} ${describeGap(gap, port)}`).values()) {
+  const lineOf = ({ port, gap }: (typeof gaps)[number]) =>
+    [gaps.length <= MAX_SEPARATE_GAPS && port.port, port.protocol, describeGap(gap, port)].join();
+  for (const same of groupBy(gaps, lineOf).values()) {
     const { port, gap } = at(same, 0);
     const statement = `${untested} on ${namePorts(
       same.map((each) => each.port),
@@ -65,7 +69,7 @@ function namePorts(ports: readonly PortCoverage[], all: readonly PortCoverage[])
 }
 
 function describeTests({ roots, handshakes, checks }: PortCoverage): string {
-  const times = (test: string, count: number) => (count > 1 ? `${test} for ${count} names` : test);
+  const times = (test: string, count: number) => (count > 1 ? `${test} for ${count} sites` : test);
   const tests = [
     ...(handshakes > 0 ? [times("the TLS handshake", handshakes)] : []),
     ...(roots > 0 ? [times("the status of GET /", roots)] : []),
@@ -95,7 +99,7 @@ function adviseOnGap(gap: Gap, port: PortCoverage): string {
   if (gap.kind === "unstated") return "add it there if clients use it";
   const listener = port.isBoundToAddress ? `listen on ${loopbackOf(port)} too, and ` : "";
   const condition = gap.kind === "failing-sites" ? "if that is no mistake" : "to test that";
-  return `${condition}, ${listener}add --check ${shellQuote(suggestCheck(gap, port))}`;
+  return `${condition}, ${listener}give the set-up --check ${shellQuote(suggestCheck(gap, port))}`;
 }
 
 function loopbackOf({ address, port }: PortCoverage): string {
@@ -110,10 +114,14 @@ function suggestCheck({ kind, examples }: Gap, coverage: PortCoverage): string {
   if (protocol === "udp" || protocol === "tcp" || protocol === "tls") return `command:CLIENT ${endpoint}`;
   const { host, path = kind === "failing-sites" ? "" : "/" } = examples[0] ?? {};
   return [
-    `${protocol === "http" ? "http" : "https"}://${endpoint}${LITERAL_PATH.test(path) ? path : "/PATH"}`,
+    `${protocol === "http" ? "http" : "https"}://${endpoint}${LITERAL_PATH.test(path) ? nameExample(path) : "/PATH"}`,
     ...(host ? [`host=${LITERAL_HOST.test(host) ? host : "NAME"}`] : []),
     ...(protocol === "http" ? [] : ["verify=false"]),
   ].join(" ");
+}
+
+function nameExample(path: string): string {
+  return path !== "/" && path.endsWith("/") ? `${path}PAGE` : path;
 }
 
 /** Returns the command that takes the option. It does not quote the existing checks, which may contain passwords. */

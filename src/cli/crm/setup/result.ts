@@ -93,7 +93,7 @@ export function suitsFastTiming({ revision, status }: ClusterState): boolean {
 function fileAdvice({ revision }: ClusterState, proxy: Primitive): string[] {
   const conf = proxyFile(proxy);
   const add = `Keep the proxy's configuration the same on all nodes: ${manageCommand(proxy.id)}`;
-  const isManaged = revision.files?.current.some(({ path }) => path === conf);
+  const isManaged = revision.files?.current.some(({ path }) => path === conf || path.startsWith(`${conf}/`));
   return [...(isManaged ? [] : [add]), "Roll out an edited configuration: crm file push"];
 }
 

@@ -1,10 +1,12 @@
 /** The parts of a canary test's report: its gaps, and the expectations that follow the files. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findCoverage } from "../../../../src/core/canary/coverage.js";
 import { expectLosses, followBackends } from "../../../../src/core/canary/intentions.js";
 import type { CanaryPlan, PortCheck } from "../../../../src/core/canary/plan.js";
 import type { Sample } from "../../../../src/core/canary/sample.js";
+import { withoutRemovedSites } from "../../../../src/core/canary/site-losses.js";
 import type { Expectation } from "../../../../src/core/cib/health/backend-expectations.js";
 import { EMPTY_SURVEY, type SurveyedPort, type SurveyedReply } from "../../../../src/core/survey/survey.js";
 
@@ -40,9 +42,16 @@ test("an error is not a test that has passed", () => {
   assert.deepEqual(gapsOf({}, { replies }), ["failing-sites b.example failed"]);
 });
 
+test("a site that has been removed is no gap", () => {
+  const after = { ...NOTHING, hasAllHosts: true, replies: [reply("served"), reply("failed", "old.example")] };
+  const { replies } = withoutRemovedSites({ ...NOTHING, hosts: ["old.example"] }, after);
+  assert.deepEqual(gapsOf({}, { replies }), []);
+});
+
 test("a check closes the gap of its own path and site, while it passes", () => {
   const paths = [{ path: "/api" }, { path: "/cron" }, { host: "b.example", path: "/api" }];
   assert.deepEqual(gapsOf({ paths }, {}, [CHECK]), ["paths /cron b.example /api"]);
+  assert.deepEqual(gapsOf({ paths: [{ path: "/api/" }] }, {}, [{ ...CHECK, path: "/api/" }]), ["paths /api/"]);
   const faults = [{ kind: "check", subject: "api", reason: "" } as const];
   assert.deepEqual(gapsOf({ paths }, { faults }, [CHECK]), ["paths /api /cron b.example /api"]);
 });
