@@ -15,7 +15,8 @@ test(
     assert.match(preview, /vip will be reloaded on lb2, lb3, lb1. A dry run cannot know .* a standby tests them first/);
     assert.doesNotMatch(preview, /no service/);
     assert.match(await push("deaf"), /^69 .*rolled back: on lb2, .*nothing listens on port 80 .*--accept-loss port:80/);
-    assert.match(await push("deaf", "--no-undo"), /^0 .*WARNING: not tested: whether vip serves .* skip the test/);
+    assert.match(await push("deaf", "--force"), /^69 /);
+    assert.match(await push("deaf", "--no-undo"), /^0 .*WARNING: not tested: whether vip serves .* skips the test/);
     assert.match(await push("good"), /^0 /);
 
     cluster.step("ports blocked lb1 lb2 lb3");

@@ -87,7 +87,7 @@ await inLab(import.meta.url, () => {
       }
       await cluster.waitUntilSettled();
       await crm(`setup load-balancer --yes --proxy haproxy --config ${FILE} --prefer lb1 --vip ${VIP}`);
-      await crm(`file add ${FILE} --resource lb-proxy --force`);
+      await crm(`file add ${FILE} --resource lb-proxy --no-undo`);
     });
 
     test("each mistake ends on the standby, a correct edit passes, and no request fails", async () => {
@@ -128,7 +128,7 @@ await inLab(import.meta.url, () => {
       await crm(
         "setup load-balancer --yes --name n --proxy nginx --config /run/nginx.conf --prefer lb1 --vip 198.18.0.101",
       );
-      await crm("file add /run/nginx.conf --resource n-proxy --force");
+      await crm("file add /run/nginx.conf --resource n-proxy --no-undo");
       assert.match(
         await push("/run/nginx.conf", NGINX.replace("8080", "8081")),
         /rolled back: on lb2, .*the server 127.0.0.1:8081 accepts no connection.*HTTP status 502/,

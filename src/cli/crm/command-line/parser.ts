@@ -52,7 +52,10 @@ const COMMON_OPTIONS: readonly CommandOption[] = [
   { flags: "-y, --yes", summary: "Answer yes to all prompts." },
   { flags: "-n, --no", summary: "Answer no to all prompts." },
   { flags: "-w, --wait", summary: "Wait until the cluster has carried out the change." },
-  { flags: "--no-undo", summary: "Keep a change even if it breaks a service. --force implies this." },
+  {
+    flags: "--no-undo",
+    summary: "Keep a change even if it breaks a service. --force implies this, except in `crm file`.",
+  },
   { flags: "--comment <text>", summary: "Comment to record in the configuration history." },
   { flags: "-D, --display <style>", summary: "Output style: plain, color or color-always." },
   { flags: "-h, --help", summary: "Show help." },

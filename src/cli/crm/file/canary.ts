@@ -36,14 +36,17 @@ const PROBE_TIMEOUT_MS: Millis = 5000;
 
 type RolloutRequest = RequestOf<"roll-out-files">;
 
-/** Returns what the options say about the canary test. Throws a usage error. */
+/**
+ * Returns what the options say about the canary test. `--force` does not skip it, because a script needs that option to
+ * overwrite a file that differs between the nodes. Throws a usage error.
+ */
 export function readCanaryOptions({
   options,
   session,
 }: Invocation): Pick<RolloutRequest, "skipsCanary" | "acceptedLosses"> {
-  const { force, noUndo = false } = session.options;
+  const { noUndo = false } = session.options;
   const acceptedLosses = [options.acceptLoss ?? []].flat().flatMap((list) => String(list).split(","));
-  if (acceptedLosses.length === 0) return { skipsCanary: force || noUndo };
+  if (acceptedLosses.length === 0) return { skipsCanary: noUndo };
   const invalid = acceptedLosses.find((name) => !isLossName(name));
   if (invalid !== undefined) throw usageError(`invalid loss '${invalid}': use ${LOSS_NAME_SYNTAX}`);
   if (noUndo) throw usageError("--no-undo skips the test in which --accept-loss applies: omit --no-undo");
@@ -129,7 +132,7 @@ function warnOfUntestedServices(
   const [first] = untested;
   if (first === undefined) return;
   const reason = request.skipsCanary
-    ? `--no-undo and --force skip the test; if a port has closed on purpose, name the others with \`${portCommand(before.revision.configuration, first, "PORTS")}\``
+    ? `--no-undo skips the test; if a port has closed on purpose, name the others with \`${portCommand(before.revision.configuration, first, "PORTS")}\``
     : "it was down, or no node could observe it; see `crm status`";
   session.warn(`not tested: whether ${listNames(untested)} serves clients with these files, because ${reason}`);
 }
