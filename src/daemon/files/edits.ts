@@ -102,7 +102,7 @@ export class Edits {
     const managed = [...written, ...scope.others.map(({ path }) => path)];
     const blocked: Record<ResourceId, string> = {};
     for (const reader of running) {
-      const remaining = await this.setAsideUnmanaged(unmanagedChanges(reader.state, managed));
+      const remaining = await this.setAsideUnmanaged(reader.state, managed);
       if (remaining.length === 0) continue;
       // Files that have failed their test are worse than a change that has had none.
       const afterUndo = purpose.kind === "undo" ? await this.readStates(scope) : [];
@@ -188,7 +188,10 @@ export class Edits {
   }
 
   /** Returns the paths that have no stand-in. */
-  private async setAsideUnmanaged(changes: readonly UnloadedChange[]): Promise<string[]> {
+  private async setAsideUnmanaged(state: LoadState, managed: readonly string[]): Promise<string[]> {
+    const changes = unmanagedChanges(state, managed);
+    // Root must not replace a file that another user has pointed it to.
+    if (state.kind === "known" && state.isExposed) return changes.map(({ path }) => path);
     const remaining: string[] = [];
     for (const change of changes) {
       const substitution = await this.substituteLoaded(change).catch(() => undefined);

@@ -39,13 +39,13 @@ export class EditValidation {
 
   private async run(server: Server, scan: InputScan): Promise<void> {
     this.isRunning = true;
-    const verdict = await validate(server).catch(() => NOT_VALIDATED);
+    const verdict = await validate(server, scan).catch(() => NOT_VALIDATED);
     this.last = { scan, verdict, retryAt: verdict.validity === "valid" ? Infinity : performance.now() + RETRY_MS };
     this.isRunning = false;
   }
 }
 
-async function validate(monitored: Server): Promise<Verdict> {
+async function validate(monitored: Server, scan: InputScan): Promise<Verdict> {
   const { type, environment, isInDaemon, remainingMs } = monitored.call;
   const timeoutMs = isInDaemon ? TIMEOUT_MS : Math.floor(Math.min(TIMEOUT_MS, remainingMs / 2));
   const signal = AbortSignal.timeout(timeoutMs);
@@ -59,6 +59,8 @@ async function validate(monitored: Server): Promise<Verdict> {
       ...NOT_VALIDATED,
       problem: `the configuration has changed, and another user can edit ${exposedPath}: check it before you load it`,
     };
+  // That user could link a map to any file, and have root read and quote it.
+  if (scan.reader.exposedPath && !exposedPath) return NOT_VALIDATED;
   const problem = await findInvalidity(server, configuration, true);
   if (problem) return { validity: "invalid", problem };
   return parseSkipCause(call.stderr) ? NOT_VALIDATED : { validity: "valid" };

@@ -121,6 +121,7 @@ export async function readLoadState(server: Server, main: ServerProcess | undefi
     kind: "known",
     loaded: [...loaded, ...scan.readPerRequest],
     changes: listChanges(server.call, record, scan),
+    ...(scan.reader.exposedPath && { isExposed: true }),
   };
 }
 

@@ -30,7 +30,13 @@ export interface UnloadedChange {
 export type LoadState =
   | { readonly kind: "stopped" | "unknown" }
   /** `loaded` are the paths whose present content the proxy has loaded. */
-  | { readonly kind: "known"; readonly loaded: readonly string[]; readonly changes: readonly UnloadedChange[] };
+  | {
+      readonly kind: "known";
+      readonly loaded: readonly string[];
+      readonly changes: readonly UnloadedChange[];
+      /** Another user can change one of the files, and so may have chosen the paths of `changes`. */
+      readonly isExposed?: boolean;
+    };
 
 export interface ReaderState {
   readonly resource: ResourceId;

@@ -216,6 +216,9 @@ for (const runner of ["direct start", "unit"] as const) {
       symlinkSync(path("available"), path("sites/new"));
       await expect("monitor", /^ok$/);
       assert.equal(unloaded(), "valid old map pem new");
+      chmodSync(path("map"), 0o666);
+      await expect("monitor", /^ok$/);
+      assert.match(unloaded(), /^not-validated /, "another user could link the map to any file");
     });
 
     test("a crash is reported at once, and a recovery starts the server again", async (context) => {

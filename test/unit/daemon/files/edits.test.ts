@@ -127,3 +127,12 @@ test("a failed registration of an edited file returns to what the proxy had load
   await inspect();
   assert.equal(read("map"), "new");
 });
+
+test("an unmanaged file is not replaced if another user may have chosen it", async (context) => {
+  const { edit, read, write, proxy } = await setUp(context);
+  edit("victim", "precious", { kind: "added" });
+  assert.ok(proxy.state.kind === "known");
+  proxy.state = { ...proxy.state, isExposed: true };
+  assert.match((await write({ kind: "catch-up" })).blocked?.web ?? "", /victim/);
+  assert.equal(read("victim"), "precious");
+});
