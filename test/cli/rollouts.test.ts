@@ -79,3 +79,12 @@ for (const meta of ["", " meta client-ports=80"])
       assert.match(await verdictAfter("ports blocked lb1 lb2 lb3"), /CRIT.*port 8000/);
     },
   );
+
+test("a command that starts a proxy warns of an edit that it will load", AS_ROOT, async (context) => {
+  const { cluster, runner } = await openCluster(context, WEB);
+  cluster.step("crm node standby lb2");
+  cluster.step("file lb2 /proxy.cfg deaf");
+  cluster.runFor(20_000);
+  const { stderr } = await runner.run("crm", ["node", "online", "lb2"]);
+  assert.match(stderr, /WARNING: proxy will start on lb2 with an edit of \/proxy.cfg/);
+});

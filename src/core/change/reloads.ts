@@ -1,13 +1,16 @@
 /** Predicts which services a rollout or a reload touches. The scheduler sees neither. */
+
 import { planCanary } from "../canary/plan.js";
 import { traitsOf } from "../cib/agent-traits.js";
 import { findReloadTarget } from "../cib/files/file-changes.js";
-import { findFile } from "../cib/files/managed-files.js";
+import { fileState } from "../cib/files/file-status.js";
+import { findFile, listPaths, NO_FILES } from "../cib/files/managed-files.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../handover/settings.js";
 import { stopLimitOf } from "../handover/stop-limit.js";
 import { memberNames } from "../membership/view.js";
 import type { NodeName, ResourceId } from "../model/names.js";
+import { shellLine } from "../model/shell.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import { standbysFirst } from "../scheduler/reload-order.js";
@@ -82,4 +85,24 @@ export function reloadedResources({ revision: { configuration, files } }: Cluste
   return (change.kind === "reload" ? [change.resource] : registered)
     .map((id) => findReloadTarget(configuration, id))
     .filter((target) => typeof target === "string");
+}
+
+/** Returns a warning for each node on which the change starts a resource whose managed files have been edited there. */
+export function describeEditsAtStart(
+  { revision: { files = NO_FILES }, status }: ClusterState,
+  impact: Impact,
+): string[] {
+  const starts = impact.flatMap((each) =>
+    each.kind === "start" || each.kind === "restart"
+      ? each.nodes.map((node) => ({ node, resource: each.resource }))
+      : [],
+  );
+  return starts.flatMap(({ node, resource }) => {
+    const paths = files.current
+      .filter((file) => file.resources.includes(resource) && fileState(files, file, status, node).state === "drifted")
+      .map(({ path }) => path);
+    if (paths.length === 0) return [];
+    const remedy = `to discard it, run: crm file restore ${shellLine(paths)}`;
+    return `${resource} will start on ${node} with an edit of ${listPaths(paths)} that no rollout has tested; ${remedy}`;
+  });
 }

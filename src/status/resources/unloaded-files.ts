@@ -1,11 +1,13 @@
 /** Describes the files that have changed on a node, and that its proxy has not loaded. */
+
 import { fileState } from "../../core/cib/files/file-status.js";
-import { findFile, listPaths, NO_FILES, resourcesOf } from "../../core/cib/files/managed-files.js";
+import { findFile, listPaths, NO_FILES } from "../../core/cib/files/managed-files.js";
 import { type UnloadedReport, unloadedReports } from "../../core/cib/files/unloaded-files.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import { shellLine } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { findMaintainer } from "../../formats/managed-files/maintainers.js";
 
 const VALIDITY = { valid: "valid", invalid: "invalid", "not-validated": "could not be validated" } as const;
 
@@ -53,14 +55,11 @@ function describeCommands({ revision: { files = NO_FILES }, status }: ClusterSta
   const edited = managed
     .filter((file) => fileState(files, file, status, node).state === "drifted")
     .map(({ path }) => path);
-  // A push would find nothing to do.
-  if (edited.length === 0) {
-    const reload = `\`crm resource reload ${shellLine([proxy, node])}\``;
-    const mayBeNew = managed.length === 0 && resourcesOf(files.current).includes(proxy);
-    const add = `\`crm file add --resource ${shellLine([proxy])}\``;
-    return mayBeNew ? `${reload}; to test a new file and give it to all nodes, run ${add} on ${node} instead` : reload;
-  }
+  const reload = `\`crm resource reload ${shellLine([proxy, node])}\``;
   // A push is rejected while an unmanaged file has changed too.
-  if (managed.length < paths.length) return `\`crm file add ${shellLine([...paths, "--resource", proxy])}\` on ${node}`;
+  if (managed.length < paths.length && !findMaintainer(...paths))
+    return `\`crm file add ${shellLine([...paths, "--resource", proxy])}\` on ${node}, which tests it and copies it to all nodes, or untested with ${reload}`;
+  // A push would find nothing to do.
+  if (edited.length === 0) return reload;
   return `\`crm file push ${shellLine(edited)}\` on ${node}, or undo it with \`crm file restore ${shellLine(edited)}\``;
 }

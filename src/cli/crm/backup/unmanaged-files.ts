@@ -1,9 +1,9 @@
 /** Finds the files of the proxies that a backup lacks, because they are not managed. */
 import { findFile } from "../../../core/cib/files/managed-files.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { findMaintainer } from "../../../formats/managed-files/maintainers.js";
 import type { Session } from "../../operations/session.js";
 import { INCOMPLETE_REASON, listProxies, manageCommand, queryInputs } from "../file/inputs.js";
-import { findMaintainer } from "../file/maintainers.js";
 import { managedFiles } from "../file/paths.js";
 
 /** Returns the unmanaged paths that a proxy reads on any online node, and warns of them. Packages' files do not count. */

@@ -13,13 +13,13 @@ import {
 } from "../../../core/cib/files/managed-files.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { findMaintainer } from "../../../formats/managed-files/maintainers.js";
 import { fileProblems } from "../../../status/resources/files.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { describeNothingManaged } from "./inputs.js";
-import { findMaintainer } from "./maintainers.js";
 import { clusterState, managedFiles, requireFile, selectFiles, withLinkTargets } from "./paths.js";
 import { confirmDeletions, type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
 import { recordRefusal, renewalOf } from "./renewals.js";
@@ -95,7 +95,7 @@ async function pushSelected(call: Invocation, state: ClusterState, files: readon
     options.from,
   );
   const unsettled = fileProblems(state, Date.now()).flatMap(({ kind, path }) =>
-    (kind === "outdated" || kind === "refused-renewal") && args.length > 0 ? path : [],
+    (kind === "outdated" && args.length > 0) || (kind === "refused-renewal" && options.from !== undefined) ? path : [],
   );
   const edits: FileUpdate[] = [];
   for (const [index, file] of files.entries()) {

@@ -8,11 +8,11 @@ import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ProxyInput } from "../../../core/protocol/file-tasks.js";
 import { contentHash, isCertificateFile } from "../../../formats/managed-files/content.js";
+import { findMaintainer } from "../../../formats/managed-files/maintainers.js";
 import { CommandError } from "../../common/command-error.js";
 import { readCopies } from "../../operations/changes/files.js";
 import type { Session } from "../../operations/session.js";
 import { type NodeInputs, queryInputs } from "./inputs.js";
-import { findMaintainer } from "./maintainers.js";
 import { managedFiles } from "./paths.js";
 import { readLocalEntry } from "./sources.js";
 

@@ -10,6 +10,7 @@ import type { Change } from "../../../core/change/change.js";
 import type { Impact } from "../../../core/change/consequence.js";
 import { addressMoves, describeArpDoubts } from "../../../core/change/moves.js";
 import { applyChanges, isInterruption, predictImpact } from "../../../core/change/predict.js";
+import { describeEditsAtStart } from "../../../core/change/reloads.js";
 import { brokenSetups, unfencedSetups } from "../../../core/change/setup-trials.js";
 import {
   failuresOf,
@@ -166,6 +167,7 @@ export function describeDoubts({ impact, trials }: Prediction): string[] {
   const { before, after } = trials;
   return [
     ...describeNewUnknownExpectations(before, after),
+    ...describeEditsAtStart(before, impact),
     ...describeUnseenBackends(before.revision.configuration, after.revision.configuration),
     ...(impact.some(({ kind }) => kind === "move") ? describeArpDoubts(viewOf(before), impact) : []),
   ];

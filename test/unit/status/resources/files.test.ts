@@ -76,11 +76,15 @@ function problemsWithUnloaded(report: string, drift = {}) {
 
 test("a file that is not loaded is one problem, with its validity and the command that loads it", () => {
   assert.deepEqual(problemsWithUnloaded("not-validated /etc/my%20map"), [
-    "/etc/my map has changed on lb1 and is not loaded (could not be validated): load the change with `crm resource reload haproxy lb1`; to test a new file and give it to all nodes, run `crm file add --resource haproxy` on lb1 instead",
+    "/etc/my map has changed on lb1 and is not loaded (could not be validated): load the change with `crm file add '/etc/my map' --resource haproxy` on lb1, which tests it and copies it to all nodes, or untested with `crm resource reload haproxy lb1`",
   ]);
   assert.deepEqual(problemsWithUnloaded("invalid /etc/site.pem", { [SITE_PEM.path]: "the content differs" }), [
     "/etc/site.pem has changed on lb1 and is not loaded (invalid): line 3; correct the change, and load it with `crm file push /etc/site.pem` on lb1, or undo it with `crm file restore /etc/site.pem`",
   ]);
+  assert.match(
+    problemsWithUnloaded("valid /etc/letsencrypt/live/a/cert.pem").join(),
+    /change with `crm resource reload/,
+  );
   assert.deepEqual(problemsWithUnloaded("valid %"), []);
 });
 
