@@ -40,7 +40,7 @@ export const EVERYDAY_CASES: Cases = {
       await holder.sh(issueCertificate("renewed", 90));
       // The agent knows the old certificate only if it has read the file between the reload and the renewal.
       await pair
-        .expectStatus(/(still serves the old|has not loaded the current) certificate/)
+        .expectStatus(/still serves the old certificate|site\.pem has changed on \S+ and is not loaded/)
         .finally(() => holder.sh(`systemctl reload ${pair.unit}`));
       await pair.expectOutput(holder, showServed, /CN=renewed/);
     });
