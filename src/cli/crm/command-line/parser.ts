@@ -54,7 +54,7 @@ const COMMON_OPTIONS: readonly CommandOption[] = [
   { flags: "-w, --wait", summary: "Wait until the cluster has carried out the change." },
   {
     flags: "--no-undo",
-    summary: "Keep a change even if it breaks a service. --force implies this, except in `crm file`.",
+    summary: "Keep a change even if it breaks a service. --force implies this, except for managed files.",
   },
   { flags: "--comment <text>", summary: "Comment to record in the configuration history." },
   { flags: "-D, --display <style>", summary: "Output style: plain, color or color-always." },

@@ -10,6 +10,7 @@ import { runToCompletion } from "../../common/terminal.js";
 import type { OptionKeyword } from "../../operations/cluster-options.js";
 import { reportIssues } from "../../operations/configuration-issues.js";
 import { type Command, type Commands, type Invocation, PREVIEW_OPTIONS } from "../command.js";
+import { ACCEPT_LOSS_OPTION } from "../file/loss-option.js";
 import { edit } from "./edit.js";
 import { modifyGroup } from "./group-members.js";
 import { history } from "./history.js";
@@ -181,7 +182,7 @@ export const CONFIGURE: Commands = {
     summary:
       "Convert keepalived.conf (NODE=FILE for each node), corosync.conf, CIB XML or crm syntax to YAML. " +
       "With --force, unsupported parts are skipped.",
-    options: [{ flags: "--apply", summary: "Apply the result instead of printing it." }],
+    options: [{ flags: "--apply", summary: "Apply the result instead of printing it." }, ACCEPT_LOSS_OPTION],
     run: async (call) => (await import("./import.js")).importFiles(call),
   },
   verify: {

@@ -1,17 +1,14 @@
 /** `crm file`: keeps proxy configurations, certificates and other files identical on all nodes. */
+
 import type { Commands } from "../command.js";
 import { addFiles, pushFiles, removeFiles, rollOutStored } from "./changes.js";
+import { ACCEPT_LOSS_OPTION } from "./loss-option.js";
 import { diffFiles, listFiles, showFile, showHistory } from "./queries.js";
 
 const FROM_OPTION = {
   flags: "--from <source...>",
   summary:
     "Read the content from this file (- is standard input) instead of the path. Repeat it to concatenate the sources of one path, or to give one source for each path.",
-};
-
-const ACCEPT_LOSS_OPTION = {
-  flags: "--accept-loss <loss...>",
-  summary: "Do not roll back for this intended loss, such as port:80. Everything else is still tested.",
 };
 
 export const FILE: Commands = {
