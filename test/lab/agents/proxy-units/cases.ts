@@ -113,10 +113,13 @@ export const OCCASIONAL_CASES: Cases = {
 
   async "a draining proxy is restarted if the daemon dies after the standby has ended"(pair, holder) {
     const interruptStop = async () => {
+      const oldPid = (await holder.sh(`systemctl show --value --property MainPID ${pair.unit}`)).trim();
       await pair.crm(`node standby ${holder.name}`);
       await pair.expectOutput(holder, "ss -Hltn sport = 80 | wc -l", /^0/);
       await pair.crm(`node online ${holder.name}`);
       await holder.sh("systemctl kill --kill-whom=main --signal=KILL quorated");
+      // A listener alone proves no restart, because `nginx -t` opens one for a moment.
+      await pair.expectOutput(holder, `test -e /proc/${oldPid} || echo gone`, /gone/);
       await pair.expectOutput(holder, "ss -Hltn sport = 80 | wc -l", /^[1-9]/);
     };
     await assert.rejects(pair.withLongConnection(interruptStop), /the long connection was closed/);
