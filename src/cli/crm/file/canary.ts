@@ -55,16 +55,9 @@ export function readCanaryOptions({
 
 /** Says what the rollout would test. The new files are not loaded, so it asks the holder about those that are. */
 export async function previewCanary(session: Session, state: ClusterState, request: RolloutRequest): Promise<void> {
-  const node = reloadedServices(state, request)[0]?.nodes.at(-1);
-  if (!node || request.skipsCanary) return;
-  const { view } = buildStatusModel(state, Date.now());
-  const plan = planCanary({ ...view.input, services: findServices(view) }, node, reloadedResources(state, request));
-  if (!plan) return;
-  const survey = await surveyNode(session, node, {
-    servers: plan.servers,
-    addresses: plan.addresses,
-    requests: NO_REPEATS,
-  });
+  const baseline = await surveyBaseline(session, state, request);
+  if (!baseline) return;
+  const { node, plan, survey } = baseline;
   if (!survey) {
     session.warn(`${node} does not list its ports, so it is unknown what the rollout would test`);
     return;
@@ -75,6 +68,17 @@ export async function previewCanary(session: Session, state: ClusterState, reque
     `the following is true of the files that ${node} has loaded; the new ones may add ports, sites and paths`,
   );
   printCoverage(session, configuration, mergeReports([{ ...EMPTY_REPORT, ...findCoverage(plan, sample) }]), "preview");
+}
+
+/** Returns the survey with which the holder would begin the canary test, or undefined if there would be no test. */
+export async function surveyBaseline(session: Session, state: ClusterState, request: RolloutRequest) {
+  const node = reloadedServices(state, request)[0]?.nodes.at(-1);
+  if (!node || request.skipsCanary) return undefined;
+  const { view } = buildStatusModel(state, Date.now());
+  const plan = planCanary({ ...view.input, services: findServices(view) }, node, reloadedResources(state, request));
+  if (!plan) return undefined;
+  const { servers, addresses } = plan;
+  return { node, plan, survey: await surveyNode(session, node, { servers, addresses, requests: NO_REPEATS }) };
 }
 
 function reloadedServices(state: ClusterState, request: RolloutRequest) {

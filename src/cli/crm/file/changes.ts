@@ -19,9 +19,10 @@ import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
+import { confirmDeletions } from "./deletions.js";
 import { describeNothingManaged } from "./inputs.js";
 import { clusterState, managedFiles, requireFile, selectFiles, withLinkTargets } from "./paths.js";
-import { confirmDeletions, type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
+import { type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
 import { recordRefusal, renewalOf } from "./renewals.js";
 import { rollOut } from "./rollout.js";
 import { assignSources, type Entry, readLocalEntry } from "./sources.js";
@@ -106,7 +107,7 @@ async function pushSelected(call: Invocation, state: ClusterState, files: readon
   if (args.length > 0 && options.from === undefined) await warnOfNewFiles(session, state, resourcesOf(files));
   const proposal =
     args.length > 0
-      ? { updates: edits, confirmation: confirmDeletions(state, edits) }
+      ? { updates: edits, confirmation: await confirmDeletions(session, state, edits) }
       : await proposePush(session, state, edits);
   if (proposal.updates.length === 0) {
     session.info("nothing to push: the cluster already has this content");

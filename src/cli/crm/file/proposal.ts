@@ -10,6 +10,7 @@ import type { Confirmation } from "../../operations/pending-changes.js";
 import type { Session } from "../../operations/session.js";
 import { formatTable } from "../columns.js";
 import type { Invocation } from "../command.js";
+import { confirmDeletions } from "./deletions.js";
 import { type Discovery, discoverFiles, type ProposedFile } from "./discovery.js";
 import { INCOMPLETE_REASON, listProxies, manageCommand } from "./inputs.js";
 import { managedFiles } from "./paths.js";
@@ -65,10 +66,10 @@ export async function proposePush(
     else if (isManaged && newPaths(discovery).length > 0) withNewFiles.push(discovery);
     else warnOfUnpushed(session, discovery, edits.length === 0);
   }
-  if (withNewFiles.length === 0) return { updates: edits, confirmation: confirmDeletions(state, edits) };
+  if (withNewFiles.length === 0) return { updates: edits, confirmation: await confirmDeletions(session, state, edits) };
   const { yes, force } = session.options;
   if (session.terminal.isTty && !yes && !force) return propose(session, state, withNewFiles, edits);
-  const consent = confirmDeletions(state, edits) ? " --yes" : "";
+  const consent = (await confirmDeletions(session, state, edits)) ? " --yes" : "";
   const lines = withNewFiles.map((listing) => describeNewFiles(listing) + consent);
   throw commandFailed([...lines, "nothing was pushed; to push without the new files, name the paths"].join("\n"));
 }
@@ -83,23 +84,6 @@ export async function warnOfNewFiles(
     const discovery = await discoverFiles(session, state, proxy);
     if (discovery.kind === "listed" && newPaths(discovery).length > 0) session.warn(describeNewFiles(discovery));
   }
-}
-
-/**
- * Returns a question if the updates delete a certificate, a secret, or a file of no proxy, which may be missing by
- * accident. Deleting a part of a proxy's configuration is an edit like any other: the canary test asks about its losses.
- */
-export function confirmDeletions(state: ClusterState, updates: readonly FileUpdate[]): Confirmation | undefined {
-  const proxies = listProxies(state);
-  const paths = updates
-    .filter(({ data }) => data?.special?.kind === "deleted")
-    .flatMap(({ path }) => findFile(managedFiles(state), path) ?? [])
-    .filter(
-      ({ secret, expires, resources }) =>
-        secret || expires !== undefined || !resources.some((id) => proxies.includes(id)),
-    )
-    .map(({ path }) => path);
-  return paths.length > 0 ? { question: `Do you want to delete ${paths.join(", ")} on all nodes` } : undefined;
 }
 
 function requireProxies(state: ClusterState, options: Invocation["options"]): ResourceId[] {
@@ -135,7 +119,7 @@ async function propose(
   );
   const asks = session.terminal.isTty || session.options.no;
   const question = `Do you want to keep these files as they are on ${state.self} on all nodes`;
-  return { updates, confirmation: asks ? { question } : confirmDeletions(state, updates) };
+  return { updates, confirmation: asks ? { question } : await confirmDeletions(session, state, updates) };
 }
 
 function describeUpdate({ data }: FileUpdate, added: ProposedFile | undefined): string {
