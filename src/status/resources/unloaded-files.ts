@@ -5,7 +5,7 @@ import { findFile, listPaths, NO_FILES } from "../../core/cib/files/managed-file
 import { type UnloadedReport, unloadedReports } from "../../core/cib/files/unloaded-files.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
-import { shellLine } from "../../core/model/shell.js";
+import { shellLine, shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { findMaintainer } from "../../formats/managed-files/maintainers.js";
 
@@ -40,13 +40,22 @@ export function findUnloaded({ revision, status }: ClusterState): Unloaded[] {
 export function describeUnloaded(state: ClusterState, unloaded: Unloaded) {
   const { node, proxy, paths, validity, error } = unloaded;
   const [has, is] = paths.length <= 1 ? ["has", "is"] : ["have", "are"];
-  const action = validity === "invalid" ? "correct the change, and load it" : "load the change";
+  const failedPush = describeFailedPush(state, paths);
+  const action = validity === "invalid" || failedPush ? "correct the change, and load it" : "load the change";
+  const cause = error ?? failedPush;
   return {
     path: paths[0] ?? "",
     node,
     text: `${listPaths(paths) || `a file of ${proxy}`} ${has} changed on ${node} and ${is} not loaded (${VALIDITY[validity]})`,
-    remedy: `${error ? `${error}; ` : ""}${action} with ${describeCommands(state, unloaded)}`,
+    remedy: `${cause ? `${cause}; ` : ""}${action} with ${describeCommands(state, unloaded)}`,
   };
+}
+
+/** Returns a clause if the last rollout of one of the paths was rolled back, because its edit is then still in place. */
+function describeFailedPush({ revision: { files = NO_FILES } }: ClusterState, paths: readonly string[]) {
+  const lastOutcome = (path: string) => files.results.findLast((each) => each.paths.includes(path))?.outcome;
+  const path = paths.find((each) => lastOutcome(each) === "rolled-back");
+  return path && `its last push was rolled back, see \`crm file history ${shellQuote(path)}\``;
 }
 
 function describeCommands({ revision: { files = NO_FILES }, status }: ClusterState, { node, proxy, paths }: Unloaded) {

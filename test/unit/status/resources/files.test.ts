@@ -58,8 +58,7 @@ test("a file whose resource was deleted is reported", () => {
   );
 });
 
-function problemsWithUnloaded(report: string, drift = {}) {
-  const state = stateWithFile({ lb1: { drift } });
+function problemsWithUnloaded(report: string, drift = {}, state = stateWithFile({ lb1: { drift } })) {
   const result = report.startsWith("invalid") ? { rc: 190, exitReason: "line 3" } : {};
   const { operations } = member([record(HAPROXY, "monitor", { interval: 10_000, ...result })]);
   const lb1 = {
@@ -86,6 +85,16 @@ test("a file that is not loaded is one problem, with its validity and the comman
     /change with `crm resource reload/,
   );
   assert.deepEqual(problemsWithUnloaded("valid %"), []);
+});
+
+test("the advice for an edit that was rolled back is to correct it", () => {
+  const state = stateWithFile({ lb1: { drift: { [SITE_PEM.path]: "the content differs" } } });
+  const result = { id: "r", paths: [SITE_PEM.path], outcome: "rolled-back", reason: "", time: 0 } as const;
+  const files = { ...NO_FILES, current: [SITE_PEM], results: [result] };
+  assert.match(
+    problemsWithUnloaded("valid /etc/site.pem", {}, { ...state, revision: { ...state.revision, files } }).join(),
+    /\(valid\): its last push was rolled back, see `crm file history \/etc\/site.pem`; correct the change/,
+  );
 });
 
 test("a refused renewal is a warning until that file is rolled out or removed", () => {
