@@ -218,7 +218,7 @@ function buildReport(
 ): CanaryReport {
   return mergeReports([
     {
-      ...findCoverage(plan, { ...withoutRemovedSites(baseline, visited), faults: last.faults }),
+      ...findCoverage(plan, { ...withoutRemovedSites(baseline, visited), faults: last.faults }, baseline),
       ...findPortChanges(plan, baseline, last, intended),
       losses: accepted.map((loss) => pick(loss, "name", "reason")),
       expectations: [...followBackends(baseline, last), ...expectLosses(accepted, last)],

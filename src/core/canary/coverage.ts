@@ -16,8 +16,8 @@ const MAX_EXAMPLE_LENGTH = 260;
 
 export type Coverage = Pick<CanaryReport, "services" | "ports" | "commandChecks" | "untriedUpstreams">;
 
-/** Returns the coverage of a sample whose survey has made requests. */
-export function findCoverage(plan: CanaryPlan, sample: Sample): Coverage {
+/** Returns the coverage of a sample whose survey has made requests. `baseline` is the sample of the old files. */
+export function findCoverage(plan: CanaryPlan, sample: Sample, baseline = sample): Coverage {
   const passes = (id: string) => !sample.faults.some(({ kind, subject }) => kind === "check" && subject === id);
   const checks = plan.portChecks.filter(({ id }) => passes(id));
   // The kernel serves the ports of LVS, so only the address probe knows them.
@@ -27,13 +27,18 @@ export function findCoverage(plan: CanaryPlan, sample: Sample): Coverage {
   const ports = sample.ports.length > 0 ? sample.ports : probed;
   return {
     services: plan.services,
-    ports: ports.map((port) => coverPort(port, sample, checks)),
+    ports: ports.map((port) => coverPort(port, sample, baseline, checks)),
     commandChecks: plan.commandChecks.filter(passes),
     untriedUpstreams: requiredUpstreams(sample).flatMap(({ endpoint, state }) => (state === "untried" ? endpoint : [])),
   };
 }
 
-function coverPort(port: SurveyedPort, sample: Sample, allChecks: readonly PortCheck[]): PortCoverage {
+function coverPort(
+  port: SurveyedPort,
+  sample: Sample,
+  baseline: Sample,
+  allChecks: readonly PortCheck[],
+): PortCoverage {
   const checks = allChecks.filter((each) => each.port === port.port && each.isUdp === (port.protocol === "udp"));
   const own = onPort(port, sample);
   return {
@@ -42,7 +47,7 @@ function coverPort(port: SurveyedPort, sample: Sample, allChecks: readonly PortC
     roots: countSites(own.replies.filter(({ grade }) => grade === "served")),
     handshakes: countSites(own.certificates),
     checks: checks.map(({ id }) => id),
-    gaps: findGaps(port, sample, checks),
+    gaps: findGaps(port, sample, baseline, checks),
   };
 }
 
@@ -61,7 +66,7 @@ function onPort(port: SurveyedPort, { replies, certificates, failedHandshakes }:
   };
 }
 
-function findGaps(port: SurveyedPort, sample: Sample, checks: readonly PortCheck[]): Gap[] {
+function findGaps(port: SurveyedPort, sample: Sample, baseline: Sample, checks: readonly PortCheck[]): Gap[] {
   const compared = port.protocol === "udp" ? sample.udpListeners : sample.listeners;
   const isUnstated = sample.ports.includes(port) && !compared.some((each) => isSamePort(each, port));
   if (isUnstated && checks.length === 0) return [{ kind: "unstated", examples: [], count: 0 }];
@@ -80,7 +85,17 @@ function findGaps(port: SurveyedPort, sample: Sample, checks: readonly PortCheck
     ...toGap("failing-sites", failingSites(port, sample)),
     ...(hasReplies ? toGap("other-sites", otherSites(port, sample)) : []),
     ...toGap("paths", port.paths),
+    ...toGap("removed-paths", removedPaths(port, sample, baseline)),
+    ...(port.filtersClients ? [{ kind: "client-addresses", examples: [], count: 0 } as const] : []),
   ];
+}
+
+/** Returns the paths that have lost their rules on this port. Those of a removed site are part of that loss. */
+function removedPaths(port: SurveyedPort, { hosts }: Sample, baseline: Sample): Page[] {
+  const earlier = baseline.ports.find((each) => isSamePort(each, port) && each.protocol === port.protocol);
+  return (earlier?.paths ?? [])
+    .filter(({ host }) => host === undefined || hosts.includes(host))
+    .filter(({ host, path }) => !port.paths.some((each) => each.host === host && each.path === path));
 }
 
 /**

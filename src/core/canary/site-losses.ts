@@ -11,7 +11,7 @@ export function lostSites(before: Survey, after: Survey): Loss[] {
     kind: "site",
     subject: host,
     name: `site:${host}`,
-    reason: `the proxy has no route for the site ${host}`,
+    reason: `the proxy has no route for the site ${host}: no rule names it, or its backend does not exist`,
   }));
 }
 
@@ -34,15 +34,29 @@ function removedHosts(before: Survey, after: Survey): string[] {
 
 /** Returns a loss for each request that gets a worse reply, unless the new configuration shows that this is meant. */
 export function worseReplies(before: Survey, after: Survey): Loss[] {
-  return [...worsenedReplies(before, after), ...worsenedByMove(before, after)].map(({ earlier, later }) => {
-    const url = urlOf(later);
-    return {
-      kind: "reply",
-      subject: url,
-      name: later.host === undefined ? `reply:${later.port}` : `site:${later.host}`,
-      reason: `${url} gives ${later.description} instead of ${earlier.description}`,
-    };
-  });
+  const worse = [...worsenedReplies(before, after), ...worsenedByMove(before, after)];
+  const requests = worse.map(({ earlier }) => earlier);
+  return worse
+    .filter(({ earlier }) => !repeatsOtherSite(earlier, requests, before))
+    .map(({ earlier, later }) => {
+      const url = urlOf(later);
+      return {
+        kind: "reply",
+        subject: url,
+        name: later.host === undefined ? `reply:${later.port}` : `site:${later.host}`,
+        reason: `${url} gives ${later.description} instead of ${earlier.description}`,
+      };
+    });
+}
+
+/**
+ * Returns whether the request has got the certificate of another site, whose loss on that port is among `lost`. Every
+ * name is tried on every port, so a site that has only plain HTTP would otherwise be named too.
+ */
+function repeatsOtherSite(request: Site, lost: readonly Site[], { certificates }: Survey): boolean {
+  const shown = certificates.find((each) => isSameSite(each, request));
+  if (!shown || request.host === undefined || covers(shown, request.host)) return false;
+  return lost.some((each) => isSamePort(each, request) && each.host !== undefined && covers(shown, each.host));
 }
 
 /** Returns the requests whose port has closed, and that get a worse reply on every port that has opened instead. */

@@ -137,6 +137,8 @@ export interface SurveyedPort extends SurveyedListener {
   readonly paths: readonly { readonly path: string; readonly host?: Name | undefined }[];
   /** The patterns for the names of sites, such as `*.example.com`. They cannot be requested. */
   readonly hostPatterns: readonly string[];
+  /** A rule that may apply to it compares the address of the client. */
+  readonly filtersClients?: boolean;
 }
 
 /** A server to which a proxy passes clients. */

@@ -12,6 +12,8 @@ export const HOST_NAME = /^(?=.{1,253}$)([a-z\d-]+\.)+[a-z][a-z\d-]*$/i;
 /** The criteria of an ACL that compare the name of the site. */
 const HOST_CRITERION = /^((req\.)?hdr(_[a-z]+)?\(host\)|ssl_fc_sni|req[._]ssl_sni)/i;
 const PATH_CRITERION = /^(path|url|base)(_(beg|dir|end|reg|sub))?(,|$)/;
+/** The client's address, as the criterion of an ACL. */
+const SOURCE_CRITERION = /^src(,|$)/;
 /** The samples with which HAProxy reads the ClientHello of a connection that it passes on. */
 const HELLO_SAMPLE = /\breq[._]ssl_/;
 const RULES = /^(acl|use_backend|use-server|http-request|tcp-request|redirect)$/;
@@ -23,7 +25,7 @@ const HOST_SAMPLE = String.raw`(?:(?:req\.)?f?hdr(?:_dom|_end)?\(host\)|ssl_fc_s
 const HOST_MAP = new RegExp(String.raw`[ []${HOST_SAMPLE},map(?:_str|_dom|_end)?(?:_int|_ip)?\(([^,)]+)`, "gi");
 const HOST_ACL = new RegExp(String.raw` ${HOST_SAMPLE}((?: -[inM]| -m (?:str|dom|end)| -f \S+)+)`, "gi");
 
-type Routing = Pick<SurveyedPort, "paths" | "hostPatterns">;
+type Routing = Pick<SurveyedPort, "paths" | "hostPatterns" | "filtersClients">;
 
 export interface ConfiguredPort extends Listener, Routing {
   readonly protocol: Exclude<PortProtocol, "udp">;
@@ -41,6 +43,8 @@ type Rule = readonly string[];
 /** Returns the ports of all `bind` lines. `httpFrontends` are the names of those that HAProxy runs in HTTP mode. */
 export function haproxyPorts(text: string, httpFrontends: readonly string[]): ConfiguredPort[] {
   const rulesByFrontend = listFrontendRules(text);
+  // The rules of a backend may apply to the clients of any frontend.
+  const isFilteredElsewhere = comparesSource(rulesByFrontend.get("") ?? []);
   return listBinds(text).flatMap(({ section, endpoint, options }) => {
     const rules = rulesByFrontend.get(section) ?? [];
     return toPorts(endpoint.replace(/^(ipv|tcp)[46]?@/, ""), options, {
@@ -48,10 +52,16 @@ export function haproxyPorts(text: string, httpFrontends: readonly string[]): Co
       readsHello: rules.flat().some((word) => HELLO_SAMPLE.test(word)),
       paths: listPatterns(rules, PATH_CRITERION).map((path) => ({ path })),
       hostPatterns: listPatterns(rules, HOST_CRITERION).filter((word) => !HOST_NAME.test(word.replace(/:\d+$/, ""))),
+      filtersClients: isFilteredElsewhere || comparesSource(rules),
     });
   });
 }
 
+function comparesSource(rules: readonly Rule[]): boolean {
+  return rules.flatMap(listAcls).some(([sample = ""]) => SOURCE_CRITERION.test(sample));
+}
+
+/** Returns the rules by frontend. Those of all other sections have the empty name. */
 function listFrontendRules(text: string): Map<string, Rule[]> {
   const rules = new Map<string, Rule[]>();
   let frontend = "";
@@ -80,18 +90,26 @@ function listAcls(rule: Rule): Rule[] {
 
 /** Returns the TCP ports of all `listen` directives. `text` has its includes expanded. */
 export function nginxPorts(text: string): ConfiguredPort[] {
-  return listNginxServers(text).flatMap(({ module, listens, names, readsHello, locations }) => {
+  return listNginxServers(text).flatMap(({ module, listens, names, readsHello, locations, filtersClients }) => {
     const host = names.find((name) => HOST_NAME.test(name));
     const frontend = {
       isHttp: module === "http",
       readsHello,
-      paths: locations.map((path) => ({ path, host })),
+      paths: locations.map((path) => ({ path, host: host?.toLowerCase() })),
       hostPatterns: names.filter((name) => /^[~.]|\*/.test(name)),
+      filtersClients,
     };
     // Without a directive, nginx listens on port 80.
     if (listens.length === 0 && frontend.isHttp) return toPorts("80", [], frontend);
     return listens.flatMap(({ endpoint, options, isUdp }) => (isUdp ? [] : toPorts(endpoint, options, frontend)));
   });
+}
+
+/** Returns the UDP ports on which nginx admits clients by their address. */
+export function nginxFilteredUdpPorts(text: string): Listener[] {
+  return listNginxServers(text)
+    .flatMap(({ listens, filtersClients }) => (filtersClients ? listens : []))
+    .flatMap(({ endpoint, isUdp }) => (isUdp ? parseListener(endpoint) : []));
 }
 
 /** Returns the complete host names that the ACLs compare. Pattern files are not read. */
@@ -133,6 +151,7 @@ function toPorts(endpoint: string, options: readonly string[], frontend: Fronten
     protocol: protocolOfLine(listener, options, frontend),
     paths: frontend.paths.filter(({ path }) => path !== "/"),
     hostPatterns: frontend.hostPatterns,
+    filtersClients: frontend.filtersClients,
   }));
 }
 
@@ -171,11 +190,12 @@ export function schemeOf(
   return protocol === "http" || protocol === "https" ? protocol : undefined;
 }
 
-/** Returns the paths and host patterns of all lines that may apply to the endpoint. */
+/** Returns the rules of all lines that may apply to the endpoint. */
 export function routingOf(endpoint: Endpoint, configured: readonly ConfiguredPort[]): Routing {
   const lines = linesFor(endpoint, configured);
   return {
     paths: lines.flatMap(({ paths }) => paths).slice(0, MAX_PATTERNS),
     hostPatterns: lines.flatMap(({ hostPatterns }) => hostPatterns).slice(0, MAX_PATTERNS),
+    filtersClients: lines.some(({ filtersClients }) => filtersClients),
   };
 }

@@ -32,6 +32,8 @@ export interface NginxServer {
   readonly readsHello: boolean;
   /** The paths and patterns of its `location` blocks, except for those that clients cannot ask for. */
   readonly locations: readonly string[];
+  /** It, one of its locations or its module admits clients by their address. */
+  readonly filtersClients: boolean;
   /** The arguments of `proxy_pass` and its relatives, in all locations. */
   readonly passes: readonly string[];
   /** It shows `stub_status` on a port of its own, and serves nothing else. */
@@ -70,6 +72,7 @@ export function listNginxServers(text: string): NginxServer[] {
       ],
       readsHello: readsHello(server),
       locations: listLocations(server),
+      filtersClients: [...module.children, ...descendants(server)].some(comparesSource),
       passes: listPasses(server),
       isStatusPage: isStatusPage(server),
       upstreams,
@@ -103,9 +106,16 @@ function named(name: string, { children }: Directive): Directive[] {
   return children.filter((each) => each.name === name);
 }
 
+function descendants({ children }: Directive): Directive[] {
+  return children.flatMap((each) => [each, ...descendants(each)]);
+}
+
+function comparesSource({ name, values: [first = ""] }: Directive): boolean {
+  if (name === "allow" || name === "deny") return first !== "all";
+  return name === "geo" || ((name === "if" || name === "map") && first.includes("$remote_addr"));
+}
+
 function isStatusPage(server: Directive): boolean {
-  const descendants = ({ children }: Directive): Directive[] =>
-    children.flatMap((each) => [each, ...descendants(each)]);
   const all = descendants(server);
   const ports = named("listen", server).map(({ values }) => /(?:^|:)(\d+)$/.exec(values[0] ?? "")?.[1] ?? "80");
   // On the usual ports, a block without directives of its own may serve the files of an inherited `root`.

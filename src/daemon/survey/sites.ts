@@ -25,6 +25,7 @@ import {
   haproxyHosts,
   haproxyPorts,
   linesFor,
+  nginxFilteredUdpPorts,
   nginxHosts,
   nginxPorts,
   protocolOf,
@@ -131,9 +132,18 @@ export function describePorts(context: SiteContext): SurveyedPort[] {
   const ports = listPorts(context);
   const { allTcp, allUdp } = context.listeners;
   const describe = (listener: FoundListener) => pick(listener, "address", "port", "isBoundToAddress");
+  const filteredUdp = context.servers.filter(isNginx).flatMap((each) => nginxFilteredUdpPorts(each.configuration));
   return [
     ...allTcp.map((each) => ({ ...describe(each), protocol: protocolOf(each, ports), ...routingOf(each, ports) })),
-    ...allUdp.map((each): SurveyedPort => ({ ...describe(each), protocol: "udp", paths: [], hostPatterns: [] })),
+    ...allUdp.map(
+      (each): SurveyedPort => ({
+        ...describe(each),
+        protocol: "udp",
+        paths: [],
+        hostPatterns: [],
+        filtersClients: linesFor(each, filteredUdp).length > 0,
+      }),
+    ),
   ];
 }
 

@@ -11,6 +11,8 @@ import type { Session } from "../../operations/session.js";
 
 /** With more gaps, as in a range of ports, those of one kind share a line and the check of their first port. */
 const MAX_SEPARATE_GAPS = 8;
+/** The advice on these gaps names no check. */
+const WITHOUT_CHECK: readonly Gap["kind"][] = ["unstated", "removed-paths", "client-addresses"];
 const DNS_PORT = 53;
 const LITERAL_PATH = /^\/[\w./-]*$/;
 const LITERAL_HOST = /^\w[\w.-]*\w$/;
@@ -46,7 +48,9 @@ export function printCoverage(
       same.map((each) => each.port),
       ports,
     )}: ${describeGap(gap, port)}`;
-    if (gap.kind === "replies" && coverage.commandChecks.length > 0)
+    // No check closes this gap, so a warning would never end.
+    if (gap.kind === "client-addresses") session.info(`${statement}; try it from a client`);
+    else if (gap.kind === "replies" && coverage.commandChecks.length > 0)
       session.info(`${statement}, unless the command of the check ${listNames(coverage.commandChecks)} asks for them`);
     else session.warn(`${statement}; ${adviseOnGap(gap, port)}`);
   }
@@ -54,7 +58,7 @@ export function printCoverage(
     session.warn(
       `${untested}: the connection to ${listNames(coverage.untriedUpstreams)}; add a --check for a page that it serves`,
     );
-  const checkable = gaps.filter(({ gap }) => gap.kind !== "unstated");
+  const checkable = gaps.filter(({ gap }) => !WITHOUT_CHECK.includes(gap.kind));
   for (const line of new Set(checkable.map(({ port }) => explainChecks(configuration, port)))) session.info(line);
 }
 
@@ -81,6 +85,8 @@ function describeTests({ roots, handshakes, checks }: PortCoverage): string {
 function describeGap({ kind, examples, count }: Gap, { protocol }: PortCoverage): string {
   const more = count > examples.length ? ` and ${count - examples.length} more` : "";
   const list = (describe: (page: Page) => string) => examples.map(describe).join(", ") + more;
+  const paths = () =>
+    `${count > 1 ? "the paths" : "the path"} ${list(({ host, path = "" }) => (host ? `${path} of ${host}` : path))}`;
   switch (kind) {
     case "unstated":
       return "anything, because --port does not name it";
@@ -91,12 +97,17 @@ function describeGap({ kind, examples, count }: Gap, { protocol }: PortCoverage)
     case "other-sites":
       return `${count > 1 ? "the sites" : "the site"} ${list(({ host = "" }) => host)}`;
     case "paths":
-      return `${count > 1 ? "the paths" : "the path"} ${list(({ host, path = "" }) => (host ? `${path} of ${host}` : path))}`;
+      return paths();
+    case "removed-paths":
+      return `${paths()}, for which the new files no longer have a rule`;
+    case "client-addresses":
+      return "which client addresses its rules admit";
   }
 }
 
 function adviseOnGap(gap: Gap, port: PortCoverage): string {
   if (gap.kind === "unstated") return "add it there if clients use it";
+  if (gap.kind === "removed-paths") return "if clients still ask for that, return with `crm file rollback`";
   const listener = port.isBoundToAddress ? `listen on ${loopbackOf(port)} too, and ` : "";
   const condition = gap.kind === "failing-sites" ? "if that is no mistake" : "to test that";
   return `${condition}, ${listener}give the set-up --check ${shellQuote(suggestCheck(gap, port))}`;
@@ -111,7 +122,8 @@ function suggestCheck({ kind, examples }: Gap, coverage: PortCoverage): string {
   const { protocol, port } = coverage;
   const endpoint = loopbackOf(coverage);
   if (protocol === "udp" && port === DNS_PORT) return `dns://${endpoint}/NAME`;
-  if (protocol === "udp" || protocol === "tcp" || protocol === "tls") return `command:CLIENT ${endpoint}`;
+  if (protocol === "udp") return `command:UDP_CLIENT ${endpoint}`;
+  if (protocol === "tcp" || protocol === "tls") return `command:CLIENT ${endpoint}`;
   const { host, path = kind === "failing-sites" ? "" : "/" } = examples[0] ?? {};
   return [
     `${protocol === "http" ? "http" : "https"}://${endpoint}${LITERAL_PATH.test(path) ? nameExample(path) : "/PATH"}`,

@@ -18,8 +18,18 @@ export type PortProtocol = (typeof PORT_PROTOCOLS)[number];
  * - `failing-sites`: the sites that answer `/` with an error, or fail the TLS handshake.
  * - `other-sites`: the sites that were not asked for, because there are too many or they are patterns.
  * - `paths`: the paths that have rules of their own.
+ * - `removed-paths`: the paths that had such rules with the old files, and have none now.
+ * - `client-addresses`: which clients its rules admit, because every test comes from the node itself.
  */
-export const GAP_KINDS = ["unstated", "replies", "failing-sites", "other-sites", "paths"] as const;
+export const GAP_KINDS = [
+  "unstated",
+  "replies",
+  "failing-sites",
+  "other-sites",
+  "paths",
+  "removed-paths",
+  "client-addresses",
+] as const;
 
 export interface Gap {
   readonly kind: (typeof GAP_KINDS)[number];

@@ -6,9 +6,14 @@ import { findCoverage } from "../../../../src/core/canary/coverage.js";
 import { expectLosses, followBackends } from "../../../../src/core/canary/intentions.js";
 import type { CanaryPlan, PortCheck } from "../../../../src/core/canary/plan.js";
 import type { Sample } from "../../../../src/core/canary/sample.js";
-import { withoutRemovedSites } from "../../../../src/core/canary/site-losses.js";
+import { withoutRemovedSites, worseReplies } from "../../../../src/core/canary/site-losses.js";
 import type { Expectation } from "../../../../src/core/cib/health/backend-expectations.js";
-import { EMPTY_SURVEY, type SurveyedPort, type SurveyedReply } from "../../../../src/core/survey/survey.js";
+import {
+  EMPTY_SURVEY,
+  type SurveyedCertificate,
+  type SurveyedPort,
+  type SurveyedReply,
+} from "../../../../src/core/survey/survey.js";
 
 const ENDPOINT = { address: "198.18.0.100", port: 80 };
 const NOTHING: Sample = { ...EMPTY_SURVEY, reporting: ["proxy"], faults: [], allBackends: [], time: 0 };
@@ -18,11 +23,12 @@ function reply(grade: SurveyedReply["grade"], host?: string): SurveyedReply {
   return { ...ENDPOINT, scheme: "http", grade, description: grade, host };
 }
 
-function gapsOf(port: Partial<SurveyedPort>, changes: Partial<Sample> = {}, portChecks: PortCheck[] = []) {
+function gapsOf(port: Partial<SurveyedPort>, changes: Partial<Sample> = {}, portChecks: PortCheck[] = [], old = port) {
   const plan = { services: [], probedPorts: [], commandChecks: [], portChecks } as unknown as CanaryPlan;
   const ports = [{ ...ENDPOINT, protocol: "http", paths: [], hostPatterns: [], ...port } as const];
   const sample = { ...NOTHING, ports, listeners: ports, udpListeners: ports, replies: [reply("served")], ...changes };
-  const gaps = findCoverage(plan, sample).ports.flatMap((each) => each.gaps);
+  const baseline = { ...sample, ports: ports.map((each) => ({ ...each, ...old })) };
+  const gaps = findCoverage(plan, sample, baseline).ports.flatMap((each) => each.gaps);
   return gaps.map(({ kind, examples }) => [kind, ...examples.flatMap(Object.values)].join(" "));
 }
 
@@ -54,6 +60,31 @@ test("a check closes the gap of its own path and site, while it passes", () => {
   assert.deepEqual(gapsOf({ paths: [{ path: "/api/" }] }, {}, [{ ...CHECK, path: "/api/" }]), ["paths /api/"]);
   const faults = [{ kind: "check", subject: "api", reason: "" } as const];
   assert.deepEqual(gapsOf({ paths }, { faults }, [CHECK]), ["paths /api /cron b.example /api"]);
+});
+
+test("a path that has lost its rule is a gap, unless its site is gone too", () => {
+  const paths = [{ path: "/api" }, { host: "old.example", path: "/cron" }];
+  assert.deepEqual(gapsOf({ paths: [{ path: "/apj" }] }, {}, [], { paths }), ["paths /apj", "removed-paths /api"]);
+  assert.deepEqual(gapsOf({}, {}, [CHECK], { paths }), []);
+});
+
+test("no check shows which clients a port admits", () => {
+  assert.deepEqual(gapsOf({ filtersClients: true }, {}, [CHECK]), ["client-addresses"]);
+});
+
+test("a site without HTTPS is not lost with the site that answers for it there", () => {
+  const hosts = ["shop.example", "www.example"];
+  const certificate = { ...ENDPOINT, names: ["shop.example"] } as unknown as SurveyedCertificate;
+  const survey = (...rejected: string[]) => ({
+    ...NOTHING,
+    hosts,
+    listeners: [ENDPOINT],
+    certificates: hosts.map((host) => ({ ...certificate, host })),
+    replies: hosts.map((host) => reply(rejected.includes(host) ? "rejected" : "served", host)),
+  });
+  const lost = (...rejected: string[]) => worseReplies(survey(), survey(...rejected)).map(({ name }) => name);
+  assert.deepEqual(lost(...hosts), ["site:shop.example"]);
+  assert.deepEqual(lost("www.example"), ["site:www.example"]);
 });
 
 /** Each backend is `NAME SERVER [EXPECTATION]`. One whose server is `dead` is empty. */

@@ -5,6 +5,7 @@ import {
   type ConfiguredPort,
   haproxyHosts,
   haproxyPorts,
+  nginxFilteredUdpPorts,
   nginxHosts,
   nginxPorts,
   routingOf,
@@ -94,4 +95,20 @@ frontend other
     assert.deepEqual([...paths.map(({ path }) => path), ...hostPatterns], ["/api", "index.php", ".example.org"]);
   }
   assert.deepEqual(haproxyHosts(haproxy), []);
+});
+
+test("a port filters its clients if a rule that may apply to it compares their address", () => {
+  const filtered = (ports: readonly ConfiguredPort[]) =>
+    [80, 81].filter((port) => routingOf({ address: "198.18.0.100", port }, ports).filtersClients);
+  const haproxy = (rule: string) => filtered(haproxyPorts(`listen a\n bind :81\nlisten b\n bind :80\n ${rule}`, []));
+  assert.deepEqual(haproxy("tcp-request connection reject unless { src 198.18.0.0/24 }"), [80]);
+  assert.deepEqual(haproxy("backend app\n acl office src -f office.acl"), [80, 81]);
+  assert.deepEqual(haproxy("http-request set-header X-Client %[src]"), []);
+  const nginx = `http { server { location /a { allow 198.18.0.0/24; } } server { listen 81; deny all; } }
+    stream { server { listen 53 udp; deny 198.18.0.51; } server { listen 514 udp; } }`;
+  assert.deepEqual(filtered(nginxPorts(nginx)), [80]);
+  assert.deepEqual(
+    nginxFilteredUdpPorts(nginx).map(({ ports }) => ports[0]),
+    [53],
+  );
 });
