@@ -47,6 +47,8 @@ interface Substitution {
 
 export class Edits {
   private readonly store: EditStore;
+  /** By path, what the candidates of the last validation were to overwrite (`identify`). */
+  private readonly validated = new Map<string, string>();
 
   constructor(
     directory: string,
@@ -70,6 +72,8 @@ export class Edits {
 
   /** Returns the stand-ins with which the candidates are validated. Rejects if another change forbids the rollout. */
   async prepareValidation(scope: ReloadScope, candidates: readonly string[]): Promise<LocalFile[]> {
+    this.validated.clear();
+    for (const path of candidates) this.validated.set(path, identify(await this.host.read(path)));
     const states = await this.readStates(scope);
     const substitutions = await this.substituteManaged(scope.others, states);
     const edited = substitutions.flatMap(({ path }) => findFile(scope.others, path) ?? []);
@@ -121,8 +125,9 @@ export class Edits {
   }
 
   /**
-   * Saves the edits that an installation is about to overwrite, so that they return if its rollout fails. `replacements`
-   * are by path. `knownHashes` has the content that the cluster has last seen or written at each.
+   * Saves the edits that an installation is about to overwrite, so that they return if its rollout fails. One that was
+   * saved during the rollout returns in any case. `replacements` are by path. `knownHashes` has the content that the
+   * cluster has last seen or written at each.
    */
   async saveOverwritten(
     replacements: ReadonlyMap<string, LocalFile | undefined>,
@@ -137,7 +142,11 @@ export class Edits {
       const isEdited = file !== undefined && identify(file) !== knownHashes.get(path);
       if (purpose.kind === "candidates") {
         const isDeleted = !file && replacement?.special?.kind === "deleted";
-        if (isEdited || isDeleted) await this.store.save({ path, file, rollout: purpose.rollout });
+        // The administrator has agreed to overwrite only what was there when the rollout began.
+        const expected = [this.validated.get(path) ?? identify(file), identify(replacement)];
+        if (isEdited && !expected.includes(identify(file)))
+          await this.store.save({ path, file, standIn: identify(replacement) });
+        else if (isEdited || isDeleted) await this.store.save({ path, file, rollout: purpose.rollout });
         else if (earlier && earlier.rollout !== purpose.rollout) await this.store.delete(path);
         continue;
       }

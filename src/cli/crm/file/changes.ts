@@ -1,7 +1,6 @@
 /** The commands of `crm file` that change something. */
 
 import { resolve } from "node:path";
-import { isDeepStrictEqual } from "node:util";
 import { linkTarget } from "../../../core/cib/files/links.js";
 import {
   type FileUpdate,
@@ -13,6 +12,7 @@ import {
 } from "../../../core/cib/files/managed-files.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { contentHash } from "../../../formats/managed-files/content.js";
 import { findMaintainer } from "../../../formats/managed-files/maintainers.js";
 import { fileProblems } from "../../../status/resources/files.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -25,7 +25,7 @@ import { clusterState, managedFiles, requireFile, selectFiles, withLinkTargets }
 import { type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
 import { recordRefusal, renewalOf } from "./renewals.js";
 import { rollOut } from "./rollout.js";
-import { assignSources, type Entry, readLocalEntry } from "./sources.js";
+import { assignSources, readLocalEntry } from "./sources.js";
 import { findEdit, registration } from "./updates.js";
 
 export async function addFiles(call: Invocation): Promise<number> {
@@ -128,23 +128,21 @@ async function rollOutEdits(
   const { session } = call;
   const managed = updates.filter(({ path }) => findFile(managedFiles(state), path));
   const added = updates.filter((update) => !managed.includes(update)).map(({ path }) => path);
-  const edits = await readLocalFiles(managed);
   const exitCode = await rollOut(call, updates, confirmation, renewal);
   if (exitCode === ExitCode.ok) return exitCode;
-  if (managed.length > 0) await reportEdits(session, state, managed, edits);
+  if (managed.length > 0) await reportEdits(session, state, managed);
   if (added.length > 0)
     session.warn(`not managed, but still on ${state.self}, where a reload would load them: ${listPaths(added, " ")}`);
   return exitCode;
 }
 
 /** Says where the edits are after a failed push. A node that has rolled back puts them back in place. */
-async function reportEdits(
-  session: Session,
-  state: ClusterState,
-  updates: readonly FileUpdate[],
-  edits: readonly (Entry | undefined)[],
-): Promise<void> {
-  if (isDeepStrictEqual(await readLocalFiles(updates), edits)) {
+async function reportEdits(session: Session, state: ClusterState, updates: readonly FileUpdate[]): Promise<void> {
+  const isEdited = async ({ path }: FileUpdate) => {
+    const entry = await readLocalEntry(path).catch(() => undefined);
+    return !entry || contentHash(entry.content) !== findFile(managedFiles(state), path)?.hash;
+  };
+  if ((await Promise.all(updates.map(isEdited))).includes(true)) {
     const restore = `crm file restore ${shellLine(updates.map(({ path }) => path))}`;
     session.warn(
       `your edit is still on ${state.self}, where a reload would load it: correct it and push again, or run: ${restore}`,
@@ -154,10 +152,6 @@ async function reportEdits(
   session.info(
     `your edit on ${state.self} was replaced; unless it is secret, a copy is in files/replaced in the state directory, by default /var/lib/quorate`,
   );
-}
-
-function readLocalFiles(updates: readonly FileUpdate[]): Promise<(Entry | undefined)[]> {
-  return Promise.all(updates.map(({ path }) => readLocalEntry(path).catch(() => undefined)));
 }
 
 /** Rolls out a version that the cluster already has. */

@@ -51,13 +51,13 @@ export interface UnloadedReport {
 }
 
 /**
- * Returns the changes of unmanaged files that a rollout must not load. A certificate is exempt, because another program
- * renews it so that it gets loaded.
+ * Returns the changes of unmanaged files that a rollout must not load. A changed certificate is exempt, because another
+ * program renews it so that it gets loaded. An added one is not: a stray copy can take the place of a site's certificate.
  */
 export function unmanagedChanges(state: LoadState, managed: readonly string[]): UnloadedChange[] {
   if (state.kind !== "known") return [];
   return state.changes.filter(({ path, kind, type }) => {
-    const isRenewal = type === "certificate" && kind !== "removed";
+    const isRenewal = type === "certificate" && (kind === "changed" || path.endsWith(".ocsp"));
     return !managed.includes(path) && !isRenewal && kind !== "missing";
   });
 }

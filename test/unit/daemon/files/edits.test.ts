@@ -87,10 +87,12 @@ test("an edit stays if it is loaded or the proxy is stopped, and rejects the rol
   assert.match(await validate(), /would also load the edit of .*cfg/);
 });
 
-test("a changed unmanaged file rejects a rollout and is kept out of a catch-up, unless it is a certificate", async (context) => {
+test("a changed unmanaged file rejects a rollout and is kept out of a catch-up, unless it is a renewal", async (context) => {
   const { at, edit, read, validate, write, inspect } = await setUp(context);
   edit("pem", "renewed", { type: "certificate" });
   assert.equal(await validate(), "");
+  edit("pem.bak", "older", { type: "certificate", kind: "added" });
+  assert.match(await validate(), /the unmanaged .*pem.bak/);
   edit("site", "draft");
   assert.match(await validate(), /the unmanaged .*site: undo/);
   assert.match((await write({ kind: "catch-up" })).blocked?.web ?? "", /the unmanaged .*site/);
@@ -115,6 +117,18 @@ test("a pushed edit returns once its rollback is loaded, and a commit erases its
   assert.equal(countSaved(), 1);
   await commit();
   assert.equal(countSaved(), 0);
+});
+
+test("an edit that is saved during a rollout outlasts its commit", async (context) => {
+  const { edit, read, validate, write, inspect, commit } = await setUp(context);
+  edit("map", "new");
+  await validate();
+  edit("map", "newer");
+  assert.deepEqual(await write(CANDIDATES), { hasEditsAside: true });
+  assert.equal(read("map"), "new");
+  await commit();
+  await inspect(false);
+  assert.equal(read("map"), "newer");
 });
 
 test("a failed registration of an edited file returns to what the proxy had loaded", async (context) => {
