@@ -19,7 +19,7 @@ import { type Endpoint, NO_REPEATS, requestsToRepeat, type Survey, type SurveyRe
 import { findCoverage } from "./coverage.js";
 import { acceptedLosses, expectLosses, findPortChanges, followBackends } from "./intentions.js";
 import { findLosses, helpersIn, includesLoss, mayBeDueToClients, repliesSince, silentProxies } from "./losses.js";
-import type { CanaryPlan } from "./plan.js";
+import { type CanaryPlan, hasOnlyProxies } from "./plan.js";
 import type { Loss, Sample } from "./sample.js";
 import { withoutRemovedSites } from "./site-losses.js";
 
@@ -252,7 +252,11 @@ function judgeOldFiles(
   const hasRecovered = sound >= SAMPLES && elapsedMs >= phase.minMs;
   if (!hasRecovered && elapsedMs < Math.min(limitMs, MAX_PHASE_MS)) return { ...phase, sound, isReproduced };
   const isToBlame = !isReproduced && phase.suspects.some((suspect) => !includesLoss(losses, suspect));
-  return isToBlame || attempt === MAX_ATTEMPTS ? { kind: "failed", losses: phase.suspects } : { kind: "baseline" };
+  // Only its files make a proxy close a port. The old ones cannot reopen it if another program has taken it meanwhile.
+  const hasClosedPort = hasOnlyProxies(plan) && phase.suspects.some(({ kind }) => kind === "listener");
+  return isToBlame || hasClosedPort || attempt === MAX_ATTEMPTS
+    ? { kind: "failed", losses: phase.suspects }
+    : { kind: "baseline" };
 }
 
 function hasUntestedBackend(sample: Sample): boolean {

@@ -82,6 +82,11 @@ export function planCanary(cluster: Cluster, node: NodeName, resources: readonly
   };
 }
 
+/** Returns whether none of the plan's servers is an application in a plain unit. */
+export function hasOnlyProxies({ servers }: CanaryPlan): boolean {
+  return servers.every(({ agent }) => traitsOf(agent).role === "proxy");
+}
+
 /**
  * Returns whether the service serves no client. Only a node that serves reports a result of the address probe. Without
  * one, this node stands for all.

@@ -1,5 +1,4 @@
 /** A sample is one look of the canary test at its node. */
-import { traitsOf } from "../cib/agent-traits.js";
 import type { Configuration } from "../cib/configuration.js";
 import { portLossName, type ReportedLoss } from "../cib/files/canary-report.js";
 import type { Expectation } from "../cib/health/backend-expectations.js";
@@ -9,7 +8,7 @@ import type { ProbeFailure } from "../cib/health/probe-results.js";
 import { FAULT_TEXTS } from "../services/fault-texts.js";
 import { isRequired } from "../survey/compare.js";
 import type { Survey, SurveyedBackend, Upstream } from "../survey/survey.js";
-import type { CanaryPlan } from "./plan.js";
+import { type CanaryPlan, hasOnlyProxies } from "./plan.js";
 
 /** The findings of the address probe that come from the connections and requests of real clients. */
 const PROBED_TRAFFIC: Partial<Record<ProbeFailure["cause"], Loss["kind"]>> = {
@@ -80,8 +79,9 @@ export function takeSample(
     return [];
   });
   // The stated ports must accept TCP, so they cannot name all UDP ports of a proxy.
-  const isProxy = plan.servers.every(({ agent }) => traitsOf(agent).role === "proxy");
-  const udpListeners = isProxy ? survey.ports.filter(({ protocol }) => protocol === "udp") : survey.udpListeners;
+  const udpListeners = hasOnlyProxies(plan)
+    ? survey.ports.filter(({ protocol }) => protocol === "udp")
+    : survey.udpListeners;
   return { ...survey, udpListeners, backends, allBackends, faults, time };
 }
 

@@ -307,3 +307,10 @@ test("a site that moves to another port must work there", () => {
     run(({ isNew }) => (isNew ? on(8000, grade) : on(80, "served")), { intended: ["port:80"] });
   assert.deepEqual([outcome("served"), outcome("failed")], ["passed", "reply"]);
 });
+
+test("a port is lost even if the old files cannot reopen it", () => {
+  assert.equal(
+    run(({ ageMs }) => Number.isFinite(ageMs) && listeners(80)),
+    "listener",
+  );
+});
