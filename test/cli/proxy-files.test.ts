@@ -25,6 +25,7 @@ async function setUp(context: TestContext) {
   write("main", "one", ["lb1", "lb2", "lb3"]);
   return {
     cluster,
+    runner,
     at,
     write,
     link,
@@ -86,4 +87,15 @@ test("a file is active only where a running proxy reads it", AS_ROOT, async (con
   );
   await crm("node standby lb3");
   assert.match(await crm(ADD), /main: version 1 is active on lb1 lb2, and only installed on lb3 .*not running on lb3/);
+});
+
+test("a reload loads the edit of a managed file only with consent", AS_ROOT, async (context) => {
+  const { cluster, runner, at, crm, write } = await setUp(context);
+  await crm(ADD);
+  write("main", "typo");
+  await runner.run("attrd_updater", ["-N", "lb1", "-n", "unloaded-files.proxy", "-U", `valid ${at("main")}`]);
+  cluster.runFor(1000);
+  assert.match(await crm("resource reload proxy", 107), /load the edit of main on lb1/);
+  await crm("resource reload proxy lb2");
+  await crm("resource reload proxy --yes");
 });

@@ -58,12 +58,22 @@ function describeFailedPush({ revision: { files = NO_FILES } }: ClusterState, pa
   return path && `its last push was rolled back, see \`crm file history ${shellQuote(path)}\``;
 }
 
-function describeCommands({ revision: { files = NO_FILES }, status }: ClusterState, { node, proxy, paths }: Unloaded) {
-  if (paths.length === 0) return "the command that `crm status` shows to root";
-  const managed = paths.flatMap((path) => findFile(files.current, path) ?? []);
-  const edited = managed
+/** Returns the paths of the managed files among the changes, if they differ from the cluster's version. */
+export function editedPaths(
+  { revision: { files = NO_FILES }, status }: ClusterState,
+  { node, paths }: Unloaded,
+): string[] {
+  return paths
+    .flatMap((path) => findFile(files.current, path) ?? [])
     .filter((file) => fileState(files, file, status, node).state === "drifted")
     .map(({ path }) => path);
+}
+
+function describeCommands(state: ClusterState, unloaded: Unloaded) {
+  const { node, proxy, paths } = unloaded;
+  if (paths.length === 0) return "the command that `crm status` shows to root";
+  const managed = paths.flatMap((path) => findFile(state.revision.files?.current ?? [], path) ?? []);
+  const edited = editedPaths(state, unloaded);
   const reload = `\`crm resource reload ${shellLine([proxy, node])}\``;
   // A push is rejected while an unmanaged file has changed too.
   if (managed.length < paths.length && !findMaintainer(...paths))
