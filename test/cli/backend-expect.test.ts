@@ -8,6 +8,7 @@ import { reviewBackends } from "../../src/cli/crm/setup/backends.js";
 import { Session } from "../../src/cli/operations/session.js";
 import { formatExpectations } from "../../src/core/cib/health/backend-expectations.js";
 import { expectationsOf } from "../../src/core/cib/health/backend-states.js";
+import { describeRevivedBackends } from "../../src/core/services/backend-advice.js";
 import { openFixture } from "./support/cluster-fixture.js";
 
 const { cluster, runner, crm } = await openFixture("property cluster-name=sim");
@@ -32,6 +33,22 @@ test("a set-up proposes an expectation, and --yes does not accept it", async () 
   const output = await crm("setup load-balancer --yes");
   assert.match(output, /db: 1\/2 up on lb1.*unknown backend: acme.*`crm backend expect db one`/s);
   assert.equal(stored(), "acme=optional");
+});
+
+test("an optional backend that gets its servers back is named", async () => {
+  const report = async (up: string) => {
+    await runner.run("attrd_updater", ["-N", "lb1", "-n", "servers-up.lb-proxy.acme", "-U", up]);
+    await runner.run("attrd_updater", ["-N", "lb1", "-n", "servers-down.lb-proxy.acme", "-U", "1"]);
+    cluster.settle();
+    return cluster.state;
+  };
+  const empty = await report("0");
+  const revived = await report("1");
+  assert.match(describeRevivedBackends(empty, revived).join(), /acme has servers again.*crm backend expect acme all/);
+  assert.deepEqual(describeRevivedBackends(revived, revived), []);
+  for (const count of ["up", "down"])
+    await runner.run("attrd_updater", ["-N", "lb1", "-n", `servers-${count}.lb-proxy.acme`, "-D"]);
+  cluster.settle();
 });
 
 test("the command changes one backend, and runs no operation", async () => {

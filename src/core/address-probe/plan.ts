@@ -89,7 +89,7 @@ export function planAddressProbes(
       servers.map(({ agent }) => agent.type),
       programs.map((each) => primitiveValues(each, configuration).params.conf),
       checks.map(({ port, settings }) => [port, isRepeatable(settings) && settings.target]),
-      ...addresses.flatMap(({ address }) => getOwn(portChanges, address) ?? []),
+      ...service.parts.flatMap(({ id }) => getOwn(portChanges, id) ?? []),
     ];
     return {
       service: service.id,

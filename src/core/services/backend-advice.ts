@@ -3,7 +3,7 @@
 import { traitsOf } from "../cib/agent-traits.js";
 import type { Configuration } from "../cib/configuration.js";
 import type { Expectation } from "../cib/health/backend-expectations.js";
-import { expectationOf, expectationsOf, reportedBackends } from "../cib/health/backend-states.js";
+import { type Backend, expectationOf, expectationsOf, reportedBackends } from "../cib/health/backend-states.js";
 import { type BackendFault, type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
 import { reportingProxies } from "../cib/health/server-states.js";
 import { effectiveValues } from "../cib/options/attribute-sets.js";
@@ -79,20 +79,44 @@ export function findUnknownExpectations({
 }: Pick<ClusterState, "revision" | "status">): UnknownExpectation[] {
   const { configuration, files } = revision;
   if (files?.rollout) return [];
-  const reported = Object.values(status.nodes)
-    .filter(({ state }) => state === "member")
-    .flatMap(({ attributes }) => reportedBackends(configuration, attributes));
-  return [...groupBy(reported, ({ resource }) => resource)].flatMap(([proxy, backends]) =>
-    [...expectationsOf(configuration, proxy).keys()]
-      .filter((name) => !backends.some(({ backend }) => backend === name))
-      .map((name) => ({
-        proxy,
-        text: `expectation for an unknown backend: ${name} of ${proxy}`,
-        advice:
-          "no backend of that name has servers; to remove the expectation, run " +
-          `\`crm backend expect ${shellQuote(name)} all --resource ${shellQuote(proxy)}\`, and delete it from quorate.yaml if it is there`,
-      })),
+  return [...groupBy(backendsOfMembers({ revision, status }), ({ resource }) => resource)].flatMap(
+    ([proxy, backends]) =>
+      [...expectationsOf(configuration, proxy).keys()]
+        .filter((name) => !backends.some(({ backend }) => backend === name))
+        .map((name) => ({
+          proxy,
+          text: `expectation for an unknown backend: ${name} of ${proxy}`,
+          advice:
+            "no backend of that name has servers; to remove the expectation, run " +
+            `\`crm backend expect ${shellQuote(name)} all --resource ${shellQuote(proxy)}\`, and delete it from quorate.yaml if it is there`,
+        })),
   );
+}
+
+function backendsOfMembers({ revision, status }: Pick<ClusterState, "revision" | "status">): Backend[] {
+  return Object.values(status.nodes)
+    .filter(({ state }) => state === "member")
+    .flatMap(({ attributes }) => reportedBackends(revision.configuration, attributes));
+}
+
+/**
+ * Returns a warning for each backend that has got its servers back, but is stored as optional. That follows the rollback
+ * of an accepted loss. The expectation stays, because the administrator may have set it for another reason.
+ */
+export function describeRevivedBackends(before: ClusterState, after: ClusterState): string[] {
+  const served = (state: ClusterState) => backendsOfMembers(state).filter(({ up }) => up > 0);
+  const known = new Set(served(before).map(({ id }) => id));
+  const warnings = served(after)
+    .filter(({ id }) => !known.has(id))
+    .filter(
+      ({ resource, backend }) => expectationsOf(before.revision.configuration, resource).get(backend) === "optional",
+    )
+    .map(
+      ({ resource, backend }) =>
+        `backend ${backend} has servers again, but is still optional, so its outage raises no alarm and fails no rollout; ` +
+        `to change that, run: crm backend expect ${shellLine([backend, "all", "--resource", resource])}`,
+    );
+  return [...new Set(warnings)];
 }
 
 /** Returns a warning for each expectation that a change adds for an unknown backend. */

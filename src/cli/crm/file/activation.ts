@@ -61,7 +61,7 @@ export async function reportActivation(session: Session, state: ClusterState, ro
     const text = `${resource} is not running on ${nodes}, and loads the files when it starts there`;
     // A resource that is not cloned is always stopped on its standbys.
     if (readers.some((each) => each.resource === resource && each.isRunning)) session.info(text);
-    else session.warn(text);
+    else session.warn(`${text}; not tested: whether it serves clients with them`);
   }
 }
 

@@ -119,7 +119,12 @@ export async function reportCanary(
   warnOfUntestedServices(session, before, request, report);
   for (const { reason } of report.losses) session.info(`accepted loss: ${reason}`);
   const unused = request.acceptedLosses?.filter((name) => !report.losses.some((loss) => loss.name === name)) ?? [];
-  if (unused.length > 0) session.warn(`--accept-loss names ${listNames(unused)}, but the test has seen no such loss`);
+  if (unused.length > 0 && report.services.length > 0)
+    session.warn(`--accept-loss names ${listNames(unused)}, but the test has seen no such loss`);
+  else if (unused.length > 0)
+    session.warn(
+      "without a test, the stated ports and the expectations stay as they are: if they include the loss, change them with `crm setup` or `crm backend expect`",
+    );
   reportStatedChanges(session, before, report);
   if (report.closedPorts.length > 0) await reportProbedPorts(session, report);
 }

@@ -5,6 +5,7 @@ import { reloadedResources } from "../../../core/change/reloads.js";
 import { type FileUpdate, listPaths, type Renewal } from "../../../core/cib/files/managed-files.js";
 import { faultsOfKind } from "../../../core/cib/health/node-faults.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { describeRevivedBackends } from "../../../core/services/backend-advice.js";
 import { listNames } from "../../../core/services/faults.js";
 import { describeRolloutStep, fileProblems, fileRows } from "../../../status/resources/files.js";
 import { RequestError } from "../../common/command-error.js";
@@ -52,6 +53,7 @@ export async function rollOut(
     await reportCommitted(session, state, paths);
     await reportCanary(session, before, request, result.report);
     warnOfServers(session, before, state, reloadedResources(state, request));
+    for (const warning of describeRevivedBackends(before, state)) session.warn(warning);
     return ExitCode.ok;
   }
   if (!hasEarlierChange) session.noteUndone();

@@ -114,6 +114,10 @@ export function isLossName(text: string): boolean {
   return /^(port:\d{1,5}(\/udp)?|(site|certificate|reply|tls|backend|server|traffic|limit):[^\s,]{1,260})$/.test(text);
 }
 
+export function isTcpPortLoss(name: string): boolean {
+  return /^port:\d+$/.test(name);
+}
+
 export function portLossName(port: number, isUdp = false): string {
   return `port:${port}${isUdp ? "/udp" : ""}`;
 }

@@ -6,7 +6,7 @@ import type { Refusal } from "../../model/refusal.js";
 import { shellQuote } from "../../model/shell.js";
 import { allResources, type Configuration, type Primitive, primitivesOf } from "../configuration.js";
 import { quoteInput } from "../validation/issue.js";
-import { isLossName, LOSS_NAME_SYNTAX, MAX_REPORTED } from "./canary-report.js";
+import { isLossName, isTcpPortLoss, LOSS_NAME_SYNTAX, MAX_REPORTED } from "./canary-report.js";
 import { findBrokenLink } from "./links.js";
 import {
   FILE_LIMITS,
@@ -238,12 +238,17 @@ export function endRollout({ rollout, ...files }: ManagedFiles, result: RolloutR
   // `crm file add` of a proxy's unchanged files renews nothing. Only a restore of certificates alone gives up a renewal.
   const isRestore = rollout.files.every(({ expires, secret }) => expires !== undefined || secret);
   const settled = rollout.files.filter(({ restores, version }) => isRestore || restores !== version);
-  const closed = result.report?.closedPorts.map(({ address }) => [address, rollout.id]) ?? [];
+  const closed = closesPorts(rollout, result) ? resourcesOf(rollout.files).map((id) => [id, rollout.id]) : [];
   const portChanges = { ...files.portChanges, ...Object.fromEntries(closed) };
   return withoutRefusedRenewals(
     { ...files, current, previous, results, ...(closed.length > 0 && { portChanges }) },
     settled.map(({ path }) => path),
   );
+}
+
+/** Returns whether the rollout has closed a TCP port on purpose. Without a test, as of a stopped proxy, the consent decides. */
+function closesPorts({ acceptedLosses = [] }: Rollout, { report }: RolloutResult): boolean {
+  return report ? report.closedPorts.length > 0 : acceptedLosses.some(isTcpPortLoss);
 }
 
 /** Drops the older reports. Only the command that waits for a rollout reads its report, and every revision would repeat it. */

@@ -152,7 +152,7 @@ export interface ManagedFiles {
   readonly results: readonly RolloutResult[];
   /** At most one for each path (refused-renewals.ts). Absent if there are none. */
   readonly refusedRenewals?: readonly Renewal[];
-  /** By address, the last rollout that has closed a port on purpose. The address probe then learns the ports anew. */
+  /** By resource, the last rollout that has closed a port on purpose. The address probe then learns the ports again. */
   readonly portChanges?: Values;
 }
 
