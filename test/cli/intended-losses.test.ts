@@ -15,12 +15,3 @@ test("the probe follows a port whose loss is accepted", AS_ROOT, async (context)
   assert.doesNotMatch(stdout.replace(/.*with the new files.*/g, ""), /nothing listens/);
   assert.match((await runner.run("crm_mon", ["-s"])).stdout, /^CLUSTER OK/);
 });
-
-test("a loss that is accepted while the proxy is stopped raises no alarm at its start", AS_ROOT, async (context) => {
-  const { cluster, runner, push } = await openCluster(context, WEB);
-  await runner.run("crm", ["--yes", "--wait", "resource", "stop", "proxies"]);
-  assert.match(await push("moved", "--accept-loss", "port:80"), /^0 .*not tested: whether it serves clients/);
-  await runner.run("crm", ["resource", "start", "proxies"]);
-  cluster.runFor(15_000);
-  assert.match((await runner.run("crm_mon", ["-s"])).stdout, /^CLUSTER OK/);
-});

@@ -88,3 +88,12 @@ test("a command that starts a proxy warns of an edit that it will load", AS_ROOT
   const { stderr } = await runner.run("crm", ["node", "online", "lb2"]);
   assert.match(stderr, /WARNING: proxy will start on lb2 with an edit of \/proxy.cfg/);
 });
+
+test("a loss that is accepted while the proxy is stopped raises no alarm at its start", AS_ROOT, async (context) => {
+  const { cluster, runner, push } = await openCluster(context, WEB);
+  await runner.run("crm", ["--yes", "--wait", "resource", "stop", "proxies"]);
+  assert.match(await push("moved", "--accept-loss", "port:80"), /^0 .*not tested: whether it serves clients/);
+  await runner.run("crm", ["resource", "start", "proxies"]);
+  cluster.runFor(15_000);
+  assert.match((await runner.run("crm_mon", ["-s"])).stdout, /^CLUSTER OK/);
+});
