@@ -68,7 +68,7 @@ test("a site is added together with an edit, and is disabled by deleting its lin
   assert.equal(fileOn("lb3", "enabled")?.target, at("site"));
 
   rmSync(at("enabled"));
-  assert.match(await crm("file push"), /enabled: deleted on lb1 lb2 lb3/);
+  assert.match(await crm("file push"), /rolling out enabled \(deleted\).*enabled: deleted on lb1 lb2 lb3/);
   assert.equal(fileOn("lb3", "enabled"), undefined);
   await crm("file rollback enabled");
   assert.match(await crm("file list"), /enabled -> site 3 - - proxy - in sync/);

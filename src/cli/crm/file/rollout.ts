@@ -43,7 +43,8 @@ export async function rollOut(
   if (session.options.dryRun) await previewCanary(session, before, request);
   const hasEarlierChange = session.hasChanged;
   await afterOtherRollouts(session, paths, () => session.request(request, confirmation));
-  session.info(`rolling out ${listPaths(paths, " ")}`);
+  const names = files.map(({ path, data }) => (data?.special?.kind === "deleted" ? `${path} (deleted)` : path));
+  session.info(`rolling out ${listPaths(names, " ")}`);
   const state = await followRollout(session, id);
   const result = state.revision.files?.results.find((each) => each.id === id);
   if (!result)
