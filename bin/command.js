@@ -55,6 +55,7 @@ const COMMANDS = {
   "scheduler-thread": { module: "dist/src/daemon/scheduler/scheduler-thread.js", name: "runSchedulerThread" },
   "file-worker": { module: "dist/src/daemon/config/file-worker.js", name: "runFileWorker" },
   "etcd-worker": { module: "dist/src/daemon/etcd/etcd-worker.js", name: "runEtcdWorker" },
+  "verdict-worker": { module: "dist/src/daemon/verdict/verdict-worker.js", name: "runVerdictWorker" },
   "ipc-worker": { module: "dist/src/daemon/ipc/ipc-worker.js", name: "runIpcWorker" },
   "store-worker": { module: "dist/src/daemon/store/store-worker.js", name: "runStoreWorker" },
   "web-analysis": { module: "dist/src/web/analysis-worker.js", name: "runAnalysisWorker" },

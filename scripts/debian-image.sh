@@ -8,6 +8,8 @@
 #                               not enabled. The packages of the three proxies are in apt's cache
 #   debian-image.sh host-tools  the same as systemd, plus Docker, NetworkManager, firewalld and ufw, which are not enabled.
 #                               apt has downloaded ifupdown2, which conflicts with ifupdown
+#   debian-image.sh mail        the same as systemd, plus Exim and ntfy, which are not enabled. apt has downloaded Postfix,
+#                               which conflicts with Exim
 #   debian-image.sh arm64       Debian 13 for arm64 with a kernel and Node.js, only unpacked, for the VM lab
 #   debian-image.sh container   Debian 13 with nothing added, in place of the base image from a registry
 #   debian-image.sh minimal     Debian 12 with little more than the package's dependencies, to reveal undeclared ones
@@ -57,6 +59,13 @@ case "$*" in
     # Otherwise Docker and NetworkManager would start firewalld through D-Bus.
     disabled_units+=(dbus-org.fedoraproject.FirewallD1)
     ;;
+  mail)
+    base=$("$0" systemd)
+    suite=${base##*/}
+    packages=exim4-daemon-light,ntfy
+    downloads=postfix
+    disabled_units=(exim4 ntfy)
+    ;;
   ansible)
     base=$("$0" minimal)
     suite=${base##*/}
@@ -77,7 +86,7 @@ case "$*" in
     [ $suite = bookworm ] || downloads+=,nodejs
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|pacemaker|services|host-tools|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|services|host-tools|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac

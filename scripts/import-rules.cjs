@@ -52,7 +52,7 @@ const SRC = {
   linux: { folders: [], packages: ["koffi"] },
   agents: { folders: ["core", "formats", "linux", "wire"], packages: ["dbus-native"] },
   client: { folders: ["core", "formats", "wire"], packages: ["zod"] },
-  daemon: { folders: ["core", "formats", "linux", "agents", "wire"], packages: ["commander", "pino", "zod"] },
+  daemon: { folders: ["core", "formats", "linux", "agents", "wire", "status"], packages: ["commander", "pino", "zod"] },
   status: { folders: ["core", "formats"], packages: ["zod"] },
   tui: { folders: ["core", "client", "status"], packages: ["blessed"] },
   web: { folders: ["core", "client", "status"], packages: ["fastify", "preact", "prom-client", "uplot", "zod"] },
@@ -153,6 +153,11 @@ module.exports = {
         // One declares the types of jobs, and the parser does not tell type imports from others. The other has only words.
         pathNot: "^src/core/(planner/scheduler-job|services/fault-texts)\\.ts$",
       },
+    ),
+    forbid(
+      "no-status-on-main-thread",
+      { path: "^src/daemon/", pathNot: "^src/daemon/verdict/verdict-worker\\.ts$" },
+      { path: "^src/status/" },
     ),
     forbid("node-is-private", { pathNot: "^(src/core/node|src/daemon|sim)/" }, { path: "^src/core/node/" }),
     forbid(

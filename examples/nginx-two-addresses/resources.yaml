@@ -4,7 +4,7 @@ properties:
   two-node-mode: availability
   failure-retry-max-delay: 20s # keep retrying a resource that has failed on every node
 alerts:
-  # Mails `lb1 changed to be MASTER`, like a keepalived notify script.
+  # Mails `lb1 changed to be MASTER`, like a keepalived notify script, and the outages of vip1.
   mail:
     path: /usr/lib/quorate/alert-agents/mail
     attributes: { service: vip1, smtp_server: 198.18.0.51:2525 }

@@ -27,6 +27,7 @@ export type DebianImage =
   | "pacemaker"
   | "services"
   | "host-tools"
+  | "mail"
   | "ansible"
   | "container"
   | "minimal"

@@ -58,7 +58,10 @@ async function run(site: Site): Promise<void> {
     "lb2 changed to be BACKUP",
     "lb2 changed to be MASTER",
   ];
-  const subjects = mails.subjects.slice(-2 * changes.length).sort();
+  const subjects = mails.subjects
+    .flatMap((subject) => /vip1: (lb\d changed .*)/.exec(subject)?.[1] ?? [])
+    .slice(-2 * changes.length)
+    .sort();
   site.expect(
     "one mail per role change, over two round trips",
     subjects,

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { monotonicMs } from "../common/monotonic.js";
 import type { Machine } from "../namespaces/machine.js";
 
 const PROGRAM = fileURLToPath(new URL("../programs/mail-server.js", import.meta.url));
@@ -15,6 +16,8 @@ export interface Mail {
 export class MailServer {
   /** Oldest first. */
   readonly mails: Mail[] = [];
+  /** When each of `mails` arrived, by `monotonicMs`. */
+  readonly arrivals: number[] = [];
 
   private constructor() {}
 
@@ -26,7 +29,9 @@ export class MailServer {
     const lines = createInterface({ input: child.stdout });
     const listening = once(lines, "line");
     lines.on("line", (line) => {
-      if (line) server.mails.push(JSON.parse(line) as Mail);
+      if (!line) return;
+      server.mails.push(JSON.parse(line) as Mail);
+      server.arrivals.push(monotonicMs());
     });
     await listening;
     return server;

@@ -79,6 +79,10 @@ function eventFields(event: JournalEvent): TraceFields {
       return {
         records: event.records.map(({ service, node, outage }) => `${service}@${node}${outage ? ":outage" : ""}`),
       };
+    case "verdict":
+      return { level: event.message.level, recipients: event.recipients };
+    case "verdict-delivered":
+      return { recipient: event.recipient };
     case "stopping":
       return {};
     default:

@@ -49,6 +49,7 @@ import { ensurePrivateDirectory } from "./system/private-directory.js";
 import { rebootMachine, resetMachine } from "./system/reboot.js";
 import { ServiceNotifier } from "./system/service-notifier.js";
 import { WatchdogDevice } from "./system/watchdog-device.js";
+import { VerdictProxy } from "./verdict/verdict-proxy.js";
 import { WitnessClient } from "./witness/client.js";
 import { witnessKey } from "./witness/tls.js";
 import { shareStructure } from "./workers/delta.js";
@@ -184,6 +185,7 @@ export class Daemon {
       watchWorkerFailures((worker, reason) => loop.input({ kind: "worker-failed", worker, reason })),
     );
     const rehearsal = this.openRehearsal(loop, store);
+    const verdict = this.register(new VerdictProxy(loop, this.logger));
     const onChange = () => {
       const { revisions, membership } = loop.cluster();
       const newest = revisions.at(-1);
@@ -191,6 +193,7 @@ export class Daemon {
       if (newest) optimizeIfBusy(newest.configuration, Object.keys(membership.nodes).length, tokenMs);
       if (newest) rehearsal.update(newest.configuration);
       ipc.changed();
+      verdict.changed();
       file.onChange();
       notifier.reportSoon(() => loop.state());
     };

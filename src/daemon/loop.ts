@@ -1,3 +1,5 @@
+import type { VerdictLog } from "../core/alerts/verdict-log.js";
+import { verdictRecipients } from "../core/alerts/verdict-runs.js";
 import type { Credentials, Keyring } from "../core/cib/membership/credentials.js";
 import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revisions/revision.js";
 import type { ComparedCluster } from "../core/joining/file-drift.js";
@@ -95,6 +97,15 @@ export class Loop {
 
   journal(): readonly JournalEntry[] {
     return this.node.journal.entries;
+  }
+
+  verdictLog(): VerdictLog {
+    return this.node.journal.verdictLog;
+  }
+
+  /** Returns whether this node is the DC, and an alert receives the verdict. */
+  reportsVerdict(): boolean {
+    return this.node.dc !== undefined && verdictRecipients(newestRevision(this.node).configuration).length > 0;
   }
 
   keyring(): Keyring {

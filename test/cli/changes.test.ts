@@ -47,6 +47,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   corosync: "set quorum.wait_for_all 1; link add lb1=198.18.1.1 lb2=198.18.1.2 lb3=198.18.1.3",
   cib: "new other; commit shadow -F; delete shadow; reset shadow; import more.crm",
   maintenance: "on; off app; action app stop",
+  alert: "mail ops@example.com; webhook https://chat.example.com/hook",
   fence: "test lb2 -F",
   site: "ticket grant ticket; switchover ticket elsewhere",
   options: "set pager less; editor vi; pager less; output plain; wait yes; reset; save",

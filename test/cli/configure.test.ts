@@ -57,7 +57,7 @@ $ crm configure alert log /srv/alert.sh select nodes attributes { standby } to /
 > + alert log: select: nodes attributes standby
 > + alert log: recipient 1: ******
 $ crm configure alert log alert.sh
-! ERROR: configure.alert: path is "alert.sh", but must be an absolute path, such as /srv/alert.sh
+! ERROR: configure.alert: path is "alert.sh", but must be an absolute path, such as /srv/alert.sh, or quorate:mail or quorate:webhook
 exit 78
 `);
 });

@@ -106,8 +106,8 @@ test("crm alert test fails if the service of a mail alert matches no event", asy
     const { exitCode, stderr } = await crm("alert test", doneResponse('[{"label":"mail"}]'), { ...STATE, revision });
     return `${exitCode} ${stderr}`;
   };
-  assert.match(await run("shop"), /^1 .*will report no move.*service=vip/s);
-  assert.match(await run("gone"), /^1 .*will report no move/);
+  assert.match(await run("gone"), /^1 .*will report nothing about its service/);
+  assert.equal(await run("shop"), "0 ");
   assert.equal(await run("vip"), "0 ");
   assert.equal(await run("gone", "/srv/page"), "0 ");
 });

@@ -127,7 +127,7 @@ const EXEMPT = {
   "changes the membership or its credentials, and asks nothing of a resource": `node delete; node clearstate; cluster add;
     cluster remove; cluster quorum; cluster etcd; cluster timing; cluster token; cluster rotate-key; corosync set; corosync link`,
   "sends the same request as a command in the table": `configure commit; configure edit; configure erase; configure xml;
-    configure import; configure rollback; cib commit; setup load-balancer; setup service; file rollback; fence test;
+    configure import; configure rollback; cib commit; alert mail; alert webhook; setup load-balancer; setup service; file rollback; fence test;
     cluster crash_test`,
   "only forgets a file": "file remove",
   "needs a second cluster": "site switchover",

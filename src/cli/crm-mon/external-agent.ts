@@ -32,7 +32,12 @@ export class ExternalAgent {
     const events = this.previous ? eventsBetween(this.previous, state) : [];
     this.previous = state;
     for (const event of events) {
-      const context = { time: Date.now(), version: state.version, sequence: this.sequence, once: true };
+      const {
+        cluster,
+        version,
+        revision: { configuration },
+      } = state;
+      const context = { time: Date.now(), cluster, version, configuration, sequence: this.sequence, once: true };
       for (const run of alertRuns([this.alert], event, context)) {
         this.sequence++;
         const env = { ...process.env, ...run.environment };

@@ -221,7 +221,11 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
     outdated: mapValues(conditions.outdated, projectProblem),
     ...(conditions.retried && { retried: mapValues(conditions.retried, (each) => projectOperation(each, projection)) }),
     ...(conditions.alerts && {
-      alerts: conditions.alerts.map(({ alert, reason }) => ({ alert: output(alert, EMPTY), reason: output(reason) })),
+      alerts: conditions.alerts.map((each) => ({
+        ...pick(each, "isRetrying"),
+        alert: output(each.alert, EMPTY),
+        reason: output(each.reason),
+      })),
     }),
     ...(conditions.restarts && {
       restarts: mapValues(conditions.restarts, (result) => ({
@@ -346,6 +350,14 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
       return { ...pick(event, "kind", "service", "ports"), digest: EMPTY };
     case "holders":
       return pick(event, "kind", "records");
+    case "verdict": {
+      const { level, headline } = event.message;
+      // The rest quotes problems in full, and names alerts.
+      const message = { level, headline: output(headline), text: EMPTY, problems: [], failovers: [] };
+      return { kind: "verdict", message, recipients: [] };
+    }
+    case "verdict-delivered":
+      return { kind: "verdict-delivered", message: EMPTY, recipient: output(event.recipient, EMPTY) };
     case "retry":
       return pick(event, "kind", "resource", "node", "attempt", "delayMs");
     case "rollout":

@@ -12,7 +12,7 @@ import type { Response } from "../protocol/client-api.js";
 
 /** Shorter values occur in ordinary text, which masking would garble while giving the value away. */
 const MIN_MASKED_LENGTH = 4;
-export const CREDENTIAL_NAME = /passw|secret|token|community/i;
+export const CREDENTIAL_NAME = /passw|secret|token|community|webhook_url/i;
 
 type Mask = (text: string) => string;
 

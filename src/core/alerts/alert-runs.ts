@@ -4,12 +4,14 @@
  * The environment follows Pacemaker Administration, "Writing an Alert Agent". Quorate adds `QUORATE_ALERT_ONCE`: when
  * several nodes run an alert for the same event, it is `yes` on one of them, so that an agent can avoid duplicates.
  */
-import type { Alert, AlertRecipient, AlertSubject, Values } from "../cib/configuration.js";
+import { findLeadingPrimitive, ownAgentOf, subjectsOf } from "../cib/alert-agents.js";
+import type { Alert, AlertRecipient, AlertSubject, Configuration, Values } from "../cib/configuration.js";
 import { readOption } from "../cib/options/option.js";
 import { ALERT_META } from "../cib/options/registry.js";
 import { executionStatus, type FencingRecord, type OperationRecord } from "../cib/status.js";
 import type { JournalEvent } from "../journal/event.js";
 import { describeProbeState } from "../journal/serving-text.js";
+import type { Receipt } from "../journal/verdict-message.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { describeExitCode } from "../model/ocf.js";
@@ -48,9 +50,13 @@ export interface AlertRun {
   readonly time: number;
   readonly timestampFormat: string;
   readonly environment: Values;
+  /** Present if the run delivers a message about the verdict. */
+  readonly receipt?: Receipt;
 }
 
 export interface AlertContext {
+  readonly cluster: string;
+  readonly configuration: Configuration;
   /** The time of the event, in milliseconds since 1970. */
   readonly time: number;
   /** The Quorate version. */
@@ -62,6 +68,7 @@ export interface AlertContext {
 }
 
 export const TEST_TOPIC = "test";
+export const VERDICT_TOPIC = "verdict";
 
 const SUBJECTS: Readonly<Record<AlertEvent["kind"], AlertSubject>> = {
   node: "nodes",
@@ -72,7 +79,6 @@ const SUBJECTS: Readonly<Record<AlertEvent["kind"], AlertSubject>> = {
   "address-probe": "resources",
   attribute: "attributes",
 };
-const DEFAULT_SUBJECTS: readonly AlertSubject[] = ["nodes", "fencing", "resources"];
 /** Agents that were written for Pacemaker know no other kind, so checks, backends and address probes appear as operations. */
 const AS_OPERATION: Values = { kind: "resource", interval: "0", status: "0", target_rc: "0" };
 const NO_RECIPIENT: AlertRecipient = { value: "", attributes: {}, meta: {} };
@@ -82,7 +88,7 @@ export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: 
   const fields = eventFields(event);
   const topic = [fields.kind, fields.rsc, fields.task, fields.rc ?? fields.desc, context.once].join(" ");
   return buildRuns(
-    alerts.filter((alert) => selectsEvent(alert, event)),
+    alerts.filter((alert) => selectsEvent(alert, event)).flatMap(enabledRecipients),
     fields,
     topic,
     context,
@@ -94,7 +100,12 @@ export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: 
  * unknown kinds.
  */
 export function testAlertRuns(alerts: readonly Alert[], node: NodeName, context: AlertContext): readonly AlertRun[] {
-  return buildRuns(alerts, { kind: "node", node, desc: "sending a test alert" }, TEST_TOPIC, context);
+  return buildRuns(
+    alerts.flatMap(enabledRecipients),
+    { kind: "node", node, desc: "sending a test alert" },
+    TEST_TOPIC,
+    context,
+  );
 }
 
 /**
@@ -107,8 +118,16 @@ export function enabledRecipients(alert: Alert) {
     .filter(({ meta }) => readOption(ALERT_META, meta, "enabled"));
 }
 
-function buildRuns(alerts: readonly Alert[], fields: Values, topic: string, context: AlertContext): AlertRun[] {
-  return alerts.flatMap(enabledRecipients).map(({ alert, recipient, position, meta }, index) => ({
+export type EnabledRecipient = ReturnType<typeof enabledRecipients>[number];
+
+/** Returns one run for each recipient. Each of `fields` becomes a variable `CRM_alert_NAME`. */
+export function buildRuns(
+  recipients: readonly EnabledRecipient[],
+  fields: Values,
+  topic: string,
+  context: AlertContext,
+): AlertRun[] {
+  return recipients.map(({ alert, recipient, position, meta }, index) => ({
     alert: alert.id,
     recipient: recipient.value,
     label: recipient === NO_RECIPIENT ? alert.id : `${alert.id} to recipient ${position}`,
@@ -121,6 +140,8 @@ function buildRuns(alerts: readonly Alert[], fields: Values, topic: string, cont
     environment: {
       ...alert.attributes,
       ...recipient.attributes,
+      ...serviceVariables(context.configuration, alert, recipient),
+      QUORATE_ALERT_CLUSTER: context.cluster,
       ...(topic === TEST_TOPIC && { QUORATE_ALERT_TEST: "yes" }),
       QUORATE_ALERT_ONCE: context.once ? "yes" : "no",
       ...alertVariables({
@@ -131,6 +152,13 @@ function buildRuns(alerts: readonly Alert[], fields: Values, topic: string, cont
       }),
     },
   }));
+}
+
+/** Tells our agents which resource stands for their attribute `service`, because operations name only primitives. */
+function serviceVariables(configuration: Configuration, alert: Alert, recipient: AlertRecipient): Values {
+  const service = recipient.attributes.service ?? alert.attributes.service;
+  const primitive = service && ownAgentOf(alert) && findLeadingPrimitive(configuration, service);
+  return primitive ? { QUORATE_ALERT_RESOURCE: primitive } : {};
 }
 
 /** Exports each field as both `CRM_alert_NAME` and the legacy `CRM_notify_NAME`. */
@@ -158,9 +186,9 @@ export function describeEvent(event: AlertEvent): string {
   }
 }
 
-function selectsEvent({ select = DEFAULT_SUBJECTS, selectAttributes }: Alert, event: AlertEvent): boolean {
-  if (!select.includes(SUBJECTS[event.kind])) return false;
-  return event.kind !== "attribute" || (selectAttributes?.includes(event.name) ?? true);
+function selectsEvent(alert: Alert, event: AlertEvent): boolean {
+  if (!subjectsOf(alert).includes(SUBJECTS[event.kind])) return false;
+  return event.kind !== "attribute" || (alert.selectAttributes?.includes(event.name) ?? true);
 }
 
 function eventFields(event: AlertEvent): Values {

@@ -2,17 +2,17 @@
  * Tracks which alerts do not work on a node.
  *
  * An agent also exits with 0 for an event that it ignores. A failure therefore ends only when the agent succeeds in a
- * test, or for a topic for which it has failed.
+ * test, or for a topic for which it has failed. A delivered message about the verdict also makes up for a failed test.
  */
 
 import type { Alert } from "../cib/configuration.js";
 import type { AlertFailure } from "../cib/health/conditions.js";
 import { getOwn } from "../model/records.js";
-import { type AlertRun, enabledRecipients, TEST_TOPIC } from "./alert-runs.js";
+import { type AlertRun, enabledRecipients, TEST_TOPIC, VERDICT_TOPIC } from "./alert-runs.js";
 
 const MAX_TOPICS = 32;
 
-export interface AlertResult extends Pick<AlertRun, "alert" | "recipient" | "topic"> {
+export interface AlertResult extends Pick<AlertRun, "alert" | "recipient" | "topic" | "receipt"> {
   /** One line of bounded length. Absent if the agent has succeeded. */
   readonly error?: string;
 }
@@ -33,10 +33,20 @@ export function applyAlertResult(health: AlertHealth, { alert, recipient, topic,
   const failing = getOwn(health, alert) ?? [];
   const topics = failing.find((each) => each.recipient === recipient)?.topics ?? [];
   const others = failing.filter((each) => each.recipient !== recipient);
-  if (error === undefined)
-    return topic === TEST_TOPIC || topics.includes(topic) ? { ...health, [alert]: others } : health;
+  const isProof =
+    topic === TEST_TOPIC || topics.includes(topic) || (topic === VERDICT_TOPIC && topics.includes(TEST_TOPIC));
+  if (error === undefined) return isProof ? { ...health, [alert]: others } : health;
   const failure = { recipient, reason: error, topics: [...new Set([topic, ...topics])].slice(0, MAX_TOPICS) };
   return { ...health, [alert]: [...others, failure] };
+}
+
+/** Returns the health without the recipient's failures of one topic. Those of other topics remain. */
+export function withoutTopic(health: AlertHealth, { alert, recipient, topic }: AlertResult): AlertHealth {
+  const failing = getOwn(health, alert)?.flatMap((each) => {
+    const topics = each.topics.filter((other) => each.recipient !== recipient || other !== topic);
+    return topics.length > 0 ? { ...each, topics } : [];
+  });
+  return failing ? { ...health, [alert]: failing } : health;
 }
 
 /**

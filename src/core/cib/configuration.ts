@@ -156,14 +156,15 @@ export interface AclTarget {
 }
 
 /** The event types that an alert can select. */
-export const ALERT_SUBJECTS = ["nodes", "fencing", "resources", "attributes"] as const;
+export const ALERT_SUBJECTS = ["nodes", "fencing", "resources", "attributes", "verdict"] as const;
 export type AlertSubject = (typeof ALERT_SUBJECTS)[number];
 
 /** A program that runs once for each recipient when an event occurs (Pacemaker Explained, "Alerts"). */
 export interface Alert extends AlertOptions {
   readonly id: Name;
+  /** An absolute path, or one of `NAMED_AGENTS` (alert-agents.ts). */
   readonly path: string;
-  /** The default is every type except `attributes`. */
+  /** `subjectsOf` (alert-agents.ts) has the defaults. */
   readonly select?: readonly AlertSubject[];
   /** Limits attribute events to these node attributes. */
   readonly selectAttributes?: readonly string[];

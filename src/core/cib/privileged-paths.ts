@@ -1,6 +1,7 @@
 /** The files of a configuration whose author can act as root: root's programs, servers' configurations and alert agents. */
 import { getOwn, memoize } from "../model/records.js";
 import { programsOf } from "../model/shell-programs.js";
+import { NAMED_AGENTS } from "./alert-agents.js";
 import { ALERT_USER } from "./alert-users.js";
 import { type Alert, type Configuration, type Primitive, primitivesOf } from "./configuration.js";
 import { CHECK_USER, commandOf, namesRoot, userOptionOf } from "./health/check-users.js";
@@ -96,6 +97,6 @@ function pathsOfAlert({ id, path, attributes, meta, recipients }: Alert): Privil
   // A copy or link can have another name, but needs `service` too.
   const isNotify = path.endsWith("/notify") || sets.some((set) => set.service !== undefined);
   const commands = isNotify ? sets.flatMap((set) => NOTIFY_COMMANDS.flatMap((name) => set[name] ?? [])) : [];
-  const paths = [path, ...commands.flatMap((command) => programsOf(command))];
+  const paths = [...(NAMED_AGENTS.includes(path) ? [] : [path]), ...commands.flatMap((command) => programsOf(command))];
   return paths.map((each) => ({ owner: id, path: each, userOption: "meta user", user: meta.user ?? ALERT_USER }));
 }

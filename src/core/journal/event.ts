@@ -18,6 +18,7 @@ import type { ExitCode } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
 import type { Refusal } from "../model/refusal.js";
 import type { SummaryLine } from "../scheduler/graph.js";
+import type { Receipt, VerdictMessage } from "./verdict-message.js";
 
 export type JournalEvent =
   /** A new view, whose id is part of the entry's id. The changes are relative to the DC's previous view. */
@@ -177,6 +178,10 @@ export type JournalEvent =
       readonly node?: NodeName;
       readonly reason: string;
     }
+  /** The verdict has changed, and the message is to be sent to `recipients`, which are named as in a `Receipt`. */
+  | { readonly kind: "verdict"; readonly message: VerdictMessage; readonly recipients: readonly string[] }
+  /** The entry's node has delivered a message. */
+  | ({ readonly kind: "verdict-delivered" } & Receipt)
   /** The entry's node has requested to shut down. */
   | { readonly kind: "stopping" }
   /** Every service that the entry's node provides, and those that it has ceased to provide since its last entry. */

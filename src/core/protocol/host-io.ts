@@ -11,6 +11,7 @@
 import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../address-probe/tasks.js";
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AlertResult } from "../alerts/failures.js";
+import type { AddressedMessage } from "../alerts/verdict-news.js";
 import type { DeclaredFile } from "../cib/applied-file/declarations.js";
 import type { AgentName } from "../cib/configuration.js";
 import type { CheckResult } from "../cib/health/check-results.js";
@@ -80,6 +81,8 @@ export type NodeInput =
   | { readonly kind: "worker-failed"; readonly worker: Name; readonly reason: string }
   | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }
   | { readonly kind: "alert-finished"; readonly result: AlertResult }
+  /** A message from alerts/verdict-tracker.ts. `follows` is the `entryKey` of the last message that the tracker knew. */
+  | { readonly kind: "verdict-changed"; readonly message: AddressedMessage; readonly follows: string | undefined }
   | { readonly kind: "traffic-read"; readonly query: TrafficQuery; readonly traffic: Traffic | undefined }
   | { readonly kind: "host-task-finished"; readonly task: HostTask; readonly result: HostTaskResult }
   /** A service that could not be inspected is left out. */

@@ -6,13 +6,15 @@
  * or not at all.
  */
 
-import { AGENT_PATH } from "../../agents/agent-files.js";
+import { join } from "node:path";
+import { AGENT_PATH, PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { type AgentResult, runAgent } from "../../agents/agent-process.js";
 import { asUser, ownAccountVariables, type User } from "../../agents/as-user.js";
 import { findDefaultUser } from "../../agents/default-user.js";
 import { alertRunSecrets, valueMask } from "../../core/access/secret-masking.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
 import type { AlertResult, AlertTestResult } from "../../core/alerts/failures.js";
+import { NAMED_AGENTS, ownAgentOf } from "../../core/cib/alert-agents.js";
 import { ALERT_USER } from "../../core/cib/alert-users.js";
 import { quoteLine } from "../diagnosis/quoting.js";
 import type { WorkerLogger } from "../log.js";
@@ -44,11 +46,11 @@ export class AlertRunner {
 
   /** Bypasses the queue. Never rejects. */
   async runNow(run: AlertRun): Promise<AlertTestResult> {
-    const { alert, recipient, topic, label } = run;
+    const { alert, recipient, topic, label, receipt } = run;
     const { user, error } = await attempt(run);
     if (error !== undefined) this.logger.warn({ alert, user }, `alert ${label} failed: ${error}`);
     const failure = error === undefined ? {} : { error };
-    this.report({ alert, recipient, topic, ...failure });
+    this.report({ alert, recipient, topic, ...(receipt && { receipt }), ...failure });
     return { label, user, ...failure };
   }
 
@@ -113,11 +115,15 @@ async function runAlertAgent(
   });
   const account = user ? {} : ownAccountVariables();
   const variables = { PATH: AGENT_PATH, LC_ALL: "C", ...account, ...environment, ...timestamps };
-  const own = { command: [path], environment: variables };
+  const own = { command: [findProgram(path)], environment: variables };
   const program = user ? asUser(user, own) : own;
   const [executable = "", ...args] = program.command;
   const scope = { kind: "alert", owner: alert } as const;
   return runAgent({ path: executable, args, environment: program.environment, input: "", timeoutMs, scope });
+}
+
+function findProgram(path: string): string {
+  return NAMED_AGENTS.includes(path) ? join(PACKAGE_ROOT, "alert-agents", ownAgentOf({ path }) ?? "") : path;
 }
 
 /** Returns undefined if the agent runs as the daemon's own user. Rejects if the account cannot be found. */

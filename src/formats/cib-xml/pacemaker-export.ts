@@ -1,7 +1,14 @@
 /** Prints a configuration for Pacemaker 2.1. What only Quorate has is translated or dropped, with a warning. */
 
+import { NAMED_AGENTS, subjectsOf } from "../../core/cib/alert-agents.js";
 import { ALERT_USER } from "../../core/cib/alert-users.js";
-import { allResources, type Condition, type Configuration, type Rule } from "../../core/cib/configuration.js";
+import {
+  type Alert,
+  allResources,
+  type Condition,
+  type Configuration,
+  type Rule,
+} from "../../core/cib/configuration.js";
 import { mapResources } from "../../core/cib/editing/map-resources.js";
 import { type ConfiguredCheck, listChecks } from "../../core/cib/health/checks.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
@@ -26,6 +33,7 @@ export function exportForPacemaker(
   );
   const warnings = [
     ...agentWarnings(configuration),
+    ...verdictWarnings(configuration),
     ...alertUserWarnings(configuration),
     ...failOpen.map(
       ({ id }) => `${id}: made strict: under Pacemaker, the address stops when the check fails on every node`,
@@ -43,21 +51,44 @@ function agentWarnings(configuration: Configuration): string[] {
       ? `${each.id}: the agent ocf:quorate:${each.agent.type}`
       : [],
   );
-  const alerts = (configuration.alerts ?? []).flatMap(({ id, path }) =>
+  const alerts = withoutVerdictAlerts(configuration).flatMap(({ id, path }) =>
     path.includes("/alert-agents/") ? `${id}: the agent ${path}` : [],
   );
   return [...resources, ...alerts].map((subject) => `${subject} is removed with Quorate's package: replace it first`);
 }
 
-function alertUserWarnings({ alerts = [] }: Configuration): string[] {
-  return alerts.flatMap(({ id, meta: { user = ALERT_USER } }) => {
+/** Pacemaker has no verdict, and its schema refuses an alert that selects one. */
+function verdictWarnings({ alerts = [] }: Configuration): string[] {
+  return alerts.flatMap((alert) => {
+    if (!subjectsOf(alert).includes("verdict")) return [];
+    return isOnlyForQuorate(alert)
+      ? `${alert.id}: dropped, because Pacemaker has no verdict to report`
+      : `${alert.id}: reports no outages under Pacemaker, only operations`;
+  });
+}
+
+function isOnlyForQuorate(alert: Alert): boolean {
+  return NAMED_AGENTS.includes(alert.path) || subjectsOf(alert).every((subject) => subject === "verdict");
+}
+
+function withoutVerdictAlerts({ alerts = [] }: Configuration): Alert[] {
+  return alerts
+    .filter((alert) => !isOnlyForQuorate(alert))
+    .map((alert) => (alert.select ? { ...alert, select: alert.select.filter((each) => each !== "verdict") } : alert));
+}
+
+function alertUserWarnings(configuration: Configuration): string[] {
+  return withoutVerdictAlerts(configuration).flatMap(({ id, meta: { user = ALERT_USER } }) => {
     const option = findQuorateOption("user", user, "alert");
     return option ? `${id}: dropped user=${user}: ${option.consequence}` : [];
   });
 }
 
 function withoutAlertUsers(configuration: Configuration): Configuration {
-  const alerts = (configuration.alerts ?? []).map(({ meta: { user: _, ...meta }, ...alert }) => ({ ...alert, meta }));
+  const alerts = withoutVerdictAlerts(configuration).map(({ meta: { user: _, ...meta }, ...alert }) => ({
+    ...alert,
+    meta,
+  }));
   return { ...configuration, alerts };
 }
 

@@ -51,7 +51,7 @@ const ALLOWED_CHILDREN: Readonly<Record<string, readonly string[]>> = {
   alerts: ["alert"],
   alert: [...OPTION_SETS, "select", "recipient"],
   recipient: OPTION_SETS,
-  select: ["select_nodes", "select_fencing", "select_resources", "select_attributes"],
+  select: ["select_nodes", "select_fencing", "select_resources", "select_attributes", "select_verdict"],
   select_attributes: ["attribute"],
 };
 

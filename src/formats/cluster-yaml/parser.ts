@@ -26,6 +26,7 @@ import type { Path } from "../../core/cib/path.js";
 import { operationPaths } from "../../core/cib/validation/resource-paths.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
+import { mailAlert, webhookAlert } from "../common/named-alerts.js";
 import { createProblemList, type Problem, type ReportProblem } from "../common/problem.js";
 import { integer, SettingsDocument, selected } from "../common/settings-schema.js";
 import { addSourceComments, type ImportSource } from "../common/source-comments.js";
@@ -62,7 +63,7 @@ const RECIPIENT = selected<AlertRecipient>((value) =>
     : convert(z.string(), (text) => ({ value: text, attributes: {}, meta: {} })),
 );
 
-const ALERT = object(
+const PROGRAM_ALERT = object(
   {
     path: z.string(),
     select: z.optional(z.array(choice(ALERT_SUBJECTS))),
@@ -72,6 +73,28 @@ const ALERT = object(
   },
   ({ "select-attributes": selectAttributes, ...fields }): Omit<Alert, "id"> => present({ ...fields, selectAttributes }),
 );
+
+/** The short forms have the options of `crm alert mail` and `crm alert webhook`. */
+const MAIL_ALERT = object(
+  {
+    mail: selected((value) => (Array.isArray(value) ? TEXTS : convert(z.string(), (address) => [address]))),
+    sender: TEXT,
+    "smtp-server": TEXT,
+    "smtp-user": TEXT,
+    password: TEXT,
+  },
+  ({ mail, sender, "smtp-server": server, "smtp-user": user, password }) =>
+    mailAlert(mail, { sender, server, user, password }),
+);
+
+const WEBHOOK_ALERT = object({ webhook: z.string(), format: TEXT }, ({ webhook, format }) =>
+  webhookAlert(webhook, format),
+);
+
+const ALERT = selected<Omit<Alert, "id">>((value) => {
+  if (isMapping(value) && "mail" in value) return MAIL_ALERT;
+  return isMapping(value) && "webhook" in value ? WEBHOOK_ALERT : PROGRAM_ALERT;
+});
 
 const CONFIGURATION = object(
   {

@@ -2,7 +2,7 @@
  * Parses and prints alerts in crm syntax.
  *
  *     alert ID PATH [description=T] [attributes NAME=VALUE...] [meta NAME=VALUE...]
- *       [select nodes fencing resources attributes { NAME... }]
+ *       [select verdict nodes fencing resources attributes { NAME... }]
  *       [to RECIPIENT | to { RECIPIENT [description=T] [attributes NAME=VALUE...] [meta NAME=VALUE...] }]...
  *
  * The keyword `attributes` normally starts a section, but after `select` it is an event type, unless a pair follows.

@@ -23,7 +23,23 @@ type Keyword =
   | (typeof SECTION_WORDS | typeof RULE_WORDS)[number]
   | ("node" | "rsc_template" | "group" | "clone" | "tag" | "fencing_topology" | "role" | "acl_target" | "alert" | "xml")
   | ("location" | "colocation" | "order" | "rsc_ticket" | "property" | "rsc_defaults" | "op_defaults")
-  | ("lt" | "gt" | "eq" | "in" | "spec" | "nodes" | "fencing" | "resources" | "(" | ")" | "[" | "]" | "{" | "}");
+  | (
+      | "lt"
+      | "gt"
+      | "eq"
+      | "in"
+      | "spec"
+      | "nodes"
+      | "fencing"
+      | "resources"
+      | "verdict"
+      | "("
+      | ")"
+      | "["
+      | "]"
+      | "{"
+      | "}"
+    );
 
 declare const ESCAPED: unique symbol;
 export type Token = Keyword | (string & { readonly [ESCAPED]: true });

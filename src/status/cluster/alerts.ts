@@ -15,10 +15,16 @@ export function alertWarnings({ state, view }: StatusModel) {
     );
   return [...groupBy(failures, ({ alert }) => alert)].map(([alert, reports]) => {
     const nodes = [...new Set(reports.map(({ node }) => node))].join(" ");
+    const test = `\`crm alert ${shellLine(alert ? ["test", alert] : ["test"])}\``;
+    const isRetrying = reports.some((each) => each.isRetrying);
+    const nextStep = isRetrying
+      ? `the cluster keeps trying, and ${test} makes it try at once`
+      : `after the repair, run ${test}`;
     return {
       critical: false,
-      text: `failing alert${alert && `: ${alert}`} on ${nodes}`,
-      advice: `${at(reports, 0).reason}; after the repair, run \`crm alert ${shellLine(alert ? ["test", alert] : ["test"])}\``,
+      text: `failing alert${alert && `: ${alert}`} on ${nodes}${isRetrying ? " (a message is waiting)" : ""}`,
+      advice: `${at(reports, 0).reason}; ${nextStep}`,
+      origin: "alerts" as const,
     };
   });
 }

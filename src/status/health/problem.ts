@@ -30,6 +30,10 @@ export interface HealthProblem {
   readonly advice?: string;
   /** Problems with the same `key` say the same about different resources. */
   readonly pattern?: { readonly key: string; readonly resource: ResourceId };
+  /** The nodes that have the problem, if `subject` does not name them all. Work on them explains it. */
+  readonly nodes?: readonly string[];
+  /** `work`: a step of an administrator's work causes it. `alerts`: it is a failing alert. Neither raises an alarm. */
+  readonly origin?: "work" | "alerts";
 }
 
 /** Returns a problem that `foldRepetitions` may merge with those of other resources that have the same `facts`. */
@@ -48,7 +52,8 @@ export function foldRepetitions(problems: readonly HealthProblem[]): HealthProbl
 
 /** Returns `LABEL: RESOURCE on NODES`, which is repeatable for the same label and nodes. */
 export function resourceWarning(label: string, resource: ResourceId, nodes: string): HealthProblem {
-  return repeatable(resourceProblem(`${label}: ${resource} on ${nodes}`, resource), resource, [label, nodes]);
+  const problem = { ...resourceProblem(`${label}: ${resource} on ${nodes}`, resource), nodes: nodes.split(" ") };
+  return repeatable(problem, resource, [label, nodes]);
 }
 
 export function advise(problem: HealthProblem, advice: string): HealthProblem {
@@ -64,6 +69,10 @@ export function describeProblem(text: string, advice: string | undefined): strin
 export function splitAdvice(advice: string | undefined): string[] {
   if (!advice) return [];
   return advice.endsWith(".") ? advice.split(/(?<=\.) (?=[A-Z])/) : [advice];
+}
+
+export function causedByWork(problem: HealthProblem): HealthProblem {
+  return { ...problem, origin: "work" };
 }
 
 export function about(topic: Topic, problems: readonly HealthProblem[]): HealthProblem[] {

@@ -50,6 +50,7 @@ import { failureAdvice } from "./findings.js";
 import {
   about,
   advise,
+  causedByWork,
   clusterWarning,
   type HealthProblem,
   nodeProblem,
@@ -142,9 +143,10 @@ function criticalProblems(model: StatusModel, resourceProblems: readonly HealthP
   ];
 }
 
-function quorumProblem({ state }: StatusModel, critical: boolean): HealthProblem {
+function quorumProblem({ state, view }: StatusModel, critical: boolean): HealthProblem {
   const advice = describeMissingVotes(state).join(" ");
-  return { topic: "nodes", critical, text: `no quorum (${state.quorumNote})`, ...(advice && { advice }) };
+  const nodes = view.nodes.filter(({ online }) => !online).map(({ name }) => name);
+  return { topic: "nodes", critical, text: `no quorum (${state.quorumNote})`, nodes, ...(advice && { advice }) };
 }
 
 function forcedQuorumWarnings({ state }: StatusModel): HealthProblem[] {
@@ -184,7 +186,10 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
     ),
     ...leftRunningProblems(model).filter(({ critical }) => !critical),
     ...distinctMismatches(state).flatMap(({ node, message, setting }) =>
-      about(MISMATCH_TOPICS[setting] ?? "nodes", [nodeProblem(message, node)]),
+      about(MISMATCH_TOPICS[setting] ?? "nodes", [
+        // The file is edited on one node after another, and then applied.
+        setting === "file" ? causedByWork(nodeProblem(message, node)) : nodeProblem(message, node),
+      ]),
     ),
     ...about(
       "nodes",
@@ -225,7 +230,7 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
         ),
       ),
     ),
-    ...about("key", keyRotationWarnings(state).map(clusterWarning)),
+    ...about("key", keyRotationWarnings(state).map(clusterWarning).map(causedByWork)),
   ];
 }
 
@@ -327,7 +332,7 @@ function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>)
     ...(model.view.settings.options["maintenance-mode"]
       ? [
           advise(
-            clusterWarning("maintenance mode: resources are not recovered"),
+            causedByWork(clusterWarning("maintenance mode: resources are not recovered")),
             "to end it, run `crm maintenance off`",
           ),
         ]
@@ -335,7 +340,7 @@ function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>)
     ...[...bansByResource.values()].map((each) => describeBans(model, each)),
     ...cliConstraints.map(({ resource, node, score }) =>
       advise(
-        resourceWarning(score < 0 ? "ban constraint" : "pinned resource", resource, `${node}`),
+        causedByWork(resourceWarning(score < 0 ? "ban constraint" : "pinned resource", resource, `${node}`)),
         `to end that, run \`crm resource clear ${shellQuote(resource)}\``,
       ),
     ),
@@ -387,9 +392,14 @@ function ticketProblems({ state, now }: StatusModel): HealthProblem[] {
  * refuse it.
  */
 function managedFileProblems({ state, now }: StatusModel): HealthProblem[] {
-  return fileProblems(state, now).map(({ kind, node, text, remedy }) =>
-    advise(node === undefined ? { critical: kind === "expired", text } : nodeProblem(text, node), remedy),
-  );
+  return fileProblems(state, now).map(({ kind, node, text, remedy }) => {
+    const problem = advise(
+      node === undefined ? { critical: kind === "expired", text } : nodeProblem(text, node),
+      remedy,
+    );
+    // If an edit keeps a node from taking over, its readiness test reports that.
+    return kind === "drifted" || kind === "unloaded" ? causedByWork(problem) : problem;
+  });
 }
 
 /** Returns whether the constraint never expires. A constraint with an expiry time needs no warning. */

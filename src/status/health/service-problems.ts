@@ -156,7 +156,8 @@ function problemsOf<Kind extends ClusterFault["kind"]>(
 function withCure(problem: HealthProblem, { input }: ClusterView, faults: readonly ClusterFault[]): HealthProblem {
   const first = at(faults, 0);
   const cure = adviseOnFaults(input.configuration, faults);
-  return advise(problem, "reason" in first ? `${describeResult(first)}; ${cure}` : cure);
+  const nodes = faults.map(({ node }) => node);
+  return advise({ ...problem, nodes }, "reason" in first ? `${describeResult(first)}; ${cure}` : cure);
 }
 
 /**

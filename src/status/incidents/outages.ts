@@ -52,7 +52,7 @@ function lacksServers({ cause }: Outage): boolean {
  * Returns whether the incident is a planned change that began with a transition or an attribute update. The loss of a
  * proxy's servers has no entry of its own, so the move that follows it looks like this.
  */
-function isUnexplainedChange({ kind, first }: EntryGroup): boolean {
+export function isUnexplainedChange({ kind, first }: EntryGroup): boolean {
   return kind === "planned-change" && (first.event.kind === "decided" || isAttributeUpdate(first));
 }
 

@@ -59,6 +59,8 @@ export function isInScope(group: EntryGroup, scope: IncidentScope, journal: read
       case "quorum":
       case "probed-ports":
       case "holders":
+      case "verdict":
+      case "verdict-delivered":
       case "serving":
         return false;
       default:

@@ -3,6 +3,7 @@
 import { isEmptyVersion } from "../../core/cib/revisions/history.js";
 import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { groupBy } from "../../core/model/collections.js";
+import { pick } from "../../core/model/records.js";
 import { shellQuote } from "../../core/model/shell.js";
 import { fullText } from "../../core/scheduler/explain/context.js";
 import { explainState } from "../../core/scheduler/explain/explain.js";
@@ -27,7 +28,7 @@ export function buildVerdict(
   services: Assessment,
   found: readonly HealthProblem[],
 ): Verdict {
-  const problems = found.map(({ topic: _, pattern: __, ...problem }) => problem);
+  const problems = found.map((problem) => pick(problem, "critical", "text", "subject", "advice"));
   const service = withMissingTickets(serviceVerdict(model, resources, services), model);
   const redundancy = describeRedundancy(model, services);
   return { level: healthLevel(problems, redundancy), service, redundancy, problems };

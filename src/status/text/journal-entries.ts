@@ -90,6 +90,10 @@ function summarize(entry: JournalEntry, findEntry: FindEntry): [text: string, st
       return [`${event.service} is probed on ${[...new Set(event.ports.map(formatClientPort))].join(", ")}`];
     case "holders":
       return ["the record of which nodes have served clients was updated"];
+    case "verdict":
+      return [`alert: ${event.message.level.toUpperCase()}: ${event.message.headline}`];
+    case "verdict-delivered":
+      return [`${node} has delivered an alert${event.recipient && ` to ${event.recipient}`}`];
     case "stopping":
       return [`${node} requested shutdown`];
     case "serving":

@@ -34,7 +34,9 @@ const alert = record<Alert>({
   id: text,
   path: text,
   ...alertOptions,
-  select: optionalItems(list(enumeration(enums.AlertSubject, ["nodes", "fencing", "resources", "attributes"]))),
+  select: optionalItems(
+    list(enumeration(enums.AlertSubject, ["nodes", "fencing", "resources", "attributes", "verdict"])),
+  ),
   selectAttributes: optional(nameList),
   recipients: list(record<AlertRecipient>({ id: optional(text), value: text, ...alertOptions })),
 });

@@ -12,6 +12,7 @@ import {
   type ServingPeriod,
 } from "../../core/journal/event.js";
 import type { JournalSpan } from "../../core/journal/span.js";
+import { MESSAGE_LEVELS, type ReportedProblem, type VerdictMessage } from "../../core/journal/verdict-message.js";
 import type { Refusal } from "../../core/model/refusal.js";
 import { CHANGE_KINDS, type ServiceFault, type SummaryLine } from "../../core/scheduler/graph.js";
 import {
@@ -68,6 +69,25 @@ const servingPeriod = record<ServingPeriod>({
   wasFound: flag,
   wasMigrated: optional(flag),
   end: optional(servingEnd),
+});
+
+const messageLevel = enumeration(enums.MessageLevel, MESSAGE_LEVELS);
+
+const verdictMessage = record<VerdictMessage>({
+  level: messageLevel,
+  headline: text,
+  text,
+  problems: list(
+    record<ReportedProblem>({
+      id: text,
+      group: text,
+      level: messageLevel,
+      title: text,
+      service: optional(text),
+      isNew: flag,
+    }),
+  ),
+  failovers: list(text),
 });
 
 const event = union<JournalEvent>({
@@ -172,6 +192,8 @@ const event = union<JournalEvent>({
       }),
     ),
   },
+  verdict: { message: verdictMessage, recipients: list(text) },
+  "verdict-delivered": { message: text, recipient: text },
   "probed-ports": { service: text, digest: text, ports: probedPorts },
   stopping: {},
   serving: { periods: list(servingPeriod) },

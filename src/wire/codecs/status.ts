@@ -150,7 +150,9 @@ export const machineFacts = record<MachineFacts>({
 
 export const slowness = optional(enumeration(enums.Slowness, SLOWNESSES));
 
-export const alertFailures = optionalItems(list(record<AlertFailure>({ alert: text, reason: text })));
+export const alertFailures = optionalItems(
+  list(record<AlertFailure>({ alert: text, reason: text, isRetrying: optional(flag) })),
+);
 
 export const probedPortFields = { address: text, port: count, method: enumeration(enums.ProbeMethod, PROBE_METHODS) };
 export const probedPorts = list(record<ProbedPort>(probedPortFields));

@@ -48,7 +48,7 @@ test("reports the service as MASTER, BACKUP or FAULT, and ignores other resource
   const service = { service: "vip" };
   const subject = async (event: Values, attributes: Values = {}) => {
     const [mail] = await sendAlert({ ...START, ...event }, { ...service, ...attributes });
-    return mail?.replace("<ops@example.com>: ", "");
+    return mail?.replace("<ops@example.com>: vip: ", "");
   };
   assert.equal(await subject({}), "lb1 changed to be MASTER");
   assert.equal(await subject({ task: "stop" }), "lb1 changed to be BACKUP");
@@ -58,10 +58,22 @@ test("reports the service as MASTER, BACKUP or FAULT, and ignores other resource
   assert.equal(await subject({}, { promotable: "yes" }), "lb1 changed to be BACKUP");
   assert.equal(await subject({ task: "promote" }, { promotable: "yes" }), "lb1 changed to be MASTER");
   assert.equal(await subject({ rsc: "web" }), undefined);
-  assert.equal(
-    await subject({ task: "address-probe", rc: "1", desc: "failing" }),
-    "address-probe of vip on lb1: failing",
-  );
+  // The verdict reports that.
+  assert.equal(await subject({ task: "address-probe", rc: "1", desc: "failing" }), undefined);
+});
+
+test("names the cluster, and the service as its alert does", { skip: missing("curl") }, async () => {
+  const attributes = { service: "lb", QUORATE_ALERT_RESOURCE: "vip", QUORATE_ALERT_CLUSTER: "web" };
+  assert.deepEqual(await sendAlert(START, attributes), ["<ops@example.com>: [web] lb: lb1 changed to be MASTER"]);
+});
+
+test("sends the subject of a verdict as one line of ASCII", { skip: missing("curl") }, async () => {
+  const verdict = { kind: "verdict", desc: "[web] CRITICAL: lb is down: ö\nBcc: x" };
+  assert.deepEqual(await sendAlert(verdict), ["<ops@example.com>: [web] CRITICAL: lb is down: ? Bcc: x"]);
+});
+
+test("sends no password to a server that offers no TLS", { skip: missing("curl") }, async () => {
+  await assert.rejects(sendAlert(START, { smtp_user: "ops", password: "secret" }), /STARTTLS not supported/);
 });
 
 test("sends nothing without a recipient, or if another node sends the alert", { skip: missing("curl") }, async () => {

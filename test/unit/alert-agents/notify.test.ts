@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { runAgent } from "../../../src/agents/agent-process.js";
 import { alertVariables, testAlertRuns } from "../../../src/core/alerts/alert-runs.js";
-import type { Values } from "../../../src/core/cib/configuration.js";
+import { EMPTY_CONFIGURATION, type Values } from "../../../src/core/cib/configuration.js";
 
 const AGENT = join(fileURLToPath(new URL("../../../../", import.meta.url)), "alert-agents", "notify");
 const COMMANDS = { service: "vip", master: "echo up 'a b'", backup: "echo down", fault: "exit 3", any: "echo any" };
@@ -34,7 +34,14 @@ test("a test alert checks the commands, and runs none", async () => {
   const cases = { "echo up": 0, "A=b echo up": 0, "/no/such up": 1, "/etc/passwd": 1, "no-such": 1, "echo 'up": 1 };
   for (const [master, rc] of Object.entries(cases)) {
     const alert = { id: "notify", path: AGENT, attributes: { service: "vip", master }, meta: {}, recipients: [] };
-    const [alertRun] = testAlertRuns([alert], "lb1", { time: 0, once: true, version: "1", sequence: 0 });
+    const [alertRun] = testAlertRuns([alert], "lb1", {
+      cluster: "web",
+      configuration: EMPTY_CONFIGURATION,
+      time: 0,
+      once: true,
+      version: "1",
+      sequence: 0,
+    });
     const environment = { PATH: "/usr/bin:/bin", ...alertRun?.environment };
     const result = await runAgent({ path: AGENT, args: [], environment, input: "", timeoutMs: 20_000 });
     assert.ok(result.kind === "exited");

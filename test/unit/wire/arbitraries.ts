@@ -36,6 +36,7 @@ import type { StatusChange } from "../../../src/core/cib/status-changes.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../../src/core/fencing/agent-call.js";
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import type { JournalEvent } from "../../../src/core/journal/event.js";
+import { MESSAGE_LEVELS } from "../../../src/core/journal/verdict-message.js";
 import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
 import { assumePublic } from "../../../src/core/model/public-text.js";
 import { type Announcement, REJECTION_REASONS } from "../../../src/core/protocol/announcement.js";
@@ -858,6 +859,22 @@ const journalEvent = oneOf<JournalEvent>({
   }),
   "address-probe": fc.record({ service: text, node: text, failures: probeFailures, isProbed: fc.boolean() }),
   holders: fc.record({ records: some(holderRecord) }),
+  verdict: fc.record({
+    message: fc.record({
+      level: fc.constantFrom(...MESSAGE_LEVELS),
+      headline: text,
+      text,
+      problems: some(
+        withOptional(
+          { id: text, group: text, level: fc.constantFrom(...MESSAGE_LEVELS), title: text, isNew: fc.boolean() },
+          { service: text },
+        ),
+      ),
+      failovers: some(text),
+    }),
+    recipients: some(text),
+  }),
+  "verdict-delivered": fc.record({ message: text, recipient: text }),
   "probed-ports": fc.record({ service: text, digest: text, ports: probedPorts }),
   check: withOptional(
     {

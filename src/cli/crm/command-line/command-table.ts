@@ -68,7 +68,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
   cibstatus: withoutAliases("load save origin show node op quorum ticket run simulate"),
   ra: { ...withoutAliases("classes list providers validate"), info: ["meta"] },
   maintenance: withoutAliases("on off action"),
-  alert: withoutAliases("test"),
+  alert: withoutAliases("mail webhook test"),
   fence: withoutAliases("test show"),
   site: withoutAliases("ticket switchover"),
   script: withoutAliases("list show verify run"),

@@ -52,7 +52,10 @@ export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
     description: "Manage tickets, which decide the site at which a service runs.",
     load: async () => (await import("../site/commands.js")).SITE,
   },
-  alert: { description: "Test alerts.", load: async () => (await import("../alert.js")).ALERT },
+  alert: {
+    description: "Send mail or call a webhook when something is wrong, and test alerts.",
+    load: async () => (await import("../alert.js")).ALERT,
+  },
   fence: { description: "Inspect and test fencing.", load: async () => (await import("../fence.js")).FENCE },
   corosync: {
     description: "Show links and quorum in corosync's formats.",

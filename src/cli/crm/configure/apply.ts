@@ -20,6 +20,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { currentView } from "../../../core/scheduler/current.js";
 import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { findNewAlerts, testNewAlerts } from "../../operations/alert-tests.js";
 import { makeChange } from "../../operations/changes/change.js";
 import { describeChanges, listChanges } from "../../operations/changes/plan-text.js";
 import { readInput } from "../../operations/configuration-text.js";
@@ -50,6 +51,7 @@ export async function apply(call: Invocation): Promise<number> {
     await warnOfChange(session, before, configuration, warnings);
     const request = { kind: "replace-configuration", configuration, applied, comment: call.line } as const;
     await makeChange(session, { before, request });
+    await testNewAlerts(session, findNewAlerts(current, configuration));
   } else {
     const staged = changes.length > 0 ? configuration : current;
     await stageChange(call, before, staged, warnings, true);

@@ -10,6 +10,7 @@ export function isNotable({ event }: JournalEntry): boolean {
     case "serving":
     case "probed-ports":
     case "holders":
+    case "verdict-delivered":
       return false;
     case "operation":
       return isFailure(event);
@@ -80,6 +81,7 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
       return event.peer === nodeName;
     case "probed-ports":
     case "holders":
+    case "verdict-delivered":
     case "stall":
     case "disk":
     case "scheduler":
@@ -90,6 +92,7 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
     case "quorum":
     case "transition-ended":
     case "revision":
+    case "verdict":
       return false;
   }
 }

@@ -53,6 +53,8 @@ export interface AlertFailure {
   /** The id of the alert. Empty in the public view. */
   readonly alert: string;
   readonly reason: string;
+  /** A message about the verdict has not been delivered, and the node will try again. */
+  readonly isRetrying?: boolean;
 }
 
 /** The facts about a node's machine on which fencing depends. */

@@ -1,6 +1,6 @@
 /**
- * Passwords: parameters of resources and alerts whose names start with `passw`. They are shown as `******`. When an
- * edited configuration is loaded again, obscured values are restored from the current one.
+ * Passwords: parameters of resources and alerts whose names start with `passw`, and the URLs of webhooks. They are shown
+ * as `******`. When an edited configuration is loaded again, obscured values are restored from the current one.
  */
 
 import { mapValues } from "../../model/records.js";
@@ -10,8 +10,11 @@ import { mapSets } from "../options/attribute-sets.js";
 
 export const OBSCURED = "******";
 
+/** The attribute of an alert that has the URL of a webhook. Whoever knows that URL can post to it. */
+export const WEBHOOK_URL = "webhook_url";
+
 export function isSecretName(name: string): boolean {
-  return name.startsWith("passw");
+  return name.startsWith("passw") || name === WEBHOOK_URL;
 }
 
 /** Returns whether the configuration contains masked values, as in a report or the output for an unprivileged user. */

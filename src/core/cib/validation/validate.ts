@@ -8,7 +8,7 @@
 
 import type { NodeName } from "../../model/names.js";
 import { type Permission, parsePermission } from "../acl/permission.js";
-import type { Alert, AlertRecipient, Configuration } from "../configuration.js";
+import type { Configuration } from "../configuration.js";
 import { translateOption } from "../legacy/options.js";
 import { mentionedNodes } from "../mentioned-nodes.js";
 import { configurationObjects } from "../objects.js";
@@ -16,7 +16,6 @@ import { isAgentPropertySet } from "../options/agent-properties.js";
 import { isPlain } from "../options/attribute-sets.js";
 import { findOption } from "../options/option.js";
 import {
-  ALERT_META,
   CLUSTER_PROPERTIES,
   IGNORED_PROPERTIES,
   INFORMATIONAL_PROPERTIES,
@@ -25,7 +24,7 @@ import {
   RESOURCE_META,
 } from "../options/registry.js";
 import type { Path } from "../path.js";
-import { findAlertServiceProblems } from "./alert-services.js";
+import { checkAlert } from "./alerts.js";
 import { checkHealthChecks } from "./checks.js";
 import { checkClientPorts } from "./client-ports.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraints.js";
@@ -39,7 +38,6 @@ import {
   checkAllText,
   checkCustomOption,
   checkId,
-  checkName,
   checkOption,
   checkOptions,
   checkOptionValue,
@@ -215,48 +213,4 @@ function namesPrivilegedOption({ kind, xpath }: Permission): boolean {
   const table = parent?.tag === "crm_config" ? CLUSTER_PROPERTIES : RESOURCE_META;
   const isOption = parent?.tag === "crm_config" || (parent?.tag === "meta_attributes" && xpath[0]?.tag === "*");
   return kind === "write" && isOption && option !== undefined && !findOption(table, option)?.delegable;
-}
-
-/** Validates alerts. The alert agent need not exist yet, because it may be installed later. */
-function checkAlert(issues: Issues, configuration: Configuration, alert: Alert): void {
-  const path = ["alerts", alert.id];
-  const { path: program, select, selectAttributes = [], recipients } = alert;
-  checkId(issues, path, "alert", alert.id);
-  const isValidText = checkText(issues, [...path, "path"], "path", program);
-  if (isValidText && !program.startsWith("/"))
-    issues.error(
-      [...path, "path"],
-      `path is ${quoteInput(program)}, but must be an absolute path, such as /srv/alert.sh`,
-    );
-  if (selectAttributes.length > 0 && !select?.includes("attributes"))
-    issues.error([...path, "select"], "attribute names are listed, but the alert does not select attributes");
-  for (const name of selectAttributes) checkName(issues, [...path, "select"], name);
-  checkAlertOptions(issues, path, alert);
-  for (const message of findAlertServiceProblems(configuration, alert)) issues.warning(path, message);
-  const { user } = alert.meta;
-  if (user !== undefined && !/^\w[\w.@$-]*$/.test(user))
-    issues.error([...path, "meta", "user"], `user is ${quoteInput(user)}, but must be the name of one account`);
-  for (const [index, recipient] of recipients.entries()) {
-    const itemPath = [...path, "recipients", String(index)];
-    checkText(issues, itemPath, "a recipient", recipient.value);
-    checkAlertOptions(issues, itemPath, recipient);
-    if (recipient.meta.user !== undefined)
-      issues.error(
-        [...itemPath, "meta", "user"],
-        "a recipient cannot have a user: set it on the alert, before the recipients",
-      );
-  }
-}
-
-function checkAlertOptions(issues: Issues, path: Path, { attributes, meta }: Alert | AlertRecipient): void {
-  checkUserDefinedValues(issues, [...path, "attributes"], attributes);
-  for (const [name, value] of Object.entries(meta)) {
-    const itemPath = [...path, "meta", name];
-    const spec = findOption(ALERT_META, name);
-    if (spec) checkOptionValue(issues, itemPath, name, spec.value, value);
-    else {
-      const known = ALERT_META.map((option) => option.name);
-      reportUnknownName(issues, itemPath, "key", "meta attribute of an alert", name, known);
-    }
-  }
 }

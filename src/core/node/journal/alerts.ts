@@ -4,18 +4,32 @@
  * - Node and fencing events: every member, when it receives the DC's journal entry.
  * - Resource operations: the node that ran them. Probes and first monitors with the expected result are skipped.
  * - Checks, backends, address probes and transient attributes: the node that they belong to.
+ * - The verdict: see verdicts.ts.
  *
  * Events that a node missed while offline are not replayed, since it would begin with a flood of alerts.
  *
  * Never: the cluster waits for an alert agent or depends on its result.
  */
 
-import { type AlertEvent, type AlertRun, alertRuns, describeEvent, testAlertRuns } from "../../alerts/alert-runs.js";
+import {
+  type AlertContext,
+  type AlertEvent,
+  type AlertRun,
+  alertRuns,
+  describeEvent,
+  enabledRecipients,
+  TEST_TOPIC,
+  testAlertRuns,
+} from "../../alerts/alert-runs.js";
 import { type AlertResult, applyAlertResult, currentAlertFailures } from "../../alerts/failures.js";
+import { testMessage } from "../../alerts/verdict-news.js";
+import { verdictRecipients, verdictRuns } from "../../alerts/verdict-runs.js";
+import { subjectsOf } from "../../cib/alert-agents.js";
 import type { AlertFailure } from "../../cib/health/conditions.js";
 import type { OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { JournalEntry } from "../../journal/entry.js";
+import { getOwn } from "../../model/records.js";
 import type { TraceFields } from "../../model/trace.js";
 import { newestRevision } from "../context/queries.js";
 import type { NodeState, StepContext } from "./state.js";
@@ -64,11 +78,17 @@ export function alertOnAttributes(context: StepContext, changes: readonly Status
 export function prepareAlertTest(context: StepContext, id: string): readonly AlertRun[] {
   const { state, self, now } = context;
   const { alerts = [] } = newestRevision(state).configuration;
-  const sequence = state.journal.alertSequence;
-  const selected = alerts.filter((alert) => id === "" || alert.id === id);
-  const runs = testAlertRuns(selected, self, { time: now.wall, once: true, version: state.settings.version, sequence });
-  setJournalState(context, { alertSequence: sequence + runs.length });
-  return runs;
+  const content = { message: testMessage(self), author: self, now: now.wall };
+  return alerts
+    .filter((alert) => id === "" || alert.id === id)
+    .flatMap((alert) => {
+      const details = alertContext(context, { time: now.wall, once: true });
+      const runs = subjectsOf(alert).every((subject) => subject === "verdict")
+        ? verdictRuns(enabledRecipients(alert), content, TEST_TOPIC, details)
+        : testAlertRuns([alert], self, details);
+      setJournalState(context, { alertSequence: details.sequence + runs.length });
+      return runs;
+    });
 }
 
 export function handleAlertResult(context: StepContext, result: AlertResult): void {
@@ -77,27 +97,40 @@ export function handleAlertResult(context: StepContext, result: AlertResult): vo
 
 /** Returns the failures to report to the DC, which has `stored`. */
 export function ownAlertFailures(state: NodeState, stored: readonly AlertFailure[]): readonly AlertFailure[] {
-  return currentAlertFailures(newestRevision(state).configuration.alerts ?? [], state.journal.alertHealth, stored);
+  const { configuration } = newestRevision(state);
+  const { alertHealth, deliveries } = state.journal;
+  const retrying = verdictRecipients(configuration).filter(({ key }) => getOwn(deliveries, key)?.failures);
+  return currentAlertFailures(configuration.alerts ?? [], alertHealth, stored).map(({ alert, reason }) => ({
+    alert,
+    reason,
+    ...(retrying.some((each) => each.alert.id === alert) && { isRetrying: true }),
+  }));
 }
 
-export function sendAlerts(
-  context: StepContext,
-  event: AlertEvent,
-  delivery: { readonly time: number; readonly once: boolean },
-): void {
+type Occasion = Pick<AlertContext, "time" | "once">;
+
+export function alertContext({ state }: StepContext, occasion: Occasion): AlertContext {
+  const { cluster, version } = state.settings;
+  const { configuration } = newestRevision(state);
+  return { ...occasion, cluster, version, configuration, sequence: state.journal.alertSequence };
+}
+
+export function sendAlerts(context: StepContext, event: AlertEvent, occasion: Occasion): void {
   const { alerts } = newestRevision(context.state).configuration;
   if (!alerts) return;
-  const { settings } = context.state;
-  const { alertSequence: sequence } = context.state.journal;
-  const runs = alertRuns(alerts, event, { ...delivery, version: settings.version, sequence });
-  if (runs.length === 0) return;
-  setJournalState(context, { alertSequence: sequence + runs.length });
+  const runs = alertRuns(alerts, event, alertContext(context, occasion));
+  if (runs.length > 0) startRuns(context, runs, alertFields(event), describeEvent(event));
+}
+
+/** `fields` and `summary` describe the event for the log. */
+export function startRuns(context: StepContext, runs: readonly AlertRun[], fields: TraceFields, summary: string): void {
+  setJournalState(context, { alertSequence: context.state.journal.alertSequence + runs.length });
   const alertIds = [...new Set(runs.map(({ alert }) => alert))];
   context.trace(
     "info",
     "alert.sent",
-    { alerts: alertIds, ...alertFields(event) },
-    `sending alert to ${alertIds.join(", ")}: ${describeEvent(event)}`,
+    { alerts: alertIds, ...fields },
+    `sending alert to ${alertIds.join(", ")}: ${summary}`,
   );
   for (const run of runs) context.emit({ kind: "alert", run });
 }

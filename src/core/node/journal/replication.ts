@@ -15,6 +15,7 @@
  * Never: two entries have the same ID. An ID includes the view, and only that view's DC assigns it.
  */
 
+import { extendVerdictLog } from "../../alerts/verdict-log.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../journal/entries.js";
 import { compareEntryIds, type EntryId, type JournalEntry, type JournalNote } from "../../journal/entry.js";
@@ -129,10 +130,14 @@ function createEntry(context: StepContext, note: JournalNote, cause?: EntryId): 
 }
 
 function storeEntries(context: StepContext, incoming: readonly JournalEntry[]): void {
-  const { entries, notes, unwritten } = context.state.journal;
+  const { entries, notes, unwritten, verdictLog } = context.state.journal;
   const added = selectNewEntries(entries, incoming);
   if (added.length === 0) return;
-  setJournalState(context, { entries: mergeEntries(entries, added), unwritten: [...unwritten, ...added] });
+  setJournalState(context, {
+    entries: mergeEntries(entries, added),
+    unwritten: [...unwritten, ...added],
+    verdictLog: extendVerdictLog(verdictLog, added),
+  });
   if (notes.length > 0) dropRecordedNotes(context, added);
 }
 

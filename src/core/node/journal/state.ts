@@ -1,6 +1,7 @@
 /** State of the event journal and of alerts. */
 
 import type { AlertHealth } from "../../alerts/failures.js";
+import { extendVerdictLog, type VerdictLog } from "../../alerts/verdict-log.js";
 import type { JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";
 import { INITIAL_WRITER, type JournalState, type JournalWriter, newJournal } from "../../journal/state.js";
@@ -18,6 +19,20 @@ export interface JournalSlice extends JournalState {
   /** The number of alert agent runs that this node has started. */
   readonly alertSequence: number;
   readonly alertHealth: AlertHealth;
+  readonly verdictLog: VerdictLog;
+  /** By `Receipt.recipient`. An entry lasts while the recipient lacks a message. */
+  readonly deliveries: Readonly<Record<string, Delivery>>;
+}
+
+/** This node's attempts to bring one recipient its messages about the verdict. */
+export interface Delivery {
+  readonly kind: "running" | "waiting";
+  /** The monotonic time of the next attempt. For a running one, that is when it counts as lost. */
+  readonly dueAt: number;
+  /** The number of attempts that have failed in a row. */
+  readonly failures: number;
+  /** The `entryKey` of the recipient's newest message. */
+  readonly newest: string;
 }
 
 export type JournalDcSlice = JournalWriter;
@@ -27,6 +42,8 @@ export function initialJournalState(self: NodeName, disk: DiskState, now: Now): 
     ...newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)),
     alertSequence: 0,
     alertHealth: {},
+    verdictLog: extendVerdictLog([], disk.journal ?? []),
+    deliveries: {},
   };
 }
 

@@ -11,6 +11,7 @@ import {
   writeJournalIfDue,
 } from "./replication.js";
 import { INITIAL_JOURNAL_DC_STATE, initialJournalState, type NodeState } from "./state.js";
+import { deliverMessages, deliveryDeadline, handleDeliveryResult, journalMessage } from "./verdicts.js";
 
 export const JOURNAL = {
   name: "journal",
@@ -22,7 +23,11 @@ export const JOURNAL = {
       writeJournalIfDue(context);
       if (context.state.dc) sendJournalIfDue(context);
     },
-    "alert-finished": (context, { result }) => handleAlertResult(context, result),
+    "alert-finished"(context, { result }) {
+      handleAlertResult(context, result);
+      handleDeliveryResult(context, result);
+    },
+    "verdict-changed": journalMessage,
     refused: journalLocalRefusal,
     "worker-failed"(context, { reason }) {
       const message = `the daemon on ${context.self} replaces a worker process: ${reason}`;
@@ -37,4 +42,6 @@ export const JOURNAL = {
     "journal-notes": handleJournalMessage,
   },
   writes: { journal: (context, _, error) => onJournalWritten(context, error) },
+  reconcile: deliverMessages,
+  deadline: deliveryDeadline,
 } as const satisfies Subsystem<NodeState>;

@@ -16,6 +16,7 @@ import { publicText } from "../../model/public-text.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { LISTEN_MS } from "../../protocol/announcement.js";
 import { canLoadNodeFile, proposeRevision } from "../config/commit.js";
+import { journalTestMessage } from "../journal/verdicts.js";
 import { isListening } from "../peers/discovery.js";
 import { awaitsFirstConfiguration, refuseFile } from "../peers/node-file.js";
 import { checkConfiguration } from "./configuration.js";
@@ -47,6 +48,7 @@ export function loadFirstConfiguration(context: StepContext): void {
     applied: updateRecord(NODE_FILE, undefined, content, now.wall),
   };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));
+  journalTestMessage(context, content.configuration);
 }
 
 /** Returns the monotonic time of the next attempt to load the first configuration, or Infinity if none is due. */

@@ -1,10 +1,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type AlertEvent, alertRuns } from "../../../../src/core/alerts/alert-runs.js";
-import type { Alert } from "../../../../src/core/cib/configuration.js";
+import { type Alert, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import type { FencingRecord, OperationRecord } from "../../../../src/core/cib/status.js";
 
-const CONTEXT = { time: 1000, version: "1", sequence: 4, once: true };
+const CONTEXT = {
+  cluster: "web",
+  configuration: EMPTY_CONFIGURATION,
+  time: 1000,
+  version: "1",
+  sequence: 4,
+  once: true,
+};
 const NODE_LOST: AlertEvent = { kind: "node", node: "lb1", nodeId: 1, state: "lost" };
 const PINGD_CHANGED: AlertEvent = { kind: "attribute", node: "lb1", name: "pingd", value: "100" };
 

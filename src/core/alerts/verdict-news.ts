@@ -1,0 +1,151 @@
+/** What the DC observes of the verdict, and the words in which a message reports a change. */
+import { truncate } from "../journal/truncation.js";
+import {
+  MESSAGE_LEVELS,
+  type MessageLevel,
+  type ReportedProblem,
+  type VerdictMessage,
+} from "../journal/verdict-message.js";
+import type { Millis } from "../model/duration.js";
+import { printable } from "../model/printable.js";
+
+const MAX_HEADLINE_LENGTH = 200;
+/** RFC 5322 allows 998 bytes in a line of a mail. */
+const MAX_LINE_LENGTH = 600;
+/** ntfy turns a message of more than 4096 bytes into an attachment. */
+const MAX_TEXT_LENGTH = 3000;
+const MAX_LISTED = 5;
+
+export interface ObservedProblem extends Pick<ReportedProblem, "group" | "level" | "title" | "service"> {
+  /** How long it must last before it is reported. */
+  readonly delayMs: Millis;
+  /** It follows from an administrator's work, and clients do not notice it. */
+  readonly isPlanned: boolean;
+}
+
+/** The cluster has moved or restarted a service by itself. */
+export interface Failover {
+  readonly id: string;
+  readonly service: string;
+  /** `notice` if the journal shows no fault behind the move. */
+  readonly level: MessageLevel;
+  readonly title: string;
+}
+
+/** Plain data, which src/status/alerts derives from the status. */
+export interface Observation {
+  /** The worst first. */
+  readonly problems: readonly ObservedProblem[];
+  /** Those of the last minutes. */
+  readonly failovers: readonly Failover[];
+  /** `resources` are the ids of a service's parts. */
+  readonly services: readonly {
+    readonly name: string;
+    readonly resources: readonly string[];
+    readonly isUp: boolean;
+  }[];
+  readonly isHealthy: boolean;
+  /** The verdict and the problems with their cures, as `crm status` prints them. */
+  readonly lines: readonly string[];
+}
+
+export interface News {
+  readonly raised: readonly ReportedProblem[];
+  readonly ended: readonly ReportedProblem[];
+  /** These were reported before, and are still present. */
+  readonly lasting: readonly ReportedProblem[];
+  /** These were reported before. They are absent, but may not be over. */
+  readonly held: readonly ReportedProblem[];
+  readonly failovers: readonly Failover[];
+}
+
+/** `concerns` has the names and the parts of the services that the message has news of. */
+export type AddressedMessage = VerdictMessage & { readonly concerns: readonly string[] };
+
+interface Item {
+  readonly title: string;
+  readonly service?: string | undefined;
+}
+
+/** Returns the message for some news, which must not be empty. */
+export function writeMessage(news: News, observation: Observation): AddressedMessage {
+  const { raised, ended, lasting, held, failovers } = news;
+  const problems = [...raised, ...lasting, ...held];
+  const ends = describeEnds(news, observation);
+  const recoveries = ends.filter(({ service }) => service !== undefined);
+  const isAllWell = ended.length > 0 && problems.length === 0 && (observation.isHealthy || recoveries.length > 0);
+  const level = isAllWell ? "ok" : findLevel(news, problems);
+  const alarms = raised.filter((each) => each.level === "critical");
+  const allWell = isAllWell ? [{ title: "all is well again" }] : [];
+  const warnings = raised.filter((each) => each.level === "warning");
+  const byImportance: readonly (readonly Item[])[] = [alarms, recoveries, failovers, warnings, raised, allWell, ends];
+  const lines = [
+    ...listItems("", failovers),
+    ...listItems("New: ", raised),
+    ...listItems("Resolved: ", ends),
+    "",
+    ...observation.lines,
+  ];
+  const names = new Set([...raised, ...ended, ...failovers].map(({ service }) => service));
+  const parts = observation.services.flatMap(({ name, resources }) => (names.has(name) ? resources : []));
+  return {
+    level,
+    headline: summarize(byImportance.find((items) => items.length > 0) ?? []),
+    text: truncate(lines.map((line) => toLine(line, MAX_LINE_LENGTH)).join("\n"), MAX_TEXT_LENGTH),
+    problems,
+    failovers: failovers.map(({ id }) => id),
+    concerns: [...[...names].flatMap((name) => name ?? []), ...parts],
+  };
+}
+
+/** Returns the message that tests an alert from this node. */
+export function testMessage(node: string): VerdictMessage {
+  const text =
+    "This is a test. You will get a message when a service is down, after a failover, and when all is well again.";
+  return { level: "test", headline: `${node} can send alerts`, text, problems: [], failovers: [] };
+}
+
+/** An alarm has the level of the whole verdict, so that a new warning does not read as the end of an outage. */
+function findLevel({ raised, failovers }: News, problems: readonly ReportedProblem[]): MessageLevel {
+  const level = worstLevel([...raised, ...failovers]);
+  if (level === "ok") return "resolved";
+  return level === "notice" ? level : worstLevel([...problems, ...failovers]);
+}
+
+export function worstLevel(items: readonly { readonly level: MessageLevel }[]): MessageLevel {
+  return MESSAGE_LEVELS.findLast((level) => items.some((each) => each.level === level)) ?? "ok";
+}
+
+/** Returns the ends of problems. Those of services that are up again come first, and only they name their service. */
+function describeEnds({ ended, raised, lasting, held }: News, { services }: Observation): Item[] {
+  const isReplaced = ({ service }: Item) =>
+    service !== undefined && [...raised, ...lasting, ...held].some((each) => each.service === service);
+  const isUp = ({ service }: Item) => services.some((each) => each.name === service && each.isUp);
+  const over = ended.filter((each) => !isReplaced(each));
+  const recovered = new Set(over.filter(isUp).map(({ service }) => service));
+  const others = (over.length > 0 ? over : ended).filter(({ service }) => !recovered.has(service));
+  return [
+    ...[...recovered].map((service) => ({ title: `${service} is up again`, service })),
+    ...others.map(({ title }) => ({ title })),
+  ];
+}
+
+/** Returns the first title, and the number of other services that the items concern. */
+function summarize([first, ...others]: readonly Item[]): string {
+  const services = new Set(others.flatMap(({ service }) => (service !== first?.service && service) || []));
+  const more = services.size > 0 ? ` (and ${services.size} more ${services.size > 1 ? "services" : "service"})` : "";
+  return toLine(first?.title ?? "", MAX_HEADLINE_LENGTH) + more;
+}
+
+function listItems(prefix: string, items: readonly Item[]): string[] {
+  const omitted = items.slice(MAX_LISTED).map(({ service, title }) => service ?? title);
+  return [
+    ...items.slice(0, MAX_LISTED).map(({ title }) => prefix + title),
+    ...(omitted.length > 0 ? [`${prefix}${omitted.length} more: ${omitted.join(", ")}`] : []),
+  ];
+}
+
+/** Agents and peers supply parts of the text, and must not add a line to it. */
+function toLine(text: string, length: number): string {
+  return truncate(printable(text), length);
+}

@@ -1,0 +1,146 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { MessageEntry } from "../../../../src/core/alerts/verdict-log.js";
+import type { Failover, ObservedProblem } from "../../../../src/core/alerts/verdict-news.js";
+import { INITIAL_TRACKER, trackVerdict } from "../../../../src/core/alerts/verdict-tracker.js";
+
+const SERVICES = Array.from({ length: 30 }, (_, index) => `site${index}`);
+
+function down(service: string, cause = "no server is up"): ObservedProblem {
+  const title = `${service} is down: ${cause}`;
+  return { group: `service ${service}`, level: "critical", title, service, delayMs: 5000, isPlanned: false };
+}
+
+function warning(title: string, isPlanned = false): ObservedProblem {
+  return { group: "warning", level: "warning", title, delayMs: 10_000, isPlanned };
+}
+
+/** Observes a cluster at regular intervals. */
+class Watcher {
+  tracker = INITIAL_TRACKER;
+  failovers: readonly Failover[] = [];
+  private readonly messages: MessageEntry[] = [];
+  private now = 0;
+
+  /** Returns the messages of the next seconds, as `SECOND LEVEL: HEADLINE`. */
+  observe(seconds: number, problemsAt: (second: number) => readonly ObservedProblem[], step = 1): string[] {
+    const sent: string[] = [];
+    for (let second = 0; second < seconds; second += step) {
+      this.now += step * 1000;
+      const { messages, now, failovers } = this;
+      const problems = problemsAt(second);
+      const isUp = (name: string) => !problems.some(({ service }) => service === name);
+      const services = ["lb", ...SERVICES].map((name) => ({ name, resources: [], isUp: isUp(name) }));
+      const observation = { problems, failovers, services, isHealthy: problems.length === 0, lines: [] };
+      const { tracker, message } = trackVerdict(this.tracker, { observation, messages, now, elapsedMs: step * 1000 });
+      this.tracker = tracker;
+      if (!message) continue;
+      const id = { view: { epoch: 1, node: "lb1", incarnation: 1 }, number: messages.length + 1 };
+      messages.push({ id, time: now, node: "lb1", event: { kind: "verdict", message, recipients: [] } });
+      sent.push(`${second} ${message.level}: ${message.headline}`);
+    }
+    return sent;
+  }
+}
+
+const healthy = () => [];
+
+test("an outage is reported once it has lasted, and so is its end", () => {
+  const watcher = new Watcher();
+  assert.deepEqual(
+    watcher.observe(60, (second) => (second < 4 ? [down("lb")] : [])),
+    [],
+  );
+  assert.deepEqual(
+    watcher.observe(60, () => [down("lb")]),
+    ["5 critical: lb is down: no server is up"],
+  );
+  assert.deepEqual(watcher.observe(60, healthy), ["10 ok: lb is up again"]);
+});
+
+test("a title that keeps changing neither hides its problem nor repeats it", () => {
+  const sent = new Watcher().observe(120, (second) => [down("lb", `request x${second} failed`)]);
+  assert.deepEqual(sent, ["5 critical: lb is down: request x5 failed"]);
+});
+
+test("a warning that lasts hides no other, and no end of one", () => {
+  const watcher = new Watcher();
+  const fencing = warning("fencing: not tested");
+  watcher.observe(60, () => [fencing]);
+  assert.deepEqual(
+    watcher.observe(60, () => [warning("a certificate expires"), fencing]),
+    ["10 warning: a certificate expires"],
+  );
+  assert.deepEqual(
+    watcher.observe(60, () => [fencing]),
+    ["10 resolved: a certificate expires"],
+  );
+});
+
+test("a warning that an outage hides is not reported as over", () => {
+  const watcher = new Watcher();
+  const standby = warning("lb2 cannot take over");
+  watcher.observe(60, () => [standby]);
+  assert.equal(watcher.observe(60, () => [down("lb")]).length, 1);
+  assert.deepEqual(
+    watcher.observe(60, () => [standby]),
+    ["10 resolved: lb is up again"],
+  );
+});
+
+for (const [downSeconds, period, limit] of [
+  [2, 4, 1],
+  [15, 30, 3],
+  [20, 70, 5],
+  [60, 300, 7],
+] as const) {
+  test(`a service that is down for ${downSeconds} s in every ${period} s is reported, but not each time`, () => {
+    const watcher = new Watcher();
+    const sent = watcher.observe(1800, (second) => (second % period < downSeconds ? [down("lb")] : []));
+    assert.ok(sent.length <= limit, sent.join("\n"));
+    assert.match(sent.at(-1) ?? "", /critical: lb is down/);
+    assert.match(watcher.observe(320, healthy).join(), /^\d+ ok: lb is up again$/);
+  });
+}
+
+test("thirty services that fail one after another share four messages", () => {
+  const watcher = new Watcher();
+  const sent = watcher.observe(120, (second) => SERVICES.slice(0, 1 + second / 2).map((name) => down(name)));
+  assert.equal(sent.length, 4, sent.join("\n"));
+  assert.match(sent.at(-1) ?? "", /critical: site17 is down: .* \(and 12 more services\)$/);
+  assert.deepEqual(watcher.observe(60, healthy), ["10 ok: site0 is up again (and 29 more services)"]);
+});
+
+test("a new DC repeats nothing that has been reported, and reports its end", () => {
+  const watcher = new Watcher();
+  watcher.observe(30, () => [down("lb")]);
+  watcher.tracker = INITIAL_TRACKER;
+  assert.deepEqual(
+    watcher.observe(30, () => [down("lb", "the same, in other words")]),
+    [],
+  );
+  watcher.tracker = INITIAL_TRACKER;
+  assert.deepEqual(watcher.observe(30, healthy), ["10 ok: lb is up again"]);
+});
+
+test("planned work gets one reminder after four hours, and an alarm if it becomes a fault", () => {
+  const watcher = new Watcher();
+  assert.deepEqual(
+    watcher.observe(8 * 3600, () => [warning("offline node: lb2", true)], 600),
+    ["14400 notice: offline node: lb2"],
+  );
+  assert.deepEqual(
+    watcher.observe(30, () => [warning("offline node: lb2")]),
+    ["10 warning: offline node: lb2"],
+  );
+});
+
+test("a failover and its cause share one message", () => {
+  const watcher = new Watcher();
+  watcher.failovers = [{ id: "1", service: "lb", level: "warning", title: "lb has failed over" }];
+  assert.deepEqual(
+    watcher.observe(60, () => [warning("offline node: lb1")]),
+    ["5 warning: lb has failed over"],
+  );
+  assert.deepEqual(watcher.observe(60, healthy), ["10 ok: all is well again"]);
+});
