@@ -178,7 +178,7 @@ function findChanges(
     levels.has(id) && (problem.isPlanned || levels.get(id) === problem.level);
   const unreported = present.filter((each) => !isReported(each));
   const unplanned = unreported.filter(({ problem }) => !problem.isPlanned);
-  const overdue = unreported.filter(({ plannedMs }) => plannedMs >= PLANNED_MS);
+  const overdue = unreported.filter(({ problem, plannedMs }) => problem.isPlanned && plannedMs >= PLANNED_MS);
   const raised = [...unplanned.filter(({ lastedMs }) => lastedMs >= SETTLED_MS), ...overdue];
   const absent = tracked.filter(({ id, absentMs }) => absentMs !== undefined && levels.has(id));
   // An outage hides warnings: a service that is down has no standby that could be broken.
