@@ -4,8 +4,8 @@ import { parseDuration } from "../../core/model/duration.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
-import { cleanupRequests, failureOperationKey } from "../operations/fail-counts.js";
-import { requireNode, requireResource } from "../operations/object-names.js";
+import { cleanupRequest, cleanupRequests, failureOperationKey } from "../operations/fail-counts.js";
+import { definitionOf, requireNode, requireResource } from "../operations/object-names.js";
 import type { ValueKind } from "../operations/resource-values.js";
 import type { ResourceInvocation } from "./invocation.js";
 import * as queries from "./queries.js";
@@ -119,8 +119,12 @@ async function showConstraints(invocation: ResourceInvocation, recursive: boolea
 async function clearHistory({ options, session }: ResourceInvocation, kind: "cleanup" | "refresh"): Promise<number> {
   const operation = failureOperationKey(options.get("operation"), options.get("interval"));
   const scope = { resource: options.get("resource"), node: options.get("node"), operation };
-  for (const request of cleanupRequests(kind, scope, await session.state()))
-    session.info(await session.request(request));
+  const state = await session.state();
+  // As in Pacemaker, the id of a group means only that group, even if a set-up has the same name.
+  const requests = definitionOf(state, scope.resource)
+    ? [cleanupRequest(kind, scope, state)]
+    : cleanupRequests(kind, scope, state);
+  for (const request of requests) session.info(await session.request(request));
   return ExitCode.ok;
 }
 

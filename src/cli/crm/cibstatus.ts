@@ -15,6 +15,7 @@ import { requireNode, requireResource } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { Commands, Invocation } from "./command.js";
 import { onlyActiveNode } from "./resource/placement-arguments.js";
+import { requireSinglePart } from "./resource/single-part.js";
 
 export const CIBSTATUS: Commands = {
   node: {
@@ -95,7 +96,10 @@ const EXIT_CODE_BY_NAME: Readonly<Record<string, number>> = {
 async function injectOperation({ args, session }: Invocation): Promise<void> {
   const [operation = "", rsc = "", result = "", ...optionalArgs] = args;
   const state = await session.state();
-  const resource = requireResource(state, rsc);
+  const resource = requireResource(
+    state,
+    requireSinglePart(state, rsc, (id) => ["cibstatus", "op", operation, id, ...args.slice(2)]),
+  );
   const rc = EXIT_CODE_BY_NAME[result] ?? (/^\d{1,3}$/.test(result) ? Number(result) : undefined);
   if (rc === undefined) {
     throw usageError(

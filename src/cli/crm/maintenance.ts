@@ -22,13 +22,20 @@ export const MAINTENANCE: Commands = {
 const ACTIONS = ["monitor", "start", "stop", "promote", "demote", "reload", "reload-agent", "notify", "validate-all"];
 
 async function actionCommand({ args, session }: Invocation): Promise<number> {
-  const [resource = "", operation = "", transport] = args;
+  const [word = "", operation = "", transport] = args;
   if (transport !== undefined && transport !== "ssh")
     throw usageError(`unexpected argument '${transport}': only ssh may follow the action`);
   if (!ACTIONS.includes(operation)) {
     const hint = suggestName(operation, ACTIONS, `: use one of ${ACTIONS.join(", ")}`);
     throw usageError(`unknown action '${operation}'${hint}`);
   }
+  const { requireSinglePart } = await import("./resource/single-part.js");
+  const resource = requireSinglePart(await session.state(), word, (id) => [
+    "maintenance",
+    "action",
+    id,
+    ...args.slice(1),
+  ]);
   const { runForcedOperation } = await import("../operations/forced-operations.js");
   const { lines, exitCode = ExitCode.ok } = await runForcedOperation(session, { resource, operation });
   session.print(lines);

@@ -43,15 +43,18 @@ export interface CleanupScope {
 /** Returns the requests for a cleanup or refresh: one, or one for each resource of a tag or primitive of a set-up. */
 export function cleanupRequests(kind: "cleanup" | "refresh", scope: CleanupScope, state: ClusterState): Request[] {
   if (scope.resource === undefined) return [cleanupRequest(kind, scope, state)];
+  // The cleanup of a group includes its members.
+  const members = primitivesIn(state, scope.resource).map(({ id }) => id);
   const ids =
     taggedResources(state, scope.resource) ??
     expandResourceName(state.revision.configuration, scope.resource, "all").filter(
-      (id) => id === scope.resource || definitionOf(state, id)?.kind === "primitive",
+      (id) => id === scope.resource || (definitionOf(state, id)?.kind === "primitive" && !members.includes(id)),
     );
   return ids.map((resource) => cleanupRequest(kind, { ...scope, resource }, state));
 }
 
-function cleanupRequest(
+/** Returns the request for exactly one resource, or for all. */
+export function cleanupRequest(
   kind: "cleanup" | "refresh",
   { resource, node, operation }: CleanupScope,
   state: ClusterState,

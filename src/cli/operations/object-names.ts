@@ -40,6 +40,11 @@ export function requireResources(state: ClusterState, word: string, part: SetupP
   throw notFoundError(`Resource '${word}' not found`, word, resourceNames(configuration));
 }
 
+/** Returns the primitives in the resources that `word` names (see `requireResources`). */
+export function requirePrimitives(state: ClusterState, word: string, part: SetupPart): Primitive[] {
+  return [...new Set(requireResources(state, word, part).flatMap((id) => primitivesIn(state, id)))];
+}
+
 /**
  * Returns the resources of a tag, or undefined if the word is not a tag. Throws if the tag has only other objects, such
  * as constraints.

@@ -300,6 +300,12 @@ export class Session implements SessionServices {
     for (const request of requests) await this.request(request);
   }
 
+  /** Applies the requests in order, and prints the message of each. Several are first approved together. */
+  async requestAndReport(requests: readonly Request[]): Promise<void> {
+    if (requests.length > 1) await this.approve(requests);
+    for (const request of requests) this.info(await this.request(request));
+  }
+
   /** Applies a request to the selected CIB and returns its message. */
   async request(request: Request, confirmation?: Confirmation): Promise<string> {
     if (this.isLive) return this.requestLive(request, confirmation);

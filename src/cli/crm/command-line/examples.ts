@@ -14,10 +14,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "crm resource move vip lb2 PT10M",
     "crm resource move vip force",
   ],
-  "resource reload": ["crm resource reload lb-proxy", "crm resource reload lb-proxy lb2"],
+  "resource reload": ["crm resource reload lb", "crm resource reload lb lb2"],
   "file add": [
     "crm file add --resource lb",
-    "crm file add /etc/haproxy/haproxy.cfg /etc/haproxy/site.pem --resource lb-proxy",
+    "crm file add /etc/haproxy/haproxy.cfg /etc/haproxy/site.pem --resource lb",
   ],
   "file push": ["crm file push", "crm file push /etc/haproxy/site.pem --from fullchain.pem --from privkey.pem"],
   "resource ban": ["crm resource ban vip lb1", "crm resource ban vip lb1 --for 1h"],

@@ -4,14 +4,16 @@ import type { OperationConfig, Primitive } from "../../../core/cib/configuration
 import { withPrimitive } from "../../../core/cib/editing/map-resources.js";
 import { withOperation } from "../../../core/cib/editing/operation-edits.js";
 import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
+import { setupNamed } from "../../../core/cib/setups/resource-names.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import { parseIpAddress } from "../../../core/model/ip-address.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { withSpelling } from "../../../formats/common/spelling.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { definitionOf, requireResource } from "../../operations/object-names.js";
+import { definitionOf, requirePrimitives, requireResource } from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
+import { requireSinglePart } from "../resource/single-part.js";
 
 /** Adds a monitor, given as `RSC[:ROLE] INTERVAL[:TIMEOUT]`. */
 export async function addMonitor(call: Invocation): Promise<number> {
@@ -20,7 +22,8 @@ export async function addMonitor(call: Invocation): Promise<number> {
   const [interval = "", timeout] = timing.split(":");
   const state = await call.session.pendingChanges.state();
   const { configuration } = state.revision;
-  const { id } = requireConfiguredPrimitive(state, word);
+  const commandFor = (part: string) => ["configure", "monitor", role === undefined ? part : `${part}:${role}`, timing];
+  const { id } = requireConfiguredPrimitive(state, requireSinglePart(state, word, commandFor));
   const options = { ...(timeout === undefined ? {} : { timeout }), ...(role === undefined ? {} : { role }) };
   const monitor = withSpelling({ name: "monitor", interval: requireDuration(interval), options }, { interval });
   const after = withPrimitive(configuration, id, (primitive) => ({
@@ -35,7 +38,10 @@ export async function defaultTimeouts(call: Invocation): Promise<number> {
   const { readAgentMetadata } = await import("../../../agents/metadata-run.js");
   const state = await call.session.pendingChanges.state();
   let { configuration } = state.revision;
-  for (const word of call.args) {
+  const words = call.args.flatMap((word) =>
+    setupNamed(configuration, word) ? requirePrimitives(state, word, "serving").map(({ id }) => id) : word,
+  );
+  for (const word of words) {
     const { id, agent } = requireConfiguredPrimitive(state, word);
     const result = await readAgentMetadata(agent);
     if (result.kind !== "metadata")
@@ -51,7 +57,10 @@ export async function defaultTimeouts(call: Invocation): Promise<number> {
 /** Runs the agent's validate-all action on this node with the resource's parameters. */
 export async function validateAll({ args, session }: Invocation): Promise<void> {
   const state = await session.pendingChanges.state();
-  const primitive = requireConfiguredPrimitive(state, args[0] ?? "");
+  const primitive = requireConfiguredPrimitive(
+    state,
+    requireSinglePart(state, args[0] ?? "", (id) => ["configure", "validate-all", id]),
+  );
   const { params } = primitiveValues(primitive, state.revision.configuration);
   return (await import("../ra.js")).validateWithAgent(primitive.agent, params, session);
 }

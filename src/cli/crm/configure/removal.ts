@@ -68,6 +68,10 @@ export async function rename(call: Invocation): Promise<number> {
   const state = await session.pendingChanges.state();
   const { configuration } = state.revision;
   const knownIds = objectIds(configuration);
+  if (!knownIds.includes(oldId) && findSetup(configuration, oldId))
+    throw usageError(
+      `${oldId} is a set-up, which cannot be renamed; to see its parts, run: crm configure show ${shellQuote(oldId)}`,
+    );
   if (!knownIds.includes(oldId)) throw unknownObject(oldId, knownIds);
   if (knownIds.includes(newId)) throw alreadyExists(`${newId} already exists; choose another id`);
   const nodes = findActiveNodes(oldId, state, Date.now());

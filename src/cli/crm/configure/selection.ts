@@ -76,13 +76,15 @@ function applyFilter(word: string, { statements, before, configuration }: Filter
       const tagIds = tags.map(({ id }) => id);
       throw noSuchObject(`there is no tag ${value}${suggestName(value, tagIds)}`);
     }
-    case "related":
-      return idsWhere(({ id, lines }) => id === value || referencedNames(lines).includes(value));
+    case "related": {
+      const ids = expandResourceName(configuration, value, "all");
+      return idsWhere(({ id, lines }) => [id, ...referencedNames(lines)].some((each) => ids.includes(each)));
+    }
     case "": {
       if (word === "changed") return idsWhere(({ id, lines }) => statementText(before, id) !== lines.join("\n"));
       const ids = idsWhere(({ id }) => id === word);
-      if (ids.length > 0) return ids;
       const parts = expandResourceName(configuration, word, "all");
+      if (ids.length > 0) return parts.includes(word) ? parts : ids;
       if (!parts.includes(word)) return parts;
       throw unknownObject(word, [
         ...objectIds(configuration),

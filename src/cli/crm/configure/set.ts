@@ -32,9 +32,16 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { withSpelling } from "../../../formats/common/spelling.js";
 import { type CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { applyOptionChanges, type OptionKeyword } from "../../operations/cluster-options.js";
-import { objectIds, requireResource, unknownObject } from "../../operations/object-names.js";
+import {
+  definitionOf,
+  objectIds,
+  requirePrimitives,
+  requireResource,
+  unknownObject,
+} from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
+import { hasParameter, requireSinglePart } from "../resource/single-part.js";
 import { requireDuration, withOption } from "./operations.js";
 import { withConstraintValue } from "./set-constraint.js";
 
@@ -58,10 +65,11 @@ function withValue(state: ClusterState, path: string, value: string): Configurat
   const names = [...knownIds, ...resourceNames(configuration)];
   const word = names.filter((each) => path.startsWith(`${each}.`)).sort((a, b) => b.length - a.length)[0];
   if (word === undefined) throw unknownPath(configuration, path, names);
-  const id = knownIds.includes(word) ? word : requireResource(state, word);
   const components = path.slice(word.length + 1).split(".");
   const [name = ""] = components;
   if (components.includes("")) throw usageError(`invalid path '${path}': the attribute name is missing`);
+  const isOtherObject = knownIds.includes(word) && !definitionOf(state, word);
+  const id = isOtherObject ? word : requireResource(state, findPart(state, word, components, value));
   const { templates = [], constraints, alerts = [] } = configuration;
   const changes = { set: { [name]: value }, remove: [] };
   const change = <T extends { readonly id: string }>(objects: readonly T[], changed: (object: T) => T) =>
@@ -94,6 +102,16 @@ function withValue(state: ClusterState, path: string, value: string): Configurat
   throw usageError(
     `${id} is a tag, role or user, which has a list but no named values; run: crm configure edit ${shellQuote(id)}`,
   );
+}
+
+/** Returns the part of a set-up that has the value at `components`. A set-up's group has its own meta-attributes. */
+function findPart(state: ClusterState, word: string, components: readonly string[], value: string): string {
+  const [name = ""] = components;
+  const matches = (part: Primitive) => components.length === 1 && hasParameter(part, name);
+  const isGroupValue =
+    components.length === 1 && definitionOf(state, word) && !requirePrimitives(state, word, "all").some(matches);
+  if (isGroupValue) return word;
+  return requireSinglePart(state, word, (id) => ["configure", "set", [id, ...components].join("."), value], matches);
 }
 
 /**

@@ -6,7 +6,6 @@
  */
 
 import { expandResourceName } from "../../../core/cib/setups/resource-names.js";
-import { findSetup } from "../../../core/cib/setups/setups.js";
 import type { JournalEvent } from "../../../core/journal/event.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import { defined } from "../../../formats/common/defined.js";
@@ -216,9 +215,7 @@ async function resourceCommand(call: Invocation): Promise<void> {
   const state = call.session.report === undefined ? await call.session.state().catch(ignoring()) : undefined;
   const ids = call.args.flatMap((word) => {
     if (!state) return word;
-    const { configuration } = state.revision;
-    const parts = findSetup(configuration, word)?.resources.map(({ id }) => id) ?? [];
-    return [...parts, ...expandResourceName(configuration, word, "all")];
+    return expandResourceName(state.revision.configuration, word, "all");
   });
   return showEntries(call, (entry) => ids.some((id) => concernsResource(entry, id)));
 }

@@ -8,21 +8,20 @@ import { getOwn } from "../../../core/model/records.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import { noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { primitivesIn, requireNode, requireResource } from "../../operations/object-names.js";
+import { requireNode, requirePrimitives } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
 export async function checkCommand({ args, session }: Invocation): Promise<number> {
   const [name, nodeName] = args;
   const state = await session.state();
   const { configuration } = state.revision;
-  const id = name === undefined ? undefined : requireResource(state, name, "service");
-  const ids = primitivesIn(state, id).map((each) => each.id);
+  const ids = name === undefined ? undefined : requirePrimitives(state, name, "all").map(({ id }) => id);
   const checks = listChecks(configuration).filter(
     (check) =>
       !check.isTimer &&
-      (!id || ids.includes(check.id) || check.dependents.some(({ resource }) => ids.includes(resource))),
+      (!ids || ids.includes(check.id) || check.dependents.some(({ resource }) => ids.includes(resource))),
   );
-  if (checks.length === 0) throw noSuchObject(`${id ?? "the cluster"} has no health check`);
+  if (checks.length === 0) throw noSuchObject(`${name ?? "the cluster"} has no health check`);
   const attemptOn = async (node: NodeName, subject: string) => {
     const reply = session.request({ kind: "inspect-host", node, task: "run-check", subject });
     return { node, attempt: JSON.parse(await reply) as CheckAttempt };

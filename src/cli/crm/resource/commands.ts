@@ -2,12 +2,13 @@
 
 import { applyChange } from "../../../core/change/change.js";
 import { descendantsOf } from "../../../core/cib/configuration.js";
+import { isCliConstraint } from "../../../core/cib/constraints/cli-constraints.js";
 import type { Edit } from "../../../core/cib/editing/edits.js";
 import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
+import { clearCommand, type SetupPart, setupNamed } from "../../../core/cib/setups/resource-names.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
-import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import { describeSuspension } from "../../../core/scheduler/suspension.js";
@@ -37,9 +38,13 @@ export const RESOURCE: Commands = {
   status: {
     arguments: "[rsc...]",
     summary: "Show all resources, or where the given resources are running.",
-    run: status,
+    run: (call) => status(call, "outermost"),
   },
-  locate: { arguments: "<rsc...>", summary: "Show where resources are running.", run: status },
+  locate: {
+    arguments: "<rsc...>",
+    summary: "Show where resources are running.",
+    run: (call) => status(call, "address"),
+  },
   check: {
     arguments: "[rsc] [node]",
     summary:
@@ -150,20 +155,12 @@ export const RESOURCE: Commands = {
   constraints: {
     arguments: "<rsc>",
     summary: "Show the location and colocation constraints of a resource.",
-    run: async ({ args, session }) => {
-      const { listConstraints } = await import("../../operations/resource-constraints.js");
-      const { lines } = listConstraints(await session.state(), args[0] ?? "", false);
-      if (lines.length === 0) session.info(`${args[0]} has no constraints`);
-      session.print(lines);
-    },
+    run: showConstraints,
   },
   operations: {
     arguments: "[rsc] [node]",
     summary: "Show the start and monitor operations of active resources.",
-    run: async ({ args: [resource, node], session }) => {
-      const { listOperations } = await import("../../operations/resource-operations.js");
-      session.print(listOperations(await session.state(), { resource, node, all: false }).lines);
-    },
+    run: showOperations,
   },
   scores: { summary: "Show the score of every resource on every node.", run: showScores },
   explain: EXPLAIN,
@@ -178,12 +175,31 @@ function valueSubcommand(summary: string, kind: ValueKind): Command {
   };
 }
 
+async function showConstraints({ args: [word = ""], session }: Invocation): Promise<void> {
+  const { listConstraints } = await import("../../operations/resource-constraints.js");
+  const state = await session.state();
+  const ids = requireResources(state, word, "serving");
+  const lines = ids.flatMap((id) => {
+    const own = listConstraints(state, id, false).lines;
+    return ids.length > 1 && own.length > 0 ? [`${id}:`, ...own.map((line) => `  ${line}`)] : own;
+  });
+  if (lines.length === 0) session.info(`${word} has no constraints`);
+  session.print(lines);
+}
+
+async function showOperations({ args: [word, node], session }: Invocation): Promise<void> {
+  const { listOperations } = await import("../../operations/resource-operations.js");
+  const state = await session.state();
+  const resources = word === undefined ? [undefined] : requireResources(state, word, "outermost");
+  session.print(resources.flatMap((resource) => listOperations(state, { resource, node, all: false }).lines));
+}
+
 async function showScores({ session }: Invocation): Promise<void> {
   const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
   session.print(scoreLines(await scheduleCurrentState(await session.state())));
 }
 
-async function status({ args, session }: Invocation): Promise<void> {
+async function status({ args, session }: Invocation, part: SetupPart): Promise<void> {
   const state = await session.state();
   const model = buildStatusModel(state, Date.now());
   if (args.length === 0) {
@@ -191,7 +207,7 @@ async function status({ args, session }: Invocation): Promise<void> {
     session.print(session.options.colour ? lines : lines.map(plainText));
     return;
   }
-  for (const id of args.flatMap((word) => requireResources(state, word, "address"))) {
+  for (const id of args.flatMap((word) => requireResources(state, word, part))) {
     const resource = findResource(model.view.resources, id);
     if (resource) session.print(locationLines(id, resource));
   }
@@ -222,10 +238,13 @@ async function setMetaAttribute({ args, session, line }: Invocation, option: str
   const state = await session.state();
   const ids = args.flatMap((word) => requireResources(state, word, "serving"));
   const resumes = option === IS_MANAGED ? value === "true" : option === "maintenance" && value === "false";
+  // The name of a set-up includes its parts, so their own settings need no question.
+  const parts = args.flatMap((word) => setupNamed(state.revision.configuration, word)?.resources ?? []);
   const requests: Request[] = [];
   for (const id of ids) {
     for (const child of conflictingChildren(state, id, option, value)) {
-      if (await session.offer(`Do you want to override ${option} for child resource ${child} of ${id}`)) {
+      const isNamed = parts.some((part) => part.id === child);
+      if (isNamed || (await session.offer(`Do you want to override ${option} for child resource ${child} of ${id}`))) {
         requests.push(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
       } else session.warn(`${child} keeps its own ${option} setting`);
     }
@@ -295,7 +314,7 @@ function isSameValue(a: string, b: string): boolean {
 async function restart({ args, options, session }: Invocation): Promise<void> {
   const { restartResource } = await import("./restart.js");
   const state = await session.state();
-  const ids = args.flatMap((word) => requireResources(state, word, "server"));
+  const ids = args.flatMap((word) => requireResources(state, word, "restart"));
   const requests = ids.map((resource) => ({ kind: "restart", resource }) as const);
   // Validate first: a refusal must precede every restart, and is more helpful than the error "is not running".
   if (session.isLive) for (const request of requests) await session.validate(request);
@@ -310,7 +329,7 @@ async function move({ args, options, session, line }: Invocation): Promise<void>
   applyForceWord(session, parsePlacement(args, state, Date.now()));
   try {
     if (request.kind === "add-location")
-      reportConstraint(await session.request(editRequest(request, line)), request, session);
+      reportConstraint(await session.request(editRequest(request, line)), request, state, session);
     else session.info(`${await session.request(request)}; no constraint was added`);
   } catch (error) {
     if (!(error instanceof CommandError) || error.exitCode !== ExitCode.alreadyExists) throw error;
@@ -354,7 +373,7 @@ async function ban({ args, options, session, line }: Invocation): Promise<void> 
   const state = await session.state();
   const edit = parseBan(args, options, state, Date.now());
   applyForceWord(session, parsePlacement(args, state, Date.now()));
-  reportConstraint(await session.request(editRequest(edit, line)), edit, session);
+  reportConstraint(await session.request(editRequest(edit, line)), edit, state, session);
 }
 
 /** Returns a -INFINITY location constraint. Without a node, the resource is banned from its current node. */
@@ -379,25 +398,35 @@ function locationEdit(
   return { kind: "add-location", ...defined(target), score, ...(options.promoted === true && { role: "Promoted" }) };
 }
 
-function reportConstraint(message: string, { resource, until }: LocationEdit, session: Session): void {
+function reportConstraint(
+  message: string,
+  { resource, until }: LocationEdit,
+  state: ClusterState,
+  session: Session,
+): void {
   session.info(until === undefined ? message : `${message}, until ${until}`);
-  session.info(`Use \`crm resource clear ${shellQuote(resource)}\` to remove this constraint`);
+  session.info(`Use \`${clearCommand(state.revision.configuration, resource)}\` to remove this constraint`);
 }
 
 async function clear({ args, options, session, line }: Invocation): Promise<void> {
   const state = await session.state();
-  const edit: Edit = {
-    kind: "clear-locations",
-    resource: requireResource(state, args[0] ?? "", "leader"),
+  const [word = ""] = args;
+  const { configuration } = state.revision;
+  const scope = {
     ...(args[1] === undefined ? {} : { node: requireNode(state, args[1]) }),
     ...(options.expired === true ? { expiredBy: Date.now() } : {}),
   };
-  session.info(await session.request(editRequest(edit, line)));
+  const parts = session.options.isTool ? [] : (setupNamed(configuration, word)?.resources ?? []);
+  const constraints = configuration.constraints.filter(isCliConstraint);
+  const constrained = parts.map(({ id }) => id).filter((id) => constraints.some(({ resource }) => resource === id));
+  const ids = constrained.length > 0 ? constrained : [requireResource(state, word, "leader")];
+  await session.requestAndReport(
+    ids.map((resource) => editRequest({ kind: "clear-locations", resource, ...scope }, line)),
+  );
 }
 
 async function clearHistory({ args, session }: Invocation, kind: "cleanup" | "refresh"): Promise<void> {
-  for (const request of clearHistoryRequests(kind, args, await session.state()))
-    session.info(await session.request(request));
+  await session.requestAndReport(clearHistoryRequests(kind, args, await session.state()));
 }
 
 /**

@@ -4,9 +4,10 @@
  * The command runs the scheduler on the local node's copy of the cluster state.
  */
 
-import { shellQuote } from "../../../core/model/shell.js";
+import { nameInCommand, setupNamed } from "../../../core/cib/setups/resource-names.js";
+import { shellLine } from "../../../core/model/shell.js";
 import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
-import { requireNode, requireResourceOrHistory } from "../../operations/object-names.js";
+import { requireNode, requireResourceOrHistory, requireResources } from "../../operations/object-names.js";
 import type { Command, Invocation } from "../command.js";
 import { type Answer, answerLines, FULL_DETAIL, fitToScreen } from "./why-detail.js";
 
@@ -37,12 +38,16 @@ async function explainCommand({ args, session }: Invocation): Promise<void> {
 async function whyCommand({ args, options, session }: Invocation): Promise<void> {
   const state = await session.state();
   const { explainAllServices, explainService } = await import("./why.js");
-  const format = (answer: Answer, name: string) =>
+  const format = (answer: Answer, ...words: string[]) =>
     options.full === true
       ? answerLines(answer, FULL_DETAIL)
-      : fitToScreen(answer, `crm why ${shellQuote(name)} --full`);
-  if (args[0] === undefined) return explainAllServices(session, state, format);
+      : fitToScreen(answer, `crm why ${shellLine(words)} --full`);
+  if (args[0] === undefined)
+    return explainAllServices(session, state, (answer, id) =>
+      format(answer, nameInCommand(state.revision.configuration, id, "all")),
+    );
   const resource = requireResourceOrHistory(state, args[0], "service");
-  const answer = await explainService(session, state, resource, args[1] && requireNode(state, args[1]));
-  session.print(format(answer, args.join(" ")));
+  const parts = setupNamed(state.revision.configuration, args[0]) ? requireResources(state, args[0], "outermost") : [];
+  const answer = await explainService(session, state, resource, args[1] && requireNode(state, args[1]), parts);
+  session.print(format(answer, ...args));
 }

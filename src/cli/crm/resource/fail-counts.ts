@@ -6,27 +6,34 @@
 import { withDefaultMonitor } from "../../../core/cib/agent-defaults.js";
 import { allResources } from "../../../core/cib/configuration.js";
 import { failureAttributes } from "../../../core/cib/operations/failure-attributes.js";
+import { setupNamed } from "../../../core/cib/setups/resource-names.js";
 import { formatScore, parseScore } from "../../../core/model/score.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { failCountAttributes } from "../../../core/transition/clear-history.js";
 import { usageError } from "../../common/command-error.js";
 import { failCount, failureOperationKey, resolveFailCountResource } from "../../operations/fail-counts.js";
-import { requireNode } from "../../operations/object-names.js";
+import { requireNode, requirePrimitives } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
+import { requireSinglePart } from "./single-part.js";
 
 /** Shows or changes a fail count: `RSC show|delete NODE` or `RSC set NODE COUNT [OPERATION] [INTERVAL]`. */
 export async function failCountCommand({ args, session }: Invocation): Promise<void> {
-  const [id = "", action = "", nodeName = "", ...extraArgs] = args;
+  const [word = "", action = "", nodeName = "", ...extraArgs] = args;
   const state = await session.state();
-  const resource = resolveFailCountResource(state, id);
+  const resources = setupNamed(state.revision.configuration, word)
+    ? requirePrimitives(state, word, "outermost").map(({ id }) => id)
+    : [resolveFailCountResource(state, word)];
   const node = requireNode(state, nodeName);
   if (action !== "set" && extraArgs.length > 0)
     throw usageError(`unexpected argument '${extraArgs[0]}' after ${action} ${node}`);
-  if (action === "show")
-    session.print([`scope=status  name=fail-count-${resource} value=${failCount(state, resource, node)}`]);
-  else if (action === "delete") session.info(await session.request({ kind: "cleanup", resource, node }));
-  else if (action === "set") await session.request(setFailCountRequest(state, resource, node, extraArgs));
-  else throw usageError(`unknown action '${action}': use set, delete or show`);
+  if (action === "show") {
+    session.print(resources.map((id) => `scope=status  name=fail-count-${id} value=${failCount(state, id, node)}`));
+  } else if (action === "delete") {
+    await session.requestAndReport(resources.map((resource) => ({ kind: "cleanup", resource, node })));
+  } else if (action === "set") {
+    const part = requireSinglePart(state, word, (id) => ["resource", "failcount", id, ...args.slice(1)]);
+    await session.request(setFailCountRequest(state, resolveFailCountResource(state, part), node, extraArgs));
+  } else throw usageError(`unknown action '${action}': use set, delete or show`);
 }
 
 function setFailCountRequest(state: ClusterState, resource: string, node: string, args: readonly string[]): Request {

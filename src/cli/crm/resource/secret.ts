@@ -13,16 +13,22 @@ import { exactValue } from "../../common/output.js";
 import { readText } from "../../operations/configuration-text.js";
 import { requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
+import { hasParameter, requireSinglePart } from "./single-part.js";
 
 export async function secretCommand({ args, session }: Invocation): Promise<void> {
-  const [id = "", action = "", name = "", argument, ...extraArgs] = args;
+  const [word = "", action = "", name = "", argument, ...extraArgs] = args;
   if (extraArgs.length > 0 || (argument !== undefined) !== (action === "set")) {
     throw usageError(
       action === "set" ? "expected: set NAME VALUE (quote a value that contains spaces)" : `expected: ${action} NAME`,
     );
   }
   const state = await session.state();
-  const resource = requireResource(state, id);
+  // The error must not repeat the secret.
+  const commandFor = (id: string) => ["resource", "secret", id, action, name, ...(action === "set" ? ["-"] : [])];
+  const resource = requireResource(
+    state,
+    requireSinglePart(state, word, commandFor, (part) => hasParameter(part, name)),
+  );
   if (action === "show" || action === "check") {
     const value = readSecret(state, resource, name);
     session.print(action === "show" ? [exactValue(value)] : []);

@@ -17,11 +17,12 @@ import {
   TRACE_DIRECTORY,
   TRACEABLE_OPERATIONS,
 } from "../../../core/cib/options/tracing.js";
+import { setupNamed } from "../../../core/cib/setups/resource-names.js";
 import { formatDuration, type Millis, parseDuration } from "../../../core/model/duration.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { alreadyExists, type CommandError, noSuchObject, usageError } from "../../common/command-error.js";
-import { primitivesIn, requireResource } from "../../operations/object-names.js";
+import { requirePrimitives } from "../../operations/object-names.js";
 import type { Commands, Invocation } from "../command.js";
 
 export const TRACING: Commands = {
@@ -44,7 +45,7 @@ async function trace(call: Invocation): Promise<void> {
   const args = [...call.args];
   const directory = args.at(-1)?.startsWith("/") ? args.pop() : undefined;
   const [id = "", operation, ...extraArgs] = args;
-  for (const primitive of primitivesIn(state, requireResource(state, id))) {
+  for (const primitive of findTraceable(call, state, id)) {
     const selector = parseSelector(primitive, state, operation, extraArgs);
     const activeSelectors = currentSelectors(primitive, state);
     const selectors =
@@ -63,7 +64,7 @@ async function trace(call: Invocation): Promise<void> {
 async function untrace(call: Invocation): Promise<void> {
   const state = await call.session.state();
   const [id = "", operation, ...extraArgs] = call.args;
-  for (const primitive of primitivesIn(state, requireResource(state, id))) {
+  for (const primitive of findTraceable(call, state, id)) {
     const selector = parseSelector(primitive, state, operation, extraArgs);
     const activeSelectors = currentSelectors(primitive, state);
     if (selector !== ALL_RUNS && !activeSelectors.includes(selector))
@@ -75,6 +76,15 @@ async function untrace(call: Invocation): Promise<void> {
     );
     call.session.info(`Stop tracing ${traceName(primitive, selector)}`);
   }
+}
+
+/** Returns the primitives that `word` names. A set-up's systemd unit is left out, because the cluster would refuse it. */
+function findTraceable({ session }: Invocation, state: ClusterState, word: string): Primitive[] {
+  const primitives = requirePrimitives(state, word, "serving");
+  const unit = setupNamed(state.revision.configuration, word)?.server;
+  if (unit?.agent.class !== "systemd") return primitives;
+  session.warn(`${unit.id} has no trace, because it is a systemd unit: read the unit's journal instead`);
+  return primitives.filter(({ id }) => id !== unit.id);
 }
 
 function notTracedError({ id }: Primitive, selector: string, activeSelectors: readonly string[]): CommandError {

@@ -4,6 +4,7 @@
  */
 
 import { listChecks } from "../../../core/cib/health/checks.js";
+import { cleanupCommand, nameInCommand } from "../../../core/cib/setups/resource-names.js";
 import { addressesOf, setupOf } from "../../../core/cib/setups/setups.js";
 import { groupBy } from "../../../core/model/collections.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
@@ -54,6 +55,8 @@ const MAX_SERVICES = 20;
 /** The facts about a resource in the cluster state. */
 interface Subject {
   readonly resource: ResourceId;
+  /** The other top-level resources of the set-up, if the user has named that. */
+  readonly otherParts: readonly ResourceId[];
   readonly node: NodeName | undefined;
   readonly services: readonly ServiceAssessment[];
   /** The primitives and checks of the resource and its services. */
@@ -63,17 +66,22 @@ interface Subject {
 
 /**
  * Returns the answer of `crm why` for a resource. With `node`, it covers only the problems of that node, and says why
- * the resource is or is not there.
+ * the resource is or is not there. With `parts`, it covers these resources of its set-up too.
  */
 export async function explainService(
   session: Session,
   current: ClusterState,
   resource: ResourceId,
   node?: NodeName,
+  parts: readonly ResourceId[] = [],
 ): Promise<Answer> {
-  const model = await withFreshComparisons(session, current, (each) => findSubject(each, resource).services);
+  const model = await withFreshComparisons(
+    session,
+    current,
+    (each) => findSubject(each, resource, node, parts).services,
+  );
   const { state } = model;
-  const subject = findSubject(model, resource, node);
+  const subject = findSubject(model, resource, node, parts);
   const incidents = node ? [] : await readRecentIncidents(session, model.now, incidentScope(state, subject));
   const answer = await explainSubject(session, model, subject, await scheduleCurrentState(state));
   const absences = state.quorate ? absentNodeLines(model, subject) : missingVotesLines(state);
@@ -157,16 +165,23 @@ function listSubjects(model: StatusModel): Subject[] {
   return [...assessed, ...others];
 }
 
-function findSubject(model: StatusModel, resource: ResourceId, node?: NodeName): Subject {
+function findSubject(
+  model: StatusModel,
+  resource: ResourceId,
+  node?: NodeName,
+  setupParts: readonly ResourceId[] = [],
+): Subject {
   const { state } = model;
-  const own = [primitiveId(resource), ...primitivesIn(state, resource).map(({ id }) => id)];
+  const otherParts = setupParts.filter((id) => id !== resource);
+  const primitives = [resource, ...otherParts].flatMap((id) => primitivesIn(state, id));
+  const own = [primitiveId(resource), ...primitives.map(({ id }) => id)];
   const services = assessmentOf(model).filter(({ parts }) => parts.some(({ id }) => own.includes(id)));
   const parts = [...own, ...services.flatMap((service) => service.parts.map(({ id }) => id))];
   const checks = listChecks(state.revision.configuration).filter(({ dependents }) =>
     dependents.some((dependent) => parts.includes(dependent.resource)),
   );
   const ids = [...parts, ...checks.map(({ id }) => id)];
-  return { resource, node, services, ids, findings: listFindings(model, ids, node) };
+  return { resource, otherParts, node, services, ids, findings: listFindings(model, ids, node) };
 }
 
 function hasProblem({ services, findings }: Subject): boolean {
@@ -209,13 +224,15 @@ async function explainSubject(
     ? await suspectLines(session, model, ids, incidentScope(state, subject), problemTime(subject))
     : [];
   const paragraphs = run && placement(run, subject);
+  // The placement says only whether the resource itself is managed.
+  const otherPrimitives = subject.otherParts.flatMap((id) => primitivesIn(state, id)).map(({ id }) => id);
   return (detail) => [
     [
       ...services.flatMap((service) => serviceLines(state, service)),
       ...(problems.length > 0 ? ["But a test from the network FAILS."] : []),
       ...observed("note"),
     ],
-    findings.length > 0 || !run ? maintenanceNotes(model, ids) : [],
+    maintenanceNotes(model, findings.length > 0 || !run ? ids : otherPrimitives),
     findingLines(findings, model.now, detail),
     problems.length > 0 ? ["Seen from the network:", ...problems] : [],
     excerptLines(excerpts, detail),
@@ -279,13 +296,19 @@ function findingLines(findings: readonly Finding[], now: number, detail: Detail)
  */
 function placement(
   run: SchedulerRun,
-  { resource, node, findings }: Subject,
+  { resource, otherParts, node, findings }: Subject,
 ): Record<Detail["placement"], readonly Paragraph[]> {
   if (node) {
     const all = explainNode(run, resource, node);
     return { all, brief: all, cures: all };
   }
-  const states = explainState(run, resource);
+  const own = explainState(run, resource);
+  // A stopped address already names the part that it waits for.
+  const reasons = own.flatMap(({ points }) => points.map(({ text }) => text));
+  const stoppedParts = otherParts
+    .flatMap((id) => explainState(run, id))
+    .filter(({ staysStopped, points }) => staysStopped && points.some(({ text }) => !reasons.includes(text)));
+  const states = [...own, ...stoppedParts];
   const checks = findings.some(({ kind }) => kind === "check") ? [] : explainChecks(run, resource);
   const hasAdvice = findings.some(({ kind }) => kind === "failure");
   const said = new Set<string>();
@@ -331,7 +354,10 @@ function advise(model: StatusModel, { kind, resource, nodes, fault }: Finding): 
   // A disabled server and a degraded monitor are no faults, but have the same cures.
   const similar = FAULT_TEXTS[kind === "server" ? "server-down" : "readiness"];
   const cure = (fault && textOf(fault).cure?.(where, fault, configuration)) ?? similar.cure(where);
-  const ending = kind === "check" ? `; to test it now: crm resource check ${shellQuote(resource)}` : ".";
+  const ending =
+    kind === "check"
+      ? `; to test it now: crm resource check ${shellQuote(nameInCommand(configuration, resource, "all"))}`
+      : ".";
   return `${toSentence(cure)} The cluster notices that by itself${ending}`;
 }
 
@@ -350,11 +376,12 @@ function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
     const correction = stop.neverStarted
       ? "If a parameter is wrong, correct it, and the cluster repeats the stop. "
       : "";
+    // The cleanup of the whole service would also forget the failed stop of another part.
     const cleanup = `crm resource cleanup ${shellQuote(resource)}`;
     return `${correction}${resource} may still be running on ${stop.node}. Only after making sure that it is not: ${cleanup}`;
   }
   const purpose = bans.length > 0 ? "try again at once" : "clear the failure";
-  return `Repair what made ${resource} fail. Then, to ${purpose}: crm resource cleanup ${shellQuote(resource)}`;
+  return `Repair what made ${resource} fail. Then, to ${purpose}: ${cleanupCommand(model.view.input.configuration, resource)}`;
 }
 
 function findFailedStop({ view: { observation } }: StatusModel, resource: ResourceId) {

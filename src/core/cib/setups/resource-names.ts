@@ -1,6 +1,7 @@
-/** Finds the resources that a user means by the name of a set-up, or by an address. */
+/** Finds the resources that a user means by the name of a set-up or by an address, and the name that a hint gives them. */
 import { canonicalAddress, parseIpAddress } from "../../model/ip-address.js";
-import type { ResourceId } from "../../model/names.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import { shellLine } from "../../model/shell.js";
 import { isAddressAgent } from "../agent-traits.js";
 import {
   allResources,
@@ -11,7 +12,7 @@ import {
   type Resource,
 } from "../configuration.js";
 import { constraintReferences, rewriteConstraint } from "../editing/references.js";
-import { addressesOf, findSetup, listSetups, type StoredSetup } from "./setups.js";
+import { addressesOf, findSetup, listSetups, type StoredSetup, setupContaining } from "./setups.js";
 
 /**
  * The part of a set-up that a command acts on.
@@ -20,20 +21,62 @@ import { addressesOf, findSetup, listSetups, type StoredSetup } from "./setups.j
  * - `service`: the same, or its group.
  * - `leader`: the resource whose placement decides that of all addresses.
  * - `server`: the proxy or the unit. A set-up without one has only its address.
+ * - `restart`: the proxy, which restarts while the addresses stay. Without a proxy, the same as `serving`.
  * - `serving`: for a name, everything but the checks. An address stands only for its own resource.
+ * - `outermost`: the same, followed by the checks.
  * - `all`: every resource, at any depth.
  */
-export type SetupPart = "address" | "service" | "leader" | "server" | "serving" | "all";
+export type SetupPart = "address" | "service" | "leader" | "server" | "restart" | "serving" | "outermost" | "all";
 
 /**
- * Returns the ids of the resources that `word` names: as an id, as the name of a set-up or as an address. An id always
- * means its own resource. A word that means nothing is returned too, for the caller to report.
+ * Returns the ids of the resources that `word` names: as an id, as the name of a set-up or as an address. A word that
+ * means nothing is returned too, for the caller to report.
  */
 export function expandResourceName(configuration: Configuration, word: string, part: SetupPart): ResourceId[] {
-  if (allResources(configuration).some(({ id }) => id === word)) return [word];
-  const named = findSetup(configuration, word);
+  const named = setupNamed(configuration, word);
+  // Pacemaker's tools ask for `address`, and must get the group whose id they were given.
+  if (findResource(configuration, word) && (!named || part === "address")) return [word];
   const resources = named ? selectPart(named, part) : findByAddress(configuration, word, part);
   return resources.length > 0 ? resources.map(({ id }) => id) : [word];
+}
+
+/**
+ * Returns the set-up that `word` stands for, or undefined. The id of a resource or a tag hides a set-up of that name,
+ * unless it is the set-up's own group.
+ */
+export function setupNamed(configuration: Configuration, word: string): StoredSetup | undefined {
+  const setup = findSetup(configuration, word);
+  if (!setup || configuration.tags?.some(({ id }) => id === word)) return undefined;
+  const namesake = findResource(configuration, word);
+  return !namesake || (namesake.kind === "group" && setup.resources.includes(namesake)) ? setup : undefined;
+}
+
+/**
+ * Returns the word for a resource in an advised command that acts on `part`. That is the name of its set-up if the
+ * command then covers the resource, and otherwise `id`.
+ */
+export function nameInCommand(configuration: Configuration, id: ResourceId, part: SetupPart): string {
+  const setup = setupContaining(configuration, id);
+  if (!setup || !setupNamed(configuration, setup.name)) return id;
+  const covered = selectPart(setup, part).flatMap(primitivesOf);
+  const own = setup.resources.filter((each) => each.id === id).flatMap(primitivesOf);
+  return own.every((primitive) => covered.includes(primitive)) ? setup.name : id;
+}
+
+/** Returns the command that explains a resource or, with `node`, why it is not there. */
+export function whyCommand(configuration: Configuration, id: ResourceId, node?: NodeName): string {
+  if (node === undefined) return shellLine(["crm", "why", nameInCommand(configuration, id, "all")]);
+  return shellLine(["crm", "why", nameInCommand(configuration, id, "leader"), node]);
+}
+
+/** Returns the command that clears the failures of a resource, on `node` or everywhere. */
+export function cleanupCommand(configuration: Configuration, id: ResourceId, node?: NodeName): string {
+  return shellLine(["crm", "resource", "cleanup", nameInCommand(configuration, id, "all"), ...(node ? [node] : [])]);
+}
+
+/** Returns the command that removes the pins and bans of a resource. */
+export function clearCommand(configuration: Configuration, id: ResourceId): string {
+  return shellLine(["crm", "resource", "clear", nameInCommand(configuration, id, "leader")]);
 }
 
 /** Replaces the names of set-ups and the addresses in constraints with ids. Validation reports any other unknown word. */
@@ -58,6 +101,10 @@ export function resourceNames(configuration: Configuration): string[] {
   return [...new Set([...ids, ...setups, ...addresses])];
 }
 
+function findResource(configuration: Configuration, id: string): Resource | undefined {
+  return allResources(configuration).find((resource) => resource.id === id);
+}
+
 function addressResources({ resources }: Configuration): Primitive[] {
   return resources.flatMap(primitivesOf).filter(({ agent }) => isAddressAgent(agent));
 }
@@ -71,7 +118,8 @@ function findByAddress(configuration: Configuration, address: string, part: Setu
     });
 }
 
-function selectPart({ resources, vips, server }: StoredSetup, part: SetupPart, named?: Primitive): readonly Resource[] {
+function selectPart(setup: StoredSetup, part: SetupPart, named?: Primitive): readonly Resource[] {
+  const { kind, resources, vips, checks, server } = setup;
   const leader = vips.find((vip) => !addressesOf(vip)[0]?.includes(":")) ?? vips[0] ?? server;
   if (!leader) return resources;
   const address = named ?? leader;
@@ -85,8 +133,13 @@ function selectPart({ resources, vips, server }: StoredSetup, part: SetupPart, n
       return [outermost(leader)];
     case "server":
       return [server ?? address];
+    case "restart":
+      if (kind === "load-balancer" || named) return selectPart(setup, "server", named);
+      return selectPart(setup, "serving");
     case "serving":
       return named ? [named] : [...new Set([...vips, ...(server ? [server] : [])].map(outermost))];
+    case "outermost":
+      return named ? [named] : [...selectPart(setup, "serving"), ...checks.map(outermost)];
     case "all":
       return resources;
   }
