@@ -1,5 +1,6 @@
 /** The `crm` commands that apply to a node or resource in its current state. The dashboard and crm_mon offer them. */
 import { isCliConstraint } from "../core/cib/constraints/cli-constraints.js";
+import { expandResourceName, setupNamed } from "../core/cib/setups/resource-names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { StatusModel } from "./model.js";
 import { findResource } from "./resources/resources.js";
@@ -30,8 +31,10 @@ export function nodeActions(name: string, { view }: StatusModel): Action[] {
   ];
 }
 
+/** `id` may be the name of a set-up. Its actions apply to the whole service, and depend on the state of its address. */
 export function resourceActions(id: string, { state, view }: StatusModel): Action[] {
-  const resource = findResource(view.resources, id);
+  const [leader = id] = expandResourceName(state.revision.configuration, id, "leader");
+  const resource = findResource(view.resources, leader);
   const cleanup = action("Clear its failures", "resource", "cleanup", id);
   if (!resource) return [cleanup];
   const instances = resource.kind === "group" ? resource.members : resource.kind === "clone" ? [] : [resource];
@@ -51,7 +54,8 @@ export function resourceActions(id: string, { state, view }: StatusModel): Actio
 }
 
 function hasCliConstraint(id: string, { revision }: ClusterState): boolean {
+  const ids = setupNamed(revision.configuration, id)?.resources.map((part) => part.id) ?? [id];
   return revision.configuration.constraints.some(
-    (constraint) => isCliConstraint(constraint) && constraint.resource === id,
+    (constraint) => isCliConstraint(constraint) && ids.includes(constraint.resource),
   );
 }

@@ -1,4 +1,6 @@
 /** The actions offered for the selected row. Each is a `crm` command, so the screen needs no logic for them. */
+
+import { nameInCommand } from "../core/cib/setups/resource-names.js";
 import { nodeActions, resourceActions } from "../status/actions.js";
 import type { StatusModel } from "../status/model.js";
 import type { ServerRow } from "../status/overview/overview.js";
@@ -19,7 +21,7 @@ export function availableActions(target: Target, status: StatusModel): CrmComman
         .slice(0, MAX_ACTIONS)
         .map(({ args }) => args);
     case "server":
-      return serverActions(target.server);
+      return serverActions(target.server, status);
     default:
       return [];
   }
@@ -27,6 +29,7 @@ export function availableActions(target: Target, status: StatusModel): CrmComman
 
 const SERVER_VERBS = { ready: ["drain", "disable"], drain: ["enable", "disable"], maint: ["enable", "drain"] } as const;
 
-function serverActions({ resource, backend, server, state }: ServerRow): CrmCommand[] {
-  return SERVER_VERBS[state].map((verb) => ["backend", verb, "--resource", resource, `${backend}/${server}`]);
+function serverActions({ resource, backend, server, state }: ServerRow, { view }: StatusModel): CrmCommand[] {
+  const name = nameInCommand(view.input.configuration, resource, "server");
+  return SERVER_VERBS[state].map((verb) => ["backend", verb, "--resource", name, `${backend}/${server}`]);
 }

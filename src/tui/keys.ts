@@ -105,8 +105,7 @@ function showDetails(model: LiveModel): KeyResult {
   if (!item) return { model };
   const page: Page = { kind: "details", id: item.key, top: 0 };
   if (item.target.kind !== "resource") return { model: { ...model, page } };
-  const { service, resource } = item.target;
-  const crm = ["why", service ?? resource.id];
+  const crm = ["why", item.target.resource.id];
   return { model: { ...model, page: { ...page, output: [`Running crm ${shellLine(crm)}...`] } }, crm };
 }
 

@@ -54,8 +54,13 @@ function unwrappedContent(page: Page, model: LiveModel, width: number, now: numb
   switch (target?.kind) {
     case "node":
       return [`NODE ${target.node.name}`, nodeLines(target.node, cluster)];
-    case "resource":
-      return [`RESOURCE ${target.resource.id}`, [...resourceLines(target.resource), [], ...output]];
+    case "resource": {
+      const { id, kind } = target.resource;
+      return [
+        `${kind === "service" ? "SERVICE" : "RESOURCE"} ${id}`,
+        [...resourceLines(target.resource), [], ...output],
+      ];
+    }
     case "server":
       return [`SERVER ${target.server.backend}/${target.server.server}`, serverLines(target.server)];
     case "file":
@@ -109,7 +114,7 @@ function resourceLines(resource: ResourceRow): Line[] {
     ["Since", since === undefined ? undefined : formatDate(since)],
     ["Address", resource.address],
     ["Agent", resource.agent],
-    ["Part of", [resource.group, resource.clone].filter(Boolean).join(", ")],
+    ["Part of", [...new Set([resource.service, resource.group, resource.clone])].filter(Boolean).join(", ")],
     ["Standby", standby && labelSpan({ ...standby, text: [standby.text, standby.reason].filter(Boolean).join(": ") })],
     ["Failures", formatScore(resource.failures)],
     ["Last failure", lastFailure && span(`${lastFailure.text} (${formatDate(lastFailure.time)})`, "warning")],

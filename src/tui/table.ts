@@ -6,7 +6,7 @@ import { fit, formatAge, type Line, lineWidth, type Span, span } from "./text.js
 /** The object that a selectable row stands for. */
 export type Target =
   | { readonly kind: "node"; readonly node: NodeRow }
-  | { readonly kind: "resource"; readonly resource: ResourceRow; readonly service?: string }
+  | { readonly kind: "resource"; readonly resource: ResourceRow }
   | { readonly kind: "server"; readonly server: ServerRow }
   | { readonly kind: "file"; readonly file: FileRow }
   | { readonly kind: "incident"; readonly incident: Incident };

@@ -153,7 +153,8 @@ function alignFirstColumns(tables: readonly Table[]): Table[] {
 }
 
 function searchText({ cells, target }: Item): string {
-  const parents = target.kind === "resource" ? [target.resource.group, target.resource.clone] : [];
+  const parents =
+    target.kind === "resource" ? [target.resource.service, target.resource.group, target.resource.clone] : [];
   const texts = cells.flatMap((cell) => (typeof cell === "number" ? [] : cell.map(({ text }) => text)));
   return [...texts, ...parents].join(" ").toLowerCase();
 }
@@ -174,7 +175,7 @@ function isProblem(label: Label | undefined): boolean {
 function serviceItems(services: readonly ServiceRow[], resources: readonly ResourceRow[]): Item[] {
   const byId = new Map(resources.map((row) => [row.id, row]));
   return services.flatMap((service) => {
-    const resource = byId.get(service.resource);
+    const resource = byId.get(service.name)?.kind === "service" ? byId.get(service.name) : byId.get(service.resource);
     return resource ? serviceItem(service, resource) : [];
   });
 }
@@ -183,7 +184,7 @@ function serviceItem(service: ServiceRow, resource: ResourceRow): Item {
   const { name, state, nodes, failover } = service;
   return {
     key: `service ${name}`,
-    target: { kind: "resource", resource, service: name },
+    target: { kind: "resource", resource },
     hasProblem: [state, failover].some(isProblem),
     cells: [
       cell(name, "heading"),
@@ -218,20 +219,25 @@ function shownResources(status: StatusModel, { resources }: Overview, display: D
   if (display.onlyNode === undefined && display.onlyResource === undefined) return resources;
   const instances = filterResources(status, display).flatMap(instanceViews);
   const ids = new Set(instances.map(({ historyId }) => primitiveId(historyId)));
-  const groups = new Set(resources.filter(({ id }) => ids.has(id)).map(({ group }) => group));
-  return resources.filter(({ id }) => ids.has(id) || groups.has(id));
+  const parents = new Set(resources.filter(({ id }) => ids.has(id)).flatMap(({ service, group }) => [service, group]));
+  return resources.filter(({ id }) => ids.has(id) || parents.has(id));
 }
 
-/** Returns the items of the resource table. A filtered list is flat, because the group of a member may be hidden. */
+/** Returns the id of the row under which this one is shown. */
+function parentOf(row: ResourceRow | undefined): string | undefined {
+  return row?.service ?? row?.group;
+}
+
+/** Returns the items of the resource table. A filtered list is flat, because the parent of a row may be hidden. */
 function resourceItems(resources: readonly ResourceRow[], isFlat: boolean): Item[] {
   const severities = new Map<string, number>();
   for (const row of resources)
-    severities.set(row.group ?? row.id, Math.max(severity(row), severities.get(row.group ?? row.id) ?? 0));
-  const rank = ({ id, group }: ResourceRow) => severities.get(group ?? id) ?? 0;
+    severities.set(parentOf(row) ?? row.id, Math.max(severity(row), severities.get(parentOf(row) ?? row.id) ?? 0));
+  const rank = (row: ResourceRow) => severities.get(parentOf(row) ?? row.id) ?? 0;
   const rows = resources.length > MAX_UNSORTED_RESOURCES ? resources.toSorted((a, b) => rank(b) - rank(a)) : resources;
   return rows.map((row, index) => {
-    const branch = rows[index + 1]?.group === row.group ? "├ " : "└ ";
-    return resourceItem(row, row.group === undefined || isFlat ? "" : branch);
+    const branch = parentOf(rows[index + 1]) === parentOf(row) ? "├ " : "└ ";
+    return resourceItem(row, parentOf(row) === undefined || isFlat ? "" : branch);
   });
 }
 
@@ -256,7 +262,7 @@ function resourceItem(resource: ResourceRow, branch: string): Item {
       since ?? cell("-", "quiet"),
       failures > 0 ? cell(formatScore(failures).replace("INFINITY", "INF"), "warning") : cell("0", "quiet"),
       standby ? cell(standby.text, standby.tone) : cell("-", "quiet"),
-      cell(agent || "group", "quiet"),
+      cell(agent || resource.kind, "quiet"),
       cell(lastFailure?.text, "warning"),
     ],
   };

@@ -2,6 +2,7 @@
 import { setFlagsFromString } from "node:v8";
 import { parentPort } from "node:worker_threads";
 import { isLarge } from "../core/cib/configuration.js";
+import { expandResourceName, whyCommand } from "../core/cib/setups/resource-names.js";
 import { inputWithSecrets } from "../core/client/scheduler-input.js";
 import { shellLine, shellQuote } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -62,15 +63,16 @@ function toCommand({ description, args }: Action) {
   return { description, command: shellLine(["crm", ...args]) };
 }
 
-function explain(input: ScheduleInput, resource: string) {
+function explain(input: ScheduleInput, name: string) {
   const run = runScheduler(input);
+  const [resource = name] = expandResourceName(input.configuration, name, "service");
   const paragraphs = [...explainPlacement(run, resource), ...explainChecks(run, resource)].map(
     ({ heading, points }) => ({
       heading,
       points: points.map(({ text, command }) => ({ text, command })),
     }),
   );
-  return { resource, command: `crm why ${shellQuote(resource)}`, paragraphs };
+  return { resource, command: whyCommand(input.configuration, resource), paragraphs };
 }
 
 function simulateFailure(input: ScheduleInput, state: ClusterState, node: string) {

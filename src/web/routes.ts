@@ -1,5 +1,6 @@
 /** The routes of quorate-web. Only that of the traffic sends requests to the daemon, at most once a second. */
 import { z } from "zod";
+import { expandResourceName, setupNamed } from "../core/cib/setups/resource-names.js";
 import { assessServices } from "../core/services/assessment.js";
 import type { Assessment } from "../status/health/assessment.js";
 import { INCIDENT } from "../status/incidents/incident.js";
@@ -201,9 +202,12 @@ function requireSnapshot(feed: Feed): Snapshot {
   return snapshot ?? fail(503, error);
 }
 
+/** The name of a set-up stands for its address. */
 function requireResource(snapshot: Snapshot, id: string): CheckedResource {
   const resources = snapshot.cached("resources", () => indexResources(snapshot.model));
-  return resources.get(id) ?? fail(404, `no such resource: ${id}`);
+  const { configuration } = snapshot.model.view.input;
+  const [resource = id] = setupNamed(configuration, id) ? expandResourceName(configuration, id, "service") : [];
+  return resources.get(resource) ?? fail(404, `no such resource: ${id}`);
 }
 
 function fail(statusCode: number, message: string): never {

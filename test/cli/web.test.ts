@@ -20,6 +20,7 @@ import {
   VIP,
 } from "../unit/status/cluster-states.js";
 import { cannedDaemon } from "./support/canned-daemon.js";
+import { withThreeServices } from "./support/three-services.js";
 import { startWeb, WEB_LAUNCHER } from "./support/web-server.js";
 
 /** On a loaded machine, the fake daemon could be taken for a frozen one. */
@@ -81,6 +82,16 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
     assert.equal((await web.get(path)).status, 503, path);
   web.child.kill("SIGTERM");
   assert.deepEqual(await once(web.child, "close"), [0, null]);
+});
+
+test("the name of a set-up has a health endpoint, an explanation and actions", async (context) => {
+  const configuration = withThreeServices(CONFIGURATION);
+  const { get } = await serve(context, clusterState({ configuration }));
+  const health = await get("/health/resources/lb");
+  assert.deepEqual([health.status, health.body], [503, (await get("/health/resources/lb-vip")).body]);
+  const { command, actions } = JSON.parse((await get("/api/v1/resources/lb/explanation")).body);
+  assert.equal(command, "crm why lb");
+  assert.match(JSON.stringify(actions), /"crm resource stop lb"/);
 });
 
 test("every response matches the OpenAPI description", async (context) => {

@@ -15,7 +15,7 @@ import type { StatusModel } from "../model.js";
 import { backendRows, serverRows } from "./backend-rows.js";
 import { fileRows } from "./file-rows.js";
 import { linkRows, nodeRows } from "./node-rows.js";
-import { resourceRows } from "./resource-rows.js";
+import { groupByService, resourceRows } from "./resource-rows.js";
 import type { Overview } from "./schema.js";
 import { serviceRows } from "./service-rows.js";
 import { ticketRows } from "./ticket-rows.js";
@@ -32,6 +32,7 @@ export function buildOverview(model: StatusModel): Overview {
   const services = assessmentOf(model);
   const resources = resourceRows(model, services);
   const problems = findProblems(model, services, stopExplainer(model));
+  const serviceTable = serviceRows(model, resources, services, problems);
   return {
     cluster: clusterName(state),
     self: state.self,
@@ -41,11 +42,11 @@ export function buildOverview(model: StatusModel): Overview {
     revision: formatVersion(state.revision.version),
     time: now,
     verdict: buildVerdict(model, resources, services, foldRepetitions(problems)),
-    services: serviceRows(model, resources, services, problems),
+    services: serviceTable,
     checks: checkRows(model),
     nodes: nodeRows(model, resources),
     links: linkRows(model),
-    resources,
+    resources: groupByService(model, resources, serviceTable),
     backends: backendRows(model),
     servers: serverRows(model),
     files: fileRows(model),

@@ -3,6 +3,7 @@
 import { traitsOf } from "../../core/cib/agent-traits.js";
 import { formatAgent } from "../../core/cib/configuration.js";
 import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
+import { expandResourceName, setupNamed } from "../../core/cib/setups/resource-names.js";
 import { lastFailureKey, operationKey } from "../../core/cib/status.js";
 import { groupBy, sum } from "../../core/model/collections.js";
 import { primitiveId, sortedNames } from "../../core/model/names.js";
@@ -16,7 +17,7 @@ import { mayRunElsewhere } from "../cluster/membership.js";
 import type { Assessment } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import { OUTCOME_LABELS, operationName, retriedFailures } from "../resources/history.js";
-import type { Label, ResourceRow, Standby, Tone } from "./schema.js";
+import type { Label, ResourceRow, ServiceRow, Standby, Tone } from "./schema.js";
 
 export function resourceRows(model: StatusModel, services: Assessment): ResourceRow[] {
   return model.view.resources.flatMap((resource) => {
@@ -25,6 +26,39 @@ export function resourceRows(model: StatusModel, services: Assessment): Resource
     const group = rows[0]?.group;
     return group === undefined ? rows : [groupRow(group, rows), ...rows];
   });
+}
+
+/**
+ * Returns the rows with one more for each set-up, at the position of its first part. Its addresses, its server and its
+ * checks follow it. The row replaces that of a group with the same name.
+ */
+export function groupByService(
+  { view }: StatusModel,
+  rows: readonly ResourceRow[],
+  services: readonly ServiceRow[],
+): ResourceRow[] {
+  const { configuration } = view.input;
+  const byOutermost = groupBy(rows, ({ id, group, clone }) => clone ?? group ?? id);
+  const blocks = new Map<ResourceRow, readonly ResourceRow[]>();
+  for (const { name, state, nodes } of services.filter((each) => setupNamed(configuration, each.name))) {
+    const own = expandResourceName(configuration, name, "outermost").flatMap((id) => byOutermost.get(id) ?? []);
+    const parts = own.filter(({ id }) => id !== name);
+    const [first] = parts;
+    if (!first) continue;
+    const { serving, servingOn, disabled, since } = first;
+    const failures = sumFailures(parts.filter(({ kind }) => kind !== "group"));
+    const head = { id: name, kind: "service", agent: "", nodes, promoted: [], state, failures } as const;
+    const block = [
+      { ...head, serving, servingOn, disabled, ...(since !== undefined && { since }) },
+      ...parts.map((part) => ({ ...part, service: name })),
+    ];
+    for (const row of own) blocks.set(row, block);
+  }
+  return [...new Set(rows.flatMap((row) => blocks.get(row) ?? row))];
+}
+
+function sumFailures(rows: readonly ResourceRow[]): number {
+  return Math.min(INFINITY, sum(rows.map(({ failures }) => failures)));
 }
 
 function primitiveRow(id: string, instances: InstanceView[], model: StatusModel, services: Assessment): ResourceRow {
@@ -205,7 +239,7 @@ function groupRow(id: string, members: readonly ResourceRow[]): ResourceRow {
     servingOn: worst.servingOn.filter((node) => members.every(({ servingOn }) => servingOn.includes(node))),
     disabled: members.every(({ disabled }) => disabled),
     ...(times.length > 0 && { since: Math.max(...times) }),
-    failures: Math.min(INFINITY, sum(members.map(({ failures }) => failures))),
+    failures: sumFailures(members),
     ...(standby && { standby }),
   };
 }

@@ -14,7 +14,7 @@ export type ServerRow = StatusJson["servers"][number];
 export interface ServiceRow {
   /** The name of the set-up, or else the id of the top-level resource. */
   readonly name: string;
-  /** The row of the resource table that stands for the service. */
+  /** The row of its address, or of its top-level resource. A set-up also has a row with its name. */
   readonly resource: string;
   readonly addresses: readonly string[];
   /** The state of the assessment, `up, not probed` or `disabled`. */
@@ -72,10 +72,13 @@ export interface Standby extends Label {
 
 export interface ResourceRow {
   readonly id: string;
-  readonly kind: "group" | "primitive" | "fence-device";
+  /** A `service` row stands for a whole set-up. Its id is the set-up's name. */
+  readonly kind: "service" | "group" | "primitive" | "fence-device";
+  /** The `service` row that this row is a part of. */
+  readonly service?: string;
   readonly group?: string;
   readonly clone?: string;
-  /** Empty for a group. */
+  /** Empty for a group or a service. */
   readonly agent: string;
   /** The IP addresses that the resource manages, separated by spaces. */
   readonly address?: string;
@@ -137,7 +140,7 @@ export interface Overview {
   readonly nodes: readonly NodeRow[];
   /** The links from `self` to its peers. */
   readonly links: readonly LinkRow[];
-  /** In configuration order. The members of a group follow it. The instances of a clone share one row. */
+  /** In configuration order. The parts of a service and the members of a group follow it. The instances of a clone share one row. */
   readonly resources: readonly ResourceRow[];
   readonly backends: readonly BackendRow[];
   /** The servers of HAProxy and LVS. Other proxies report only `backends`. */

@@ -65,7 +65,15 @@ function findContent(overview: Overview, { kind, id }: Selection, isStale: boole
     }
     case "server": {
       const row = servers.find((server) => serverId(server) === id);
-      return row && { title: `${row.backend}/${row.server}`, state: row.status, body: <ServerDetails row={row} /> };
+      // A proxy that was added to the group of a unit is not what the service's name selects.
+      const service = resources.find(({ id, group }) => id === row?.resource && !group)?.service;
+      return (
+        row && {
+          title: `${row.backend}/${row.server}`,
+          state: row.status,
+          body: <ServerDetails row={row} service={service} />,
+        }
+      );
     }
     case "file": {
       const row = files.find(({ path }) => path === id);
@@ -78,6 +86,7 @@ function ResourceDetails({ row, version }: { row: ResourceRow; version: string |
   const { agent, address, lastFailure, standby } = row;
   const answer = useDocument<Explanation>(`resources/${encodeURIComponent(row.clone ?? row.id)}/explanation`, version);
   const facts = {
+    Service: row.service,
     Agent: agent,
     Address: address,
     Node: describeNodes(row),
@@ -138,10 +147,18 @@ function Consequences({ simulation }: { simulation: FailureSimulation }) {
   );
 }
 
-function ServerDetails({ row: { resource, backend, server, state, weight = 1, reports } }: { row: ServerRow }) {
+function ServerDetails({ row, service }: { row: ServerRow; service: string | undefined }) {
+  const { resource, backend, server, state, weight = 1, reports } = row;
   const action = (description: string, command: string, ...args: string[]) => ({
     description,
-    command: shellLine(["crm", "backend", command, `${backend}/${server}`, ...args, `--resource=${resource}`]),
+    command: shellLine([
+      "crm",
+      "backend",
+      command,
+      `${backend}/${server}`,
+      ...args,
+      `--resource=${service ?? resource}`,
+    ]),
   });
   const actions = [
     ...(state === "ready" ? [] : [action("Send it requests again", "enable")]),

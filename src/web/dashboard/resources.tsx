@@ -53,12 +53,12 @@ export function Resources({ overview: { resources }, select, isStale }: SectionP
 }
 
 function Row({ row, onSelect }: { row: ResourceRow; onSelect: () => void }) {
-  const { id, kind, group, clone, state, address, since, failures, lastFailure, standby } = row;
+  const { id, kind, service, group, clone, state, address, since, failures, lastFailure, standby } = row;
   const note = kind === "primitive" ? clone && "clone" : kind.replace("-", " ");
   return (
     <>
       <tr class={lastFailure && "has-note"}>
-        <th scope="row" class={group && "member"}>
+        <th scope="row" class={(service ?? group) && "member"}>
           <DetailsButton text={id} onClick={onSelect} /> {note && <span class="muted">{note}</span>}
         </th>
         <Cell column="State">
@@ -83,8 +83,8 @@ function Row({ row, onSelect }: { row: ResourceRow; onSelect: () => void }) {
   );
 }
 
-function matches({ id, group, clone, agent, address, nodes, state }: ResourceRow, filter: string): boolean {
-  const text = [id, group, clone, agent, address, ...nodes, state.text].join(" ").toLowerCase();
+function matches({ id, service, group, clone, agent, address, nodes, state }: ResourceRow, filter: string): boolean {
+  const text = [id, service, group, clone, agent, address, ...nodes, state.text].join(" ").toLowerCase();
   return filter
     .toLowerCase()
     .split(/\s+/)
