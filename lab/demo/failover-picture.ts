@@ -21,7 +21,7 @@ show() { echo "${PROMPT}$*"; on lb1 env NO_COLOR=1 script -qec "$*" /dev/null </
   for node in lb1 lb2 lb3; do on $node node -e 'http.createServer((_, reply) => reply.end()).listen(8081)' & done
   on lb1 crm setup load-balancer --yes --vip 198.18.0.100 --proxy haproxy
   on lb1 crm setup address --yes --name api --vip 198.18.0.101 --check http://127.0.0.1:8081/ --prefer lb2
-  on lb1 crm resource locate lb-vip | grep lb3 || on lb1 crm --wait resource move lb lb3
+  on lb1 crm resource locate lb | grep lb3 || on lb1 crm --wait resource move lb lb3
 } >&2
 show crm status
 echo

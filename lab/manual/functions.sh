@@ -47,7 +47,7 @@ start_haproxy() {
 create_load_balancer() {
   start_haproxy
   on lb1 crm --yes setup load-balancer --vip 198.18.0.100 --proxy haproxy
-  on lb1 crm resource locate lb-vip | grep -q lb1 || on lb1 crm --wait resource move lb lb1
+  on lb1 crm resource locate lb | grep -q lb1 || on lb1 crm --wait resource move lb lb1
 }
 
 # answer TEXT COMMAND: runs the command on a terminal, and types the text when it asks its question.

@@ -77,7 +77,7 @@ test("the fast profile is not recommended if any node is a virtual machine", () 
 test("a second run changes nothing, and other options keep the administrator's changes", async () => {
   const first = await crm(`${SETUP} --yes`);
   assert.match(first.stdout, /serves 198.18.0.100, and haproxy runs on lb1, lb2, lb3/);
-  assert.match(first.stdout, /: crm file add --resource lb-proxy\n/);
+  assert.match(first.stdout, /: crm file add --resource lb\n/);
   await crm("resource meta lb-vip set resource-stickiness 7");
   await expectNoChange(SETUP, 0, /already up to date/);
   assert.match(
@@ -86,7 +86,7 @@ test("a second run changes nothing, and other options keep the administrator's c
   );
   assert.match(
     (await crm(`${SETUP.replace("haproxy", "lvs")} --yes`)).stdout,
-    /lvs runs on.*crm file add --resource lb-proxy/s,
+    /lvs runs on.*crm file add --resource lb\n/s,
   );
   assert.match((await crm("setup load-balancer --proxy nginx --vip 198.18.0.101 --yes")).stdout, /nginx runs on/);
   const { stdout } = await crm("configure show");
@@ -135,7 +135,7 @@ test("an address follows its checks beside the load balancer, and is removed wit
   await expectNoChange("setup remove dns --yes", 105, /the cluster has lb, address/);
   await expectNoChange("setup remove address --dry-run", 0, /Plan: remove address.*- serve 198.18.0.53 .*dry run/s);
   await crm("resource maintenance address-vip on");
-  await expectNoChange("setup remove address --yes", 107, /run `crm resource maintenance address-vip off` first/);
+  await expectNoChange("setup remove address --yes", 107, /run `crm resource maintenance address off` first/);
   await crm("resource maintenance address-vip off");
   assert.match((await crm("setup remove address --yes")).stdout, /Removed address/);
   assert.deepEqual(cluster.state.revision.configuration, before);

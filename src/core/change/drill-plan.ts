@@ -5,11 +5,11 @@
  */
 
 import { clientFaults, obstacleToStart } from "../cib/health/node-faults.js";
+import { cleanupCommand, whyCommand } from "../cib/setups/resource-names.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import { at } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
-import { shellLine } from "../model/shell.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import type { Source, Term } from "../scheduler/compile/source.js";
 import { type ClusterView, observedView } from "../scheduler/current.js";
@@ -113,7 +113,12 @@ export function planDrill(original: ClusterState, node: NodeName | undefined, no
       const { isSound, victim } = simulate([...moves, [service, target]]);
       if (isSound) moves.push([service, target]);
       else
-        results.push({ service, node: target, outcome: "untested", reason: describeConflict(service, target, victim) });
+        results.push({
+          service,
+          node: target,
+          outcome: "untested",
+          reason: describeConflict(view, service, target, victim),
+        });
     }
     if (moves.length === 0) continue;
     futures.push(simulate(moves).future);
@@ -128,9 +133,14 @@ function hasOneHolder({ settings }: ClusterView, { id, nodes }: ServiceAssessmen
   return nodes.length <= 1 && (top?.kind !== "clone" || top.promotable || top.cloneMax === 1);
 }
 
-function describeConflict({ id }: Service, node: NodeName, victim: Service | undefined): string {
+function describeConflict(
+  { input }: ClusterView,
+  { id }: Service,
+  node: NodeName,
+  victim: Service | undefined,
+): string {
   if (victim && victim.id !== id) return `the move would stop ${victim.id}, or take it to a node that serves less`;
-  return `the cluster would not move it there; for the reason, run: ${shellLine(["crm", "why", id, node])}`;
+  return `the cluster would not move it there; for the reason, run: ${whyCommand(input.configuration, id, node)}`;
 }
 
 function countRestarts(view: ClusterView, homes: Placement, futures: readonly Forecast[]): Map<Service, number> {
@@ -201,13 +211,18 @@ function whyWorse(run: SchedulerRun, service: ServiceAssessment, node: ObservedN
   const losses = describeLosses(observedView(run), service.id, node.name);
   if (losses) return `it would lose ${losses}`;
   return termsOn(run, service, node)
-    .map((term) => describeBan(term, service, node.name))
+    .map((term) => describeBan(run, term, service, node.name))
     .find(Boolean);
 }
 
-function describeBan({ score, source }: Term, { id }: Service, node: NodeName): string | undefined {
+function describeBan(
+  { input }: SchedulerRun,
+  { score, source }: Term,
+  { id }: Service,
+  node: NodeName,
+): string | undefined {
   // A pin would outweigh a negative score, with which the agent says that this replica must not be promoted.
   if (source.kind === "promotion-score" && score < 0) return `its replica on ${node} cannot be promoted`;
   if (score > -INFINITY || (source.kind !== "fail-count" && source.kind !== "failure")) return undefined;
-  return `it has failed on ${node}; after the repair, run: ${shellLine(["crm", "resource", "cleanup", id, node])}`;
+  return `it has failed on ${node}; after the repair, run: ${cleanupCommand(input.configuration, id, node)}`;
 }

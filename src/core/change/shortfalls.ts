@@ -1,12 +1,12 @@
 /** Compares a command's request with the predicted or actual state of the resources. See docs/internals/changes.md. */
 
 import { isStateless } from "../cib/agent-traits.js";
+import { whyCommand } from "../cib/setups/resource-names.js";
 import { parseBoolean } from "../model/boolean.js";
 import { at, groupBy } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
-import { shellQuote } from "../model/shell.js";
 import { belongsTo } from "../scheduler/compile/policy.js";
 import { compileTickets } from "../scheduler/compile/tickets.js";
 import type { ClusterView } from "../scheduler/current.js";
@@ -56,12 +56,16 @@ export function findShortfalls({ changes, impact = [] }: Intent, view: ClusterVi
     ].find(Boolean);
     if (!problem) return [];
     const deferral = predicted.find((each) => each.kind === "deferred-start");
-    return { resource, problem, reason: deferral?.reason ?? describeSuspension(view, resource) ?? adviseWhy(resource) };
+    return {
+      resource,
+      problem,
+      reason: deferral?.reason ?? describeSuspension(view, resource) ?? adviseWhy(view, resource),
+    };
   });
 }
 
-function adviseWhy(resource: ResourceId): string {
-  return `for the reason, run: crm why ${shellQuote(resource)}`;
+function adviseWhy({ input }: ClusterView, resource: ResourceId): string {
+  return `for the reason, run: ${whyCommand(input.configuration, resource)}`;
 }
 
 /**
@@ -93,7 +97,7 @@ export function deferredStarts(current: ClusterView, future: ClusterView): Conse
     // Its group or a constraint can tie it to a node in maintenance.
     const suspension = describeSuspension(future, id) ?? (group && describeSuspension(future, group.id));
     if (!suspension && !future.observation.nodes.some(({ maintenance }) => maintenance)) return [];
-    return { kind: "deferred-start", resource: id, reason: suspension ?? adviseWhy(id) };
+    return { kind: "deferred-start", resource: id, reason: suspension ?? adviseWhy(future, id) };
   });
 }
 

@@ -2,6 +2,7 @@
 
 import { isUnreachable } from "../cib/health/probe-results.js";
 import { formatVersion } from "../cib/revisions/revision.js";
+import { nameInCommand, whyCommand } from "../cib/setups/resource-names.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import { unlessThrown } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
@@ -43,7 +44,7 @@ export function describeWaysBack(
     const commands = unlessThrown(() => findWayBack(move, changes, before, after, now));
     return commands
       ? `to return ${service.id} to ${from}, run: ${commands.join("; ")}`
-      : `for what keeps ${service.id} from returning to ${from}, run: ${shellLine(["crm", "why", service.id, from])}`;
+      : `for what keeps ${service.id} from returning to ${from}, run: ${whyCommand(after.revision.configuration, service.id, from)}`;
   });
 }
 
@@ -57,7 +58,8 @@ function findWayBack(
 ): string[] | undefined {
   const resource = service.id;
   const reversals = changes.flatMap((change) => reversalOf(change, from, before) ?? []).slice(0, 1);
-  const move: Step = { words: ["resource", "move", resource, from], changes: [{ kind: "move", resource, to: from }] };
+  const name = nameInCommand(after.revision.configuration, resource, "leader");
+  const move: Step = { words: ["resource", "move", name, from], changes: [{ kind: "move", resource, to: from }] };
   const pin: Step = {
     words: [...move.words, "--pin"],
     changes: [{ kind: "edit", edit: { kind: "add-location", resource, node: from, score: INFINITY }, comment: "" }],
@@ -96,7 +98,8 @@ function reversalOf(change: Change, node: NodeName, { revision }: ClusterState):
     }
     case "add-location": {
       const edit = { kind: "clear-locations", resource: request.resource, node: request.node } as const;
-      return { words: ["resource", "clear", edit.resource, edit.node], changes: [{ kind: "edit", edit, comment: "" }] };
+      const name = nameInCommand(revision.configuration, edit.resource, "leader");
+      return { words: ["resource", "clear", name, edit.node], changes: [{ kind: "edit", edit, comment: "" }] };
     }
     case "replace-configuration":
       return {

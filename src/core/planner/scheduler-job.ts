@@ -5,10 +5,10 @@
  * passes the result back as an input. If the cluster changes in the meantime, the DC submits a new job.
  */
 import type { MergedRevision, MergeSides } from "../cib/revisions/revision-merge.js";
+import { whyCommand } from "../cib/setups/resource-names.js";
 import type { OneShotRequest } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
-import { shellLine } from "../model/shell.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
 import { activeNodeNames, currentView } from "../scheduler/current.js";
 import { placementReasons } from "../scheduler/explain/explain.js";
@@ -80,7 +80,7 @@ function checkMove(input: ScheduleInput, move: OneShotMove): Refusal | undefined
     const reason =
       verificationError(run) ??
       (placementReasons(explainedRun, id, move.to).join("; ") || "no other node scores higher");
-    const details = shellLine(["crm", "why", id, ...(move.to === undefined ? [] : [move.to])]);
+    const details = whyCommand(input.configuration, id, move.to);
     return { code: "unsafe", message: `${id} cannot ${goal} now: ${reason}. For remedies, run: ${details}` };
   }
   const nodesAfterNextRun = activeNodes(applyGraph(movedInput, runScheduler(movedInput).graph).input, id);

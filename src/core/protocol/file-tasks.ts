@@ -31,8 +31,8 @@ export type ContentTask =
 
 /** What else the reloads of an installation concern. A reload loads all of a resource's files. */
 export interface ReloadScope {
-  /** The resources to reload. `isActive` is what the core knows; a proxy's agent knows better. */
-  readonly readers: readonly { readonly spec: OperationSpec; readonly isActive: boolean }[];
+  /** The resources to reload. `isActive` is what the core knows; a proxy's agent knows better. `name` is for advised commands. */
+  readonly readers: readonly { readonly spec: OperationSpec; readonly name?: string; readonly isActive: boolean }[];
   /** The managed files that the installation does not write. */
   readonly others: readonly ManagedFile[];
 }

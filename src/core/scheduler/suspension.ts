@@ -1,5 +1,6 @@
 /** Says which setting makes the cluster leave a resource alone, and how to end that. */
 
+import { nameInCommand } from "../cib/setups/resource-names.js";
 import { at } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { shellQuote } from "../model/shell.js";
@@ -32,15 +33,16 @@ export function unmonitoredNodes({ observation }: ClusterView, id: ResourceId): 
   );
 }
 
-function describeInstance({ settings, observation }: ClusterView, { resource, active }: ObservedInstance) {
+function describeInstance({ input, settings, observation }: ClusterView, { resource, active }: ObservedInstance) {
   if (settings.options["maintenance-mode"]) return CLUSTER_MAINTENANCE;
   if (!resource.managed) {
     const origin = resource.originOf(resource.maintenance ? "maintenance" : "is-managed");
     // A value from a template or from rsc_defaults is overridden on the resource itself.
     const id = origin !== undefined && settings.resourcesById.has(origin) ? origin : resource.id;
+    const name = nameInCommand(input.configuration, id, "serving");
     return resource.maintenance
-      ? withCure(`${id} is in maintenance`, `crm resource maintenance ${shellQuote(id)} off`)
-      : withCure(`${id} is unmanaged`, `crm resource manage ${shellQuote(id)}`);
+      ? withCure(`${id} is in maintenance`, `crm resource maintenance ${shellQuote(name)} off`)
+      : withCure(`${id} is unmanaged`, `crm resource manage ${shellQuote(name)}`);
   }
   const host = active.map(({ node }) => at(observation.nodes, node)).find(({ maintenance }) => maintenance);
   return host && withCure(`${host.name} is in maintenance`, `crm node ready ${shellQuote(host.name)}`);

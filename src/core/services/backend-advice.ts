@@ -7,6 +7,7 @@ import { type Backend, expectationOf, expectationsOf, reportedBackends } from ".
 import { type BackendFault, type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
 import { reportingProxies } from "../cib/health/server-states.js";
 import { effectiveValues } from "../cib/options/attribute-sets.js";
+import { nameInCommand } from "../cib/setups/resource-names.js";
 import { listSetups, type StoredSetup } from "../cib/setups/setups.js";
 import { at, groupBy } from "../model/collections.js";
 import type { ResourceId } from "../model/names.js";
@@ -27,7 +28,8 @@ export function adviseExpectation(configuration: Configuration, faults: readonly
   const { expectation, condition } = EXPLANATIONS[isDeclared ? "empty-backend" : kind];
   const alike = faults.filter((each) => each.kind === kind && each.resource === resource);
   const backends = [...new Set(alike.map((each) => each.backend))].join();
-  const selection = reportingProxies(configuration).length > 1 ? ["--resource", resource] : [];
+  const selection =
+    reportingProxies(configuration).length > 1 ? ["--resource", nameInCommand(configuration, resource, "server")] : [];
   // Otherwise the command would only hide an outage.
   const proviso =
     effect === "serves-nobody" ? "only if the proxy serves its clients without any server" : `if ${condition}`;
@@ -88,7 +90,7 @@ export function findUnknownExpectations({
           text: `expectation for an unknown backend: ${name} of ${proxy}`,
           advice:
             "no backend of that name has servers; to remove the expectation, run " +
-            `\`crm backend expect ${shellQuote(name)} all --resource ${shellQuote(proxy)}\`, and delete it from quorate.yaml if it is there`,
+            `\`crm backend expect ${shellQuote(name)} all --resource ${shellQuote(nameInCommand(configuration, proxy, "server"))}\`, and delete it from quorate.yaml if it is there`,
         })),
   );
 }
@@ -114,7 +116,7 @@ export function describeRevivedBackends(before: ClusterState, after: ClusterStat
     .map(
       ({ resource, backend }) =>
         `backend ${backend} has servers again, but is still optional, so its outage raises no alarm and fails no rollout; ` +
-        `to change that, run: crm backend expect ${shellLine([backend, "all", "--resource", resource])}`,
+        `to change that, run: crm backend expect ${shellLine([backend, "all", "--resource", nameInCommand(after.revision.configuration, resource, "server")])}`,
     );
   return [...new Set(warnings)];
 }

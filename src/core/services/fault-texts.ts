@@ -5,6 +5,7 @@ import { CLIENT_PORTS } from "../cib/health/client-ports.js";
 import type { Difference } from "../cib/health/comparisons.js";
 import type { ProbeFailure } from "../cib/health/probe-results.js";
 import { WHOLE_NODE } from "../cib/health/readiness.js";
+import { cleanupCommand, nameInCommand, whyCommand } from "../cib/setups/resource-names.js";
 import { setupOf } from "../cib/setups/setups.js";
 import { at } from "../model/collections.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
@@ -117,7 +118,7 @@ export function describeFaults(faults: readonly Fault[], label?: (id: ResourceId
 /** Returns the cure of the first fault, the command that shows more, and the setting that ends a false alarm. */
 export function adviseOnFaults(configuration: Configuration, faults: readonly AnyFault[]): string {
   const first = at(faults, 0);
-  const why = `\`crm why ${shellQuote(first.resource)}\``;
+  const why = `\`${whyCommand(configuration, first.resource)}\``;
   const cure = textOf(first).cure?.("", first, configuration);
   if (cure === undefined) return `${why} says what to do`;
   if (first.kind === "address-probe") return cure;
@@ -140,7 +141,7 @@ export function adviseOnProbe(
     case "not-accepting":
       return `the server on ${holder} hangs, or has reached its connection limit: restart it, or raise the limit`;
     case "server-errors":
-      return `read the logs of its servers, which still pass their checks; if the errors are intended, run \`crm backend expect ${shellQuote(backendName ?? "BACKEND")} optional --resource ${shellQuote(resource)}\``;
+      return `read the logs of its servers, which still pass their checks; if the errors are intended, run \`crm backend expect ${shellQuote(backendName ?? "BACKEND")} optional --resource ${shellQuote(nameInCommand(configuration, resource, "server"))}\``;
     case "no-listener":
       return `make the server on ${holder} listen on that address; if clients use other ports, run ${command("PORT")}`;
     case "blocked":
@@ -178,7 +179,7 @@ export function adviseOnDifference(
     case "certificates":
       return `install the current certificate on ${node} and reload its proxy, for example with \`crm file push\``;
     case "experience":
-      return `check that the server on ${node} listens on the address, and that node's firewall, routes and switch port; then run \`crm resource cleanup ${shellQuote(resource)} ${shellQuote(node)}\` and \`crm cluster drill\``;
+      return `check that the server on ${node} listens on the address, and that node's firewall, routes and switch port; then run \`${cleanupCommand(configuration, resource, node)}\` and \`crm cluster drill\``;
   }
 }
 

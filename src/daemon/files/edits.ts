@@ -60,12 +60,12 @@ export class Edits {
   /** Returns what each resource has loaded at this moment. Rejects if a proxy's files cannot be examined. */
   private async readStates({ readers }: ReloadScope): Promise<ReaderState[]> {
     const states: ReaderState[] = [];
-    for (const { spec, isActive } of readers) {
+    for (const { spec, name, isActive } of readers) {
       const resource = primitiveId(spec.resource);
       const state = await this.host.loadState(spec).catch((error) => {
         throw new Error(`cannot tell which files ${resource} has loaded: ${errorSummary(error)}`);
       });
-      states.push({ resource, state: state ?? { kind: isActive ? "unknown" : "stopped" } });
+      states.push({ resource, name, state: state ?? { kind: isActive ? "unknown" : "stopped" } });
     }
     return states;
   }
@@ -112,7 +112,7 @@ export class Edits {
       const afterUndo = purpose.kind === "undo" ? await this.readStates(scope) : [];
       const mustReload = written.some((path) => findChange(afterUndo, path));
       if (mustReload) this.host.warn(`the rollback also loads the change of ${remaining.join(", ")}`);
-      else blocked[reader.resource] = describeUnmanaged(reader.resource, remaining);
+      else blocked[reader.resource] = describeUnmanaged(reader, remaining);
     }
     return blocked;
   }

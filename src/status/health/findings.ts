@@ -3,6 +3,7 @@
 import { findCheck } from "../../core/cib/health/checks.js";
 import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
+import { whyCommand } from "../../core/cib/setups/resource-names.js";
 import type { OperationRecord } from "../../core/cib/status.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
@@ -83,7 +84,9 @@ export function failureAdvice(model: StatusModel, instances: readonly ResourceId
   const ids = instances.map(primitiveId);
   const failure = listFailures(model).find(({ resource }) => ids.includes(resource));
   if (!failure) return undefined;
-  const nextStep = describeWithheldRetry(model, failure.resource) ?? `run \`crm why ${shellQuote(failure.resource)}\``;
+  const nextStep =
+    describeWithheldRetry(model, failure.resource) ??
+    `run \`${whyCommand(model.view.input.configuration, failure.resource)}\``;
   return `${failure.text}; ${nextStep}`;
 }
 

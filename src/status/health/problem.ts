@@ -1,6 +1,7 @@
+import type { Configuration } from "../../core/cib/configuration.js";
+import { whyCommand } from "../../core/cib/setups/resource-names.js";
 import { at } from "../../core/model/collections.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
-import { shellQuote } from "../../core/model/shell.js";
 import { groupRepetitions, likewise } from "../repetitions.js";
 import type { Subject } from "../text/lines.js";
 
@@ -79,8 +80,8 @@ export function about(topic: Topic, problems: readonly HealthProblem[]): HealthP
   return problems.map((problem) => ({ topic, ...problem }));
 }
 
-export function withExplainAdvice(problem: HealthProblem): HealthProblem {
-  return advise(problem, `\`crm why ${shellQuote(primitiveId(problem.subject?.id ?? ""))}\` says what to do`);
+export function withExplainAdvice(configuration: Configuration, problem: HealthProblem): HealthProblem {
+  return advise(problem, `\`${whyCommand(configuration, primitiveId(problem.subject?.id ?? ""))}\` says what to do`);
 }
 
 export function clusterWarning(text: string): HealthProblem {

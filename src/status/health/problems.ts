@@ -10,6 +10,7 @@ import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
 import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
 import { confirmedOffNodes } from "../../core/cib/membership/membership-config.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
+import { clearCommand, nameInCommand, whyCommand } from "../../core/cib/setups/resource-names.js";
 import { listSetups } from "../../core/cib/setups/setups.js";
 import { describeMissingStrict } from "../../core/cib/validation/strict-checks.js";
 import { describeMissingVotes, isKeptApart } from "../../core/client/missing-votes.js";
@@ -131,7 +132,10 @@ function criticalProblems(model: StatusModel, resourceProblems: readonly HealthP
     ...about(
       "services",
       multiplyActive.map(({ id, historyId, on }) =>
-        withExplainAdvice(resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true)),
+        withExplainAdvice(
+          model.view.input.configuration,
+          resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true),
+        ),
       ),
     ),
     ...resourceProblems,
@@ -283,7 +287,8 @@ function describeBans(model: StatusModel, bans: readonly FailureBan[]): HealthPr
       )
     : advise(
         resourceWarning("banned resource", resource, nodes),
-        failureAdvice(model, [resource]) ?? `it has failed there; run \`crm why ${shellQuote(primitiveId(resource))}\``,
+        failureAdvice(model, [resource]) ??
+          `it has failed there; run \`${whyCommand(model.view.input.configuration, primitiveId(resource))}\``,
       );
 }
 
@@ -341,7 +346,7 @@ function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>)
     ...cliConstraints.map(({ resource, node, score }) =>
       advise(
         causedByWork(resourceWarning(score < 0 ? "ban constraint" : "pinned resource", resource, `${node}`)),
-        `to end that, run \`crm resource clear ${shellQuote(resource)}\``,
+        `to end that, run \`${clearCommand(model.view.input.configuration, resource)}\``,
       ),
     ),
   ];
@@ -433,9 +438,10 @@ function restartWarnings({ state }: StatusModel): HealthProblem[] {
   return members.flatMap(([node, { conditions }]) =>
     Object.entries(conditions?.restarts ?? {}).flatMap(([clone, { loss }]) => {
       if (loss === undefined) return [];
+      const name = nameInCommand(state.revision.configuration, clone, "restart");
       return advise(
         nodeProblem(`worse after a restart: ${clone} on ${node} (${loss})`, node),
-        `repair that and run \`crm resource restart ${shellQuote(clone)}\`; if the loss is intended, run \`crm --no-undo resource restart ${shellQuote(clone)}\``,
+        `repair that and run \`crm resource restart ${shellQuote(name)}\`; if the loss is intended, run \`crm --no-undo resource restart ${shellQuote(name)}\``,
       );
     }),
   );

@@ -56,7 +56,9 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
           facts,
         );
         const advice = failureAdvice(model, [each.historyId]);
-        return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
+        return advice === undefined
+          ? withExplainAdvice(model.view.input.configuration, problem)
+          : advise(problem, advice);
       });
   const problems = [
     ...flagged("failed resource", (each) => each.on.some(({ failed }) => failed) || isBeingRetried(model, each)),
@@ -125,7 +127,7 @@ function stoppedResources(
     const problem = repeatable(resourceProblem(`${label}: ${id}`, id, isCritical(missing)), id, facts);
     const advice =
       failureAdvice(model, failed) ?? (problem.critical && index < MAX_EXPLAINED ? explain?.(id) : undefined);
-    return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
+    return advice === undefined ? withExplainAdvice(model.view.input.configuration, problem) : advise(problem, advice);
   });
 }
 

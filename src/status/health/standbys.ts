@@ -1,9 +1,9 @@
 /** The comparisons of the standbys with the holders, as warnings and sentences. */
 
 import type { Comparison, Difference, UntestedAspect } from "../../core/cib/health/comparisons.js";
+import { cleanupCommand, whyCommand } from "../../core/cib/setups/resource-names.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
-import { shellLine, shellQuote } from "../../core/model/shell.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 import { adviseOnDifference } from "../../core/services/fault-texts.js";
 import { listNames } from "../../core/services/faults.js";
@@ -54,7 +54,7 @@ export function differenceWarnings(view: ClusterView, differences: readonly Stan
     );
     if (isInherited({ service, node })) {
       const isSingle = group.every((each) => each.service === service);
-      const cleanup = shellLine(["crm", "resource", "cleanup", ...(isSingle ? [service] : [])]);
+      const cleanup = isSingle ? cleanupCommand(view.input.configuration, service) : "crm resource cleanup";
       return advise(
         nodeProblem(`${services} ${isSingle ? "has" : "have"} probably lost ${lacks} on ${node}: ${reason}`, node),
         `${cure}; if no other node can test the repair, end this warning with \`${cleanup}\``,
@@ -62,7 +62,9 @@ export function differenceWarnings(view: ClusterView, differences: readonly Stan
     }
     return advise(
       nodeProblem(`${services} would lose ${lacks} on ${node}: ${reason}`, node),
-      others.length > 0 ? `${cure}; likewise for the others: see \`crm why ${shellQuote(service)}\`` : cure,
+      others.length > 0
+        ? `${cure}; likewise for the others: see \`${whyCommand(view.input.configuration, service)}\``
+        : cure,
     );
   });
 }

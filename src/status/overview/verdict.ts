@@ -1,10 +1,10 @@
 /** The verdict of the overview: the assessment of the services in two sentences, and the problems. */
 
 import { isEmptyVersion } from "../../core/cib/revisions/history.js";
+import { whyCommand } from "../../core/cib/setups/resource-names.js";
 import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { groupBy } from "../../core/model/collections.js";
 import { pick } from "../../core/model/records.js";
-import { shellQuote } from "../../core/model/shell.js";
 import { fullText } from "../../core/scheduler/explain/context.js";
 import { explainState } from "../../core/scheduler/explain/explain.js";
 import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
@@ -109,7 +109,7 @@ export function stopExplainer({ state, now }: StatusModel): Explainer {
       const points = explainState(run, resource).find(({ staysStopped }) => staysStopped)?.points;
       const point = points?.find(({ command }) => command !== undefined) ?? points?.[0];
       const command = point?.needsRepair ? undefined : point?.command;
-      return point && `${fullText(point)}: run \`${command ?? `crm why ${shellQuote(resource)}`}\``;
+      return point && `${fullText(point)}: run \`${command ?? whyCommand(state.revision.configuration, resource)}\``;
     } catch {
       return undefined;
     }

@@ -4,6 +4,7 @@ import { fileState } from "../../core/cib/files/file-status.js";
 import { findFile, listPaths, NO_FILES } from "../../core/cib/files/managed-files.js";
 import { type UnloadedReport, unloadedReports } from "../../core/cib/files/unloaded-files.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
+import { nameInCommand } from "../../core/cib/setups/resource-names.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import { shellLine, shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -74,10 +75,11 @@ function describeCommands(state: ClusterState, unloaded: Unloaded) {
   if (paths.length === 0) return "the command that `crm status` shows to root";
   const managed = paths.flatMap((path) => findFile(state.revision.files?.current ?? [], path) ?? []);
   const edited = editedPaths(state, unloaded);
-  const reload = `\`crm resource reload ${shellLine([proxy, node])}\``;
+  const name = nameInCommand(state.revision.configuration, proxy, "server");
+  const reload = `\`crm resource reload ${shellLine([name, node])}\``;
   // A push is rejected while an unmanaged file has changed too.
   if (managed.length < paths.length && !findMaintainer(...paths))
-    return `\`crm file add ${shellLine([...paths, "--resource", proxy])}\` on ${node}, which tests it and copies it to all nodes, or untested with ${reload}`;
+    return `\`crm file add ${shellLine([...paths, "--resource", name])}\` on ${node}, which tests it and copies it to all nodes, or untested with ${reload}`;
   // A push would find nothing to do.
   if (edited.length === 0) return reload;
   return `\`crm file push ${shellLine(edited)}\` on ${node}, or undo it with \`crm file restore ${shellLine(edited)}\``;

@@ -3,8 +3,8 @@
 import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
 import { listPaths } from "../../core/cib/files/managed-files.js";
+import { clearCommand } from "../../core/cib/setups/resource-names.js";
 import { groupBy } from "../../core/model/collections.js";
-import { shellQuote } from "../../core/model/shell.js";
 import { summarizeProtection } from "../../core/scheduler/protection-summary.js";
 import { ticketWarnings } from "../cluster/ticket-warnings.js";
 import { describeArbitration, type TicketView, ticketViews } from "../cluster/tickets.js";
@@ -174,15 +174,15 @@ function banText({ id, resource, node, role }: LocationConstraint): string {
  * like a cluster that does not fail over.
  */
 function cliConstraintLines(model: StatusModel): Line[] {
-  const items = activeCliConstraints(model).map((each) => item(1, styled(cliConstraintText(each), "warning")));
+  const items = activeCliConstraints(model).map((each) => item(1, styled(cliConstraintText(model, each), "warning")));
   return section("Move and Ban Constraints:", items);
 }
 
-function cliConstraintText(constraint: LocationConstraint): string {
+function cliConstraintText({ view }: StatusModel, constraint: LocationConstraint): string {
   const { resource, node, score } = constraint;
   const until = expiryTime(constraint);
   const untilText = until === undefined ? "" : ` until ${formatDate(until)}`;
-  const hint = `to remove: crm resource clear ${shellQuote(resource)}`;
+  const hint = `to remove: ${clearCommand(view.input.configuration, resource)}`;
   return `${resource} is ${score < 0 ? "banned from" : "pinned to"} ${node}${untilText} (${hint})`;
 }
 

@@ -1,14 +1,13 @@
 /** Warns about the certificates of a server before they expire. A renewed file helps only once the server has loaded it. */
 import { join } from "node:path";
 import { unlessThrown } from "../../../core/model/invariant.js";
-import { shellQuote } from "../../../core/model/shell.js";
 import type { AgentCall } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
 import { managedFiles } from "./configuration.js";
 import { listDirectory, readText, statFile } from "./files.js";
 import { findLastLoad, isSameLoad } from "./last-load.js";
 import { type Load, type Server, trySaveState } from "./server.js";
-import { resourceOf } from "./server-attributes.js";
+import { resourceCommand } from "./server-attributes.js";
 
 const WARNING_MS = 14 * 86_400_000;
 /** The certificates that could not be read in this time are skipped. */
@@ -36,7 +35,7 @@ export async function checkCertificates(
   const certificates = await readCertificates(server, text);
   const [stored] = certificates;
   const served = main && (await recallServed(server, main, certificates));
-  const cure = `run 'crm resource reload ${shellQuote(resourceOf(call))}'`;
+  const cure = `run '${resourceCommand(call, "reload")}'`;
   if (served && expiresSoon(served) && served.expiresAt < (stored?.expiresAt ?? Infinity))
     return `${name} still serves the old certificate ${served.file}, which ${describeExpiry(served)}: ${cure}`;
   if (stored && expiresSoon(stored)) return `certificate ${stored.file} ${describeExpiry(stored)}: renew it`;

@@ -11,14 +11,13 @@
 import { existsSync } from "node:fs";
 import { parseServerStates } from "../../../core/cib/health/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
-import { shellQuote } from "../../../core/model/shell.js";
 import { optionValues } from "../../host-programs.js";
 import { type AgentCall, waitUntil } from "../agent.js";
 import { configuredSettings, listPaths, listServers, withOverrides } from "./haproxy-configuration.js";
 import { type HaproxyServer, parseServerTable } from "./haproxy-replies.js";
 import { querySocket } from "./requests.js";
 import { type Server, type ServerUnit, trySaveState } from "./server.js";
-import { resourceOf } from "./server-attributes.js";
+import { resourceCommand } from "./server-attributes.js";
 
 /** The master drops its connections when it executes itself again, shortly after every start and reload. */
 const MASTER_WAIT_MS: Millis = 500;
@@ -81,7 +80,7 @@ export async function enforceStates(server: Server, configuration: string): Prom
       problem: `add 'stats socket /run/haproxy.sock level admin' to ${server.settings.conf}`,
     };
   if (!table) {
-    const advice = `if this persists, run 'crm resource restart ${shellQuote(resourceOf(call))}'`;
+    const advice = `if this persists, run '${resourceCommand(call, "restart")}'`;
     return { table, hasChanged, problem: `HAProxy's ${socket.kind} socket does not respond: ${advice}` };
   }
   const [refused] = hasChanged ? planCommands(server, configuration, table) : [];

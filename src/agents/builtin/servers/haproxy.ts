@@ -64,7 +64,13 @@ import {
   type ThreadGroup,
   unitTestCommand,
 } from "./server.js";
-import { countAttributes, publishProxyAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
+import {
+  countAttributes,
+  publishProxyAttributes,
+  resourceCommand,
+  resourceOf,
+  stateAttributes,
+} from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
 import { runValidation, skipValidation } from "./validation.js";
 import { areWorkersRunning, eventLoops } from "./worker-threads.js";
@@ -445,9 +451,7 @@ async function checkSocket(inspection: Inspection, socket: string, traffic: Traf
   }
   // Another HAProxy with the same configuration replaces the socket file, and a reload does not restore it.
   if (statistics.kind === "refused" && (await waitUntil(call, CONFIRM_SERVING_MS, () => isServing(inspection)))) {
-    warnings.push(
-      `the stats socket ${socket} was removed or replaced: run 'crm resource restart ${shellQuote(resourceOf(call))}'`,
-    );
+    warnings.push(`the stats socket ${socket} was removed or replaced: run '${resourceCommand(call, "restart")}'`);
     return statistics;
   }
   throw failure(`haproxy (pid ${main.pid}) is running, but its stats socket ${socket} did not respond within 1 s`);

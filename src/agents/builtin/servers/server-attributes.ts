@@ -8,6 +8,7 @@ import {
 import { stopLimitAttribute } from "../../../core/handover/stop-limit.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { shellLine } from "../../../core/model/shell.js";
 import type { AgentCall } from "../agent.js";
 import type { Inspection } from "./server.js";
 
@@ -29,6 +30,11 @@ export type CheckIntervals = ReadonlyMap<string, Millis>;
 /** Returns the id of the resource, without the number of a clone instance. */
 export function resourceOf({ instance }: AgentCall): string {
   return instance.replace(/:.*/, "");
+}
+
+/** Returns the `crm resource` command for the proxy. It has the name of the proxy's set-up, if there is one. */
+export function resourceCommand(call: AgentCall, verb: "reload" | "restart"): string {
+  return shellLine(["crm", "resource", verb, call.parameter("CRM_meta_name_in_command") || resourceOf(call)]);
 }
 
 /** Replaces the node attributes of a running proxy with the limit of its stop and the attributes of its backends. */

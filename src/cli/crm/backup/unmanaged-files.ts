@@ -21,7 +21,7 @@ export async function reportUnmanagedFiles(session: Session, state: ClusterState
     const canManage = listed.some(({ files }) =>
       files.some(({ path, realPath }) => paths.includes(path) && !findMaintainer(path, realPath)),
     );
-    const remedy = `save them by other means${canManage ? `, or run: ${manageCommand(proxy)}` : ""}`;
+    const remedy = `save them by other means${canManage ? `, or run: ${manageCommand(state, proxy)}` : ""}`;
     if (paths.length > 0)
       session.warn(
         `the backup lacks these files of ${proxy}, which are not managed: ${[...new Set(paths)].join(", ")}; ${remedy}`,

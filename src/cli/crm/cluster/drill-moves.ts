@@ -15,10 +15,10 @@ import { type Judgement, judgeEachService, newFailures } from "../../../core/cha
 import { includesAny, planResult } from "../../../core/change/watch.js";
 import type { LocationConstraint } from "../../../core/cib/configuration.js";
 import type { ProbedPort } from "../../../core/cib/health/probe-results.js";
+import { whyCommand } from "../../../core/cib/setups/resource-names.js";
 import { RETRY_PAUSE_MS } from "../../../core/client/retry.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { NodeName } from "../../../core/model/names.js";
-import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { ClusterView } from "../../../core/scheduler/current.js";
 import type { Service } from "../../../core/scheduler/services.js";
@@ -199,7 +199,7 @@ export class DrillMoves {
         return work;
       }
       if (verdict.kind !== "up" || holder !== node || !arrival) {
-        const why = shellLine(["crm", "why", service.id, node]);
+        const why = whyCommand(state.revision.configuration, service.id, node);
         const trouble = verdict.kind === "up" ? `${service.id} is on ${holder}; see \`${why}\`` : verdict.reason;
         troubledSince ??= now();
         return now() - troubledSince < GRACE_MS ? trouble : failed(trouble);

@@ -8,11 +8,11 @@ import { holderOf, isDrillConstraint, type Placement } from "../../../core/chang
 import { type DrillPlan, type DrillResult, planDrill } from "../../../core/change/drill-plan.js";
 import { portsToCarry } from "../../../core/change/moves.js";
 import { hasExpired } from "../../../core/cib/constraints/constraint-expiry.js";
+import { whyCommand } from "../../../core/cib/setups/resource-names.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { NodeName } from "../../../core/model/names.js";
-import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ClusterView } from "../../../core/scheduler/current.js";
 import { findServices, type Service } from "../../../core/scheduler/services.js";
@@ -200,7 +200,7 @@ class Drill {
       const holder = holderOf(service, view);
       const hasPassed = this.passedStandbys(service).includes(holder ?? "");
       const place = holder ? `on ${holder}` : "down";
-      const problem = `${service.id} is ${place} after the drill, not on ${plan.homes.get(service)}; see \`${shellLine(["crm", "why", service.id])}\``;
+      const problem = `${service.id} is ${place} after the drill, not on ${plan.homes.get(service)}; see \`${whyCommand(view.input.configuration, service.id)}\``;
       if (hasPassed || service.kind === "optional") session.warn(problem);
       else this.errors.push(problem);
     }

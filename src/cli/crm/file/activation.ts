@@ -53,7 +53,7 @@ export async function reportActivation(session: Session, state: ClusterState, ro
     const paths = listPaths(group.map(({ path }) => path));
     if (use.kind === "unread")
       session.warn(
-        `${resource} does not read ${paths} on ${nodes}: include, link or name each file in its configuration, and then run: ${manageCommand(resource)}`,
+        `${resource} does not read ${paths} on ${nodes}: include, link or name each file in its configuration, and then run: ${manageCommand(state, resource)}`,
       );
     if (use.kind === "unknown")
       session.warn(`cannot tell whether ${resource} reads ${paths} on ${nodes}: ${use.reason}`);

@@ -1,6 +1,7 @@
 /** Asks the nodes which files their proxies read. */
 import { inputListerOf } from "../../../core/cib/agent-traits.js";
 import { primitivesOf } from "../../../core/cib/configuration.js";
+import { nameInCommand } from "../../../core/cib/setups/resource-names.js";
 import { memberNames } from "../../../core/membership/view.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
@@ -46,12 +47,14 @@ export async function queryInputs(
 export const INCOMPLETE_REASON = "its configuration has scripts, variables in paths, or parts that cannot be read";
 
 /** Returns the command that manages all files of a proxy. */
-export function manageCommand(proxy: ResourceId): string {
-  return `crm file add --resource ${shellQuote(proxy)}`;
+export function manageCommand({ revision }: ClusterState, proxy: ResourceId): string {
+  return `crm file add --resource ${shellQuote(nameInCommand(revision.configuration, proxy, "server"))}`;
 }
 
 /** Returns the sentence for a cluster without managed files. */
 export function describeNothingManaged(state: ClusterState): string {
-  const commands = listProxies(state).map(manageCommand).join(" && ");
+  const commands = listProxies(state)
+    .map((proxy) => manageCommand(state, proxy))
+    .join(" && ");
   return `no files are managed; to start, run: ${commands || "crm file add PATH --resource RSC"}`;
 }

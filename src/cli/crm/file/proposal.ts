@@ -1,6 +1,7 @@
 /** `crm file add --resource RSC` without paths: proposes the files that a proxy reads, and rolls them out. */
 import { findReloadTarget } from "../../../core/cib/files/file-changes.js";
 import { type FileUpdate, findFile, listPaths } from "../../../core/cib/files/managed-files.js";
+import { nameInCommand } from "../../../core/cib/setups/resource-names.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -36,14 +37,14 @@ export async function proposeProxyFiles({ options, session }: Invocation, state:
   for (const proxy of proxies) {
     const discovery = await discoverFiles(session, state, proxy);
     if (discovery.kind === "unknown")
-      throw commandFailed(`${describeFailure(state, discovery)}; name them: ${addPathCommand(proxy)}`);
+      throw commandFailed(`${describeFailure(state, discovery)}; name them: ${addPathCommand(state, proxy)}`);
     listings.push(discovery);
   }
   const managed = managedFiles(state).filter(({ resources }) => resources.some((id) => proxies.includes(id)));
   const edits: FileUpdate[] = [];
   for (const file of managed) edits.push(...(await findEdit(session, state, file)));
   const proposal = await propose(session, state, listings, edits);
-  for (const listing of listings) printOmissions(session, listing);
+  for (const listing of listings) printOmissions(session, state, listing);
   if (proposal.updates.length === 0 && managed.length === 0)
     throw commandFailed(`no file of ${proxies.join(", ")} can be managed without naming it; nothing was changed`);
   return proposal;
@@ -64,13 +65,13 @@ export async function proposePush(
     const isManaged = managedFiles(state).some(({ resources }) => resources.includes(proxy));
     if (discovery.kind === "unknown") session.warn(describeFailure(state, discovery));
     else if (isManaged && newPaths(discovery).length > 0) withNewFiles.push(discovery);
-    else warnOfUnpushed(session, discovery, edits.length === 0);
+    else warnOfUnpushed(session, state, discovery, edits.length === 0);
   }
   if (withNewFiles.length === 0) return { updates: edits, confirmation: await confirmDeletions(session, state, edits) };
   const { yes, force } = session.options;
   if (session.terminal.isTty && !yes && !force) return propose(session, state, withNewFiles, edits);
   const consent = (await confirmDeletions(session, state, edits)) ? " --yes" : "";
-  const lines = withNewFiles.map((listing) => describeNewFiles(listing) + consent);
+  const lines = withNewFiles.map((listing) => describeNewFiles(state, listing) + consent);
   throw commandFailed([...lines, "nothing was pushed; to push without the new files, name the paths"].join("\n"));
 }
 
@@ -82,7 +83,7 @@ export async function warnOfNewFiles(
 ): Promise<void> {
   for (const proxy of listProxies(state).filter((id) => resources.includes(id))) {
     const discovery = await discoverFiles(session, state, proxy);
-    if (discovery.kind === "listed" && newPaths(discovery).length > 0) session.warn(describeNewFiles(discovery));
+    if (discovery.kind === "listed" && newPaths(discovery).length > 0) session.warn(describeNewFiles(state, discovery));
   }
 }
 
@@ -94,7 +95,7 @@ function requireProxies(state: ClusterState, options: Invocation["options"]): Re
     const id = findReloadTarget(state.revision.configuration, requireResource(state, name, "server"));
     if (typeof id !== "string") throw usageError(id.message);
     if (listProxies(state).includes(id)) return id;
-    throw usageError(`the agent of ${id} cannot list its files; name them: ${addPathCommand(id)}`);
+    throw usageError(`the agent of ${id} cannot list its files; name them: ${addPathCommand(state, id)}`);
   });
   return [...new Set(proxies)];
 }
@@ -130,7 +131,7 @@ function describeUpdate({ data }: FileUpdate, added: ProposedFile | undefined): 
   return `${added ? "new" : "changed"}${link}${missing}`;
 }
 
-function printOmissions(session: Session, { proxy, omitted, isComplete }: Listing): void {
+function printOmissions(session: Session, state: ClusterState, { proxy, omitted, isComplete }: Listing): void {
   printTable(
     session,
     `Files of ${proxy} that are left out:`,
@@ -138,22 +139,29 @@ function printOmissions(session: Session, { proxy, omitted, isComplete }: Listin
   );
   if (omitted.some(({ kind }) => kind === "different"))
     session.warn(
-      `the nodes have different files, so a failover may change what clients get; ${adviseOnDifference(proxy)}`,
+      `the nodes have different files, so a failover may change what clients get; ${adviseOnDifference(state, proxy)}`,
     );
   if (!isComplete)
-    session.warn(`${proxy} may read further files, because ${INCOMPLETE_REASON}; name them: ${addPathCommand(proxy)}`);
+    session.warn(
+      `${proxy} may read further files, because ${INCOMPLETE_REASON}; name them: ${addPathCommand(state, proxy)}`,
+    );
 }
 
 /** Names the unmanaged files in which the user may have made the edit that the push was meant for. */
-function warnOfUnpushed(session: Session, { proxy, proposed, omitted }: Listing, isEmptyPush: boolean): void {
+function warnOfUnpushed(
+  session: Session,
+  state: ClusterState,
+  { proxy, proposed, omitted }: Listing,
+  isEmptyPush: boolean,
+): void {
   const different = omitted.filter(({ kind }) => kind === "different" || (isEmptyPush && kind === "unmanageable"));
   if (different.length > 0) {
     const files = listPaths(different.map(({ path, reason }) => `${path} (${reason})`));
-    session.warn(`not managed, and so not pushed: ${files}; ${adviseOnDifference(proxy)}`);
+    session.warn(`not managed, and so not pushed: ${files}; ${adviseOnDifference(state, proxy)}`);
   }
   if (isEmptyPush && proposed.length > 0)
     session.warn(
-      `${proxy} also reads ${listPaths(proposed.map(({ path }) => path))}; to manage all its files, run: ${manageCommand(proxy)}`,
+      `${proxy} also reads ${listPaths(proposed.map(({ path }) => path))}; to manage all its files, run: ${manageCommand(state, proxy)}`,
     );
 }
 
@@ -161,21 +169,21 @@ function newPaths({ proposed }: Listing): string[] {
   return proposed.filter(({ missingOn }) => missingOn.length > 0).map(({ path }) => path);
 }
 
-function describeNewFiles(listing: Listing): string {
+function describeNewFiles(state: ClusterState, listing: Listing): string {
   const { proxy } = listing;
-  return `${proxy} reads files that are not managed, and that other nodes lack: ${listPaths(newPaths(listing))}; to roll them out with your edits, run: ${manageCommand(proxy)}`;
+  return `${proxy} reads files that are not managed, and that other nodes lack: ${listPaths(newPaths(listing))}; to roll them out with your edits, run: ${manageCommand(state, proxy)}`;
 }
 
 function describeFailure({ self }: ClusterState, { proxy, reason }: Extract<Discovery, { kind: "unknown" }>): string {
   return `cannot list the files of ${proxy} on ${self}: ${reason}`;
 }
 
-function adviseOnDifference(proxy: ResourceId): string {
-  return `to compare a file and give all nodes one version, run on the node that has it: ${addPathCommand(proxy)}`;
+function adviseOnDifference(state: ClusterState, proxy: ResourceId): string {
+  return `to compare a file and give all nodes one version, run on the node that has it: ${addPathCommand(state, proxy)}`;
 }
 
-function addPathCommand(resource: ResourceId): string {
-  return `crm file add PATH --resource ${shellQuote(resource)}`;
+function addPathCommand({ revision }: ClusterState, resource: ResourceId): string {
+  return `crm file add PATH --resource ${shellQuote(nameInCommand(revision.configuration, resource, "server"))}`;
 }
 
 function printTable(session: Session, heading: string, rows: readonly string[][]): void {

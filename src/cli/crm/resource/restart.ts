@@ -9,6 +9,7 @@ import {
   type RestartHalt,
   type TestedRestart,
 } from "../../../core/cib/health/restart-results.js";
+import { nameInCommand, whyCommand } from "../../../core/cib/setups/resource-names.js";
 import type { OperationRecord } from "../../../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
 import { getOwn } from "../../../core/model/records.js";
@@ -31,8 +32,11 @@ export async function restartResource(
   timeoutMs?: number,
 ): Promise<void> {
   const previousNodes = findActiveNodes(id, before, Date.now());
-  if (previousNodes.length === 0)
-    throw commandFailed(`${id} is not running; to start it, run: crm resource start ${shellQuote(id)}`);
+  const { configuration } = before.revision;
+  if (previousNodes.length === 0) {
+    const name = nameInCommand(configuration, id, "serving");
+    throw commandFailed(`${id} is not running; to start it, run: crm resource start ${shellQuote(name)}`);
+  }
   const skipsCanary = session.options.force || session.options.noUndo === true;
   session.info(await session.request({ kind: "restart", resource: id, ...(skipsCanary && { skipsCanary }) }));
   const progress = new RestartProgress(id, before);
@@ -60,11 +64,11 @@ export async function restartResource(
   if (request) for (const line of describeSkippedTests(skippedTestsOf(request, after))) session.warn(line);
   const nodes = findActiveNodes(id, after, Date.now());
   if (nodes.length === 0)
-    throw commandFailed(`${id} did not start again; for the reason, run: crm why ${shellQuote(id)}`);
+    throw commandFailed(`${id} did not start again; for the reason, run: ${whyCommand(configuration, id)}`);
   const missing = previousNodes.filter((node) => !nodes.includes(node));
   if (nodes.length < previousNodes.length)
     throw commandFailed(
-      `${id} did not start again on ${missing.join(" ")}, so the restart went no further; for the reason, run: crm why ${shellQuote(id)}`,
+      `${id} did not start again on ${missing.join(" ")}, so the restart went no further; for the reason, run: ${whyCommand(configuration, id)}`,
     );
   // The cluster drops a request that it cannot carry out, as when an unmanaged resource depends on this one.
   for (const part of ids) {
@@ -73,7 +77,7 @@ export async function restartResource(
     );
     if (skipped.length > 0)
       throw commandFailed(
-        `${part} was not restarted on ${skipped.join(" ")}; for the reason, run: crm why ${shellQuote(part)}`,
+        `${part} was not restarted on ${skipped.join(" ")}; for the reason, run: ${whyCommand(configuration, part)}`,
       );
   }
   const impact = ids.map((resource) => ({ kind: "restart", resource, nodes }) as const);

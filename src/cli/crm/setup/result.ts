@@ -2,6 +2,7 @@ import { includesAny } from "../../../core/change/watch.js";
 import type { Primitive } from "../../../core/cib/configuration.js";
 import { isDegraded } from "../../../core/cib/operations/operation-result.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
+import { nameInCommand, whyCommand } from "../../../core/cib/setups/resource-names.js";
 import { addressesOf } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
@@ -29,9 +30,12 @@ export function reportResult(
   mode: Mode,
 ): void {
   const { vips, server } = plan;
+  const { configuration } = state.revision;
   const disabled = vips.find((vip) => !services.some((service) => includesAny(service, [vip.id])));
   if (disabled)
-    throw commandFailed(`${disabled.id} is configured, but not running: run \`crm why ${shellQuote(disabled.id)}\``);
+    throw commandFailed(
+      `${disabled.id} is configured, but not running: run \`${whyCommand(configuration, disabled.id)}\``,
+    );
   const nodes = sortedKeys(state.membership.nodes);
   const proxy = setup.kind === "load-balancer" ? server : undefined;
   const view = currentView(inputWithSecrets(state, Date.now()));
@@ -41,13 +45,13 @@ export function reportResult(
   const withoutProxy = nodes.filter((node) => !candidates.includes(node) && !unmonitored.includes(node));
   if (proxy && withoutProxy.length > 0)
     session.warn(
-      `${proxy.agent.type} is not running on ${withoutProxy.join(", ")}: run \`crm why ${shellQuote(proxy.id)}\``,
+      `${proxy.agent.type} is not running on ${withoutProxy.join(", ")}: run \`${whyCommand(configuration, proxy.id)}\``,
     );
   if (proxy) warnIfDegraded(session, state, proxy);
   const [holder] = vips.flatMap((vip) => nodesOf(state, vip));
   const standby = candidates.find((node) => node !== holder);
   const isMovable = standby && !setup.prefer && !setup.checks.some((check) => check.passes_on === "one");
-  const movable = setup.kind === "service" ? setup.name : vips[0]?.id;
+  const movable = vips[0] && nameInCommand(configuration, vips[0].id, "leader");
   const mayNotServe = services.some(({ state }) => state === "down") || unmonitored.some((node) => node === holder);
   const verb = mayNotServe ? "holds" : "serves";
   const runs = server && running.length > 0 ? `, and ${server.agent.type} runs on ${running.join(", ")}` : "";
@@ -90,10 +94,10 @@ export function suitsFastTiming({ revision, status }: ClusterState): boolean {
   return !hasVirtualNode && !effectiveValues(revision.configuration.properties).timing;
 }
 
-function fileAdvice({ revision }: ClusterState, proxy: Primitive): string[] {
+function fileAdvice(state: ClusterState, proxy: Primitive): string[] {
   const conf = proxyFile(proxy);
-  const add = `Keep the proxy's configuration the same on all nodes: ${manageCommand(proxy.id)}`;
-  const isManaged = revision.files?.current.some(({ path }) => path === conf || path.startsWith(`${conf}/`));
+  const add = `Keep the proxy's configuration the same on all nodes: ${manageCommand(state, proxy.id)}`;
+  const isManaged = state.revision.files?.current.some(({ path }) => path === conf || path.startsWith(`${conf}/`));
   return [...(isManaged ? [] : [add]), "Roll out an edited configuration: crm file push"];
 }
 

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { unmanagedPrimitives } from "../../../core/change/services.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
+import { nameInCommand } from "../../../core/cib/setups/resource-names.js";
 import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
@@ -120,9 +121,11 @@ function refuseUnmanaged(state: ClusterState, ids: readonly string[]): void {
   const { primitives } = resolve(inputWithSecrets(state, Date.now()));
   const resource = primitives.find(({ id, managed }) => ids.includes(id) && !managed);
   if (!resource) return;
+  const origin = resource.originOf(resource.maintenance ? "maintenance" : "is-managed") ?? resource.id;
+  const name = nameInCommand(state.revision.configuration, origin, "serving");
   const [problem, ...command] = resource.maintenance
-    ? ["in maintenance", "maintenance", resource.originOf("maintenance") ?? resource.id, "off"]
-    : ["unmanaged", "manage", resource.originOf("is-managed") ?? resource.id];
+    ? ["in maintenance", "maintenance", name, "off"]
+    : ["unmanaged", "manage", name];
   throw unsafe(`${resource.id} is ${problem}: run \`crm resource ${shellLine(command)}\` first; nothing was changed`);
 }
 

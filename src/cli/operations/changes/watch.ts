@@ -13,9 +13,9 @@ import {
 import type { Watch } from "../../../core/change/watch.js";
 import { portGrace, portsToKeep } from "../../../core/change/watched-ports.js";
 import { includesPort, isSamePort, type ProbedPort } from "../../../core/cib/health/probe-results.js";
+import { whyCommand } from "../../../core/cib/setups/resource-names.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { ResourceId } from "../../../core/model/names.js";
-import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { assessServices } from "../../../core/services/assessment.js";
 import { NO_REPEATS, requestsToRepeat, type Survey } from "../../../core/survey/survey.js";
@@ -110,7 +110,7 @@ export async function requireServed(
     if (verdict.kind === "up") continue;
     // The reason for a failure has its own advice.
     const advice = verdict.kind === "failed" ? undefined : service.nextStep;
-    const problem = `${verdict.reason}; ${advice ?? `see \`crm why ${shellQuote(service.id)}\``}`;
+    const problem = `${verdict.reason}; ${advice ?? `see \`${whyCommand(state.revision.configuration, service.id)}\``}`;
     if (mustServe(service)) errors.push(`${prefix} ${problem}`);
     else session.warnOnce(problem);
   }

@@ -5,6 +5,7 @@ import type { ResourceId } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { shellQuote } from "../../model/shell.js";
 import { allResources, type Configuration, type Primitive, primitivesOf } from "../configuration.js";
+import { nameInCommand } from "../setups/resource-names.js";
 import { quoteInput } from "../validation/issue.js";
 import { isLossName, isTcpPortLoss, LOSS_NAME_SYNTAX, MAX_REPORTED } from "./canary-report.js";
 import { findBrokenLink } from "./links.js";
@@ -61,6 +62,7 @@ export function beginRollout(
   const brokenLink = findBrokenLink(
     after,
     candidates.map(({ path }) => path),
+    (resource) => nameInCommand(configuration, resource, "server"),
   );
   if (brokenLink) return invalid(brokenLink);
   if (totalSize(after) > FILE_LIMITS.totalBytes)

@@ -25,9 +25,14 @@ export function linkTarget({ path, special }: Pick<ManagedFile, "path" | "specia
 
 /**
  * Returns an error if a change of the `changed` paths leaves a link in `files` without its file. Other links are not
- * examined, so that one which a merge of partitions has broken does not block every rollout.
+ * examined, so that one which a merge of partitions has broken does not block every rollout. `nameOf` returns the word
+ * for a resource in the advised command.
  */
-export function findBrokenLink(files: readonly ManagedFile[], changed: readonly string[]): string | undefined {
+export function findBrokenLink(
+  files: readonly ManagedFile[],
+  changed: readonly string[],
+  nameOf = (id: string) => id,
+): string | undefined {
   for (const { path, special, resources } of files) {
     if (special?.kind !== "link") continue;
     const target = resolveLink(path, special.target);
@@ -36,7 +41,7 @@ export function findBrokenLink(files: readonly ManagedFile[], changed: readonly 
     const file = findFile(files, target);
     if (file && !file.special) continue;
     if (changed.includes(path)) {
-      const add = shellLine(["crm", "file", "add", path, ...resources.flatMap((id) => ["--resource", id])]);
+      const add = shellLine(["crm", "file", "add", path, ...resources.flatMap((id) => ["--resource", nameOf(id)])]);
       const remedy = file ? "point it to one" : `to manage both, run: ${add}`;
       return `the link ${path} points to ${quoteInput(target)}, which is not a managed regular file; ${remedy}`;
     }

@@ -40,6 +40,8 @@ export type LoadState =
 
 export interface ReaderState {
   readonly resource: ResourceId;
+  /** The word for the resource in an advised command, if that is not its id. */
+  readonly name?: string | undefined;
   readonly state: LoadState;
 }
 
@@ -84,9 +86,10 @@ export function findEditObstacle(
   managed: readonly string[],
   edited: readonly ManagedFile[],
 ): string | undefined {
-  for (const { resource, state } of readers) {
+  for (const reader of readers) {
+    const { resource, state } = reader;
     const unmanaged = unmanagedChanges(state, managed).map(({ path }) => path);
-    if (unmanaged.length > 0) return describeUnmanaged(resource, unmanaged);
+    if (unmanaged.length > 0) return describeUnmanaged(reader, unmanaged);
     // To set the edit aside could take it out of service.
     const unclear = edited.filter(({ resources }) => resources.includes(resource)).map(({ path }) => path);
     if (state.kind === "unknown" && unclear.length > 0)
@@ -96,8 +99,8 @@ export function findEditObstacle(
 }
 
 /** Returns the message for changed files that are not managed. */
-export function describeUnmanaged(resource: ResourceId, paths: readonly string[]): string {
-  const ways = `undo the change, roll it out with \`crm file add PATH --resource ${shellQuote(resource)}\` on that node, or load it untested with \`crm resource reload ${shellQuote(resource)}\``;
+export function describeUnmanaged({ resource, name = resource }: ReaderState, paths: readonly string[]): string {
+  const ways = `undo the change, roll it out with \`crm file add PATH --resource ${shellQuote(name)}\` on that node, or load it untested with \`crm resource reload ${shellQuote(name)}\``;
   return `a reload of ${resource} would also load a change of the unmanaged ${listPaths(paths)}: ${ways}`;
 }
 

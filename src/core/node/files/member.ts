@@ -20,6 +20,7 @@ import {
 import { unloadedReports } from "../../cib/files/unloaded-files.js";
 import type { RolloutVerdict } from "../../cib/health/conditions.js";
 import { isFailedOperation, isProbe } from "../../cib/operations/operation-result.js";
+import { nameInCommand } from "../../cib/setups/resource-names.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
@@ -176,7 +177,8 @@ function reloadScope(
   const readers = resources.flatMap((resource) => {
     const [active] = activeInstances(context.state, resource);
     const spec = getOwn(computePlan(context, "eventually").targets, resource)?.spec ?? active;
-    return spec ? { spec, isActive: active !== undefined } : [];
+    const name = nameInCommand(newestRevision(context.state).configuration, resource, "server");
+    return spec ? { spec, name, isActive: active !== undefined } : [];
   });
   const { current } = newestRevision(context.state).files ?? NO_FILES;
   const installed = installedVersions(context.state.files.record ?? {});

@@ -1,5 +1,6 @@
 import { listChecks } from "../../cib/health/checks.js";
 import { clientFaults } from "../../cib/health/node-faults.js";
+import { nameInCommand } from "../../cib/setups/resource-names.js";
 import { at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
@@ -122,7 +123,8 @@ function explainAbsence(context: ExplainContext, resource: ResourceId, node: num
   const name = context.nodeName(node);
   const candidate = { instance, node, promoted: false };
   const { kind } = evaluateCandidate(context, candidate);
-  const command = `crm resource move ${shellQuote(topLevelId(context, instance))} ${shellQuote(name)}`;
+  const subject = nameInCommand(context.model.input.configuration, topLevelId(context, instance), "leader");
+  const command = `crm resource move ${shellQuote(subject)} ${shellQuote(name)}`;
   const movable = (kind === "tie" || kind === "lower-score") && !context.observed(instance).resource.clone;
   const preference =
     movable && wouldServe(context, instance, node)

@@ -4,6 +4,7 @@ import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { isCliConstraint } from "../../cib/constraints/cli-constraints.js";
 import { faultsOfKind } from "../../cib/health/node-faults.js";
 import { setupOfConstraint } from "../../cib/setups/constraint-owner.js";
+import { cleanupCommand, clearCommand, nameInCommand } from "../../cib/setups/resource-names.js";
 import { alternativeToDevice } from "../../cib/validation/fencing.js";
 import { at } from "../../model/collections.js";
 import { formatRoundedDuration } from "../../model/duration.js";
@@ -43,7 +44,7 @@ export function sourceId(source: Source): string | undefined {
 export function removalCommand(context: ExplainContext, source: Source): string | undefined {
   const constraint = context.constraint(source);
   if (constraint?.kind === "location" && isCliConstraint(constraint))
-    return `crm resource clear ${shellQuote(constraint.resource)}`;
+    return clearCommand(context.model.input.configuration, constraint.resource);
   const setup = constraint && setupOfConstraint(context.model.input.configuration, constraint);
   if (setup)
     return constraint.id === setup.preference?.id
@@ -200,7 +201,7 @@ function describeReplica(context: ExplainContext, subject: Assignment, problem: 
   return {
     code,
     text: publicText`${server} failed on ${node} recently, so ${address} avoids that node for another ${remaining}`,
-    command: `crm resource cleanup ${shellQuote(server)} ${shellQuote(node)}`,
+    command: cleanupCommand(context.model.input.configuration, server, node),
     needsRepair: true,
   };
 }
@@ -309,7 +310,7 @@ export function describeNode(context: ExplainContext, node: number, state: Unava
     return {
       code: causeCode("standby-on-fail", name, failed),
       text,
-      command: `crm resource cleanup ${shellQuote(failed)} ${shellQuote(name)}`,
+      command: cleanupCommand(context.model.input.configuration, failed, name),
       needsRepair: true,
     };
   }
@@ -354,7 +355,7 @@ function describeFailCount(
     needsRepair: !isConflict,
     command: isConflict
       ? `crm resource param ${shellQuote(resource.id)} set conflict_wait 0  # only if that is a router with proxy ARP`
-      : `crm resource cleanup ${shellQuote(resource.id)} ${shellQuote(node)}`,
+      : cleanupCommand(context.model.input.configuration, resource.id, node),
   };
 }
 
@@ -378,7 +379,7 @@ const FAILURE_EFFECTS: Readonly<Record<string, PublicText>> = {
 export function describeFailure(context: ExplainContext, instance: number, node: number): ExplanationPoint {
   const { resource, active, bans } = context.observed(context.counterpart(instance, node));
   const name = context.nodeName(node);
-  const command = `crm resource cleanup ${shellQuote(resource.id)} ${shellQuote(name)}`;
+  const command = cleanupCommand(context.model.input.configuration, resource.id, name);
   const failure = active.find((each) => each.node === node)?.failure;
   const [ban] = bans.flatMap((each) => (each.node === node && "record" in each ? [each] : []));
   const record = ban?.record ?? failure?.record;
@@ -441,7 +442,7 @@ function describeFailedOperation(
     ),
     text: publicText`${failed} (${result})${effect}`,
     privateText: record.exitReason ? `${failed} (${result}: ${record.exitReason})${effect}` : undefined,
-    command: `crm resource cleanup ${shellQuote(context.observed(instance).resource.id)} ${shellQuote(node)}`,
+    command: cleanupCommand(context.model.input.configuration, context.observed(instance).resource.id, node),
     needsRepair: true,
   };
 }
@@ -524,7 +525,7 @@ function describeMeta(
   const target = context.model.settings.resourcesById.has(origin) ? origin : topLevelId(context, instance);
   return {
     text: publicText`${origin} has ${name}=${value}`,
-    command: `crm resource ${shellLine([verb, target, ...commandArguments])}`,
+    command: `crm resource ${shellLine([verb, nameInCommand(context.model.input.configuration, target, "serving"), ...commandArguments])}`,
   };
 }
 

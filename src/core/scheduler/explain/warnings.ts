@@ -1,6 +1,7 @@
 /** Problems of a scheduler run that the operator should fix, although the resulting transition is safe. */
+
+import { whyCommand } from "../../cib/setups/resource-names.js";
 import { at, groupBy } from "../../model/collections.js";
-import { shellQuote } from "../../model/shell.js";
 import type { Model, Source } from "../compile/model.js";
 import type { Plan } from "../diff/plan.js";
 import { type Colocation, MANDATORY_SCORE, type Problem, type Selector, type Solution } from "../solve/problem.js";
@@ -41,11 +42,11 @@ function budgetWarnings({ observation }: Model, { exhausted }: Solution): string
   return [`the placement of ${names} is valid but may not be optimal: the search reached its step limit`];
 }
 
-function immovableWarnings({ instances, observation }: Model): string[] {
+function immovableWarnings({ input, instances, observation }: Model): string[] {
   return instances.flatMap(({ fixed }, index) => {
     if (fixed?.kind !== "immovable") return [];
     const { id } = at(observation.instances, index).resource;
-    return `${id} stays where it is, because ${describeSource(fixed.order)} blocks its stop: see crm why ${shellQuote(id)}`;
+    return `${id} stays where it is, because ${describeSource(fixed.order)} blocks its stop: see ${whyCommand(input.configuration, id)}`;
   });
 }
 

@@ -2,6 +2,7 @@
 
 import { traitsOf, waitsForDrain } from "../../cib/agent-traits.js";
 import type { Values } from "../../cib/configuration.js";
+import { nameInCommand } from "../../cib/setups/resource-names.js";
 import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../handover/settings.js";
 import { at } from "../../model/collections.js";
 import { type Millis, parseDuration } from "../../model/duration.js";
@@ -33,6 +34,8 @@ export function resourceAction(model: Model, plan: Plan, call: InstanceCall): Ac
   const configured = primitive.operation(call.operation, interval);
   const operation = call.extraMs ? { ...configured, timeout: configured.timeout + call.extraMs } : configured;
   const instanceNumber = plan.numbers[call.instance] ?? (primitive.clone && 0);
+  const isProxy = traitsOf(primitive.agent).role === "proxy";
+  const name = isProxy ? nameInCommand(model.input.configuration, primitive.id, "server") : undefined;
   return {
     kind: "resource",
     node: node.name,
@@ -43,7 +46,7 @@ export function resourceAction(model: Model, plan: Plan, call: InstanceCall): Ac
     interval,
     timeoutMs: operation.timeout,
     expectedRc,
-    params: agentEnvironment({ ...call, primitive, operation, node, instanceNumber }),
+    params: agentEnvironment({ ...call, primitive, operation, node, instanceNumber, nameInCommand: name }),
     digest: operationDigest(operation, node),
   };
 }

@@ -16,6 +16,8 @@ export interface AgentCall {
   readonly migration?: { readonly source: NodeName; readonly target: NodeName } | undefined;
   /** The operation is part of a recovery, so clients are waiting for it and have nothing to lose. */
   readonly isRecovery?: boolean | undefined;
+  /** The word for the resource in the commands that the agent advises. Defaults to its id. */
+  readonly nameInCommand?: string | undefined;
   /** The result of `notificationVariables` or `notifyVariables`. */
   readonly notification?: Values | undefined;
 }
@@ -40,6 +42,8 @@ export function agentEnvironment(call: AgentCall): Values {
   if (primitive.clone) Object.assign(variables, cloneVariables(primitive.clone));
   if (instanceNumber !== undefined) variables.CRM_meta_clone = String(instanceNumber);
   if (call.isRecovery) variables.CRM_meta_recovery = "true";
+  if (call.nameInCommand && call.nameInCommand !== primitive.id)
+    variables.CRM_meta_name_in_command = call.nameInCommand;
   if (migration) {
     variables.CRM_meta_migrate_source = migration.source;
     variables.CRM_meta_migrate_target = migration.target;

@@ -310,7 +310,7 @@ function reportResult(
       ...advice,
       "Watch the cluster: crm_mon",
       ...(proxy && conf
-        ? [`Keep the proxy's configuration the same on all nodes: ${manageCommand(proxy.clone.child.id)}`]
+        ? [`Keep the proxy's configuration the same on all nodes: ${manageCommand(state, proxy.clone.child.id)}`]
         : []),
       "Go back: crm setup to-keepalived",
     ]).slice(0, -1),
