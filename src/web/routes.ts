@@ -1,8 +1,7 @@
 /** The routes of quorate-web. Only that of the traffic sends requests to the daemon, at most once a second. */
 import { z } from "zod";
 import { expandResourceName, setupNamed } from "../core/cib/setups/resource-names.js";
-import { assessServices } from "../core/services/assessment.js";
-import type { Assessment } from "../status/health/assessment.js";
+import { type Assessment, assessmentWithoutScheduler } from "../status/health/assessment.js";
 import { INCIDENT } from "../status/incidents/incident.js";
 import { statusJsonWithoutScheduler } from "../status/json/json.js";
 import { STATUS } from "../status/json/schema.js";
@@ -92,7 +91,7 @@ function statusRoutes({ feed, overviews, streams }: Services): Route[] {
     try {
       return JSON.parse(await overviews.analyse(snapshot, "assessment"));
     } catch {
-      return assessServices(snapshot.model.state, snapshot.model.view, { maxSize: 0 });
+      return assessmentWithoutScheduler(snapshot.model);
     }
   };
   const renderStatus = async (snapshot: Snapshot): Promise<string> => {

@@ -80,7 +80,10 @@ test("the public view has no program's words, and says who can see them", async 
   const state = projectState(STATE, PUBLIC_PROJECTION);
   assert.doesNotMatch(JSON.stringify(state), /line 14|pager|no route/);
   const refusal: Response = { kind: "refused", code: "not-permitted", message: "no" };
-  assert.match((await crm("why shop", refusal, state)).stdout, /details hidden.*\n\nOnly root can see/);
+  assert.match(
+    (await crm("why shop", refusal, state)).stdout,
+    /details hidden.*\n {2}\* fencing: off \(unsafe\)\n\nOnly root can see/,
+  );
 });
 
 test("the status has the errors", async () => {

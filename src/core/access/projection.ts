@@ -208,7 +208,7 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
     reason: output(problem.reason),
   });
   return {
-    ...pick(conditions, "addresses", "installing", "backends", "probes", "comparisons", "slowness"),
+    ...pick(conditions, "addresses", "installing", "backends", "probes", "comparisons", "certificates", "slowness"),
     checks: mapValues(conditions.checks, (result) => {
       const shown = output(result.output ?? "", EMPTY);
       return {

@@ -173,6 +173,7 @@ export function conditionsChange(
     backends = {},
     retried = {},
     comparisons = {},
+    certificates = {},
     restarts = {},
     ...others
   } = { ...(status.nodes[node]?.conditions ?? NO_CONDITIONS), ...changes };
@@ -184,6 +185,7 @@ export function conditionsChange(
     ...(Object.keys(backends).length > 0 && { backends }),
     ...(Object.keys(retried).length > 0 && { retried }),
     ...(Object.keys(comparisons).length > 0 && { comparisons }),
+    ...(Object.keys(certificates).length > 0 && { certificates }),
     ...(Object.keys(restarts).length > 0 && { restarts }),
   };
   return { kind: "conditions", node, conditions };

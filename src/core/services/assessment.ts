@@ -14,6 +14,7 @@ import { getOwn } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { findServices, type Service } from "../scheduler/services.js";
+import { listExpiringCertificates } from "./certificates.js";
 import { adviseOnFaults, describeFaults } from "./fault-texts.js";
 import { type Fault, isAbsence, isFatal, type LocatedFault, listNames } from "./faults.js";
 import type { TrialFailure } from "./forecast.js";
@@ -69,6 +70,36 @@ export function assessServices(
     if (!isServed(service)) return service;
     const losses = online.map((node) => predictors.get(node)?.(service) ?? harmlessLoss(service, node.name));
     return { ...service, losses };
+  });
+}
+
+/**
+ * Returns the assessment for the screens, in which a service that shows an expired certificate is degraded. The review of a
+ * change omits this, so that the passing of time undoes no change. `now` is in milliseconds since 1970.
+ */
+export function withExpiredCertificates(
+  services: readonly ServiceAssessment[],
+  state: ClusterState,
+  now: number,
+): readonly ServiceAssessment[] {
+  const expired = listExpiringCertificates(state, services, now).filter(({ expiresAt }) => expiresAt < now);
+  if (expired.length === 0) return services;
+  return services.map((service) => {
+    const own = expired
+      .filter((certificate) => certificate.services.includes(service.id))
+      .map(
+        (certificate): Fault => ({
+          kind: "expired-certificate",
+          resource: service.id,
+          effect: "serves-some",
+          certificate,
+        }),
+      );
+    if (own.length === 0 || !isServed(service)) return service;
+    const faults = [...service.faults, ...own];
+    if (isImpaired(service)) return { ...service, faults };
+    const nextStep = adviseOnFaults(state.revision.configuration, faults);
+    return { ...service, faults, state: "degraded", cause: describeFaults(faults), nextStep };
   });
 }
 

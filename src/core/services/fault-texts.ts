@@ -11,6 +11,7 @@ import { at } from "../model/collections.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { shellQuote } from "../model/shell.js";
 import { adviseExpectation } from "./backend-advice.js";
+import { adviseRenewal, describeExpiry } from "./certificates.js";
 import { type ClusterFault, type Fault, listNames } from "./faults.js";
 
 type AnyFault = Fault | ClusterFault;
@@ -80,6 +81,10 @@ export const FAULT_TEXTS = {
     statement: (_names, where, { difference }) => `a failover would lose ${difference.subject}${where}`,
     cure: (_where, { difference, node }, configuration) => adviseOnDifference(configuration, difference, node),
   },
+  "expired-certificate": {
+    statement: (_names, _where, { certificate }) => describeExpiry(certificate, true),
+    cure: (_where, { certificate }) => adviseRenewal(certificate),
+  },
   "address-probe": {
     statement: (_names, where) => `the address probe fails${where}`,
     cure: (_where, fault, configuration) => adviseOnProbe(configuration, fault, fault.node),
@@ -121,7 +126,7 @@ export function adviseOnFaults(configuration: Configuration, faults: readonly An
   const why = `\`${whyCommand(configuration, first.resource)}\``;
   const cure = textOf(first).cure?.("", first, configuration);
   if (cure === undefined) return `${why} says what to do`;
-  if (first.kind === "address-probe") return cure;
+  if (first.kind === "address-probe" || first.kind === "expired-certificate") return cure;
   const ofBackends = faults.filter((fault) => "backend" in fault);
   return `${cure}; see ${why}${"backend" in first ? `; ${adviseExpectation(configuration, ofBackends)}` : ""}`;
 }

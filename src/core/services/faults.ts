@@ -8,6 +8,7 @@ import { getOwn } from "../model/records.js";
 import type { ClusterView } from "../scheduler/current.js";
 import type { Activity, ObservedInstance } from "../scheduler/observe/observation.js";
 import type { ServicePart } from "../scheduler/services.js";
+import type { ExpiringCertificate } from "./certificates.js";
 
 /** The ways in which a primitive does not run, from the most to the least telling. */
 export const ABSENCES = ["failed", "migrating", "unobserved", "unpromoted", "stopped"] as const;
@@ -17,6 +18,14 @@ export type Fault =
   | { readonly kind: (typeof ABSENCES)[number]; readonly resource: ResourceId; readonly node?: NodeName }
   /** The primitive runs, but its own check has no result yet. `restarting`: it has failed before. */
   | { readonly kind: "starting" | "restarting"; readonly resource: ResourceId; readonly node: NodeName }
+  /** Clients that verify the certificate refuse it. `resource` is the service. Only `withExpiredCertificates` adds this. */
+  | {
+      readonly kind: "expired-certificate";
+      readonly resource: ResourceId;
+      readonly node?: undefined;
+      readonly effect: "serves-some";
+      readonly certificate: ExpiringCertificate;
+    }
   | LocatedFault;
 
 export type LocatedFault = NodeFault & { readonly node: NodeName };

@@ -1,7 +1,7 @@
 /** The assessment of the services (core/services/assessment.ts), and its summary of what the loss of a node would do. */
 
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { assessServices, type ServiceAssessment } from "../../core/services/assessment.js";
+import { assessServices, type ServiceAssessment, withExpiredCertificates } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
 import { describeRisk, isFatalLoss, type NodeLoss } from "../../core/services/node-loss.js";
 import { mergeCaveats, withCaveat } from "../../core/services/standbys.js";
@@ -18,10 +18,15 @@ const cache = new WeakMap<ClusterState, { readonly time: number; readonly servic
 /** Returns the assessment of all services, which is cached. The first call for a cluster state runs the scheduler. */
 export function assessmentOf({ state, view, now }: StatusModel): Assessment {
   const cached = cache.get(state);
-  if (cached && Math.abs(now - cached.time) < MAX_AGE_MS) return cached.services;
-  const services = assessServices(state, view);
-  cache.set(state, { time: now, services });
-  return services;
+  const isFresh = cached !== undefined && Math.abs(now - cached.time) < MAX_AGE_MS;
+  const services = isFresh ? cached.services : assessServices(state, view);
+  if (!isFresh) cache.set(state, { time: now, services });
+  return withExpiredCertificates(services, state, now);
+}
+
+/** Returns the assessment without running the scheduler. The losses that need a simulation are `unknown`. */
+export function assessmentWithoutScheduler({ state, view, now }: StatusModel): Assessment {
+  return withExpiredCertificates(assessServices(state, view, { maxSize: 0 }), state, now);
 }
 
 /** Returns the services that decide the verdict. */

@@ -29,6 +29,10 @@ export interface HealthProblem {
   readonly subject?: Subject;
   /** The cause and the next step, unless `text` has them: a clause, or complete sentences. `crm_mon -s` omits it. */
   readonly advice?: string;
+  /** The resources that it concerns, which may be none. If absent, `subject` decides (affected-services.ts). */
+  readonly resources?: readonly ResourceId[];
+  /** `crm why` says the same in more detail, from the findings or the placement. */
+  readonly isDetailedByWhy?: boolean;
   /** Problems with the same `key` say the same about different resources. */
   readonly pattern?: { readonly key: string; readonly resource: ResourceId };
   /** The nodes that have the problem, if `subject` does not name them all. Work on them explains it. */
@@ -78,6 +82,14 @@ export function causedByWork(problem: HealthProblem): HealthProblem {
 
 export function about(topic: Topic, problems: readonly HealthProblem[]): HealthProblem[] {
   return problems.map((problem) => ({ topic, ...problem }));
+}
+
+export function concerning(resources: readonly ResourceId[], problem: HealthProblem): HealthProblem {
+  return { ...problem, resources };
+}
+
+export function detailedByWhy(problem: HealthProblem): HealthProblem {
+  return { ...problem, isDetailedByWhy: true };
 }
 
 export function withExplainAdvice(configuration: Configuration, problem: HealthProblem): HealthProblem {

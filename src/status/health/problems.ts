@@ -23,6 +23,7 @@ import type { Mismatch } from "../../core/protocol/client-api.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
 import { findUnknownExpectations } from "../../core/services/backend-advice.js";
+import { adviseRenewal, describeExpiry, listExpiringCertificates } from "../../core/services/certificates.js";
 import { FAULT_TEXTS } from "../../core/services/fault-texts.js";
 import { alertWarnings } from "../cluster/alerts.js";
 import { clockSkews } from "../cluster/clocks.js";
@@ -45,7 +46,7 @@ import { findUnloaded } from "../resources/unloaded-files.js";
 import { keyRotationWarnings } from "../text/key-rotation.js";
 import { pluralize } from "../text/lines.js";
 import { timingCommand } from "../text/stall-lines.js";
-import { assessmentOf, describeRedundancy } from "./assessment.js";
+import { type Assessment, assessmentOf, describeRedundancy, essentialServices } from "./assessment.js";
 import { listFaults } from "./faults.js";
 import { failureAdvice } from "./findings.js";
 import {
@@ -53,6 +54,8 @@ import {
   advise,
   causedByWork,
   clusterWarning,
+  concerning,
+  detailedByWhy,
   type HealthProblem,
   nodeProblem,
   repeatable,
@@ -98,8 +101,11 @@ export function healthLevel(problems: readonly HealthProblem[], redundancy: Verd
 
 /** Returns all problems, critical ones first. */
 export function findProblems(model: StatusModel, services = assessmentOf(model), explain?: Explainer): HealthProblem[] {
-  const current = serviceProblems(model, services, explain);
-  const problems = about("services", [...current, ...recoveryWarnings(model, reportedPrimitives(model, current))]);
+  const current = serviceProblems(model, services, explain).map(detailedByWhy);
+  const problems = [
+    ...about("services", [...current, ...recoveryWarnings(model, reportedPrimitives(model, current))]),
+    ...about("files", certificateProblems(model, services)),
+  ];
   const having = (critical: boolean) => problems.filter((problem) => problem.critical === critical);
   return [...criticalProblems(model, having(true)), ...findWarnings(model, having(false))];
 }
@@ -132,25 +138,28 @@ function criticalProblems(model: StatusModel, resourceProblems: readonly HealthP
     ...about(
       "services",
       multiplyActive.map(({ id, historyId, on }) =>
-        withExplainAdvice(
-          model.view.input.configuration,
-          resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true),
+        detailedByWhy(
+          withExplainAdvice(
+            model.view.input.configuration,
+            resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true),
+          ),
         ),
       ),
     ),
     ...resourceProblems,
     ...vacantTickets(model),
-    ...about(
-      "files",
-      managedFileProblems(model).filter(({ critical }) => critical),
-    ),
   ];
 }
 
 function quorumProblem({ state, view }: StatusModel, critical: boolean): HealthProblem {
   const advice = describeMissingVotes(state).join(" ");
-  const nodes = view.nodes.filter(({ online }) => !online).map(({ name }) => name);
-  return { topic: "nodes", critical, text: `no quorum (${state.quorumNote})`, nodes, ...(advice && { advice }) };
+  return detailedByWhy({
+    topic: "nodes",
+    critical,
+    text: `no quorum (${state.quorumNote})`,
+    nodes: view.nodes.filter(({ online }) => !online).map(({ name }) => name),
+    ...(advice && { advice }),
+  });
 }
 
 function forcedQuorumWarnings({ state }: StatusModel): HealthProblem[] {
@@ -214,17 +223,16 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
     ...about("services", restartWarnings(model)),
     ...about(
       "services",
-      findUnknownExpectations(state).map(({ text, advice }) => advise(clusterWarning(text), advice)),
+      findUnknownExpectations(state).map(({ proxy, text, advice }) =>
+        concerning([proxy], advise(clusterWarning(text), advice)),
+      ),
     ),
     ...readinessWarnings(model),
     ...about("checks", incompleteChecks(model)),
-    ...alertWarnings(model),
+    ...alertWarnings(model).map((problem) => concerning([], problem)),
     ...ticketProblems(model),
-    ...about(
-      "files",
-      managedFileProblems(model).filter(({ critical }) => !critical),
-    ),
-    ...about("token timeout", slowHolderWarnings(model)),
+    ...about("files", managedFileProblems(model)),
+    ...about("token timeout", slowHolderWarnings(model).map(detailedByWhy)),
     ...about(
       "token timeout",
       state.stalls.map(({ node, lateMs, tokenMs, suggestedTokenMs }) =>
@@ -234,7 +242,10 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
         ),
       ),
     ),
-    ...about("key", keyRotationWarnings(state).map(clusterWarning).map(causedByWork)),
+    ...about(
+      "key",
+      keyRotationWarnings(state).map((text) => causedByWork(concerning([], clusterWarning(text)))),
+    ),
   ];
 }
 
@@ -272,14 +283,17 @@ function offlineAdvice(node: NodeName, { state }: StatusModel): string {
 }
 
 function leftRunningProblems({ view }: StatusModel): HealthProblem[] {
-  return resourcesLeftRunning(view).map((each) => nodeProblem(describeLeftRunning(each), each.node, each.isWaiting));
+  return resourcesLeftRunning(view).map((each) =>
+    concerning(each.resources, nodeProblem(describeLeftRunning(each), each.node, each.isWaiting)),
+  );
 }
 
 /** Returns one problem for these bans, which must have the same resource and kind. */
 function describeBans(model: StatusModel, bans: readonly FailureBan[]): HealthProblem {
   const { resource, isConflict } = at(bans, 0);
   const nodes = bans.map((ban) => ban.node).join(" ");
-  return isConflict
+  const failure = failureAdvice(model, [resource]);
+  const problem = isConflict
     ? advise(
         resourceWarning("address conflict", resource, nodes),
         "remove the address from the other host that answers for it; the cluster tries again by itself. " +
@@ -287,9 +301,9 @@ function describeBans(model: StatusModel, bans: readonly FailureBan[]): HealthPr
       )
     : advise(
         resourceWarning("banned resource", resource, nodes),
-        failureAdvice(model, [resource]) ??
-          `it has failed there; run \`${whyCommand(model.view.input.configuration, primitiveId(resource))}\``,
+        failure ?? `it has failed there; run \`${whyCommand(model.view.input.configuration, primitiveId(resource))}\``,
       );
+  return failure === undefined ? problem : detailedByWhy(problem);
 }
 
 /** Returns the primitives that these problems report as failed or stopped. */
@@ -318,21 +332,22 @@ function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>)
     invalid.some((each) => each.node === node && each.proxy === primitiveId(resource));
   const degraded = actions.filter(({ node, record }) => isDegraded(record) && !isQuoted(record.resource, node));
   const failures = actions.filter(({ node, record }) => !isDegraded(record) && isNews(record.resource, node));
+  const failed = failures.map(({ record }) => record.resource);
   const cliConstraints = activeCliConstraints(model).filter(isPermanent);
   return [
     ...(failures.length > 0
       ? [
           advise(
-            clusterWarning(pluralize(failures.length, "failed resource action")),
-            failureAdvice(
-              model,
-              failures.map(({ record }) => record.resource),
-            ) ?? "see `crm history events`",
+            detailedByWhy(concerning(failed, clusterWarning(pluralize(failures.length, "failed resource action")))),
+            failureAdvice(model, failed) ?? "see `crm history events`",
           ),
         ]
       : []),
     ...degraded.map(({ node, record: { resource, exitReason } }) =>
-      advise(resourceWarning("degraded resource", resource, node), exitReason || `see the agent's log on ${node}`),
+      advise(
+        detailedByWhy(resourceWarning("degraded resource", resource, node)),
+        exitReason || `see the agent's log on ${node}`,
+      ),
     ),
     ...(model.view.settings.options["maintenance-mode"]
       ? [
@@ -356,14 +371,22 @@ function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>)
 function readinessWarnings(model: StatusModel): HealthProblem[] {
   const fencing = assessClusterFencing(model);
   const witness = witnessWarning(model.state);
+  const fenced = model.view.settings.primitives.filter(
+    ({ isExclusive, requires }) => isExclusive && requires !== "lease",
+  );
+  const fencingWarning = (text: string) =>
+    concerning(
+      fenced.map(({ id }) => id),
+      clusterWarning(text),
+    );
   return [
     ...about("readiness", readinessProblems(model.view).map(readinessWarning)),
     ...about("standbys", differenceWarnings(model.view, standbyDifferences(model.view))),
     ...about(
       "fencing",
-      fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)],
+      fencing === undefined || fencing.style === "good" ? [] : [fencingWarning(`fencing: ${fencing.text}`)],
     ),
-    ...about("fencing", protectionWarnings(model.view).map(clusterWarning)),
+    ...about("fencing", protectionWarnings(model.view).map(fencingWarning)),
     ...unmergedWarnings(model).map(clusterWarning),
     ...twoNodeWarnings(model).map(clusterWarning),
     ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
@@ -371,9 +394,11 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
 }
 
 function readinessWarning(problem: NodeReadinessProblem): HealthProblem {
-  const { node, service, state } = problem;
-  const warning = nodeProblem(describeReadinessProblem(problem), node);
-  return service === WHOLE_NODE ? warning : repeatable(warning, service, ["readiness", node, state]);
+  const { node, resource, service, state } = problem;
+  const warning = detailedByWhy(nodeProblem(describeReadinessProblem(problem), node));
+  return service === WHOLE_NODE
+    ? warning
+    : repeatable(concerning([resource], warning), service, ["readiness", node, state]);
 }
 
 /**
@@ -383,27 +408,52 @@ function readinessWarning(problem: NodeReadinessProblem): HealthProblem {
 function vacantTickets({ state }: StatusModel): HealthProblem[] {
   return missingTickets(state)
     .filter(({ granted, arbitration }) => !granted && arbitration && arbitration.holder === undefined)
-    .map(({ name }) => ({ critical: true, text: `no site is known to hold ticket ${name}` }));
+    .map(({ name }) =>
+      concerning(ticketDependents(state, name), { critical: true, text: `no site is known to hold ticket ${name}` }),
+    );
 }
 
 function ticketProblems({ state, now }: StatusModel): HealthProblem[] {
   return ticketViews(state).flatMap((ticket) =>
-    ticketWarnings(state, ticket, now).map((text) => clusterWarning(`ticket ${ticket.name}: ${text}`)),
+    ticketWarnings(state, ticket, now).map((text) =>
+      concerning(ticketDependents(state, ticket.name), clusterWarning(`ticket ${ticket.name}: ${text}`)),
+    ),
   );
 }
 
-/**
- * Returns the problems of managed files, with their remedies. An expired certificate is critical, because clients
- * refuse it.
- */
+function ticketDependents({ revision }: StatusModel["state"], name: string): ResourceId[] {
+  return revision.configuration.constraints.flatMap((each) =>
+    each.kind === "ticket" && each.ticket === name
+      ? (each.resource ?? each.sets?.flatMap(({ members }) => members) ?? [])
+      : [],
+  );
+}
+
+/** Returns the problems of managed files, except those of `certificateProblems`. */
 function managedFileProblems({ state, now }: StatusModel): HealthProblem[] {
-  return fileProblems(state, now).map(({ kind, node, text, remedy }) => {
-    const problem = advise(
-      node === undefined ? { critical: kind === "expired", text } : nodeProblem(text, node),
-      remedy,
-    );
-    // If an edit keeps a node from taking over, its readiness test reports that.
-    return kind === "drifted" || kind === "unloaded" ? causedByWork(problem) : problem;
+  return fileProblems(state, now)
+    .filter(({ kind }) => kind !== "expiring" && kind !== "expired")
+    .map(({ kind, node, resources, text, remedy }) => {
+      const problem = advise(
+        concerning(resources, node === undefined ? clusterWarning(text) : nodeProblem(text, node)),
+        remedy,
+      );
+      // If an edit keeps a node from taking over, its readiness test reports that.
+      return kind === "drifted" || kind === "unloaded" ? causedByWork(problem) : problem;
+    });
+}
+
+/** An expired certificate is critical, because clients refuse it, unless only optional services have it. */
+function certificateProblems({ state, now }: StatusModel, services: Assessment): HealthProblem[] {
+  const essential = essentialServices(services).map(({ id }) => id);
+  return listExpiringCertificates(state, services, now).map((certificate) => {
+    const hasExpired = certificate.expiresAt < now;
+    const service = certificate.services.find((id) => essential.includes(id)) ?? certificate.services[0];
+    const isOptional = services.some(({ id, kind }) => id === service && kind === "optional");
+    const critical = hasExpired && !isOptional;
+    const text = describeExpiry(certificate, hasExpired);
+    const problem = service === undefined ? { critical, text } : resourceProblem(text, service, critical);
+    return advise(concerning(certificate.services, problem), adviseRenewal(certificate));
   });
 }
 
@@ -440,7 +490,7 @@ function restartWarnings({ state }: StatusModel): HealthProblem[] {
       if (loss === undefined) return [];
       const name = nameInCommand(state.revision.configuration, clone, "restart");
       return advise(
-        nodeProblem(`worse after a restart: ${clone} on ${node} (${loss})`, node),
+        concerning([clone], nodeProblem(`worse after a restart: ${clone} on ${node} (${loss})`, node)),
         `repair that and run \`crm resource restart ${shellQuote(name)}\`; if the loss is intended, run \`crm --no-undo resource restart ${shellQuote(name)}\``,
       );
     }),

@@ -19,6 +19,7 @@ import {
   about,
   advise,
   clusterWarning,
+  concerning,
   type HealthProblem,
   nodeProblem,
   repeatable,
@@ -68,7 +69,7 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
   ];
   const unexplained = impaired.filter(
     ({ state, faults: [first] }) =>
-      state !== "unknown" && first && !("backend" in first) && !reported.has(first.resource),
+      state !== "unknown" && first && !hasOwnProblem(first) && !reported.has(first.resource),
   );
   const checks = checkProblems(model);
   const checkBehind = ({ faults: [first] }: Assessment[number]) =>
@@ -97,6 +98,10 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
   ];
 }
 
+function hasOwnProblem(fault: Fault): boolean {
+  return "backend" in fault || fault.kind === "expired-certificate";
+}
+
 function isBeingRetried(model: StatusModel, { on, historyId }: InstanceView): boolean {
   return on.some(
     ({ node, pending }) =>
@@ -119,7 +124,13 @@ function stoppedResources(
   // The lack of quorum is their common cause, and has the advice.
   if (stopped[0] && !model.state.quorate && !usesAvailabilityMode(model)) {
     const text = `${label}: ${listNames(stopped.map(({ id }) => id))}`;
-    return [resourceProblem(text, stopped[0].id, isCritical(stopped.flatMap(({ missing }) => missing)))];
+    const problem = resourceProblem(text, stopped[0].id, isCritical(stopped.flatMap(({ missing }) => missing)));
+    return [
+      concerning(
+        stopped.map(({ id }) => id),
+        problem,
+      ),
+    ];
   }
   return stopped.map(({ id, missing }, index) => {
     const failed = missing.map(({ historyId }) => historyId).filter((each) => banned.has(each));
@@ -158,8 +169,9 @@ function problemsOf<Kind extends ClusterFault["kind"]>(
 function withCure(problem: HealthProblem, { input }: ClusterView, faults: readonly ClusterFault[]): HealthProblem {
   const first = at(faults, 0);
   const cure = adviseOnFaults(input.configuration, faults);
-  const nodes = faults.map(({ node }) => node);
-  return advise({ ...problem, nodes }, "reason" in first ? `${describeResult(first)}; ${cure}` : cure);
+  const resources = [...new Set(faults.map(({ resource }) => resource))];
+  const located = { ...concerning(resources, problem), nodes: faults.map(({ node }) => node) };
+  return advise(located, "reason" in first ? `${describeResult(first)}; ${cure}` : cure);
 }
 
 /**

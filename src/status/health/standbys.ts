@@ -9,7 +9,7 @@ import { adviseOnDifference } from "../../core/services/fault-texts.js";
 import { listNames } from "../../core/services/faults.js";
 import { comparisonOf, shortfallOf } from "../../core/services/standbys.js";
 import { listFaults } from "./faults.js";
-import { advise, type HealthProblem, nodeProblem } from "./problem.js";
+import { advise, concerning, type HealthProblem, nodeProblem } from "./problem.js";
 
 interface Standby {
   readonly service: ResourceId;
@@ -48,7 +48,9 @@ export function differenceWarnings(view: ClusterView, differences: readonly Stan
   return [...groups.values()].map((group) => {
     const { node, service } = at(group, 0);
     const { lacks, reason } = shortfallOf(group);
-    const services = listNames(group.map((each) => each.service));
+    const ids = group.map((each) => each.service);
+    const services = listNames(ids);
+    const warning = (text: string) => concerning(ids, nodeProblem(text, node));
     const [cure = "", ...others] = new Set(
       group.map((each) => adviseOnDifference(view.input.configuration, each, node)),
     );
@@ -56,12 +58,12 @@ export function differenceWarnings(view: ClusterView, differences: readonly Stan
       const isSingle = group.every((each) => each.service === service);
       const cleanup = isSingle ? cleanupCommand(view.input.configuration, service) : "crm resource cleanup";
       return advise(
-        nodeProblem(`${services} ${isSingle ? "has" : "have"} probably lost ${lacks} on ${node}: ${reason}`, node),
+        warning(`${services} ${isSingle ? "has" : "have"} probably lost ${lacks} on ${node}: ${reason}`),
         `${cure}; if no other node can test the repair, end this warning with \`${cleanup}\``,
       );
     }
     return advise(
-      nodeProblem(`${services} would lose ${lacks} on ${node}: ${reason}`, node),
+      warning(`${services} would lose ${lacks} on ${node}: ${reason}`),
       others.length > 0
         ? `${cure}; likewise for the others: see \`${whyCommand(view.input.configuration, service)}\``
         : cure,

@@ -17,13 +17,12 @@ import { formatViewId } from "../../core/model/view-id.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
 import { votersOf, votingConfig } from "../../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../../core/scheduler/current.js";
-import { assessServices } from "../../core/services/assessment.js";
 import { nodeAttributes } from "../cluster/attributes.js";
 import { clusterName } from "../cluster/cluster-name.js";
 import { voteCounts } from "../cluster/membership.js";
 import { type TicketView, ticketViews } from "../cluster/tickets.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
-import { type Assessment, assessmentOf } from "../health/assessment.js";
+import { type Assessment, assessmentOf, assessmentWithoutScheduler } from "../health/assessment.js";
 import { checkRows } from "../health/checks.js";
 import { checkHealth, findProblems } from "../health/problems.js";
 import { readinessProblems } from "../health/readiness.js";
@@ -48,7 +47,7 @@ export function statusJson(model: StatusModel): StatusJson {
  * advice is general.
  */
 export function statusJsonWithoutScheduler(model: StatusModel): StatusJson {
-  return buildStatus(model, assessServices(model.state, model.view, { maxSize: 0 }), undefined);
+  return buildStatus(model, assessmentWithoutScheduler(model), undefined);
 }
 
 function buildStatus(model: StatusModel, services: Assessment, explain: Explainer | undefined): StatusJson {

@@ -304,6 +304,7 @@ const FILE_PROBLEM = z.object({
   kind: z.enum(["drifted", "unloaded", "outdated", "expiring", "expired", "orphaned", "refused-renewal"]),
   path: z.string(),
   node: z.string().optional(),
+  resources: STRINGS.describe("The primitives that read the file."),
   text: z.string(),
   remedy: z.string(),
 });

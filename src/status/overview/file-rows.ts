@@ -1,8 +1,8 @@
 /** The table of managed files in the overview. */
 import { fileState } from "../../core/cib/files/file-status.js";
 import { type ManagedFile, NO_FILES } from "../../core/cib/files/managed-files.js";
+import { EXPIRY_WARNING_MS } from "../../core/cib/health/served-certificates.js";
 import type { StatusModel } from "../model.js";
-import { EXPIRY_WARNING_MS } from "../resources/files.js";
 import { pluralize } from "../text/lines.js";
 import type { FileRow, Label } from "./schema.js";
 

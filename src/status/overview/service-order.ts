@@ -1,15 +1,13 @@
 /** The order of the service table: the worst problems first. */
 
 import { listChecks } from "../../core/cib/health/checks.js";
-import { primitiveId, type ResourceId } from "../../core/model/names.js";
+import type { ResourceId } from "../../core/model/names.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { isFatalLoss } from "../../core/services/node-loss.js";
-import { DEFAULT_DISPLAY } from "../display-options.js";
+import { primitivesWith } from "../health/affected-services.js";
 import type { Assessment } from "../health/assessment.js";
-import { clusterFaults } from "../health/faults.js";
 import type { HealthProblem } from "../health/problem.js";
 import type { StatusModel } from "../model.js";
-import { failedActions } from "../resources/history.js";
 
 /**
  * Worst first. The last three are up or passive. `no failover`: it would not survive the loss of its node. `warning`:
@@ -53,13 +51,7 @@ function severityOf(
 
 /** Returns the resources that have a problem, or depend on a check that has one. */
 function troubledResources(model: StatusModel, problems: readonly HealthProblem[]): Set<ResourceId> {
-  const failures = failedActions(model, DEFAULT_DISPLAY).filter(({ record }) => !record.isAddressConflict);
-  const own = new Set([
-    ...problems.flatMap(({ subject }) => (subject?.kind === "resource" ? primitiveId(subject.id) : [])),
-    // The problems that report these name a node, or nothing.
-    ...clusterFaults(model.view).map(({ resource }) => resource),
-    ...failures.map(({ record }) => primitiveId(record.resource)),
-  ]);
+  const own = new Set(problems.flatMap((problem) => primitivesWith(model, problem) ?? []));
   const checks = listChecks(model.view.input.configuration).filter(({ id }) => own.has(id));
   return new Set([...own, ...checks.flatMap(({ dependents }) => dependents.map(({ resource }) => resource))]);
 }

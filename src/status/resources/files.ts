@@ -4,13 +4,12 @@ import { primitivesOf } from "../../core/cib/configuration.js";
 import { registrationRemedy } from "../../core/cib/files/file-changes.js";
 import { type FileState, fileState, rolloutProgress } from "../../core/cib/files/file-status.js";
 import { type ManagedFile, NO_FILES } from "../../core/cib/files/managed-files.js";
-import { type NodeName, sortedKeys } from "../../core/model/names.js";
+import { EXPIRY_WARNING_MS } from "../../core/cib/health/served-certificates.js";
+import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { adviseRenewal, describeExpiry } from "../../core/services/certificates.js";
 import { describeUnloaded, findUnloaded } from "./unloaded-files.js";
-
-/** The proxy agents use the same period for certificates that are not managed (agents/builtin/servers/readiness.ts). */
-export const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
 /** Has nothing that depends on the content. */
 export interface FileRow extends Omit<ManagedFile, "template" | "hash" | "size" | "rollout"> {
@@ -22,9 +21,13 @@ export interface FileProblem {
   readonly path: string;
   /** Absent if the problem is the same on all nodes. */
   readonly node?: NodeName;
+  /** The primitives that read the file. */
+  readonly resources: readonly ResourceId[];
   readonly text: string;
   readonly remedy: string;
 }
+
+type RowProblem = Omit<FileProblem, "resources">;
 
 export function fileRows({ revision: { files = NO_FILES }, status, membership }: ClusterState): FileRow[] {
   return files.current.map((file) => {
@@ -46,15 +49,21 @@ export function fileProblems(state: ClusterState, now: number): FileProblem[] {
   const unloaded = findUnloaded(state);
   const isUnloaded = ({ kind, node, path }: FileProblem) =>
     kind === "drifted" && unloaded.some((each) => each.node === node && each.paths.includes(path));
-  const problems = rows.flatMap((row) => [
-    ...expiryProblems(row, now),
-    ...renewalProblems(row, state),
-    ...orphanProblems(row, state),
-    ...nodeProblems(row),
-  ]);
+  const problems = rows.flatMap((row) =>
+    [
+      ...expiryProblems(row, now),
+      ...renewalProblems(row, state),
+      ...orphanProblems(row, state),
+      ...nodeProblems(row),
+    ].map((problem) => ({ ...problem, resources: row.resources })),
+  );
   return [
     ...problems.filter((problem) => !isUnloaded(problem)),
-    ...unloaded.map((each) => ({ kind: "unloaded" as const, ...describeUnloaded(state, each) })),
+    ...unloaded.map((each) => ({
+      kind: "unloaded" as const,
+      resources: [each.proxy],
+      ...describeUnloaded(state, each),
+    })),
   ];
 }
 
@@ -70,19 +79,14 @@ export function describeRolloutStep(
   return progress.nodes.length > 0 ? `${step} on ${progress.nodes.join(" ")}` : step;
 }
 
-/** Returns the day in UTC, as certificates state it. */
-export function formatExpiry(expires: number): string {
-  return new Date(expires).toISOString().slice(0, 10);
-}
-
-function expiryProblems({ path, expires }: FileRow, now: number): FileProblem[] {
+function expiryProblems({ path, expires }: FileRow, now: number): RowProblem[] {
   if (expires === undefined || expires >= now + EXPIRY_WARNING_MS) return [];
-  const [kind, verb] = expires < now ? (["expired", "expired"] as const) : (["expiring", "expires"] as const);
-  const remedy = `renew it, and run \`crm file push ${shellQuote(path)}\``;
-  return [{ kind, path, text: `certificate ${path} ${verb} on ${formatExpiry(expires)}`, remedy }];
+  const certificate = { source: { kind: "file", path }, expiresAt: expires } as const;
+  const kind = expires < now ? "expired" : "expiring";
+  return [{ kind, path, text: describeExpiry(certificate, kind === "expired"), remedy: adviseRenewal(certificate) }];
 }
 
-function renewalProblems({ path }: FileRow, { revision }: ClusterState): FileProblem[] {
+function renewalProblems({ path }: FileRow, { revision }: ClusterState): RowProblem[] {
   const renewal = revision.files?.refusedRenewals?.find(({ paths }) => paths.includes(path));
   if (!renewal) return [];
   const repeat = renewal.command ? `run \`${renewal.command}\`` : "repeat the push";
@@ -94,7 +98,7 @@ function renewalProblems({ path }: FileRow, { revision }: ClusterState): FilePro
  * Returns a problem for each resource that the file is registered for, but that no longer exists. Rollouts of such a
  * file are refused, which should be known before a certificate is due.
  */
-function orphanProblems({ path, resources }: FileRow, { revision }: ClusterState): FileProblem[] {
+function orphanProblems({ path, resources }: FileRow, { revision }: ClusterState): RowProblem[] {
   const primitives = revision.configuration.resources.flatMap(primitivesOf);
   const missing = resources.filter((id) => !primitives.some((each) => each.id === id));
   return missing.map((id) => ({
@@ -105,7 +109,7 @@ function orphanProblems({ path, resources }: FileRow, { revision }: ClusterState
   }));
 }
 
-function nodeProblems({ path, nodes }: FileRow): FileProblem[] {
+function nodeProblems({ path, nodes }: FileRow): RowProblem[] {
   return nodes.flatMap(({ node, state, detail }) => {
     if (state !== "drifted" && state !== "outdated") return [];
     const text = `${path} ${state === "drifted" ? "has drifted" : "is outdated"} on ${node}${detail && `: ${detail}`}`;

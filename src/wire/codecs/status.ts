@@ -30,6 +30,7 @@ import {
   type ProbeResult,
 } from "../../core/cib/health/probe-results.js";
 import type { ReadinessProblem } from "../../core/cib/health/readiness.js";
+import type { ServedCertificate, ServiceCertificates } from "../../core/cib/health/served-certificates.js";
 import type { AddressFindings } from "../../core/cib/health/two-node.js";
 import type {
   ClusterStatus,
@@ -208,6 +209,10 @@ export const restartResults = optionalItems(
   ),
 );
 
+const servedCertificates = record<ServiceCertificates>({
+  expiring: list(record<ServedCertificate>({ site: text, expiresAt: number })),
+});
+
 export const nodeConditions = record<NodeConditions>({
   readiness: readinessProblems,
   outdated: readinessProblems,
@@ -222,6 +227,7 @@ export const nodeConditions = record<NodeConditions>({
   alerts: alertFailures,
   probes: probeResults,
   comparisons: optionalItems(dictionary(shared(comparison))),
+  certificates: optionalItems(dictionary(servedCertificates)),
   slowness,
 });
 

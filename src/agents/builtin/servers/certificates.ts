@@ -1,5 +1,7 @@
 /** Warns about the certificates of a server before they expire. A renewed file helps only once the server has loaded it. */
+
 import { join } from "node:path";
+import { EXPIRY_WARNING_MS } from "../../../core/cib/health/served-certificates.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import type { AgentCall } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
@@ -9,7 +11,6 @@ import { findLastLoad, isSameLoad } from "./last-load.js";
 import { type Load, type Server, trySaveState } from "./server.js";
 import { resourceCommand } from "./server-attributes.js";
 
-const WARNING_MS = 14 * 86_400_000;
 /** The certificates that could not be read in this time are skipped. */
 const SEARCH_MS = 2000;
 /** The start of a process is known only in clock ticks, so a file from just before a reload can seem newer. */
@@ -43,7 +44,7 @@ export async function checkCertificates(
 }
 
 function expiresSoon({ expiresAt }: Certificate): boolean {
-  return expiresAt < Date.now() + WARNING_MS;
+  return expiresAt < Date.now() + EXPIRY_WARNING_MS;
 }
 
 function describeExpiry({ expiresAt }: Certificate): string {

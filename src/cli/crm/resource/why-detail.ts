@@ -12,6 +12,8 @@ const COLUMNS = 80;
 export interface Detail {
   /** The number of findings of one kind and resource, such as the servers of a proxy. */
   readonly similarFindings: number;
+  /** Whether the warnings that are no findings, such as a pin, have their advice. */
+  readonly advisesOnWarnings: boolean;
   /** Whether a log is quoted for each node on which it differs, or only once. */
   readonly quotesEveryNode: boolean;
   /** The number of lines from each log. */
@@ -33,6 +35,7 @@ export type Answer = (detail: Detail) => readonly (readonly string[])[];
 
 export const FULL_DETAIL: Detail = {
   similarFindings: Number.POSITIVE_INFINITY,
+  advisesOnWarnings: true,
   quotesEveryNode: true,
   quotedLines: Number.POSITIVE_INFINITY,
   quoteLength: Number.POSITIVE_INFINITY,
@@ -56,6 +59,7 @@ const REDUCTIONS: readonly Partial<Detail>[] = [
   { hasBlankLines: false },
   { standbys: "problems" },
   { incidents: 0 },
+  { advisesOnWarnings: false },
   { quotedLines: 2, similarFindings: 2 },
   { quotedLines: 1, similarFindings: 1 },
   { quoteLength: 230 },

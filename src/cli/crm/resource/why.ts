@@ -22,13 +22,14 @@ import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { isImpaired, type ServiceAssessment } from "../../../core/services/assessment.js";
 import { adviseOnFaults, FAULT_TEXTS, textOf } from "../../../core/services/fault-texts.js";
 import { isAbsence } from "../../../core/services/faults.js";
-import { isFatalLoss, type NodeLoss } from "../../../core/services/node-loss.js";
+import type { NodeLoss } from "../../../core/services/node-loss.js";
 import { comparedServices } from "../../../core/services/standbys.js";
+import { affects } from "../../../status/health/affected-services.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
 import { suggestPrimaryCheck } from "../../../status/health/checks.js";
 import { listFaults } from "../../../status/health/faults.js";
 import { type Finding, listFindings } from "../../../status/health/findings.js";
-import { describeProblem, splitAdvice } from "../../../status/health/problem.js";
+import { describeProblem, type HealthProblem, splitAdvice } from "../../../status/health/problem.js";
 import { findProblems } from "../../../status/health/problems.js";
 import { standbyDifferences } from "../../../status/health/standbys.js";
 import { describeWithheldRetry } from "../../../status/health/withheld-retries.js";
@@ -83,8 +84,13 @@ export async function explainService(
   const { state } = model;
   const subject = findSubject(model, resource, node, parts);
   const incidents = node ? [] : await readRecentIncidents(session, model.now, incidentScope(state, subject));
-  const answer = await explainSubject(session, model, subject, await scheduleCurrentState(state));
-  const absences = state.quorate ? absentNodeLines(model, subject) : missingVotesLines(state);
+  const problems = otherProblems(model, subject);
+  const absent = model.view.nodes.filter(({ online }) => !online).map(({ name }) => name);
+  const ofAbsent = problems.filter((each) => each.subject?.kind === "node" && absent.includes(each.subject.id));
+  const others = problems.filter((each) => !ofAbsent.includes(each));
+  const answer = await explainSubject(session, model, subject, await scheduleCurrentState(state), others);
+  const absentLines = ofAbsent.length > 0 ? ["Absent nodes:", ...ofAbsent.map(problemItem)] : [];
+  const absences = state.quorate ? absentLines : missingVotesLines(state);
   return (detail) => [...answer(detail), absences, incidentLines(incidents, model.now, detail)];
 }
 
@@ -97,7 +103,7 @@ async function withFreshComparisons(
   const model = buildStatusModel(state, Date.now());
   const services = servicesOf(model);
   const isCompared = services.some(({ id }) => comparedServices(model.view).has(id));
-  if (!session.isLive || !isCompared || services.some(isImpaired)) return model;
+  if (!session.isLive || !isCompared || services.some(hasOutage)) return model;
   return buildStatusModel(await refreshComparisons(session), Date.now());
 }
 
@@ -106,15 +112,22 @@ function incidentScope({ revision }: ClusterState, { ids, services }: Subject): 
   return { ids: [...ids, ...services.map(({ id }) => id)], paths: files.map(({ path }) => path) };
 }
 
-/** Names the absent nodes and how to bring them back, if the service is down or would not survive another loss. */
-function absentNodeLines(model: StatusModel, { services }: Subject): string[] {
-  const absent = model.view.nodes.filter(({ online }) => !online).map(({ name }) => name);
-  const isAtRisk = services.some((each) => isImpaired(each) || each.losses.some(isFatalLoss));
-  if (absent.length === 0 || !isAtRisk) return [];
-  const lines = findProblems(model)
-    .filter(({ subject }) => subject?.kind === "node" && absent.includes(subject.id))
-    .map(({ text, advice }) => `  * ${describeProblem(text, advice)}`);
-  return lines.length > 0 ? ["Absent nodes:", ...lines] : [];
+/** Returns the problems that affect the subject, and that no other part of the answer states. */
+function otherProblems(model: StatusModel, { node, services, ids }: Subject): HealthProblem[] {
+  const showsStandbys = services.every(({ nodes }) => nodes.length > 0);
+  return findProblems(model)
+    .filter(({ isDetailedByWhy, topic }) => !isDetailedByWhy && !(topic === "standbys" && showsStandbys))
+    .filter(({ subject }) => node === undefined || subject?.kind !== "node" || subject.id === node)
+    .filter((problem) => affects(model, problem, services, ids));
+}
+
+function problemItem({ text, advice }: HealthProblem): string {
+  return `  * ${describeProblem(text, advice)}`;
+}
+
+/** Returns whether the service is impaired by more than a certificate, whose expiry no change or network explains. */
+function hasOutage(service: ServiceAssessment): boolean {
+  return isImpaired(service) && service.faults[0]?.kind !== "expired-certificate";
 }
 
 /** Prints the cluster's problems, explains each service that has one, and tries the others through their addresses. */
@@ -202,24 +215,25 @@ function clusterLines(model: StatusModel, explained: readonly ResourceId[]): str
 
 /**
  * Returns the explanation of one subject: its state, problems, log excerpts, placement and advice. Without `run`, the
- * placement is left out.
+ * placement is left out. `others` are listed after its findings.
  */
 async function explainSubject(
   session: Session,
   model: StatusModel,
   subject: Subject,
   run: SchedulerRun | undefined,
+  others: readonly HealthProblem[] = [],
 ): Promise<Answer> {
   const { state } = model;
   const { node, services, ids, findings } = subject;
-  const observations = node || services.some(isImpaired) ? [] : await observeFromNetwork(session, model, services);
+  const observations = node || services.some(hasOutage) ? [] : await observeFromNetwork(session, model, services);
   const suspects = observations.flatMap((each) => (each.kind === "problem" && each.suspect) || []);
   const observed = (kind: Observation["kind"]) => [
     ...new Set(observations.flatMap((each) => (each.kind === kind ? each.text : []))),
   ];
   const problems = observed("problem").map((text) => `  * ${text}`);
   const excerpts = await readExcerpts(session, model, [...findings, ...suspects]);
-  const isBroken = services.some(isImpaired) || problems.length > 0 || findings.some(({ kind }) => kind === "failure");
+  const isBroken = services.some(hasOutage) || problems.length > 0 || findings.some(({ kind }) => kind === "failure");
   const recentChange = isBroken
     ? await suspectLines(session, model, ids, incidentScope(state, subject), problemTime(subject))
     : [];
@@ -233,7 +247,7 @@ async function explainSubject(
       ...observed("note"),
     ],
     maintenanceNotes(model, findings.length > 0 || !run ? ids : otherPrimitives),
-    findingLines(findings, model.now, detail),
+    findingLines(findings, others, model.now, detail),
     problems.length > 0 ? ["Seen from the network:", ...problems] : [],
     excerptLines(excerpts, detail),
     standbyLines(model, services, node, detail.standbys),
@@ -277,8 +291,13 @@ function describeLoss(loss: NodeLoss): string | [] {
   }
 }
 
-function findingLines(findings: readonly Finding[], now: number, detail: Detail): string[] {
-  if (findings.length === 0) return [];
+function findingLines(
+  findings: readonly Finding[],
+  others: readonly HealthProblem[],
+  now: number,
+  detail: Detail,
+): string[] {
+  if (findings.length + others.length === 0) return [];
   const similar = groupBy(findings, ({ kind, resource }) => `${kind} ${resource}`);
   const shown = [...similar.values()].flatMap((group) => group.slice(0, detail.similarFindings));
   const lines = shown.map(({ kind, text, time }) => {
@@ -286,8 +305,11 @@ function findingLines(findings: readonly Finding[], now: number, detail: Detail)
     const age = formatRoundedDuration(Math.max(0, now - time));
     return `  * ${text} (${kind === "failure" ? `${age} ago` : `for ${age}`})`;
   });
+  const otherLines = others.map((each) =>
+    each.critical || detail.advisesOnWarnings ? problemItem(each) : `  * ${each.text}`,
+  );
   const omitted = findings.length - lines.length;
-  return ["Problems:", ...lines, ...(omitted > 0 ? [`  * and ${omitted} more`] : [])];
+  return ["Problems:", ...lines, ...(omitted > 0 ? [`  * and ${omitted} more`] : []), ...otherLines];
 }
 
 /**

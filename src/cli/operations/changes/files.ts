@@ -12,9 +12,9 @@ import {
 } from "../../../core/cib/files/managed-files.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { formatExpiry } from "../../../core/services/certificates.js";
 import { contentHash, toFileData } from "../../../formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../../formats/managed-files/template.js";
-import { formatExpiry } from "../../../status/resources/files.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { compareVersions } from "../file-differences.js";

@@ -13,6 +13,7 @@ import type { CheckResults } from "./check-results.js";
 import type { Comparisons } from "./comparisons.js";
 import type { ProbeResults } from "./probe-results.js";
 import type { ReadinessProblems } from "./readiness.js";
+import type { ServedCertificates } from "./served-certificates.js";
 import type { AddressFindings } from "./two-node.js";
 
 export interface NodeConditions {
@@ -30,6 +31,8 @@ export interface NodeConditions {
   readonly probes?: ProbeResults;
   /** Set by the DC: how the node compares with the holder of each service. */
   readonly comparisons?: Comparisons;
+  /** Set by the DC: the expiring certificates that the node shows at the addresses of each service. They move nothing. */
+  readonly certificates?: ServedCertificates;
   /** Set by the DC: the failures that retries have removed from the history (operations/retried-failures.ts). */
   readonly retried?: Readonly<Record<ResourceId, OperationRecord>>;
   /** Absent until the node has examined its managed files. */

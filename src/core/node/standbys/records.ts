@@ -5,6 +5,7 @@
 
 import { allResources } from "../../cib/configuration.js";
 import type { Comparison, Comparisons, Difference, HolderRecord } from "../../cib/health/comparisons.js";
+import type { ServedCertificates } from "../../cib/health/served-certificates.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import { memberNames } from "../../membership/view.js";
@@ -64,6 +65,13 @@ export function storeComparisons(context: StepContext, node: NodeName, compariso
   if (changed.length === 0) return;
   const text = `the comparison of ${node} for ${changed.join(", ")} changed`;
   requestRevalidation(context, cause("comparison", [node], text));
+}
+
+/** Replaces the expiring certificates of a member. The scheduler does not read them. */
+export function storeCertificates(context: StepContext, node: NodeName, certificates: ServedCertificates): void {
+  const { status } = context.state;
+  if (deepEqual(status.nodes[node]?.conditions?.certificates ?? {}, certificates)) return;
+  changeStatus(context, [conditionsChange(status, node, { certificates })], { kind: "nothing" });
 }
 
 function steeringOf(comparison: Comparison | undefined) {

@@ -10,6 +10,7 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
+import { findExpiringCertificates } from "../../standbys/certificates.js";
 import { findClosedPorts, planFirewallTests } from "../../standbys/firewalls.js";
 import { unreachablePorts } from "../../standbys/holder-records.js";
 import { judgeService } from "../../standbys/judge.js";
@@ -18,7 +19,7 @@ import type { Endpoint } from "../../survey/survey.js";
 import { newestRevision } from "../context/queries.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { currentPlan } from "./plan.js";
-import { holderRecords, saveRecords, storeComparisons } from "./records.js";
+import { holderRecords, saveRecords, storeCertificates, storeComparisons } from "./records.js";
 import type { Round, StepContext } from "./state.js";
 import { setStandbysState } from "./writer.js";
 
@@ -36,8 +37,10 @@ export function startRound(context: StepContext): void {
   const { state, now, dc } = context;
   const { clients, lastNumber, thoroughAt } = dc.standbys;
   const members = memberNames(dc.view);
-  // A remembered reply may be out of date on either node.
-  const doubtsReplies = storedDifferences(context).some(({ kind }) => kind === "sites" || kind === "certificates");
+  // A remembered reply may be out of date on either node. HAProxy can replace a certificate without a reload.
+  const doubtsReplies =
+    showsExpiredCertificate(context) ||
+    storedDifferences(context).some(({ kind }) => kind === "sites" || kind === "certificates");
   const pause = clients.length > 0 || doubtsReplies ? MIN_THOROUGH_INTERVAL_MS : THOROUGH_INTERVAL_MS;
   const isThorough = now.mono >= thoroughAt + pause;
   const plan = currentPlan(context, isThorough);
@@ -74,6 +77,12 @@ function deadPorts(status: NodeStatus | undefined): Endpoint[] {
   return Object.values(status?.conditions?.probes ?? {})
     .filter(isUnreachable)
     .flatMap(unreachablePorts);
+}
+
+function showsExpiredCertificate({ state, dc, now }: StepContext): boolean {
+  return memberNames(dc.view)
+    .flatMap((node) => Object.values(state.status.nodes[node]?.conditions?.certificates ?? {}))
+    .some(({ expiring }) => expiring.some(({ expiresAt }) => expiresAt < now.wall));
 }
 
 function storedDifferences({ state, dc }: StepContext): Difference[] {
@@ -138,7 +147,10 @@ function finishRound(context: StepContext, { clients }: Round, seen: Observation
       const comparison = comparisons.get(node);
       return comparison ? [[service, comparison]] : [];
     });
-  for (const node of members) storeComparisons(context, node, Object.fromEntries(comparisonsOf(node)));
+  for (const node of members) {
+    storeComparisons(context, node, Object.fromEntries(comparisonsOf(node)));
+    storeCertificates(context, node, findExpiringCertificates(seen, services, node));
+  }
   // A service that is disabled keeps its records.
   const idle = [...before].flatMap(([service, records]) => (judgements.has(service) ? [] : records));
   saveRecords(context, [...idle, ...[...judgements.values()].flatMap(({ records }) => records)]);

@@ -41,7 +41,7 @@ function noticeChanges(context: StepContext): void {
   const { nodes } = state.status;
   if (examined?.revision === revision && examined.nodes === nodes) return;
   setStandbysState(context, { examined: { revision, nodes } });
-  const hasResults = Object.values(nodes).some(({ conditions }) => conditions?.comparisons);
+  const hasResults = Object.values(nodes).some(({ conditions }) => conditions?.comparisons ?? conditions?.certificates);
   if (!hasAddresses(revision.configuration) && !hasResults) return;
   if (!examined) recallOutages(context);
   const differs = (read: (node: ClusterStatus["nodes"][string] | undefined) => unknown) =>

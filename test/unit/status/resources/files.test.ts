@@ -20,12 +20,13 @@ test("a certificate is a warning for 14 days, and critical once it has expired",
   const problemsOn = (day: string) =>
     findProblems(buildStatusModel(stateWithFile(), Date.parse(day))).filter(({ text }) => text.includes("site.pem"));
   const advice = "renew it, and run `crm file push /etc/site.pem`";
+  const common = { advice, topic: "files", subject: { kind: "resource", id: "g-web" }, resources: ["g-web"] };
   assert.deepEqual(problemsOn("2029-12-31"), []);
   assert.deepEqual(problemsOn("2030-01-02"), [
-    { critical: false, text: "certificate /etc/site.pem expires on 2030-01-15", advice, topic: "files" },
+    { critical: false, text: "certificate /etc/site.pem expires on 2030-01-15", ...common },
   ]);
   assert.deepEqual(problemsOn("2030-01-16"), [
-    { critical: true, text: "certificate /etc/site.pem expired on 2030-01-15", advice, topic: "files" },
+    { critical: true, text: "certificate /etc/site.pem expired on 2030-01-15", ...common },
   ]);
 });
 
