@@ -140,6 +140,16 @@ await inLab(import.meta.url, () => {
       assert.equal(await page.locator("main img").count(), 0);
       await page.setViewportSize({ width: 360, height: 740 });
       assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 360);
+      await cluster.crm("configure", "property", "maintenance-mode=true");
+      await page.locator(".findings").getByText("maintenance mode").waitFor();
+      const list = await page
+        .locator(".findings")
+        .evaluate(({ clientHeight, scrollHeight, clientWidth, scrollWidth }) => ({
+          isLong: scrollHeight > 160,
+          hidden: [scrollHeight - clientHeight, scrollWidth - clientWidth],
+        }));
+      assert.deepEqual(list, { isLong: true, hidden: [0, 0] }, "the list of problems is not cut off");
+      await cluster.crm("configure", "property", "maintenance-mode=false");
       assert.deepEqual(problems, []);
     });
 
