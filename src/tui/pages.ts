@@ -155,14 +155,21 @@ function takeovers({ name }: NodeRow, services: Assessment): Span[] {
   });
 }
 
-function serverLines({ status, resource, weight, sessions, pendingOn, reports }: ServerRow): Line[] {
+function serverLines({ status, reason, resource, weight, sessions, pendingOn, reports }: ServerRow): Line[] {
   return facts(
     ["State", labelSpan(status)],
+    ["Reason", reason],
     ["Proxy", resource],
     ["Weight", weight?.toString()],
     ["Sessions", sessions?.toString()],
     ["Pending on", pendingOn.join(" ")],
-    ...reports.map((each) => [`On ${each.node} `, `${each.state}, ${each.health}, weight ${each.weight}`] as const),
+    ...reports.map(
+      (each) =>
+        [
+          `On ${each.node} `,
+          `${each.state}, ${each.health}${each.reason ? ` (${each.reason})` : ""}, weight ${each.weight}`,
+        ] as const,
+    ),
   );
 }
 

@@ -289,7 +289,10 @@ function serverItem(server: ServerRow, traffic: readonly CurrentTraffic[]): Item
     cells: [
       cell(server.backend, "heading"),
       cell(server.server),
-      [labelSpan(server.status)],
+      [
+        labelSpan(server.status),
+        ...(server.reason && server.state === "ready" ? cell(` ${server.reason}`, "quiet") : []),
+      ],
       cell(server.weight?.toString()),
       cell(serverSessions(server, traffic)?.toString()),
       cell(nodes ? `${server.resource} on ${nodes}` : server.resource, "quiet"),

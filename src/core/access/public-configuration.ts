@@ -21,6 +21,7 @@ import { BACKEND_EXPECT, parseExpectations } from "../cib/health/backend-expecta
 import { checkAgentType } from "../cib/health/check-settings.js";
 import { listChecks } from "../cib/health/checks.js";
 import { CLIENT_PORTS } from "../cib/health/client-ports.js";
+import { parseDownReason } from "../cib/health/server-attributes.js";
 import { isHaproxy, SERVER_STATES } from "../cib/health/server-states.js";
 import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
 import { mapSets } from "../cib/options/attribute-sets.js";
@@ -106,12 +107,17 @@ export const publicAttributes = memoize((configuration: Configuration): ValueFil
   const filter = obscureUnless((name, value) => {
     // The cluster's own attributes, which begin with `#`, can hold an agent's output or a private attribute.
     if (compared.has(name) && !name.startsWith("#")) return true;
-    if (name.startsWith("servers.")) return SERVER_REPORTS.test(value);
+    if (name.startsWith("servers.")) return isServerReport(value);
     const isInterpreted = compared.has(name) || INTERPRETED_ATTRIBUTE.test(name) || failureAttributeResource(name);
     return Boolean(isInterpreted) && (NUMBERS.test(value) || KEYWORD.test(value));
   });
   return (values) => filter(withoutUnloadedPaths(values));
 });
+
+function isServerReport(value: string): boolean {
+  const words = value.split(" ").filter((word) => !parseDownReason(word));
+  return SERVER_REPORTS.test(words.join(" "));
+}
 
 /**
  * Collects the names of the attributes whose values decide placement, except those that are compared with a parameter,

@@ -67,6 +67,8 @@ export interface BackendServer {
   readonly state: ServerState;
   /** `partial`: down on some nodes. `missing`: not in haproxy.cfg. `unknown`: no instance reports any server. */
   readonly health: ServerReport["health"] | "partial" | "missing" | "unknown";
+  /** Why it is down or out of service, if that is known. Nodes may have different reasons, which commas separate. */
+  readonly reason?: string;
   /** Unknown while the server is drained, because a reload then sets it to 0. */
   readonly weight?: number;
   /** The sum over all nodes, if every one has counted them. */
@@ -122,15 +124,24 @@ function summarize(
 ): Omit<BackendServer, "resource" | "backend" | "server" | "expectation" | "isUnused" | "faultyOn"> {
   const weight = override.weight ?? (override.state === "drain" ? undefined : reports[0]?.weight);
   const isCounted = reports.length > 0 && reports.every(({ sessions }) => sessions !== undefined);
+  const reason = explainServer(reports, override);
   return {
     state: override.state ?? reports.find(({ state }) => state !== "ready")?.state ?? "ready",
     health: combinedHealth(reports),
+    ...(reason && { reason }),
     ...(weight === undefined ? {} : { weight }),
     ...(isCounted ? { sessions: reports.reduce((sum, { sessions = 0 }) => sum + sessions, 0) } : {}),
     override,
     pendingOn: reports.filter((report) => !isInForce(override, report)).map(({ node }) => node),
     reports,
   };
+}
+
+function explainServer(reports: readonly ServerReport[], override: ServerOverride): string {
+  const failures = new Set(reports.flatMap(({ reason }) => reason ?? []));
+  if (failures.size > 0) return [...failures].join(", ");
+  if (override.state) return "set with crm backend";
+  return reports.some(({ state }) => state !== "ready") ? "set in the proxy itself" : "";
 }
 
 function combinedHealth(reports: readonly ServerReport[]): BackendServer["health"] {

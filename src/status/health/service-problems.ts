@@ -168,10 +168,13 @@ function problemsOf<Kind extends ClusterFault["kind"]>(
 
 function withCure(problem: HealthProblem, { input }: ClusterView, faults: readonly ClusterFault[]): HealthProblem {
   const first = at(faults, 0);
+  // The servers in one problem may be down for different reasons.
+  const alike = first.kind === "server-down" ? faults : [first];
+  const reasons = listNames(alike.flatMap((each) => ("reason" in each ? describeResult(each) : [])));
   const cure = adviseOnFaults(input.configuration, faults);
   const resources = [...new Set(faults.map(({ resource }) => resource))];
   const located = { ...concerning(resources, problem), nodes: faults.map(({ node }) => node) };
-  return advise(located, "reason" in first ? `${describeResult(first)}; ${cure}` : cure);
+  return advise(located, reasons ? `${reasons}; ${cure}` : cure);
 }
 
 /**

@@ -113,6 +113,10 @@ const SERVER = z.object({
   server: z.string(),
   state: SERVER_STATE,
   health: z.enum(["up", "down", "unchecked", "partial", "missing", "unknown"]),
+  reason: z
+    .string()
+    .optional()
+    .describe("Why it is down or out of service, such as `connection refused` or `status 503`."),
   weight: z.number().optional(),
   sessions: z.number().optional(),
   override: z.object({ state: SERVER_STATE.exclude(["ready"]).optional(), weight: z.number().optional() }),
@@ -125,6 +129,7 @@ const SERVER = z.object({
       node: z.string(),
       state: SERVER_STATE,
       health: z.enum(["up", "down", "unchecked"]),
+      reason: z.string().optional().describe("Why it is down from this node."),
       weight: z.number(),
       sessions: z.number().optional(),
     }),

@@ -28,12 +28,13 @@ function isNoteworthy({ state, faultyOn, override }: BackendServer): boolean {
 }
 
 function serverLine(server: BackendServer): Line {
-  const { resource, health, sessions, override } = server;
+  const { resource, health, reason, sessions, override } = server;
   const details = [
     describeServerState(server),
     health === "missing" && `no longer in haproxy.cfg (run: crm backend enable ${shellQuote(serverName(server))})`,
     health === "down" && "down",
     health === "partial" && "down on some nodes",
+    (health === "down" || health === "partial" || !override.state) && reason,
     override.weight !== undefined && `weight ${override.weight}`,
     sessions !== undefined && pluralize(sessions, "session"),
   ];

@@ -39,6 +39,7 @@ export function Backends({
                 </th>
                 <Cell column="State">
                   <Status {...server.status} />
+                  {server.reason && <span class="muted"> {server.reason}</span>}
                 </Cell>
                 <Cell column="Weight">{server.weight}</Cell>
                 <Cell column="Sessions">{serverSessions(server, traffic)}</Cell>

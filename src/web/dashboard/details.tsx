@@ -166,7 +166,10 @@ function ServerDetails({ row, service }: { row: ServerRow; service: string | und
     ...(state === "maint" ? [] : [action("Put it in maintenance", "disable")]),
     action("Set its weight (change the number)", "weight", String(weight)),
   ];
-  const seen = reports.map((each) => [`From ${each.node}`, `${each.state}, ${each.health}, weight ${each.weight}`]);
+  const seen = reports.map((each) => [
+    `From ${each.node}`,
+    `${each.state}, ${each.health}${each.reason ? ` (${each.reason})` : ""}, weight ${each.weight}`,
+  ]);
   return (
     <>
       <Facts facts={{ Proxy: resource, ...Object.fromEntries(seen) }} />

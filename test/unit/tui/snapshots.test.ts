@@ -33,7 +33,7 @@ const FILE = join(process.env.QUORATE_ROOT ?? process.cwd(), "test/unit/tui/snap
 const SERVERS = {
   "servers-up.haproxy.app": "2",
   "servers-down.haproxy.app": "1",
-  "servers.haproxy.app": "app web1,ready,up,1 web2,ready,up,1 web3,ready,down,1",
+  "servers.haproxy.app": "app web1,ready,up,1 web2,ready,up,1 web3,ready,down,1 web3=503",
 };
 const HEALTHY = clusterState({
   nodes: { lb1: member(running(FENCE, VIP, HAPROXY, API), { attributes: SERVERS }) },

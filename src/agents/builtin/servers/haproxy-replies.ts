@@ -2,7 +2,9 @@
  * Parses HAProxy's replies into typed rows (Management Guide, "CSV format" and "show servers state"). Columns are found by
  * the names in the header. A worker, which is not root, writes the replies, so a row with an invalid name is dropped.
  */
+
 import { isIP } from "node:net";
+import type { DownReason } from "../../../core/cib/health/server-attributes.js";
 import { isServerName, type ServerOverrides } from "../../../core/cib/health/server-states.js";
 import { groupBy } from "../../../core/model/collections.js";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
@@ -52,6 +54,8 @@ export interface ServerStatistics {
   readonly check: string;
   /** The same in words, such as `Layer7 wrong status: 503: Service Unavailable`. It can quote the server. */
   readonly checkDescription: string;
+  /** Why the last health check has failed, if it has. */
+  readonly failure?: DownReason | undefined;
   /** `ADDRESS:PORT`, for display only. */
   readonly endpoint: string;
   /** Includes queued requests. */
@@ -178,11 +182,38 @@ function toServer(row: Row): ServerStatistics {
     isBackup: row("bck") === "1",
     check: row("check_status"),
     checkDescription: ["check_desc", "check_code", "last_chk"].map(row).filter(Boolean).join(": ") || row("status"),
+    failure: toFailure(row),
     endpoint: row("addr"),
     sessions: toCount(row("qcur")) + toCount(row("scur")),
     unchangedMs: 1000 * toCount(row("lastchg")),
     checkMs: toCount(row("check_duration")),
   };
+}
+
+/** By the column `check_status`. */
+const CHECK_FAILURES: ReadonlyMap<string, DownReason> = new Map([
+  ["SOCKERR", "connect-failed"],
+  ["L4CON", "connect-failed"],
+  ["L4TOUT", "connect-timeout"],
+  ["L6TOUT", "tls-failed"],
+  ["L6RSP", "tls-failed"],
+  ["L7TOUT", "reply-timeout"],
+  ["L7RSP", "bad-reply"],
+  ["L7STS", "bad-reply"],
+  ["PROCERR", "command-failed"],
+  ["PROCTOUT", "command-failed"],
+  ["HANA", "traffic"],
+]);
+
+function toFailure(row: Row): DownReason | undefined {
+  if (row("status") === "DOWN (agent)") return "agent";
+  // The asterisk means that the next check is in progress.
+  const status = row("check_status").replace(/^\* /, "");
+  if (status === "L7STS" && /^[1-9]\d\d$/.test(row("check_code"))) return Number(row("check_code"));
+  // HAProxy reports the error number only as its text.
+  if (status === "L4CON" && row("last_chk").includes("Connection refused")) return "refused";
+  if (status === "L4CON" && /No route to host|Network is unreachable/.test(row("last_chk"))) return "unreachable";
+  return CHECK_FAILURES.get(status);
 }
 
 /** Returns the sessions of the whole process in a reply to `show info`. */

@@ -22,6 +22,7 @@ import { findMain, listWorkers, makeDirectory, replaceWorkers, startDaemon } fro
 import { HAPROXY_DESCRIPTION } from "./descriptions.js";
 import { fromPath, SourceReader, statFile, toPath } from "./files.js";
 import { listPaths, listStatements, numericOption } from "./haproxy-configuration.js";
+import { DownReasonWatch } from "./haproxy-down-reasons.js";
 import { listCertificates, listReferencedFiles } from "./haproxy-inputs.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
 import { ReloadWatch } from "./haproxy-reloads.js";
@@ -129,7 +130,7 @@ export class Haproxy implements ServerKind {
   readonly findIgnoredChange = findIgnoredChange;
   readonly traffic = new TrafficLog();
   private readonly reloads = new ReloadWatch();
-  private readonly outages = new ServerOutageWatch();
+  private readonly watches = { outages: new ServerOutageWatch(), reasons: new DownReasonWatch() };
   /** The stats socket in the latest configuration, which saves parsing it at every monitor. */
   private configured: { readonly text: string; readonly socket: string | undefined } | undefined;
   /** The same for its unused backends. */
@@ -297,12 +298,12 @@ export class Haproxy implements ServerKind {
     const unused = this.unusedBackends(inspection, configuration);
     const isResponsive = statistics.kind === "answered";
     // The master could not reach the worker either, and unanswered requests would use up its own connections.
-    if (statistics.kind === "timeout") await publish(inspection, this.outages, unused, statistics);
+    if (statistics.kind === "timeout") await publish(inspection, this.watches, unused, statistics);
     else if (call.action === "monitor") {
       const { table, hasChanged } = await monitorStates(inspection);
       this.watchReloads(inspection);
       const current = hasChanged && isResponsive ? await readServers(call, socket) : statistics;
-      await publish(inspection, this.outages, unused, current, table);
+      await publish(inspection, this.watches, unused, current, table);
     }
     const hasServed = async () =>
       !socket || hasUsableServer(isResponsive ? statistics : await readServers(call, socket), unused);
@@ -315,7 +316,7 @@ export class Haproxy implements ServerKind {
     if (statistics.kind === "answered" || statistics.kind === "not-asked")
       await publish(
         inspection,
-        this.outages,
+        this.watches,
         this.unusedBackends(inspection, configuration),
         statistics,
         await readServerTable(call, findCommandSocket(inspection, configuration)),
@@ -475,7 +476,7 @@ async function readServers(call: AgentCall, socket: string | undefined, traffic?
 /** Publishes the state of the servers as node attributes. */
 async function publish(
   inspection: Inspection,
-  outages: ServerOutageWatch,
+  { outages, reasons }: { readonly outages: ServerOutageWatch; readonly reasons: DownReasonWatch },
   unused: ReadonlySet<string>,
   statistics: Statistics,
   table: readonly HaproxyServer[] = [],
@@ -494,10 +495,15 @@ async function publish(
     ...stateAttributes(resource, listed, sessions),
     ...(change && serverChangeAttribute(resource, change)),
   };
-  const fits =
-    Object.keys(attributes).length <= MAX_ATTRIBUTES && JSON.stringify(attributes).length <= MAX_ATTRIBUTES_LENGTH;
-  if (!fits) warnings.push("the backends are not monitored: HAProxy reports too many of them");
-  publishProxyAttributes(inspection, fits ? attributes : {});
+  const explained = stateAttributes(resource, reasons.explain(listed, servers, performance.now()), sessions);
+  // The reasons must not end the monitoring of a large proxy just when many servers fail.
+  const published = [{ ...attributes, ...explained }, attributes].find(fitsIntoStatus);
+  if (!published) warnings.push("the backends are not monitored: HAProxy reports too many of them");
+  publishProxyAttributes(inspection, published);
+}
+
+function fitsIntoStatus(attributes: Readonly<Record<string, string>>): boolean {
+  return Object.keys(attributes).length <= MAX_ATTRIBUTES && JSON.stringify(attributes).length <= MAX_ATTRIBUTES_LENGTH;
 }
 
 /** Returns the statistics without a stats socket. The table of servers does not say which are backups. */

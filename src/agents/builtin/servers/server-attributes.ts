@@ -5,6 +5,7 @@ import {
   backendAttributes,
   checkIntervalAttribute,
 } from "../../../core/cib/health/backend-attributes.js";
+import type { DownReason } from "../../../core/cib/health/server-attributes.js";
 import { stopLimitAttribute } from "../../../core/handover/stop-limit.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -19,6 +20,8 @@ export interface ServerState {
   /** `unresolved`: DNS has no address for it. */
   readonly health: "up" | "down" | "unchecked" | "unresolved";
   readonly weight: string;
+  /** Only while `health` is `down`. */
+  readonly reason?: DownReason;
 }
 
 /** How a server is counted. `backup` is a kind of up, and `disabled` a kind of down; see `BackendCounts`. */
@@ -80,7 +83,8 @@ export function stateAttributes(
   const describe = ({ backend, server, admin, health, weight }: ServerState) =>
     [server, admin, health, weight, sessions.get(`${backend}/${server}`) ?? []].flat().join();
   const entries = [...groupBy(servers, ({ backend }) => backend)].map(([backend, all]) => {
-    return [`servers.${resource}.${backend}`, [backend, ...all.map(describe)].join(" ")];
+    const reasons = all.flatMap(({ server, reason }) => (reason ? `${server}=${reason}` : []));
+    return [`servers.${resource}.${backend}`, [backend, ...all.map(describe), ...reasons].join(" ")];
   });
   return Object.fromEntries(entries);
 }

@@ -84,7 +84,10 @@ async function list({ args: [backend], options, session }: Invocation): Promise<
   if (isJson) session.print([multiLine(JSON.stringify(servers, undefined, 2))]);
   else if (servers.length > 0)
     session.print(
-      formatTable([["RESOURCE", "SERVER", "STATE", "HEALTH", "WEIGHT", "SESSIONS", "EXPECT"], ...servers.map(row)]),
+      formatTable([
+        ["RESOURCE", "SERVER", "STATE", "HEALTH", "WEIGHT", "SESSIONS", "EXPECT", "REASON"],
+        ...servers.map(row),
+      ]),
     );
   if (isIsolated) session.warn(NO_QUORUM_HINT);
   else for (const id of unreported) session.warn(`${id} reports no servers: ${NO_REPORT_HINT}`);
@@ -108,5 +111,6 @@ function row(server: BackendServer): string[] {
     override.weight === undefined ? String(weight ?? "-") : `${weight} (set)`,
     String(sessions ?? "-"),
     server.isUnused ? `${server.expectation} (no frontend uses it)` : server.expectation,
+    server.reason ?? "-",
   ];
 }

@@ -249,7 +249,7 @@ function serverFaults(configuration: Configuration, { attributes }: NodeFacts): 
     const id = backendId({ resource, backend });
     const expectation = expectationOf(configuration, resource, backend, isUnusedBackend(attributes, id));
     if (expectation !== "all" && !empty.has(id)) return [];
-    const reason = isUnresolved ? "DNS has no address for it" : "the health check fails";
+    const reason = isUnresolved ? "DNS has no address for it" : (report.reason ?? "the health check fails");
     return { kind: "server-down", resource, effect: "warning", reason, backend, server, isUnresolved };
   });
 }

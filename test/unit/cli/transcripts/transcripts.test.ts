@@ -68,7 +68,7 @@ const STATE = clusterState({
   },
   nodes: {
     lb1: member(Object.values(BASE_STATE.status.nodes.lb1?.operations ?? {}), {
-      attributes: { "servers.haproxy.app": "app one,ready,up,1 two,ready,down,5" },
+      attributes: { "servers.haproxy.app": "app one,ready,up,1 two,ready,down,5 two=refused" },
     }),
     lb2: member(running(API), {
       attributes: {
