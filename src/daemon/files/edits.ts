@@ -111,7 +111,8 @@ export class Edits {
       // Files that have failed their test are worse than a change that has had none.
       const afterUndo = purpose.kind === "undo" ? await this.readStates(scope) : [];
       const mustReload = written.some((path) => findChange(afterUndo, path));
-      if (mustReload) this.host.warn(`the rollback also loads the change of ${remaining.join(", ")}`);
+      if (mustReload)
+        this.host.warn(`the rollback also loads the change of ${remaining.map(({ path }) => path).join(", ")}`);
       else blocked[reader.resource] = describeUnmanaged(reader, remaining);
     }
     return blocked;
@@ -197,15 +198,15 @@ export class Edits {
   }
 
   /** Returns the paths that have no stand-in. */
-  private async setAsideUnmanaged(state: LoadState, managed: readonly string[]): Promise<string[]> {
+  private async setAsideUnmanaged(state: LoadState, managed: readonly string[]): Promise<UnloadedChange[]> {
     const changes = unmanagedChanges(state, managed);
     // Root must not replace a file that another user has pointed it to.
-    if (state.kind === "known" && state.isExposed) return changes.map(({ path }) => path);
-    const remaining: string[] = [];
+    if (state.kind === "known" && state.isExposed) return changes;
+    const remaining: UnloadedChange[] = [];
     for (const change of changes) {
       const substitution = await this.substituteLoaded(change).catch(() => undefined);
       if (substitution) await this.apply(substitution);
-      else remaining.push(change.path);
+      else remaining.push(change);
     }
     return remaining;
   }

@@ -23,7 +23,7 @@ interface Unloaded extends UnloadedReport {
 export function findUnloaded({ revision, status }: ClusterState): Unloaded[] {
   const changing = revision.files?.rollout?.files ?? [];
   return Object.entries(status.nodes).flatMap(([node, { state, attributes, operations }]) =>
-    unloadedReports(attributes).flatMap(({ proxy, validity, paths: reported }) => {
+    unloadedReports(attributes).flatMap(({ proxy, validity, paths: reported, deleted }) => {
       const paths = reported.filter((path) => !findFile(changing, path));
       const monitors = Object.values(operations).filter(
         ({ resource, interval }) => primitiveId(resource) === proxy && interval > 0,
@@ -32,7 +32,7 @@ export function findUnloaded({ revision, status }: ClusterState): Unloaded[] {
       // Without a monitor, as in maintenance, nothing would end the report after a reload.
       if (state !== "member" || monitors.length === 0 || isChanging) return [];
       const error = validity !== "valid" ? monitors.find(isDegraded)?.exitReason : undefined;
-      return { node, proxy, validity, paths, error };
+      return { node, proxy, validity, paths, deleted, error };
     }),
   );
 }
@@ -77,6 +77,8 @@ function describeCommands(state: ClusterState, unloaded: Unloaded) {
   const edited = editedPaths(state, unloaded);
   const name = nameInCommand(state.revision.configuration, proxy, "server");
   const reload = `\`crm resource reload ${shellLine([name, node])}\``;
+  const gone = unloaded.deleted.filter((path) => paths.includes(path) && !findFile(managed, path));
+  if (gone.length > 0) return `${reload}, which does not test it, or put the deleted ${listPaths(gone)} back`;
   // A push is rejected while an unmanaged file has changed too.
   if (managed.length < paths.length && !findMaintainer(...paths))
     return `\`crm file add ${shellLine([...paths, "--resource", name])}\` on ${node}, which tests it and copies it to all nodes, or untested with ${reload}`;

@@ -45,7 +45,7 @@ class MonitoredServer extends ServerUnderTest {
   async expectUnloaded(path: string): Promise<void> {
     await eventually("the monitor reports the edit", async () => {
       await this.monitor();
-      assert.deepEqual(this.unloaded, { validity: "valid", paths: [path] });
+      assert.deepEqual(this.unloaded, { validity: "valid", paths: [path], deleted: [] });
     });
   }
 

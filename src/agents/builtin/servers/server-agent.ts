@@ -6,7 +6,7 @@
  */
 
 import { constants } from "node:fs";
-import type { LoadState } from "../../../core/cib/files/unloaded-files.js";
+import { isDeletion, type LoadState } from "../../../core/cib/files/unloaded-files.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import type { ProxyInputs } from "../../../core/protocol/file-tasks.js";
 import { SystemdUnits } from "../../systemd/units.js";
@@ -306,7 +306,8 @@ export class ServerAgent implements BuiltInAgent {
     const verdict = rejection
       ? ({ validity: "invalid", problem: rejection } as const)
       : await this.edits.judge(server, scan);
-    call.publishUnloaded({ validity: verdict.validity, paths: changes.map(({ path }) => path) });
+    const deleted = changes.filter(isDeletion).map(({ path }) => path);
+    call.publishUnloaded({ validity: verdict.validity, paths: changes.map(({ path }) => path), deleted });
     return verdict.problem && `${verdict.problem}; still using the last good configuration`;
   }
 

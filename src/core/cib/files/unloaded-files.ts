@@ -11,6 +11,8 @@ import type { Values } from "../configuration.js";
 import { listPaths, type ManagedFile } from "./managed-files.js";
 
 const PREFIX = "unloaded-files.";
+/** Precedes a path in the attribute. Paths are absolute, so none begins with it. */
+const DELETED = "-";
 const MAX_REPORTED_PATHS = 20;
 const VALIDITIES = ["valid", "invalid", "not-validated"] as const;
 
@@ -50,6 +52,8 @@ export interface UnloadedReport {
   readonly validity: (typeof VALIDITIES)[number];
   /** Empty in the public view. */
   readonly paths: readonly string[];
+  /** Those of `paths` that no longer exist. */
+  readonly deleted: readonly string[];
 }
 
 /**
@@ -62,6 +66,10 @@ export function unmanagedChanges(state: LoadState, managed: readonly string[]): 
     const isRenewal = type === "certificate" && (kind === "changed" || path.endsWith(".ocsp"));
     return !managed.includes(path) && !isRenewal && kind !== "missing";
   });
+}
+
+export function isDeletion({ kind }: UnloadedChange): boolean {
+  return kind === "removed" || kind === "missing";
 }
 
 /** Returns the unloaded change of a path, if any of the resources reports one. */
@@ -88,7 +96,7 @@ export function findEditObstacle(
 ): string | undefined {
   for (const reader of readers) {
     const { resource, state } = reader;
-    const unmanaged = unmanagedChanges(state, managed).map(({ path }) => path);
+    const unmanaged = unmanagedChanges(state, managed);
     if (unmanaged.length > 0) return describeUnmanaged(reader, unmanaged);
     // To set the edit aside could take it out of service.
     const unclear = edited.filter(({ resources }) => resources.includes(resource)).map(({ path }) => path);
@@ -99,8 +107,13 @@ export function findEditObstacle(
 }
 
 /** Returns the message for changed files that are not managed. */
-export function describeUnmanaged({ resource, name = resource }: ReaderState, paths: readonly string[]): string {
-  const ways = `undo the change, roll it out with \`crm file add PATH --resource ${shellQuote(name)}\` on that node, or load it untested with \`crm resource reload ${shellQuote(name)}\``;
+export function describeUnmanaged({ resource, name = resource }: ReaderState, changes: readonly UnloadedChange[]): string {
+  const paths = changes.map(({ path }) => path);
+  // A file that no longer exists cannot be added.
+  const rollout = changes.every(isDeletion)
+    ? ""
+    : ` roll it out with \`crm file add PATH --resource ${shellQuote(name)}\` on that node,`;
+  const ways = `undo the change,${rollout} or load it untested with \`crm resource reload ${shellQuote(name)}\``;
   return `a reload of ${resource} would also load a change of the unmanaged ${listPaths(paths)}: ${ways}`;
 }
 
@@ -109,8 +122,11 @@ export function unloadedAttributeName(proxy: ResourceId): string {
 }
 
 /** Returns the value of the attribute, which names only the first paths. */
-export function formatUnloaded({ validity, paths }: UnloadedReport): string {
-  return [validity, ...paths.slice(0, MAX_REPORTED_PATHS).map(encodeURI)].join(" ");
+export function formatUnloaded({ validity, paths, deleted }: UnloadedReport): string {
+  const words = paths
+    .slice(0, MAX_REPORTED_PATHS)
+    .map((path) => (deleted.includes(path) ? DELETED : "") + encodeURI(path));
+  return [validity, ...words].join(" ");
 }
 
 /** Returns the attributes with only the validity of each report. The names in a proxy's directories may be private. */
@@ -125,7 +141,10 @@ export function unloadedReports(attributes: Values): (UnloadedReport & { readonl
     .flatMap((name) => {
       const [first, ...words] = (attributes[name] ?? "").split(" ");
       const validity = VALIDITIES.find((each) => each === first);
-      const paths = unlessThrown(() => words.map(decodeURI));
-      return validity && paths ? [{ proxy: name.slice(PREFIX.length), validity, paths }] : [];
+      const marked = unlessThrown(() => words.map(decodeURI));
+      if (!validity || !marked) return [];
+      const paths = marked.map((each) => (each.startsWith(DELETED) ? each.slice(DELETED.length) : each));
+      const deleted = paths.filter((path) => marked.includes(DELETED + path));
+      return [{ proxy: name.slice(PREFIX.length), validity, paths, deleted }];
     });
 }

@@ -9,6 +9,7 @@ import {
   type Rollout,
   type RolloutResult,
 } from "../../../../src/core/cib/files/managed-files.js";
+import { describeUnmanaged, formatUnloaded } from "../../../../src/core/cib/files/unloaded-files.js";
 import { findProblems } from "../../../../src/status/health/problems.js";
 import { statusJson } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
@@ -86,6 +87,14 @@ test("a file that is not loaded is one problem, with its validity and the comman
     /change with `crm resource reload/,
   );
   assert.deepEqual(problemsWithUnloaded("valid %"), []);
+});
+
+test("the advice for an unmanaged file that has been deleted is not to add it", () => {
+  const report = formatUnloaded({ validity: "valid", paths: ["/etc/a", "/etc/b"], deleted: ["/etc/b"] });
+  assert.deepEqual(problemsWithUnloaded(report), [
+    "/etc/a, /etc/b have changed on lb1 and are not loaded (valid): load the change with `crm resource reload haproxy lb1`, which does not test it, or put the deleted /etc/b back",
+  ]);
+  assert.doesNotMatch(describeUnmanaged("haproxy", [{ path: "/etc/b", kind: "removed", type: "data" }]), /file add/);
 });
 
 test("the advice for an edit that was rolled back is to correct it", () => {
