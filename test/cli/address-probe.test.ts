@@ -33,7 +33,10 @@ test("an outage that another node sees reaches the status and the history with i
   assert.match(healthAfter("listen 80 443"), /OK/);
   assert.doesNotMatch(await crm("status"), /not probed/);
   assert.match(healthAfter("ports blocked lb1"), /CRIT: service down: web \(port 80 of 198.18.0.80 cannot be reached/);
-  assert.match(await crm("why web"), /is down on lb1.*firewall and the routes of lb1.*meta vip set client-ports none/);
+  assert.match(
+    await crm("why web"),
+    /is down on lb1.*Open port \d+ in the firewall of lb1.*meta vip set client-ports none/,
+  );
   assert.match(healthAfter("ports open lb1"), /OK/);
   assert.match(await crm("history events"), /address probe of web on lb1 failing: port 80 of 198.18.0.80/);
   assert.match(healthAfter("listen 80"), /CRIT: service degraded: web \(nothing listens on port 443 of/);

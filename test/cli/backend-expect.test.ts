@@ -17,7 +17,7 @@ const stored = () => formatExpectations(expectationsOf(cluster.state.revision.co
 
 test("a set-up says when it cannot see the backends", async () => {
   const nginx = "setup load-balancer --dry-run --vip 198.18.0.100 --proxy nginx";
-  assert.match(await crm(nginx), /cannot see the backends of nginx.*--name lb --check http:/);
+  assert.match(await crm(nginx), /cannot see the backends of nginx.*--name lb --check TARGET.*command:CLIENT/);
   assert.doesNotMatch(await crm(`${nginx} --check http://127.0.0.1/`), /cannot see/);
   assert.match(await crm(`${nginx} --expect db=one`, 64), /--expect cannot be used with nginx/);
   const apache = "setup service --dry-run --vip 198.18.0.100 --unit apache2 --may-run-twice";

@@ -139,7 +139,8 @@ export function describeUnseenBackends(before: Configuration, after: Configurati
     .map(
       ({ kind, name, server }) =>
         `Quorate cannot see the backends of ${server?.agent.type}, so ${name} counts as healthy even if they are down. ` +
-        `If it has backends, check a URL that reaches them: crm setup ${shellQuote(kind)} --name ${shellQuote(name)} --check http://127.0.0.1/`,
+        `If it has backends, add a check that reaches them through the proxy: crm setup ${shellQuote(kind)} --name ${shellQuote(name)} --check TARGET. ` +
+        "TARGET is one of its URLs for HTTP, and command:CLIENT for other protocols, as in nginx's stream blocks",
     );
 }
 

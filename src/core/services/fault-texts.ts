@@ -134,7 +134,7 @@ export function adviseOnFaults(configuration: Configuration, faults: readonly An
 /** Returns the cure for a failure of the address probe, and the setting that ends a false alarm. */
 export function adviseOnProbe(
   configuration: Configuration,
-  { cause, resource, backendName }: ProbeFailure,
+  { cause, resource, port, backendName }: ProbeFailure,
   holder: NodeName,
 ): string {
   const command = (ports: string) => `\`${portCommand(configuration, resource, ports)}\``;
@@ -146,13 +146,13 @@ export function adviseOnProbe(
     case "not-accepting":
       return `the server on ${holder} hangs, or has reached its connection limit: restart it, or raise the limit`;
     case "server-errors":
-      return `read the logs of its servers, which still pass their checks; if the errors are intended, run \`crm backend expect ${shellQuote(backendName ?? "BACKEND")} optional --resource ${shellQuote(nameInCommand(configuration, resource, "server"))}\``;
+      return `repair its servers, which still pass their checks, with the help of their logs; if the errors are intended, run \`crm backend expect ${shellQuote(backendName ?? "BACKEND")} optional --resource ${shellQuote(nameInCommand(configuration, resource, "server"))}\``;
     case "no-listener":
       return `make the server on ${holder} listen on that address; if clients use other ports, run ${command("PORT")}`;
     case "blocked":
-      return `check the firewall and the routes of ${holder}; if only clients may connect, run ${command("none")}`;
+      return `open ${port === undefined ? "the port" : `port ${port}`} in the firewall of ${holder}, and check its routes; if the firewall is meant to admit only clients, turn the probe off with ${command("none")}`;
     case "check":
-      return `check the firewall of ${holder}, and that the server answers on that address; if only clients may ask, run ${command("none")}`;
+      return `make the server on ${holder} answer on that address, and open its port in the firewall; if it is meant to answer only clients, turn the probe off with ${command("none")}`;
   }
 }
 

@@ -11,7 +11,6 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import { memoize } from "../../core/model/records.js";
 import { shellQuote } from "../../core/model/shell.js";
 import { instanceViews } from "../../core/scheduler/current.js";
-import { adviseExpectation } from "../../core/services/backend-advice.js";
 import { FAULT_TEXTS, subjectOf, textOf } from "../../core/services/fault-texts.js";
 import type { ClusterFault } from "../../core/services/faults.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
@@ -19,7 +18,7 @@ import type { StatusModel } from "../model.js";
 import { failedActions } from "../resources/history.js";
 import { backendServers, serverName } from "./backends.js";
 import { describeResult } from "./checks.js";
-import { clusterFaults, faultsOfBackend } from "./faults.js";
+import { clusterFaults } from "./faults.js";
 import { describeWithheldRetry } from "./withheld-retries.js";
 
 export interface Finding {
@@ -145,12 +144,7 @@ function faultReport({ view }: StatusModel, fault: ReportedFault): Report {
   const time = kind === "not-ready" ? undefined : fault.since;
   const report = { kind, resource, node, time, fault, statement: textOf(fault).statement(subject, "", fault) };
   if (fault.kind === "slow-holder") return { ...report, reason: FAULT_TEXTS[fault.kind].cure("") };
-  if (!("backend" in fault)) return { ...report, reason: describeResult(fault) };
-  // The advice is given once for each backend.
-  const isLast =
-    !("server" in fault) ||
-    faultsOfBackend(view, fault).every((each) => "server" in each && each.server <= fault.server);
-  return { ...report, reason: isLast ? adviseExpectation(configuration, [fault]) : "" };
+  return { ...report, reason: "backend" in fault ? "" : describeResult(fault) };
 }
 
 function disabledServerReports(model: StatusModel): Report[] {

@@ -97,14 +97,18 @@ export async function askAboutLosses(
   if (losses.length > 1) for (const { name, reason } of losses) if (name) session.info(`lost ${name}: ${reason}`);
   const names = losses.flatMap(({ name }) => name ?? []);
   if (names.length < losses.length) {
-    session.info("if that is intended, first change or remove the health check that fails, with `crm setup`");
+    session.info(
+      "correct the files and try again; if the loss is intended, first change or remove the health check that fails, with `crm setup`",
+    );
     return undefined;
   }
   const all = [...new Set([...acceptedLosses, ...names])];
   const { yes, force } = session.options;
   const question = `Is the loss of ${listNames(names)} intended`;
   if (session.terminal.isTty && !yes && !force && (await session.confirm(question))) return all;
-  session.info(`if that is intended, run the command again with --accept-loss ${shellQuote(all.join())}`);
+  session.info(
+    `correct the files and try again; if the loss is intended, run the command again with --accept-loss ${shellQuote(all.join())}`,
+  );
   return undefined;
 }
 

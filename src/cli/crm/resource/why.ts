@@ -20,6 +20,7 @@ import {
 } from "../../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { isImpaired, type ServiceAssessment } from "../../../core/services/assessment.js";
+import { adviseExpectation } from "../../../core/services/backend-advice.js";
 import { adviseOnFaults, FAULT_TEXTS, textOf } from "../../../core/services/fault-texts.js";
 import { isAbsence } from "../../../core/services/faults.js";
 import type { NodeLoss } from "../../../core/services/node-loss.js";
@@ -357,10 +358,17 @@ function adviceLines(model: StatusModel, findings: readonly Finding[]): string[]
   const primaries = findings.flatMap(
     ({ kind, resource }) => (kind === "check" && suggestPrimaryCheck(model, resource)) || [],
   );
-  const steps = new Set(
-    [...slowStarts, ...causes.map((finding) => advise(model, finding)), ...primaries].map((step) => `  * ${step}`),
-  );
+  const expectations = expectationAdvice(model, findings);
+  const cures = causes.flatMap((each) => [advise(model, each), ...(each.kind === "server" ? expectations : [])]);
+  const steps = new Set([...slowStarts, ...cures, ...primaries].map((step) => `  * ${step}`));
   return steps.size > 0 ? ["What to do:", ...steps] : [];
+}
+
+/** Returns, for each proxy, the expectation that would end its worst alarm. It must follow the advice on the repair. */
+function expectationAdvice({ view }: StatusModel, findings: readonly Finding[]): string[] {
+  const faults = findings.flatMap(({ fault }) => (fault && "backend" in fault ? fault : []));
+  const byProxy = groupBy(faults, ({ resource }) => resource);
+  return [...byProxy.values()].map((own) => toSentence(adviseExpectation(view.input.configuration, own)));
 }
 
 function advise(model: StatusModel, { kind, resource, nodes, fault }: Finding): string {

@@ -52,7 +52,8 @@ const RECOVERY_ROUNDS = 3;
 const UNDO_RETRY_MS: Millis = 60_000;
 /** The errors of a write while the cluster recovers from the loss of a node. */
 const TRANSIENT_CODES: readonly number[] = [ExitCode.temporary, ExitCode.noQuorum, ExitCode.outcomeUnknown];
-const HOW_TO_INSIST = "if that was intended, or has another cause, run the command again with --no-undo";
+const HOW_TO_INSIST =
+  "correct the change and try again; if the outage was intended, or has another cause, run the command again with --no-undo";
 
 type Send = (request: Request) => Promise<string>;
 type Replacement = RequestOf<"replace-configuration">;

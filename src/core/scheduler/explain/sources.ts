@@ -351,7 +351,7 @@ function describeFailCount(
       : publicText`; this expires in ${formatRoundedDuration(expiresAt - context.model.input.now)}`;
   return {
     code: causeCode("fail-count", node, source.count >= INFINITY ? "INFINITY" : `${source.count}/${source.threshold}`),
-    text: publicText`${text}${retry || expiry}`,
+    text: publicText`${text}${retry || expiry}${isConflict ? "; remove the address from that machine" : ""}`,
     needsRepair: !isConflict,
     command: isConflict
       ? `crm resource param ${shellQuote(resource.id)} set conflict_wait 0  # only if that is a router with proxy ARP`

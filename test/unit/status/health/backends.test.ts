@@ -97,7 +97,7 @@ for (const [expectations, backends, state, problem, setting] of CASES) {
     assert.equal(/`crm backend expect (.*)`$/.exec(problems[0]?.advice ?? "")?.[1], setting);
     const findings = listFindings(model, ["haproxy"]);
     assert.equal(
-      findings.some(({ text }) => text.includes("crm backend expect")),
+      findings.some(({ fault }) => fault && "backend" in fault),
       problem !== undefined,
     );
     const labels = [...backendRows(model).map((row) => row.state), ...serverRows(model).map((row) => row.status)];
