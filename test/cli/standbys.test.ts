@@ -14,10 +14,10 @@ test("a set-up warns of a standby at once, and crm why ends the warning after th
   cluster.step("listen 53");
   cluster.step("ports blocked lb2");
   const output = await crm(SETUP);
-  assert.match(output, /WARNING: address-vip would lose port 53 on lb2: blocked by its firewall; open port 53/);
+  assert.match(output, /WARNING: address would lose port 53 on lb2: blocked by its firewall; open port 53/);
   assert.match(output, /^Compared lb3 with lb1: no difference in listeners, firewall, route\.$/m);
   cluster.runFor(30_000);
-  assert.match(await run("crm_mon -s", 1), /^CLUSTER WARN: address-vip would lose port 53 on lb2/);
+  assert.match(await run("crm_mon -s", 1), /^CLUSTER WARN: address would lose port 53 on lb2/);
   assert.match(await crm("why address"), /lb2 would not serve port 53: blocked by its firewall; open port 53/);
   cluster.step("ports open lb2");
   assert.doesNotMatch(await crm("why address"), /would not serve/);
@@ -50,7 +50,7 @@ test("the warning outlasts a failover to the worse standby, until a cleanup", AS
   cluster.runFor(30_000);
   cluster.step("crash lb2 lb3");
   cluster.runFor(60_000);
-  assert.match(await run("crm_mon -s", 1), /address-vip has probably lost port 53 on lb1: blocked by its firewall/);
+  assert.match(await run("crm_mon -s", 1), /address has probably lost port 53 on lb1: blocked by its firewall/);
   assert.match(await crm("why address"), /lb1 has taken over, and probably does not serve port 53/);
   await crm("resource cleanup address-vip");
   assert.doesNotMatch(await run("crm_mon -s", 1), /port 53/);

@@ -31,9 +31,11 @@ export function observeVerdict(model: StatusModel, journal: readonly JournalEntr
   const outages = services.flatMap(observeService);
   const impaired = services.flatMap(({ assessed }) => assessed.filter(isImpaired));
   const isStarting = impaired.length > 0 && impaired.every(({ state }) => state === "starting");
-  // The state of a service stands for the critical problems of its parts, which change as the cluster tries to recover.
-  const isPartOfOutage = ({ critical, topic }: HealthProblem) =>
-    critical && topic === "services" && outages.some(({ level }) => level === "critical");
+  // A service that is down stands for the critical problems of its parts, which change as the cluster tries to recover.
+  const isDown = services.some(({ assessed }) =>
+    assessed.every((each) => isImpaired(each) && each.state !== "degraded"),
+  );
+  const isPartOfOutage = ({ critical, topic }: HealthProblem) => critical && topic === "services" && isDown;
   const others = foldRepetitions(findProblems(model))
     .filter((problem) => problem.origin !== "alerts" && !isPartOfOutage(problem))
     .map((problem) => observeProblem(problem, work));

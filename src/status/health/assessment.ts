@@ -1,5 +1,6 @@
 /** The assessment of the services (core/services/assessment.ts), and its summary of what the loss of a node would do. */
 
+import { nameInStatement } from "../../core/cib/setups/resource-names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { assessServices, type ServiceAssessment, withExpiredCertificates } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
@@ -55,7 +56,10 @@ export function describeRedundancy({ state, view }: StatusModel, services: Asses
     " or ",
   );
   const ids = [...new Set(alike.map(({ id }) => id))];
-  const would = ids.length === essential.length ? "Would" : `${listNames(ids)} would`;
+  const would =
+    ids.length === essential.length
+      ? "Would"
+      : `${listNames(ids.map((id) => nameInStatement(view.input.configuration, id)))} would`;
   if (worst?.outcome === "fails") return noPromise("warning", `${would} not survive losing ${nodes}: ${worst.reason}`);
   if (worst?.outcome === "impaired") {
     // The warning about the standby has the reason.

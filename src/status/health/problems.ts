@@ -380,7 +380,10 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
       clusterWarning(text),
     );
   return [
-    ...about("readiness", readinessProblems(model.view).map(readinessWarning)),
+    ...about(
+      "readiness",
+      readinessProblems(model.view).map((each) => readinessWarning(model, each)),
+    ),
     ...about("standbys", differenceWarnings(model.view, standbyDifferences(model.view))),
     ...about(
       "fencing",
@@ -393,9 +396,9 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
   ];
 }
 
-function readinessWarning(problem: NodeReadinessProblem): HealthProblem {
+function readinessWarning({ view }: StatusModel, problem: NodeReadinessProblem): HealthProblem {
   const { node, resource, service, state } = problem;
-  const warning = detailedByWhy(nodeProblem(describeReadinessProblem(problem), node));
+  const warning = detailedByWhy(nodeProblem(describeReadinessProblem(view, problem), node));
   return service === WHOLE_NODE
     ? warning
     : repeatable(concerning([resource], warning), service, ["readiness", node, state]);

@@ -1,5 +1,6 @@
 /** The problems that the nodes' readiness tests have found (core/cib/health/readiness.ts). */
 import { type ReadinessProblem, WHOLE_NODE } from "../../core/cib/health/readiness.js";
+import { nameInStatement } from "../../core/cib/setups/resource-names.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 import { listFaults } from "./faults.js";
@@ -23,8 +24,12 @@ export function readinessProblems(view: ClusterView): NodeReadinessProblem[] {
 }
 
 /** Returns the problem as one line, such as `lb2 cannot take over web: eth1 has no carrier (vip)`. */
-export function describeReadinessProblem({ node, resource, service, state, reason }: NodeReadinessProblem): string {
+export function describeReadinessProblem(
+  { input }: ClusterView,
+  { node, resource, service, state, reason }: NodeReadinessProblem,
+): string {
   if (resource === WHOLE_NODE) return `${node}: ${reason}`;
   if (state === "warning") return `${resource} on ${node}: ${reason}`;
-  return `${node} cannot take over ${service}: ${reason}${service === resource ? "" : ` (${resource})`}`;
+  const name = nameInStatement(input.configuration, service);
+  return `${node} cannot take over ${name}: ${reason}${name === resource ? "" : ` (${resource})`}`;
 }

@@ -1,4 +1,5 @@
 import { backendId } from "../../core/cib/health/backend-states.js";
+import { nameInStatement } from "../../core/cib/setups/resource-names.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
@@ -82,14 +83,15 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
       const failed = first?.kind === "address-probe" ? [] : service.faults.map(({ resource }) => resource);
       // The problem of the check has all its nodes, and its output.
       const check = checkBehind(service);
-      const problem = resourceProblem(`service ${state}: ${id} (${check?.text ?? cause})`, id, true);
+      const name = nameInStatement(model.view.input.configuration, id);
+      const problem = resourceProblem(`service ${state}: ${name} (${check?.text ?? cause})`, id, true);
       return advise(
         repeatable(problem, id, [state, first?.kind, check?.pattern?.key ?? first?.node]),
         check?.advice ?? failureAdvice(model, failed) ?? nextStep,
       );
     }),
     ...problems,
-    ...optionalProbeProblems(services),
+    ...optionalProbeProblems(model, services),
     ...about(
       "checks",
       checks.filter((check) => !stated.has(check)),
@@ -204,10 +206,13 @@ function serverProblems({ view }: StatusModel): HealthProblem[] {
  * Returns a problem for each optional service whose address probe fails. The failed probe of an essential service is
  * reported as its outage.
  */
-function optionalProbeProblems(services: Assessment): HealthProblem[] {
+function optionalProbeProblems({ view }: StatusModel, services: Assessment): HealthProblem[] {
   return services.flatMap(({ id, kind, state, cause, nextStep = "", faults: [first] }) =>
     kind === "optional" && first?.kind === "address-probe"
-      ? advise(resourceProblem(`service ${state}: ${id} (${cause})`, id), nextStep)
+      ? advise(
+          resourceProblem(`service ${state}: ${nameInStatement(view.input.configuration, id)} (${cause})`, id),
+          nextStep,
+        )
       : [],
   );
 }

@@ -1,7 +1,7 @@
 /** The comparisons of the standbys with the holders, as warnings and sentences. */
 
 import type { Comparison, Difference, UntestedAspect } from "../../core/cib/health/comparisons.js";
-import { cleanupCommand, whyCommand } from "../../core/cib/setups/resource-names.js";
+import { cleanupCommand, nameInStatement, whyCommand } from "../../core/cib/setups/resource-names.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
@@ -49,7 +49,7 @@ export function differenceWarnings(view: ClusterView, differences: readonly Stan
     const { node, service } = at(group, 0);
     const { lacks, reason } = shortfallOf(group);
     const ids = group.map((each) => each.service);
-    const services = listNames(ids);
+    const services = listNames(ids.map((id) => nameInStatement(view.input.configuration, id)));
     const warning = (text: string) => concerning(ids, nodeProblem(text, node));
     const [cure = "", ...others] = new Set(
       group.map((each) => adviseOnDifference(view.input.configuration, each, node)),

@@ -153,7 +153,7 @@ function readinessLines(model: StatusModel, options: DisplayOptions): Line[] {
       isNodeShown(node, model, options) && (!resource || isHistoryShown(resource, model, options)),
   );
   const items = problems.map((problem) => {
-    const text = styled(describeReadinessProblem(problem), problem.state === "warning" ? "warning" : "bad");
+    const text = styled(describeReadinessProblem(model.view, problem), problem.state === "warning" ? "warning" : "bad");
     return item(1, text, `, since ${formatDate(problem.since * 1000)}`);
   });
   return section("Readiness Problems:", items);

@@ -74,7 +74,7 @@ await inLab(import.meta.url, () => {
       const rules =
         "table inet site { chain input { type filter hook input priority 0; tcp dport { 22, 80, 3306 } reject; }; }";
       for (const { machine } of cluster.nodes.toReversed()) await sh(machine, "nft -f -", rules);
-      await expectHealth(/CRIT: service down: lb-vip \(port 80 .* cannot be reached.*down: lb-vip6 .*down: db-vip /);
+      await expectHealth(/CRIT: service down: lb-vip \(port 80 .* cannot be reached.*down: lb-vip6 .*down: db /);
       assert.match(await sh(holder, `ip address show to ${VIP}`), /eth0/);
       for (const { machine } of cluster.nodes) await sh(machine, "nft delete table inet site");
       await expectRecovery();

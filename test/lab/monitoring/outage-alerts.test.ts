@@ -115,7 +115,7 @@ await inSystemdLab(import.meta.url, () => {
     });
 
     plannedWork("a move", async (holder) => {
-      await sh(holder, `crm --wait resource move lb-vip ${holder === "lb1" ? "lb2" : "lb1"}`);
+      await sh(holder, `crm --wait resource move lb ${holder === "lb1" ? "lb2" : "lb1"}`);
     });
     plannedWork("standby, with the node's own service stopped", async (holder) => {
       await sh(holder, `crm --wait node standby ${holder}; systemctl stop api`);

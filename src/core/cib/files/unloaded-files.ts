@@ -107,7 +107,10 @@ export function findEditObstacle(
 }
 
 /** Returns the message for changed files that are not managed. */
-export function describeUnmanaged({ resource, name = resource }: ReaderState, changes: readonly UnloadedChange[]): string {
+export function describeUnmanaged(
+  { resource, name = resource }: Pick<ReaderState, "resource" | "name">,
+  changes: readonly UnloadedChange[],
+): string {
   const paths = changes.map(({ path }) => path);
   // A file that no longer exists cannot be added.
   const rollout = changes.every(isDeletion)

@@ -63,6 +63,16 @@ export function nameInCommand(configuration: Configuration, id: ResourceId, part
   return own.every((primitive) => covered.includes(primitive)) ? setup.name : id;
 }
 
+/**
+ * Returns the word for a service in a statement, given one of its resources. That is the name of its set-up, unless the
+ * statement may be true of only one of several addresses.
+ */
+export function nameInStatement(configuration: Configuration, id: ResourceId): string {
+  const setup = setupContaining(configuration, id);
+  const isOneOfSeveral = setup && setup.vips.length > 1 && setup.vips.some((vip) => vip.id === id);
+  return setup && !isOneOfSeveral && setupNamed(configuration, setup.name) ? setup.name : id;
+}
+
 /** Returns the command that explains a resource or, with `node`, why it is not there. */
 export function whyCommand(configuration: Configuration, id: ResourceId, node?: NodeName): string {
   if (node === undefined) return shellLine(["crm", "why", nameInCommand(configuration, id, "all")]);
