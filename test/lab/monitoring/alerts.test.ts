@@ -1,4 +1,4 @@
-/** Runs Pacemaker's sample alert agent, from Debian's package, on a cluster that loses a node. */
+/** Runs Pacemaker's sample alert agent, from Debian's package, and a mail alert on a cluster that loses a node. */
 import assert from "node:assert/strict";
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { Cluster, isMember } from "../../../lab/cluster/cluster.js";
+import { MailServer } from "../../../lab/services/mail-server.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
@@ -15,7 +16,7 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   const skip = existsSync(AGENT) ? false : "the package pacemaker-common is not installed";
 
-  test("Pacemaker's sample alert agent logs node, fencing and resource events", { skip }, async (context) => {
+  test("Pacemaker's sample agent logs node, fencing and resource events, and a mail reports the failover", { skip }, async (context) => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-alerts-"));
     context.after(() => rmSync(directory, { recursive: true, force: true }));
     chmodSync(directory, 0o755);
@@ -30,10 +31,16 @@ await inLab(import.meta.url, () => {
     const victim = await cluster.waitUntilActive("web");
     const other = names.find((name) => name !== victim) ?? "";
     await waitForAlert(`Resource operation 'start' for 'web' on '${victim}': ok`);
+    const receiver = await lab().startClient("mail");
+    const mail = await MailServer.start(receiver, 25);
+    await cluster.crm("alert", "mail", "ops@example.com", "--smtp-server", receiver.address);
     await cluster.node(victim).machine.cutPower();
     await waitForAlert(`Node '${victim}' is now 'lost'`);
     await waitForAlert(`Fencing Operation reboot of ${victim} by ${other} for quorated@${other}: OK`);
     await waitForAlert(`Resource operation 'start' for 'web' on '${other}': ok`);
+    const failover = `web has failed over from ${victim} to ${other}: ${victim} lost`;
+    await eventually("the failover is mailed", () => assert.ok(mail.mails.some(({ text }) => text.includes(failover))));
+    assert.doesNotMatch(readFileSync(log, "utf8"), /failed over|Unhandled/);
 
     function waitForAlert(message: string): Promise<void> {
       const matches = (line: string) => line.endsWith(`: ${message}`) && /^\d\d:\d\d:\d\d\.\d{6}: /.test(line);

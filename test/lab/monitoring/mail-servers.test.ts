@@ -14,7 +14,7 @@ systemctl start exim4`;
 
 const START_POSTFIX = `useradd ops; export DEBIAN_FRONTEND=noninteractive
 dpkg --remove --force-depends exim4-daemon-light exim4-base exim4-config
-dpkg --install /var/cache/apt/archives/*.deb
+cd /var/cache/apt/archives; dpkg --install postfix*.deb libicu*.deb libtlsrpt*.deb ssl-cert*.deb
 postconf mydestination=localhost,example.com inet_interfaces=all inet_protocols=ipv4
 systemctl restart postfix`;
 

@@ -2,12 +2,15 @@
  * Masks secret values in arbitrary text such as logs: `passwd=...`, `password: ...` (YAML, JSON) and `name="passwd"
  * value="..."` (XML).
  */
-import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
+import { OBSCURED, WEBHOOK_URL } from "../../../core/cib/secrets/passwords.js";
 import { usageError } from "../../common/command-error.js";
 
-/** Returns a function that masks `passw*` and `names`. In a name, `*` or `.*` matches any characters. */
+/** The attribute, and the short form in a file. */
+const WEBHOOK = String.raw`${WEBHOOK_URL}|webhook(?=:\s*["']?http)`;
+
+/** Returns a function that masks `passw*`, webhooks and `names`. In a name, `*` or `.*` matches any characters. */
 export function secretMask(names: readonly string[]): (text: string) => string {
-  const name = ["passw*", ...names].map(namePatternToRegex).join("|");
+  const name = [WEBHOOK, ...["passw*", ...names].map(namePatternToRegex)].join("|");
   const separator = String.raw`"?\s*[=:]\s*|"\s+value=`;
   const secretPattern = new RegExp(`(?<head>(?:${name})(?:${separator}))(?:${QUOTED_VALUE}|${UNQUOTED_VALUE})`, "g");
   return (text) => text.replace(secretPattern, (...match) => maskMatch(match.at(-1)));
