@@ -84,10 +84,15 @@ function findGaps(port: SurveyedPort, sample: Sample, baseline: Sample, checks: 
     ...(hasReplies ? [] : [{ kind: "replies", examples: [], count: 0 } as const]),
     ...toGap("failing-sites", failingSites(port, sample)),
     ...(hasReplies ? toGap("other-sites", otherSites(port, sample)) : []),
-    ...toGap("paths", port.paths),
+    ...toGap("paths", port.paths.filter(isCheckable)),
     ...toGap("removed-paths", removedPaths(port, sample, baseline)),
     ...(port.filtersClients ? [{ kind: "client-addresses", examples: [], count: 0 } as const] : []),
   ];
+}
+
+/** A check of an ACME challenge's path (RFC 8555, section 8.3) would fail, because it has pages only during a challenge. */
+function isCheckable({ path }: Page): boolean {
+  return !path?.startsWith("/.well-known/acme-challenge");
 }
 
 /** Returns the paths that have lost their rules on this port. Those of a removed site are part of that loss. */

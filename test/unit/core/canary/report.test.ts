@@ -68,6 +68,12 @@ test("a path that has lost its rule is a gap, unless its site is gone too", () =
   assert.deepEqual(gapsOf({}, {}, [CHECK], { paths }), []);
 });
 
+test("the path of ACME challenges is a gap only when it loses its rule", () => {
+  const paths = [{ path: "/.well-known/acme-challenge/" }];
+  assert.deepEqual(gapsOf({ paths }), []);
+  assert.deepEqual(gapsOf({}, {}, [], { paths }), ["removed-paths /.well-known/acme-challenge/"]);
+});
+
 test("no check shows which clients a port admits", () => {
   assert.deepEqual(gapsOf({ filtersClients: true }, {}, [CHECK]), ["client-addresses"]);
 });
