@@ -6,6 +6,7 @@
 #   debian-image.sh pacemaker   the same as systemd, plus Pacemaker, corosync and crmsh, which are not enabled, and Node.js
 #   debian-image.sh services    the same as systemd, plus logrotate, and nginx, Apache, keepalived and PostgreSQL, which are
 #                               not enabled. The packages of the three proxies are in apt's cache
+#   debian-image.sh certbot     the same as systemd, plus certbot, and nginx, which is not enabled
 #   debian-image.sh host-tools  the same as systemd, plus Docker, NetworkManager, firewalld and ufw, which are not enabled.
 #                               apt has downloaded ifupdown2, which conflicts with ifupdown
 #   debian-image.sh mail        the same as systemd, plus Exim and ntfy, which are not enabled. apt has downloaded Postfix,
@@ -49,6 +50,12 @@ case "$*" in
     downloads=apache2,haproxy,nginx
     disabled_units=(apache2 apache-htcacheclean keepalived nginx postgresql)
     ;;
+  certbot)
+    base=$("$0" systemd)
+    suite=${base##*/}
+    packages=certbot,nginx
+    disabled_units=(nginx)
+    ;;
   host-tools)
     base=$("$0" systemd)
     suite=${base##*/}
@@ -86,7 +93,7 @@ case "$*" in
     [ $suite = bookworm ] || downloads+=,nodejs
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|pacemaker|services|host-tools|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|services|certbot|host-tools|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac

@@ -57,6 +57,8 @@ test_packages=(
   "patroni patroni"
   "python3-etcd /usr/lib/python3/dist-packages/etcd"
   "dnsmasq-base dnsmasq"
+  "certbot certbot"
+  "pebble pebble"
   "shellcheck shellcheck"
   "tmux tmux"
   "chromium chromium"

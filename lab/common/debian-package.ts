@@ -26,6 +26,7 @@ export type DebianImage =
   | "systemd"
   | "pacemaker"
   | "services"
+  | "certbot"
   | "host-tools"
   | "mail"
   | "ansible"

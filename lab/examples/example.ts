@@ -2,7 +2,7 @@ import type { Lab } from "../lab.js";
 
 /** One of the folders in examples/, as `npm run example` runs it. */
 export interface Example {
-  /** The name of the folder. */
+  /** The argument of `npm run example`, which is usually the name of the folder. */
   readonly name: string;
   readonly title: string;
   /** Set if a program switches to another user, which is impossible in a lab without root. */

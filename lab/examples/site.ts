@@ -32,16 +32,23 @@ const POST_RECOVERY_MS = 1000;
 
 /** One setup in examples/: its files and the steps that exercise it. */
 export interface Setup extends Omit<Example, "run"> {
+  /** The folder in examples/, if several setups share one. The default is the name. */
+  readonly folder?: string;
   /** The number of nodes; default 2. */
   readonly nodes?: number;
+  /** The default is that of the product. */
+  readonly tokenMs?: number;
   /** The number of cluster links; default 1. */
   readonly links?: number;
   /** Puts each of three nodes in its own subnet, behind a BGP router (`Site.network`). */
   readonly routed?: true;
   /** Maps each file in that folder to the subdirectory of /etc where the nodes install it. */
   readonly files: Readonly<Record<string, string>>;
-  /** The file with the cluster configuration, in crm syntax or YAML, or a heading of docs/how-to/health-checks.md. */
-  readonly resources: string | { readonly recipe: string };
+  /**
+   * The file with the cluster configuration, in crm syntax or YAML, a heading of docs/how-to/health-checks.md, or the
+   * arguments of `crm setup`.
+   */
+  readonly resources: string | { readonly recipe: string } | { readonly setup: readonly string[] };
   /** The names of the backend machines. */
   readonly servers: readonly string[];
   /** Starts a backend; `number` starts at 1. The default is a web server on port 8080. */
@@ -73,7 +80,7 @@ export class Site {
     const [cluster, client, ...servers] = await Promise.all([
       Cluster.start(lab, {
         size,
-        tokenMs: TIMING_PROFILES.default,
+        tokenMs: setup.tokenMs ?? TIMING_PROFILES.default,
         twoNode: size === 2,
         links: setup.links ?? 1,
         ...(setup.routed && { subnets: NODE_SUBNETS }),
@@ -90,6 +97,8 @@ export class Site {
     if (typeof setup.resources === "string") {
       const resources = readFileSync(join(exampleDirectory(setup), setup.resources), "utf8");
       await cluster.load(resources.replaceAll("/usr/lib/quorate", PROJECT), setup.resources);
+    } else if ("setup" in setup.resources) {
+      await cluster.crm("--yes", "setup", ...setup.resources.setup);
     } else {
       const [, ...args] =
         documentedCommands("health-checks.md", setup.resources.recipe).match(/'[^']*'|[^\s\\]+/g) ?? [];
@@ -105,8 +114,8 @@ export class Site {
   }
 
   /** Starts sending requests to the address. */
-  startRequests(host: string, port = 80): void {
-    const settings = { host, port, rate: REQUESTS_PER_SECOND, timeoutMs: REQUEST_TIMEOUT_MS };
+  startRequests(host: string, port = 80, rate = REQUESTS_PER_SECOND): void {
+    const settings = { host, port, rate, timeoutMs: REQUEST_TIMEOUT_MS };
     this.prober = this.lab.startProber({ machine: this.client, ...settings });
   }
 
@@ -193,8 +202,8 @@ export class Site {
 }
 
 /** Returns the directory of the example's files. */
-export function exampleDirectory({ name }: Pick<Setup, "name">): string {
-  return join(PROJECT, "examples", name);
+export function exampleDirectory({ name, folder = name }: Pick<Setup, "name" | "folder">): string {
+  return join(PROJECT, "examples", folder);
 }
 
 async function startServer(
@@ -215,7 +224,7 @@ async function startServer(
 export async function installFiles(
   lab: Lab,
   machine: Machine,
-  setup: Pick<Setup, "name" | "files" | "boot" | "prepare">,
+  setup: Pick<Setup, "name" | "folder" | "files" | "boot" | "prepare">,
 ): Promise<void> {
   const { boot } = machine;
   machine.boot = async () => {

@@ -50,6 +50,13 @@ create_load_balancer() {
   on lb1 crm resource locate lb | grep -q lb1 || on lb1 crm --wait resource move lb lb1
 }
 
+# Runs Pebble on the client, and makes certbot use it in place of Let's Encrypt. Clients trust $LAB/pebble/root.crt.
+start_pebble() {
+  on client "$PWD/lab/programs/pebble.sh" "$LAB/pebble" 198.18.0.100 >"$LAB/pebble.log" 2>&1 &
+  eventually "on client curl -fsSk https://127.0.0.1:15000/roots/0 -o $LAB/pebble/root.crt"
+  everywhere sh -c 'printf "server = https://198.18.0.51:14000/dir\nno-verify-ssl = true\n" >>/etc/letsencrypt/cli.ini'
+}
+
 # answer TEXT COMMAND: runs the command on a terminal, and types the text when it asks its question.
 answer() {
   local screen

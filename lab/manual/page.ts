@@ -5,7 +5,7 @@ import MarkdownIt from "markdown-it";
 import { LabError } from "../common/command.js";
 import { PROJECT } from "../common/project.js";
 
-const PAGE_MARKER = /^<!-- tested in the (plain|systemd) lab -->$/m;
+const PAGE_MARKER = /^<!-- tested in the (plain|systemd) lab(?: with (certbot))? -->$/m;
 const HIDDEN_STEP = /^\s*<!-- lab:(.*?)-->\s*$/s;
 const ATTRIBUTES = ["on", "file", "keys", "exit", "terminal", "answer", "wait", "any-node", "untested"];
 
@@ -36,6 +36,8 @@ export interface Step {
 export interface Page {
   readonly file: string;
   readonly lab: "plain" | "systemd";
+  /** The image of the systemd lab, if the page needs more than the usual packages (scripts/debian-image.sh). */
+  readonly image?: string;
   readonly steps: readonly Step[];
 }
 
@@ -50,7 +52,7 @@ export function readTestedPages(): Page[] {
 
 /** Returns the steps of a page, or undefined if it is not marked as tested. Throws LabError for a malformed block. */
 export function parsePage(file: string, markdown: string): Page | undefined {
-  const lab = PAGE_MARKER.exec(markdown)?.[1];
+  const [, lab, image] = PAGE_MARKER.exec(markdown) ?? [];
   if (lab !== "plain" && lab !== "systemd") return undefined;
   const steps: Step[] = [];
   for (const { type, info, content, map } of new MarkdownIt({ html: true }).parse(markdown, {})) {
@@ -72,7 +74,7 @@ export function parsePage(file: string, markdown: string): Page | undefined {
       throw new LabError(`${location}: this block is no command, output or file; add file=PATH, or untested`);
     }
   }
-  return { file, lab, steps };
+  return { file, lab, ...(image && { image }), steps };
 }
 
 function parseAttributes(location: string, words: readonly string[]): Attributes {

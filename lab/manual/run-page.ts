@@ -13,7 +13,8 @@ const POLL_MS = 1000;
 
 /** Returns one message for each place where the page is wrong. Prints every step with its output. */
 export async function runPage(page: Page, print: (text: string) => void): Promise<string[]> {
-  const shell = new LabShell(page.lab === "systemd" ? ["--systemd", "--bare"] : []);
+  const image = page.image === undefined ? [] : [`--${page.image}`];
+  const shell = new LabShell(page.lab === "systemd" ? ["--systemd", "--bare", ...image] : []);
   const run = async (commands: string): Promise<ShellResult> => {
     if (page.lab === "plain") return shell.run(commands);
     const { exitCode, output } = await shell.run(commands.replaceAll(DOCUMENTED_SUBNET, LAB_SUBNET));

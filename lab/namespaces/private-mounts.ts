@@ -13,6 +13,7 @@ const WRITABLE_DIRECTORIES = [
   "etc/dnsmasq.d",
   "etc/haproxy",
   "etc/kubernetes",
+  "etc/letsencrypt",
   "etc/nginx",
   "etc/patroni",
   "etc/quorate",

@@ -1,6 +1,6 @@
 /**
  * `prober.js HOST PORT RATE TIMEOUT_MS` requests a page RATE times per second, each over a new connection, until
- * standard input ends. On port 53, it asks for the address of www.example.test over UDP instead.
+ * standard input ends. On port 443, it uses TLS and accepts any certificate. On port 53, it asks for the address of www.example.test over UDP instead.
  *
  * The load is open-loop: requests are sent on schedule even if earlier ones are pending. A request succeeds if a
  * complete 200 response arrives in time. After a stall, overdue requests are sent at once and their results show the
@@ -8,17 +8,21 @@
  */
 import { Resolver } from "node:dns";
 import { connect } from "node:net";
+import { connect as connectTls, createSecureContext } from "node:tls";
 import { timerDelay } from "../../src/core/model/timer-delay.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { ProbeResult } from "../measure/probe-result.js";
 
 type Outcome = Pick<ProbeResult, "servedBy" | "error">;
 
+const HTTPS_PORT = "443";
 const DNS_PORT = "53";
 const DNS_NAME = "www.example.test";
 
 const [host = "", port = "80", rate = "200", timeoutMs = "1000"] = process.argv.slice(2);
 const periodMs = 1000 / Number(rate);
+// Creating a context takes longer than a request.
+const secureContext = port === HTTPS_PORT ? createSecureContext({ ca: [] }) : undefined;
 const startMs = monotonicMs();
 let sent = 0;
 
@@ -46,7 +50,10 @@ function probe(dueMs: number): void {
 /** Returns a function that closes the socket. */
 function requestPage(finish: (outcome: Outcome) => void): () => void {
   let response = "";
-  const socket = connect(Number(port), host);
+  const address = { host, port: Number(port) };
+  const socket = secureContext
+    ? connectTls({ ...address, secureContext, rejectUnauthorized: false })
+    : connect(address);
   socket.setEncoding("latin1");
   socket.on("connect", () => socket.write(`GET / HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`));
   socket.on("data", (text: string) => {

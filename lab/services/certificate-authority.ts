@@ -9,6 +9,9 @@ export interface CertificateSettings {
   /** The subject has no common name by default. */
   readonly commonName?: string;
   readonly addresses?: readonly string[];
+  readonly names?: readonly string[];
+  /** The validity, in days from now. The default is from now for 30 days. */
+  readonly days?: { readonly from: number; readonly to: number };
   /** Makes the certificate valid only in January 2020, until the 31st at midnight UTC. */
   readonly expired?: boolean;
 }
@@ -56,13 +59,14 @@ export class CertificateAuthority {
   /** Writes or replaces NAME.crt and NAME.key, for use by a server or a client. Calls must not overlap. */
   async issue(
     name: string,
-    { commonName, addresses = [], expired }: CertificateSettings = {},
+    { commonName, addresses = [], names = [], days = { from: 0, to: 30 }, expired }: CertificateSettings = {},
   ): Promise<CertificateFiles> {
     const certFile = join(this.directory, `${name}.crt`);
     const keyFile = join(this.directory, `${name}.key`);
     const subject = `/O=lab${commonName ? `/CN=${commonName}` : ""}`;
     const extensions = ["extendedKeyUsage=serverAuth,clientAuth"];
-    if (addresses.length > 0) extensions.push(`subjectAltName=${addresses.map((each) => `IP:${each}`).join(",")}`);
+    const alternatives = [...addresses.map((each) => `IP:${each}`), ...names.map((each) => `DNS:${each}`)];
+    if (alternatives.length > 0) extensions.push(`subjectAltName=${alternatives.join(",")}`);
     const additions = extensions.flatMap((each) => ["-addext", each]);
     const input = await runOrFail([
       "openssl",
@@ -75,7 +79,8 @@ export class CertificateAuthority {
       "-keyout",
       keyFile,
     ]);
-    const period = expired ? ["-startdate", "20200101000000Z", "-enddate", "20200131000000Z"] : ["-days", "30"];
+    const [start, end] = expired ? ["20200101000000Z", "20200131000000Z"] : [inDays(days.from), inDays(days.to)];
+    const period = ["-startdate", start, "-enddate", end];
     const requestFile = join(this.directory, `${name}.csr`);
     writeFileSync(requestFile, input);
     const config = join(this.directory, "ca.conf");
@@ -94,4 +99,9 @@ export class CertificateAuthority {
     ]);
     return { certFile, keyFile };
   }
+}
+
+/** Returns the time in so many days, as openssl(1) takes it: YYYYMMDDHHMMSSZ. */
+function inDays(days: number): string {
+  return new Date(Date.now() + days * 86_400_000).toISOString().replace(/[-:T]|\.\d+/g, "");
 }

@@ -6,7 +6,8 @@
  * power switch. Quorate's commands run this checkout, even if Pacemaker's commands of the same names are installed.
  *
  * With `--systemd`, the nodes boot Debian with systemd, install the package and form a cluster with a fence device.
- * With `--systemd --bare` they only boot, and the package is in /lab/quorate.deb.
+ * With `--systemd --bare` they only boot, and the package is in /lab/quorate.deb. A further `--certbot` gives them
+ * certbot and nginx.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -30,8 +31,9 @@ const SERVERS = ["web1", "web2"];
 const args = process.argv.slice(2);
 const useSystemd = args[0] === "--systemd";
 const bare = useSystemd && args[1] === "--bare";
+const hasCertbot = bare && args[2] === "--certbot";
 /** The remaining arguments, such as `-c COMMAND`, are passed on to bash. */
-const bashArgs = args.slice(Number(useSystemd) + Number(bare));
+const bashArgs = args.slice(Number(useSystemd) + Number(bare) + Number(hasCertbot));
 
 /** The `on` command. Restores the working directory if it exists, because entering a mount namespace resets it to /. */
 const ON_SCRIPT = `#!/bin/sh
@@ -55,7 +57,7 @@ async function launch(): Promise<number> {
     console.error(`cannot create a lab: ${reason}`);
     return 1;
   }
-  if (useSystemd) await prepareSystemdLab();
+  if (useSystemd) await prepareSystemdLab({ image: hasCertbot ? "certbot" : "systemd" });
   const directory = mkdtempSync(join(tmpdir(), "quorate-lab-"));
   try {
     return await runIsolated(fileURLToPath(import.meta.url), args, {
