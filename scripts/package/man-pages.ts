@@ -21,6 +21,7 @@ export function isOwnName(name: string): boolean {
 const REFERENCE_PAGES = [
   ["quorate", 8, "crm", "configure and control a Quorate cluster"],
   ["crm", 8, "crm", "configure and control a Quorate cluster"],
+  ["quorate-certbot", 8, "certbot", "renew the certificates of a Quorate cluster with certbot"],
   ["quorate.yaml", 5, "quorate-yaml", "configuration file of a Quorate node"],
   ["quorate-witness.yaml", 5, "witness-yaml", "configuration file of the Quorate witness"],
   ["quorate-cluster.yaml", 5, "cluster-yaml", "YAML format of a Quorate cluster's resources"],

@@ -68,13 +68,14 @@ strip_nodejs() {
 
 link_commands() {
   for file in bin/quorate*.js; do ln -s "../lib/quorate/$file" "$root/usr/sbin/$(basename "$file" .js)"; done
+  ln -s ../lib/quorate/bin/quorate-certbot "$root/usr/sbin"
   cp deploy/link-commands "$home"
 }
 
 copy_units() {
   # postinst creates this copy. The daemon starts its workers with its own executable, so that must be the copy's too.
   local runtime=/usr/lib/quorate-runtime/current/bin
-  cp systemd/*.{service,target} "$units"
+  cp systemd/*.{service,target,timer} "$units"
   sed -i "s|^ExecStart=quorated|ExecStart=$runtime/node $runtime/quorated.js|" "$units/quorated.service"
   install -D -t "$root/usr/lib/systemd/system-generators" systemd/quorate-generator
 }

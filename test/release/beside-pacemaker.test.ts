@@ -10,7 +10,7 @@ import { corosyncConf } from "./support/corosync.js";
 
 const PACKAGES = "corosync crmsh pacemaker pacemaker-cli-utils";
 const OUR_LINKS = "find /usr/sbin/ -lname '../lib/quorate/*' -printf '%f\\n' | sort | xargs";
-const ALWAYS_OURS = "quorate quorate-web quorate-witness quorated\n";
+const ALWAYS_OURS = "quorate quorate-certbot quorate-web quorate-witness quorated\n";
 
 /** Sets an attribute with each way in which agents find a tool. */
 const AGENT = `#!/bin/sh

@@ -1,6 +1,6 @@
 /** The certificates that have expired or will soon, and the services whose clients get them. */
 
-import { findFile, type ManagedFile, NO_FILES } from "../cib/files/managed-files.js";
+import { findFile, type ManagedFile, type ManagedFiles, NO_FILES } from "../cib/files/managed-files.js";
 import { EXPIRY_WARNING_MS } from "../cib/health/served-certificates.js";
 import { at, groupBy } from "../model/collections.js";
 import type { Millis } from "../model/duration.js";
@@ -12,10 +12,26 @@ import type { Service } from "../scheduler/services.js";
 
 export interface ExpiringCertificate {
   /** `site`: only the survey knows it, because it is not the current version of a managed file. */
-  readonly source: { readonly kind: "file"; readonly path: string } | { readonly kind: "site"; readonly site: Name };
+  readonly source: FileSource | { readonly kind: "site"; readonly site: Name };
   /** In milliseconds since 1970. */
   readonly expiresAt: number;
   readonly services: readonly ResourceId[];
+}
+
+interface FileSource {
+  readonly kind: "file";
+  readonly path: string;
+  /** The cluster has settings for quorate-certbot. Its state lacks their contents, and so the certificates that they name. */
+  readonly mayUseCertbot: boolean;
+}
+
+/** The files that bin/quorate-certbot reads. */
+const CERTBOT_SETTINGS = /^\/etc\/quorate-certbot\/[^/]+\.conf$/;
+
+/** Returns the source of the certificate in a managed file. */
+export function fileSource({ current }: ManagedFiles, path: string): FileSource {
+  const mayUseCertbot = current.some((file) => CERTBOT_SETTINGS.test(file.path) && file.special?.kind !== "deleted");
+  return { kind: "file", path, mayUseCertbot };
 }
 
 /** For this long after a rollout, the last survey may still show the previous version of a file. */
@@ -45,7 +61,7 @@ export function listExpiringCertificates(
     const { path, expires: expiresAt } = file;
     if (expiresAt === undefined) return [];
     const showing = idsOf(served.filter((each) => each.expiresAt === expiresAt));
-    return { source: { kind: "file", path }, expiresAt, services: showing.length > 0 ? showing : readersOf(file) };
+    return { source: fileSource(files, path), expiresAt, services: showing.length > 0 ? showing : readersOf(file) };
   });
   const justReplaced = files.previous.filter(
     ({ path }) => now - (findFile(files.current, path)?.time ?? 0) < SURVEY_DELAY_MS,
@@ -75,7 +91,9 @@ export function describeExpiry({ source, expiresAt }: Expiry, hasExpired: boolea
 }
 
 export function adviseRenewal({ source }: Expiry): string {
-  return source.kind === "file"
-    ? `renew it, and run \`crm file push ${shellQuote(source.path)}\``
-    : "renew it, and load it on every node, for example with `crm file add PATH --resource PROXY`";
+  if (source.kind === "site")
+    return "renew it, and load it on every node, for example with `crm file add PATH --resource PROXY`";
+  const byHand = `renew it, and run \`crm file push ${shellQuote(source.path)}\``;
+  if (!source.mayUseCertbot) return byHand;
+  return `if certbot renews it, run \`quorate-certbot\` on the node that has the address, to see what fails; otherwise ${byHand}`;
 }

@@ -8,7 +8,7 @@ import { EXPIRY_WARNING_MS } from "../../core/cib/health/served-certificates.js"
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { adviseRenewal, describeExpiry } from "../../core/services/certificates.js";
+import { adviseRenewal, describeExpiry, fileSource } from "../../core/services/certificates.js";
 import { describeUnloaded, findUnloaded } from "./unloaded-files.js";
 
 /** Has nothing that depends on the content. */
@@ -51,7 +51,7 @@ export function fileProblems(state: ClusterState, now: number): FileProblem[] {
     kind === "drifted" && unloaded.some((each) => each.node === node && each.paths.includes(path));
   const problems = rows.flatMap((row) =>
     [
-      ...expiryProblems(row, now),
+      ...expiryProblems(row, state, now),
       ...renewalProblems(row, state),
       ...orphanProblems(row, state),
       ...nodeProblems(row),
@@ -79,9 +79,9 @@ export function describeRolloutStep(
   return progress.nodes.length > 0 ? `${step} on ${progress.nodes.join(" ")}` : step;
 }
 
-function expiryProblems({ path, expires }: FileRow, now: number): RowProblem[] {
+function expiryProblems({ path, expires }: FileRow, { revision }: ClusterState, now: number): RowProblem[] {
   if (expires === undefined || expires >= now + EXPIRY_WARNING_MS) return [];
-  const certificate = { source: { kind: "file", path }, expiresAt: expires } as const;
+  const certificate = { source: fileSource(revision.files ?? NO_FILES, path), expiresAt: expires };
   const kind = expires < now ? "expired" : "expiring";
   return [{ kind, path, text: describeExpiry(certificate, kind === "expired"), remedy: adviseRenewal(certificate) }];
 }

@@ -1,4 +1,4 @@
-/** A failed push of certificates is remembered until it is made good, because certbot does not repeat its hook. */
+/** A failed push of certificates is remembered until it is made good, because a program runs it, and nobody reads its output. */
 import { deepEqual } from "../../model/deep-equal.js";
 import { findFile, type ManagedFiles, type Renewal } from "./managed-files.js";
 

@@ -31,6 +31,17 @@ test("a certificate is a warning for 14 days, and critical once it has expired",
   ]);
 });
 
+test("the advice for a certificate names quorate-certbot if the cluster has settings for it", () => {
+  const state = stateWithFile();
+  const adviceWith = (path: string) => {
+    const files = { ...NO_FILES, current: [{ ...SITE_PEM, path }, SITE_PEM] };
+    const model = buildStatusModel({ ...state, revision: { ...state.revision, files } }, Date.parse("2030-01-02"));
+    return findProblems(model).find(({ text }) => text.includes(`${SITE_PEM.path} expires`))?.advice ?? "";
+  };
+  assert.match(adviceWith("/etc/quorate-certbot/site.conf"), /^if certbot renews it, run `quorate-certbot` on /);
+  assert.match(adviceWith("/etc/quorate-certbot/site.conf.off"), /^renew it/);
+});
+
 test("drift and a node that cannot catch up are reported, without the hash", () => {
   const state = stateWithFile({
     lb1: { drift: { [SITE_PEM.path]: "the content differs" } },
