@@ -11,6 +11,7 @@ import { haproxyMysql } from "./haproxy-mysql.js";
 import { haproxyTwoInstances } from "./haproxy-two-instances.js";
 import { haproxyWithoutFailback } from "./haproxy-without-failback.js";
 import { kubernetes } from "./kubernetes.js";
+import { letsEncrypt, letsEncryptNginx } from "./lets-encrypt.js";
 import { nginxTwoAddresses } from "./nginx-two-addresses.js";
 import { patroni } from "./patroni.js";
 import { postgresql } from "./postgresql.js";
@@ -22,6 +23,8 @@ export const SETUPS: readonly Example[] = [
   ...[haproxyAsCrmLines, haproxyWithoutFailback, haproxyMysql, haproxyTwoInstances, nginxTwoAddresses, postgresql].map(
     onOneSite,
   ),
+  onOneSite(letsEncrypt),
+  onOneSite(letsEncryptNginx),
   onOneSite(dnsPair),
   onOneSite(patroni),
   onOneSite(kubernetes),
