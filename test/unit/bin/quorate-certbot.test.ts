@@ -23,7 +23,7 @@ case "$1 $2" in
   "crm_node --name") echo lb1 ;;
   "crm_resource --locate") printf %b "\${HOLDERS-lb1}" ;;
   "file diff") [ -e "$3.managed" ] || exit 105; [ "$(cat "$3")" = "$(cat "$3.managed")" ] ;;
-  *) echo "$2" >>calls; [ -z "$PUSH_FAILS" ] || exit 102; cp "$5" "$3"; cp "$5" "$3.managed" ;;
+  *) echo "$2" $6 $7 >>calls; [ -z "$PUSH_FAILS" ] || exit 102; cp "$5" "$3"; cp "$5" "$3.managed" ;;
 esac`;
 
 const CERTBOT = `#!/bin/sh
@@ -89,7 +89,7 @@ function createNode(served?: CertificateName) {
 
 test("the first run registers the certificate, keeps no copy of its key, and the next run requests nothing", async () => {
   const node = createNode();
-  await node.expect("0 certbot add");
+  await node.expect("0 certbot add --resource lb");
   assert.equal(node.served(), pem("fresh"));
   assert.equal(readFileSync(node.path("state/certbot.ini"), "utf8"), "agree-tos = true\n");
   assert.equal(statSync(node.path("state")).mode & 0o777, 0o700);
@@ -115,7 +115,8 @@ test("a push that has failed is repeated without a new certificate", async () =>
   const node = createNode("29 of 90 days");
   await node.expect("102 certbot push", { PUSH_FAILS: "yes" });
   await node.expect("102 push", { PUSH_FAILS: "yes" });
-  await node.expect("0 push");
+  const option = ["--accept-loss", "certificate:old.example.com"];
+  await node.expect(`0 push ${option.join(" ")}`, {}, [...option, "site.conf"]);
   assert.equal(node.served(), pem("fresh"));
 });
 
