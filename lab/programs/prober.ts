@@ -16,6 +16,8 @@ import type { ProbeResult } from "../measure/probe-result.js";
 type Outcome = Pick<ProbeResult, "servedBy" | "error">;
 
 const HTTPS_PORT = "443";
+/** Further requests are left out. Handshakes are so costly that a prober on a busy machine would never catch up. */
+const MAX_PENDING_HANDSHAKES = 5;
 const DNS_PORT = "53";
 const DNS_NAME = "www.example.test";
 
@@ -25,19 +27,23 @@ const periodMs = 1000 / Number(rate);
 const secureContext = port === HTTPS_PORT ? createSecureContext({ ca: [] }) : undefined;
 const startMs = monotonicMs();
 let sent = 0;
+let pending = 0;
 
 function sendDueRequests(): void {
   const now = monotonicMs();
-  for (; startMs + sent * periodMs <= now; sent++) probe(startMs + sent * periodMs);
+  for (; startMs + sent * periodMs <= now; sent++)
+    if (!secureContext || pending < MAX_PENDING_HANDSHAKES) probe(startMs + sent * periodMs);
   setTimeout(sendDueRequests, timerDelay(startMs + sent * periodMs - monotonicMs()));
 }
 
 function probe(dueMs: number): void {
   const sentMs = monotonicMs();
   let finished = false;
+  pending++;
   const finish = (outcome: Outcome) => {
     if (finished) return;
     finished = true;
+    pending--;
     clearTimeout(timer);
     close();
     const result: ProbeResult = { host, dueMs, sentMs, endedMs: monotonicMs(), ...outcome };
