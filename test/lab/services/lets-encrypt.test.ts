@@ -4,17 +4,15 @@ import { test } from "node:test";
 import { LONG_TOKEN_MS } from "../../../lab/cluster/token.js";
 import { issueAndRenew, letsEncrypt } from "../../../lab/examples/lets-encrypt.js";
 import { Site } from "../../../lab/examples/site.js";
+import { assessServices } from "../../../src/core/services/assessment.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
-import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const skip = missing("haproxy", "certbot", "pebble");
 
-  test("certbot gets a certificate through HAProxy, and renews it without a failed request", {
-    skip,
-  }, async (context) => {
+  test("certbot gets and renews a certificate through HAProxy", { skip }, async (context) => {
     const site = await Site.build(lab(), { ...letsEncrypt, tokenMs: LONG_TOKEN_MS }, (line) =>
       context.diagnostic(line),
     );
@@ -22,9 +20,8 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(site.problems, []);
 
     await Promise.all(site.servers.map((server) => server.cutPower()));
-    await eventually("certbot's backend does not hide an outage", async () => {
-      const { stdout } = await site.cluster.node("lb1").command("crm_mon", "--simple-status");
-      assert.match(stdout, /\blb is down/);
-    });
+    await site.cluster.waitFor("lb is down, although certbot's server counts as up", ({ state, view }) =>
+      assessServices(state, view).some((service) => service.state === "down"),
+    );
   });
 });
