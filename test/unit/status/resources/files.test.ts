@@ -105,7 +105,10 @@ test("the advice for an unmanaged file that has been deleted is not to add it", 
   assert.deepEqual(problemsWithUnloaded(report), [
     "/etc/a, /etc/b have changed on lb1 and are not loaded (valid): load the change with `crm resource reload haproxy lb1`, which does not test it, or put the deleted /etc/b back",
   ]);
-  assert.doesNotMatch(describeUnmanaged({ resource: "haproxy" }, [{ path: "/etc/b", kind: "removed", type: "data" }]), /file add/);
+  assert.doesNotMatch(
+    describeUnmanaged({ resource: "haproxy" }, [{ path: "/etc/b", kind: "removed", type: "data" }]),
+    /file add/,
+  );
 });
 
 test("the advice for an edit that was rolled back is to correct it", () => {
