@@ -8,11 +8,11 @@ import { eventually } from "../support/eventually.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
 
-const START_EXIM = `useradd ops; hostname >/etc/mailname
+const START_EXIM = `useradd --create-home ops; hostname >/etc/mailname
 sed -i "s/^dc_other_hostnames=.*/dc_other_hostnames='$(hostname)'/" /etc/exim4/update-exim4.conf.conf
 systemctl start exim4`;
 
-const START_POSTFIX = `useradd ops; export DEBIAN_FRONTEND=noninteractive
+const START_POSTFIX = `useradd --create-home ops; export DEBIAN_FRONTEND=noninteractive
 dpkg --remove --force-depends exim4-daemon-light exim4-base exim4-config
 cd /var/cache/apt/archives; dpkg --install postfix*.deb libicu*.deb libtlsrpt*.deb ssl-cert*.deb
 postconf mydestination=localhost,example.com inet_interfaces=all inet_protocols=ipv4
@@ -48,7 +48,7 @@ await inSystemdLab(
 
       test("a mail server takes the message over SMTP, and its refusal fails the test", async () => {
         const command = `crm alert mail --name smtp --smtp-server ${lb2.machine.address} --sender cluster@example.com`;
-        await assert.rejects(lb1.sh(`${command} nobody-here@example.com`), /FAILED: .*550/);
+        await assert.rejects(lb1.sh(`${command} nobody-here@example.com >&2`), /FAILED: .*550/);
         await lb1.sh(`${command} ops@example.com`);
         await expectOutput(lb2, "cat /var/mail/ops", /^Subject: \[lab\] TEST: lb1 can send alerts$/m);
       });

@@ -11,6 +11,8 @@ test("passwords are masked in crm syntax, YAML, JSON, XML and environment variab
     ["    password: s3cret\n    ip: 1", "    password: ******\n    ip: 1"],
     ['{"password": "a", "user": "b"}', '{"password": "******", "user": "b"}'],
     ['<nvpair name="passwd" value="s3cret"/>', '<nvpair name="passwd" value="******"/>'],
+    ['chat: { webhook: "https://host/s3cret" }', 'chat: { webhook: "******" }'],
+    ["attributes webhook_url=https://host/s3cret", "attributes webhook_url=******"],
     ["OCF_RESKEY_passwd='a b'", "OCF_RESKEY_passwd='******'"],
     [JSON.stringify({ line: 'set passwd="a b" x' }), JSON.stringify({ line: 'set passwd="******" x' })],
     [JSON.stringify({ line: "passwd=a" }), JSON.stringify({ line: "passwd=******" })],
