@@ -73,7 +73,8 @@ export function writeMessage(news: News, observation: Observation): AddressedMes
   const problems = [...raised, ...lasting, ...held];
   const ends = describeEnds(news, observation);
   const recoveries = ends.filter(({ service }) => service !== undefined);
-  const isAllWell = ended.length > 0 && problems.length === 0 && (observation.isHealthy || recoveries.length > 0);
+  const hasAlarm = problems.some(({ level }) => level !== "notice") || raised.length > 0;
+  const isAllWell = ended.length > 0 && !hasAlarm && (observation.isHealthy || recoveries.length > 0);
   const level = isAllWell ? "ok" : findLevel(news, problems);
   const alarms = raised.filter((each) => each.level === "critical");
   const allWell = isAllWell ? [{ title: "all is well again" }] : [];

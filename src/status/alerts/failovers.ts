@@ -34,7 +34,7 @@ export function findFailovers(
       const arrival = arrivals.findLast(({ resource }) => service.movable.includes(resource));
       const level = arrival && rateIncident(incident, group, work.hadJustJoined(arrival.node, arrival.time));
       // A service that is not up again has a message of its own.
-      if (!arrival || !level || !service.assessed.some(({ nodes }) => nodes.includes(arrival.node))) return [];
+      if (!arrival || !level || !service.assessed.some(({ nodes }) => nodes.length > 0)) return [];
       const from = findHolder(journal, service, group.first);
       // Without an earlier holder, the service has merely been started.
       if (from === undefined && level === "notice") return [];

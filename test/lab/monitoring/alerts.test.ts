@@ -16,7 +16,9 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   const skip = existsSync(AGENT) ? false : "the package pacemaker-common is not installed";
 
-  test("Pacemaker's sample agent logs node, fencing and resource events, and a mail reports the failover", { skip }, async (context) => {
+  test("Pacemaker's sample agent logs node, fencing and resource events, and a mail reports the failover", {
+    skip,
+  }, async (context) => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-alerts-"));
     context.after(() => rmSync(directory, { recursive: true, force: true }));
     chmodSync(directory, 0o755);

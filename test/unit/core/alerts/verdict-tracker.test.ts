@@ -77,6 +77,17 @@ test("a warning that lasts hides no other, and no end of one", () => {
   );
 });
 
+test("all is well again although a service stays disabled", () => {
+  const watcher = new Watcher();
+  const disabled: ObservedProblem = { ...down("site0"), level: "notice", title: "site0 is disabled" };
+  watcher.observe(60, () => [disabled]);
+  watcher.observe(60, () => [down("lb"), disabled]);
+  assert.deepEqual(
+    watcher.observe(60, () => [disabled]),
+    ["10 ok: lb is up again"],
+  );
+});
+
 test("a warning that an outage hides is not reported as over", () => {
   const watcher = new Watcher();
   const standby = warning("lb2 cannot take over");

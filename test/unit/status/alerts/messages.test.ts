@@ -28,6 +28,13 @@ test("a failover after a failed check is reported, and the return to the preferr
   assertMessages(cluster.run(PASS, WAIT), /OK: all is well again$/);
 });
 
+test("a failover is reported although the service has already returned", () => {
+  const cluster = new AlertedCluster("a b c", SERVICE);
+  const sent = cluster.run("health lb-check fails a", "run for=2500ms", PASS, WAIT);
+  assertMessages(sent, /WARNING: lb has failed over from a to b/);
+  assert.match(cluster.lastText, /Up: 198.18.0.100 on a/);
+});
+
 test("a standby that could not take over is a warning", () => {
   const cluster = new AlertedCluster("a b c", SERVICE);
   assertMessages(cluster.run("precondition lb-vip missing b", WAIT), /WARNING: b cannot take over lb/);
