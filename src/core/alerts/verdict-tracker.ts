@@ -200,10 +200,13 @@ function findChanges(
     held: absent.filter((each) => !ended.includes(each)).map((each) => toReport(each, false)),
   };
   // An end waits for the problems that are about to be reported, since they may be the same fault under another title.
+  // The warnings that an outage has hidden end with it.
+  const isRecovering = absent.some(({ problem }) => problem.level === "critical");
+  const leading = endable.filter(({ problem }) => !isRecovering || problem.level === "critical");
   const isDue =
     overdue.length > 0 ||
     unplanned.some(({ lastedMs, problem }) => lastedMs >= problem.delayMs) ||
-    (unplanned.length === 0 && endable.some(isOver));
+    (unplanned.length === 0 && leading.some(isOver));
   return { news, isDue, isWaiting: unplanned.length + endable.length > 0 };
 }
 

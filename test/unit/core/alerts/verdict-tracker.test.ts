@@ -88,6 +88,13 @@ test("all is well again although a service stays disabled", () => {
   );
 });
 
+test("a warning that has become an outage ends with it", () => {
+  const watcher = new Watcher();
+  watcher.observe(60, () => [warning("a certificate expires")]);
+  watcher.observe(60, () => [down("lb")]);
+  assert.deepEqual(watcher.observe(60, healthy), ["10 ok: lb is up again"]);
+});
+
 test("a warning that an outage hides is not reported as over", () => {
   const watcher = new Watcher();
   const standby = warning("lb2 cannot take over");
