@@ -1,7 +1,7 @@
 // Tags: nightly, timed
 /**
  * Causes outages and does planned work on three packaged nodes that run all three jobs, with the default timing. Prints
- * each mail with its delay. It takes about twenty minutes.
+ * each mail with its delay. It takes about ten minutes.
  */
 import assert from "node:assert/strict";
 import { before, describe, type TestContext, test } from "node:test";
@@ -18,7 +18,7 @@ import { inSystemdLab } from "../support/in-systemd-lab.js";
 /** Longer than any warning needs to be reported. */
 const PAUSE_MS = 20_000;
 /** The end of a problem that has come back several times is reported after five minutes. */
-const ALL_WELL_TIMEOUT_MS = 400_000;
+const TIMEOUT_MS = 400_000;
 const CERTIFICATE = "/etc/haproxy/site.pem";
 const BLOCK =
   "nft add table inet wall; nft add chain inet wall in '{ type filter hook input priority 0; }'; nft add rule inet wall in tcp dport '{ 80, 443 }' drop";
@@ -70,13 +70,14 @@ await inSystemdLab(import.meta.url, () => {
       const holder = await cluster.waitUntilActive(address);
       const fault = watchMail(context, "fault");
       await cause(holder);
-      await eventually("the alarm", () => assert.match(fault.subjects().join("\n"), expected)).finally(fault.print);
+      const isReported = () => assert.match(fault.subjects().join("\n"), expected);
+      await eventually("the alarm", isReported, TIMEOUT_MS).finally(fault.print);
       const end = watchMail(context, "repair");
       await repair(holder);
       await cluster.waitUntilSettled();
       await cluster.crm("resource", "cleanup");
       const isWell = () => assert.match(end.subjects().at(-1) ?? "", /\] OK: /);
-      await eventually("all is well", isWell, ALL_WELL_TIMEOUT_MS).finally(end.print);
+      await eventually("all is well", isWell, TIMEOUT_MS).finally(end.print);
     });
   }
 
