@@ -12,12 +12,12 @@ test("before the first start, --check warns of a service that would not start an
   - service: { unit: wiki, vip: 198.18.0.80 }
 configuration:
   alerts:
-    mail: { path: /usr/lib/quorate/alert-agents/mail, attributes: { service: wiki } }
+    mail: { path: /usr/lib/quorate/alert-agents/mail, attributes: { service: wikki } }
 `;
   const setup = await setUpNode(context, (yaml) => yaml + declarations);
   const { code, output } = await quorated(context, ["--config", setup.config, "--check"]).exited;
   assert.match(output, /warning: wiki-unit needs fencing.*may-run-twice: true/);
-  assert.match(output, /warning: the alert mail .*use service=wiki-vip/);
+  assert.match(output, /warning: the alert mail .*"wikki" does not exist/);
   assert.equal(code, 0);
 });
 

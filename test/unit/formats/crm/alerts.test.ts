@@ -97,7 +97,7 @@ test("a diff lists the changes without revealing passwords", () => {
 test("reports syntax errors with their position", () => {
   assert.deepEqual(problems("alert a\n"), ["c.crm:1:7: a: the path of a program is missing"]);
   assert.deepEqual(problems("alert a alert.sh\n"), [
-    'c.crm:1:9: path is "alert.sh", but must be an absolute path, such as /srv/alert.sh',
+    'c.crm:1:9: path is "alert.sh", but must be an absolute path, such as /srv/alert.sh, or quorate:mail or quorate:webhook',
   ]);
   assert.deepEqual(problems("alert a /x select node\n"), [
     'c.crm:1:19: unexpected "node": select must be followed by one or more of nodes, fencing, resources, attributes (did you mean "nodes"?)',
