@@ -6,7 +6,7 @@ run_curl() {
     echo "curl is not installed" >&2
     return 1
   }
-  curl --disable --silent --show-error --globoff --connect-timeout 10 --config /dev/fd/3 "$@"
+  curl --disable --silent --show-error --globoff --connect-timeout 10 --max-time 20 --config /dev/fd/3 "$@"
 }
 
 # curl_option NAME VALUE: prints a line for descriptor 3 of run_curl.

@@ -77,9 +77,12 @@ export function writeMessage(news: News, observation: Observation): AddressedMes
   const isAllWell = ended.length > 0 && !hasAlarm && (observation.isHealthy || recoveries.length > 0);
   const level = isAllWell ? "ok" : findLevel(news, problems);
   const alarms = raised.filter((each) => each.level === "critical");
-  const allWell = isAllWell ? [{ title: "all is well again" }] : [];
   const warnings = raised.filter((each) => each.level === "warning");
-  const byImportance: readonly (readonly Item[])[] = [alarms, recoveries, failovers, warnings, raised, allWell, ends];
+  const moves = failovers.filter(({ service }) => !recoveries.some((each) => each.service === service));
+  const worst = [alarms, moves, warnings, raised].find((items) => items.length > 0);
+  // The end of an outage is always in the headline, unless another has begun.
+  const headlines: readonly (readonly Item[] | undefined)[] = alarms.length > 0 ? [alarms] : [recoveries, worst];
+  const headline = headlines.flatMap((items) => (items?.length ? summarize(items) : [])).join("; ");
   const lines = [
     ...listItems("", failovers),
     ...listItems("New: ", raised),
@@ -91,7 +94,7 @@ export function writeMessage(news: News, observation: Observation): AddressedMes
   const parts = observation.services.flatMap(({ name, resources }) => (names.has(name) ? resources : []));
   return {
     level,
-    headline: summarize(byImportance.find((items) => items.length > 0) ?? []),
+    headline: headline || (isAllWell ? "all is well again" : summarize(ends)),
     text: truncate(lines.map((line) => toLine(line, MAX_LINE_LENGTH)).join("\n"), MAX_TEXT_LENGTH),
     problems,
     failovers: failovers.map(({ id }) => id),
@@ -139,9 +142,10 @@ function summarize([first, ...others]: readonly Item[]): string {
 }
 
 function listItems(prefix: string, items: readonly Item[]): string[] {
-  const omitted = items.slice(MAX_LISTED).map(({ service, title }) => service ?? title);
+  const listed = items.length > MAX_LISTED + 1 ? MAX_LISTED : items.length;
+  const omitted = items.slice(listed).map(({ service, title }) => service ?? title);
   return [
-    ...items.slice(0, MAX_LISTED).map(({ title }) => prefix + title),
+    ...items.slice(0, listed).map(({ title }) => prefix + title),
     ...(omitted.length > 0 ? [`${prefix}${omitted.length} more: ${omitted.join(", ")}`] : []),
   ];
 }

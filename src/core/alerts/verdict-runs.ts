@@ -8,7 +8,7 @@ import { memoize } from "../model/records.js";
 import { type AlertContext, type AlertRun, buildRuns, type EnabledRecipient, enabledRecipients } from "./alert-runs.js";
 
 /** A message that is older than this says so in its subject. */
-const LATE_MS = 60_000;
+const LATE_MS = 10_000;
 
 /** `key` names the recipient in the journal. */
 export type VerdictRecipient = EnabledRecipient & { readonly key: string };

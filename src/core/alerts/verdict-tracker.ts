@@ -87,7 +87,9 @@ export function trackVerdict(previous: VerdictTracker, input: TrackerInput): Tra
   const tracker = { problems, ...(failovers.length > 0 && { failoverMs }) };
   const changes = findChanges(problems, reported, recent);
   const news = { ...changes.news, failovers };
-  const isDue = changes.isDue || (failovers.length > 0 && failoverMs >= FAILOVER_MS);
+  // A start that ends a reported outage is part of the message about that end.
+  const hasOwnMessage = failovers.some(({ service }) => !reported.some((each) => each.service === service));
+  const isDue = changes.isDue || (hasOwnMessage && failoverMs >= FAILOVER_MS);
   const message = isDue ? writeMessage(news, observation) : undefined;
   const isWaiting = changes.isWaiting || isDue || failovers.length > 0;
   return { tracker, ...(message && !mustPause(message, messages, now) && { message }), isWaiting };
@@ -185,8 +187,8 @@ function findChanges(
   const hasOutage = present.some(({ problem }) => problem.level === "critical");
   const endable = absent.filter(({ problem }) => !hasOutage || problem.level === "critical");
   const isOver = ({ id, absentMs = 0 }: Tracked) => absentMs >= holdMs(id, recent);
-  const isFlapping = ({ id }: Tracked) => countReports(id, recent) > 1;
-  const ended = endable.filter((each) => isOver(each) || (!isFlapping(each) && (each.absentMs ?? 0) >= SETTLED_MS));
+  // The hold only keeps a problem from causing a message. One that is sent anyway must describe the present.
+  const ended = endable.filter(({ absentMs = 0 }) => absentMs >= SETTLED_MS);
   const toReport = ({ id, problem: { group, title, service, level, isPlanned } }: Tracked, isNew: boolean) => ({
     ...{ id, group, title, isNew, ...(service !== undefined && { service }) },
     level: isNew ? (isPlanned ? "notice" : level) : (levels.get(id) ?? level),
@@ -210,8 +212,10 @@ function findChanges(
   return { news, isDue, isWaiting: unplanned.length + endable.length > 0 };
 }
 
+/** Returns how often the problem has come. The sides of a split may each have reported it, which counts once. */
 function countReports(id: string, recent: readonly MessageEntry[]): number {
-  return recent.filter(({ event }) => event.message.problems.some((each) => each.isNew && each.id === id)).length;
+  const hasProblem = recent.map(({ event }) => event.message.problems.some((each) => each.id === id));
+  return hasProblem.filter((has, index) => has && !hasProblem[index - 1]).length;
 }
 
 function holdMs(id: string, recent: readonly MessageEntry[]): Millis {
@@ -219,12 +223,21 @@ function holdMs(id: string, recent: readonly MessageEntry[]): Millis {
   return Math.max(...HOLD_MS.slice(0, step));
 }
 
-/** Returns whether a message must wait, so that it collects more news. One that changes the verdict never waits. */
-function mustPause({ problems }: VerdictMessage, messages: readonly MessageEntry[], now: number): boolean {
+/**
+ * Returns whether a message must wait, so that it collects more news. One that changes the verdict never waits, and one
+ * about a new outage waits only because of other outages.
+ */
+function mustPause(message: VerdictMessage, messages: readonly MessageEntry[], now: number): boolean {
   const isAlike = ({ time, event }: MessageEntry) =>
-    worstLevel(event.message.problems) === worstLevel(problems) && Math.abs(now - time) < PAUSE_HISTORY_MS;
-  const count = messages.length - 1 - messages.findLastIndex((each) => !isAlike(each));
-  const last = messages.at(-1);
-  if (!last || count === 0) return false;
-  return Math.abs(now - last.time) < Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (count - 1));
+    worstLevel(event.message.problems) === worstLevel(message.problems) && Math.abs(now - time) < PAUSE_HISTORY_MS;
+  const series = messages
+    .slice(messages.findLastIndex((each) => !isAlike(each)) + 1)
+    .filter(({ event }) => !raisesOutage(message) || raisesOutage(event.message));
+  const last = series.at(-1);
+  if (!last) return false;
+  return Math.abs(now - last.time) < Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (series.length - 1));
+}
+
+function raisesOutage({ problems }: VerdictMessage): boolean {
+  return problems.some(({ isNew, level }) => isNew && level === "critical");
 }

@@ -47,6 +47,6 @@ export async function describeExposedPassword(
     return (stats.mode & others & needed) !== 0;
   });
   return isReadable
-    ? publicText`has a password that other users can read; run \`chmod 600 ${shellQuote(path)}\`, and change the password`
+    ? publicText`has a password or a webhook that other users can read; run \`chmod 600 ${shellQuote(path)}\`, and replace that secret`
     : undefined;
 }

@@ -110,7 +110,7 @@ function describeVerdict({ verdict: { level, service, redundancy, problems }, se
   return [
     `Status on ${self}: ${level === "ok" ? "healthy" : level.toUpperCase()}`,
     service.text,
-    ...(service.state === "none" ? [] : [redundancy.text]),
+    ...(service.state === "none" || service.state === "down" ? [] : [redundancy.text]),
     ...problems.flatMap(({ text, advice }) => [`- ${text}`, ...splitAdvice(advice).map((each) => `  ${each}`)]),
   ];
 }

@@ -95,6 +95,41 @@ test("a warning that has become an outage ends with it", () => {
   assert.deepEqual(watcher.observe(60, healthy), ["10 ok: lb is up again"]);
 });
 
+test("a problem that has come back often does not keep the verdict critical", () => {
+  const watcher = new Watcher();
+  const noQuorum: ObservedProblem = { ...warning("no quorum"), level: "critical", delayMs: 5000 };
+  for (const round of [1, 2, 3, 4]) {
+    watcher.observe(20, () => [down("lb", `lb${round} has no quorum`), noQuorum]);
+    assert.deepEqual(watcher.observe(15, healthy), ["10 ok: lb is up again"]);
+  }
+  assert.deepEqual(
+    watcher.observe(10, () => [down("lb")]),
+    ["5 critical: lb is down: no server is up"],
+  );
+});
+
+test("warnings during one outage do not delay the next outage", () => {
+  const watcher = new Watcher();
+  const problems = [down("site0")];
+  for (const name of ["a", "b", "c", "d", "e"]) {
+    problems.push(warning(name));
+    watcher.observe(85, () => problems);
+  }
+  assert.deepEqual(
+    watcher.observe(10, () => [down("lb"), ...problems]),
+    ["5 critical: lb is down: no server is up"],
+  );
+});
+
+test("the end of an outage does not hide a new warning", () => {
+  const watcher = new Watcher();
+  watcher.observe(30, () => [down("lb")]);
+  assert.deepEqual(
+    watcher.observe(30, () => [warning("offline node: lb2")]),
+    ["10 warning: lb is up again; offline node: lb2"],
+  );
+});
+
 test("a warning that an outage hides is not reported as over", () => {
   const watcher = new Watcher();
   const standby = warning("lb2 cannot take over");

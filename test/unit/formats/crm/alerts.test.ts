@@ -100,7 +100,7 @@ test("reports syntax errors with their position", () => {
     'c.crm:1:9: path is "alert.sh", but must be an absolute path, such as /srv/alert.sh, or quorate:mail or quorate:webhook',
   ]);
   assert.deepEqual(problems("alert a /x select node\n"), [
-    'c.crm:1:19: unexpected "node": select must be followed by one or more of nodes, fencing, resources, attributes (did you mean "nodes"?)',
+    'c.crm:1:19: unexpected "node": select must be followed by one or more of nodes, fencing, resources, attributes, verdict (did you mean "nodes"?)',
   ]);
   assert.deepEqual(problems("alert a /x meta timout=3s to x\n"), [
     'c.crm:1:17: unknown meta attribute of an alert "timout" (did you mean "timeout"?)',

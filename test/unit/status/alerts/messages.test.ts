@@ -50,6 +50,19 @@ test("both sides of a split report it, and one reports its end", () => {
   assertMessages(cluster.run("heal", WAIT), /OK: /);
 });
 
+test("a service that keeps stopping and starting sends a few messages", () => {
+  const cluster = new AlertedCluster("a b c", SERVICE);
+  const sent = cluster.run(...Array.from({ length: 8 }, () => [FAIL, "run for=10s", PASS, "run for=40s"]).flat());
+  assertMessages(sent, /CRITICAL/, /OK/, /CRITICAL/, /OK/, /CRITICAL/);
+});
+
+test("after repeated splits, all is well, and the next outage is reported at once", () => {
+  const cluster = new AlertedCluster("a b c", SERVICE);
+  cluster.run("partition a | b c", "run for=12s", "heal", WAIT, "partition a | b | c", "run for=12s");
+  assertMessages(cluster.run("heal", "run for=30s"), /OK: lb is up again/);
+  assertMessages(cluster.run(FAIL, "run for=10s"), /CRITICAL: lb is down/);
+});
+
 test("messages wait for their receiver, outlast the DC, and arrive in order", () => {
   const cluster = new AlertedCluster("a b c", SERVICE);
   for (const node of ["a", "b", "c"]) cluster.unreachableFrom.add(node);
