@@ -16,6 +16,6 @@ test("systemd-analyze accepts the unit files", { skip: error && "systemd-analyze
   const { stderr } = spawnSync("systemd-analyze", ["verify", "--man=no", ...units], { encoding: "utf8" });
   const errors = stderr
     .split("\n")
-    .filter((line) => line !== "" && !/Command quorate(d|-witness|-web) is not exec/.test(line));
+    .filter((line) => line !== "" && !/Command quorate(d|-witness|-web|-certbot) is not exec/.test(line));
   assert.deepEqual(errors, []);
 });
