@@ -80,8 +80,10 @@ function judgeService(
 ): ServiceVerdict {
   // A new proxy may be set up before its servers.
   const isExcused = !service.previous && service.faults.every((fault) => "backend" in fault);
+  // What cannot be probed cannot be started either.
+  const cannotStart = state.quorate && service.faults[0]?.kind === "unprobed";
   // A failure of the address probe leaves `nodes` as it is.
-  const isDown = service.state === "down" && service.nodes.length === 0 && !isExcused;
+  const isDown = (service.state === "down" || cannotStart) && service.nodes.length === 0 && !isExcused;
   const failure = failures.find(({ resource, mayBeDueToLoss }) => includesAny(service, [resource]) && !mayBeDueToLoss);
   const advice = adviseOnUsers(service, state, run);
   if (isDown && failure) return { kind: "failed", reason: `${service.id} is down: ${failure.description}${advice}` };
@@ -91,7 +93,7 @@ function judgeService(
   if (work) return { kind: "pending", reason: work };
 
   const reason = `${service.id} is down: ${service.cause}${advice}`;
-  if (service.state === "unknown") return { kind: "pending", reason };
+  if (service.state === "unknown" && !isDown) return { kind: "pending", reason };
   if (!isDown) return judgeBackends(service, before, run) ?? judgeRunning(service, run);
   if (mayRecover(service, state, run)) return { kind: "pending", reason };
   const lost = lostNodes(before, state).find((node) => isExplainedByLoss(service, node, before, run.input.now));

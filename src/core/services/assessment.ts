@@ -129,7 +129,8 @@ function assessState(service: Service, state: ClusterState, view: ClusterView): 
   if (lacksTicket(service, state, view)) return { ...located, faults: [], state: "passive" };
   const doubt = whyItMayRunElsewhere(faults, state);
   if (doubt) return { ...explained, state: "unknown", cause: doubt };
-  return { ...explained, state: firstFault.kind === "unobserved" ? "unknown" : "down" };
+  const isUnseen = firstFault.kind === "unobserved" || firstFault.kind === "unprobed";
+  return { ...explained, state: isUnseen ? "unknown" : "down" };
 }
 
 /**

@@ -34,6 +34,7 @@ export const FAULT_TEXTS = {
   stopped: NOT_RUNNING,
   migrating: { statement: (names) => `the migration of ${names} has not finished` },
   unobserved: { statement: (names) => `${names} was left running on a node whose daemon has stopped` },
+  unprobed: { statement: (names) => `${names} cannot be probed on a node that has not been unfenced` },
   unpromoted: { statement: (names, where) => `${names} has no promoted instance${where}` },
   starting: { statement: (names, where) => `${names} has not passed its check${where} yet` },
   restarting: {

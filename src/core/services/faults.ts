@@ -6,15 +6,19 @@ import { at } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { ClusterView } from "../scheduler/current.js";
+import { needsUnfencing } from "../scheduler/diff/fencing.js";
 import type { Activity, ObservedInstance } from "../scheduler/observe/observation.js";
 import type { ServicePart } from "../scheduler/services.js";
 import type { ExpiringCertificate } from "./certificates.js";
 
 /** The ways in which a primitive does not run, from the most to the least telling. */
-export const ABSENCES = ["failed", "migrating", "unobserved", "unpromoted", "stopped"] as const;
+export const ABSENCES = ["failed", "migrating", "unobserved", "unprobed", "unpromoted", "stopped"] as const;
 
 export type Fault =
-  /** `node` is absent if the primitive runs on no node. `unobserved`: it was left running when the daemon stopped. */
+  /**
+   * `node` is absent if the primitive runs on no node. `unobserved`: it was left running when the daemon stopped.
+   * `unprobed`: its probe waits for the unfencing of the node, which may never succeed.
+   */
   | { readonly kind: (typeof ABSENCES)[number]; readonly resource: ResourceId; readonly node?: NodeName }
   /** The primitive runs, but its own check has no result yet. `restarting`: it has failed before. */
   | { readonly kind: "starting" | "restarting"; readonly resource: ResourceId; readonly node: NodeName }
@@ -79,11 +83,19 @@ function startingFault({ input, settings, observation }: ClusterView, id: Resour
 
 function absenceOf(view: ClusterView, { id, mustBePromoted }: ServicePart, node: number): Fault | undefined {
   const states = (view.observation.instancesOf.get(id) ?? []).flatMap((instance) =>
-    instance.active.flatMap((each) => (each.node === node ? activityState(view, instance, each, mustBePromoted) : [])),
+    isProbeHeld(view, instance, node)
+      ? "unprobed"
+      : instance.active.flatMap((each) =>
+          each.node === node ? activityState(view, instance, each, mustBePromoted) : [],
+        ),
   );
   if (states.includes("running")) return undefined;
   const kind = ABSENCES.find((each) => states.includes(each)) ?? "stopped";
   return { kind, resource: id, node: at(view.observation.nodes, node).name };
+}
+
+function isProbeHeld(view: ClusterView, instance: ObservedInstance, node: number): boolean {
+  return instance.unprobed.includes(node) && needsUnfencing(view, instance, node);
 }
 
 function activityState(

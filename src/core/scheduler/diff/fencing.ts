@@ -54,7 +54,11 @@ export function nodePriority({ instances }: Observation, node: number): number {
  * Returns whether the node must be unfenced before the instance is probed or started (Pacemaker Explained,
  * "Unfencing").
  */
-export function needsUnfencing(model: Model, { resource }: ObservedInstance, node: number): boolean {
+export function needsUnfencing(
+  model: Pick<Model, "observation">,
+  { resource }: ObservedInstance,
+  node: number,
+): boolean {
   const { unfence } = at(model.observation.nodes, node);
   return unfence !== undefined && (resource.requires === "unfencing" || resource.isFenceDevice);
 }
