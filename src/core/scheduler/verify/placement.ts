@@ -7,6 +7,7 @@ import {
   isRestoration,
   nodeName,
   type Replay,
+  type RoleChange,
   type Timeline,
   timelinesOf,
   unsafeAction,
@@ -42,8 +43,18 @@ export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): I
     // Every instance starts unpromoted, and stays so if its promotion is blocked.
     if (excused && "primary" in relation && [relation.primary.role, relation.dependent.role].includes("unpromoted"))
       continue;
-    for (const placed of placedInstances) yield* reportViolation(replay, placed, rule, excused);
+    const causes = countsInstances(relation) ? starts : activations;
+    for (const placed of placedInstances) yield* reportViolation(replay, placed, rule, excused, causes);
   }
+}
+
+/** Returns whether the relation counts instances in any role, so that a promotion changes nothing about it. */
+function countsInstances(relation: Relation<Source>): boolean {
+  return relation.kind === "capacity" || (relation.kind === "limit" && relation.members.role === undefined);
+}
+
+function starts({ changes }: Timeline): RoleChange[] {
+  return changes.filter(({ effect }) => effect === "start");
 }
 
 /**
@@ -59,10 +70,11 @@ function* reportViolation(
   { timeline, node }: PlacedInstance,
   rule: string,
   excused: boolean,
+  causes = activations,
 ): Iterable<Violation> {
   // Like any fixed instance, a restored address stays where it was.
   if (isRestoration(replay, timeline)) return;
-  const cause = activations(timeline).findLast((change) => change.node === node);
+  const cause = causes(timeline).findLast((change) => change.node === node);
   if (cause) yield unsafeAction("placement", cause.action, `violates ${rule}`);
   else if (!excused) {
     const message = `${timeline.instance.historyId} stays on ${nodeName(replay, node)}, which violates ${rule}`;
