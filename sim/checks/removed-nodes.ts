@@ -23,6 +23,7 @@ const POLL_MS: Millis = 100;
 
 /** Draws its steps from the seed. Fenced machines must stay off. Throws a `Violation`. */
 export function checkRemovedNodes<State>(world: World<State>, faults: FaultInjector<State>): void {
+  if (world.options.nodes.length < 2) throw new RangeError("a node can be removed only from two or more");
   const random = new Random(world.options.seed, "removed nodes");
   const administrator = new Administrator(world, faults, random);
   administrator.settle("the start");

@@ -76,7 +76,7 @@ export class Administrator<State> {
       ({ name, disk }) => name !== node && disk.revisions.at(-1)?.membership?.nodes[node],
     );
     if (!confirmed) throw new Violation("S9: a join succeeded without the cluster", { node });
-    this.settle(`the join of ${node}`, this.listedNodes());
+    this.settle(`the join of ${node}`, [...this.listedNodes(), node]);
   }
 
   /**
