@@ -204,7 +204,7 @@ function projectNode(node: NodeStatus, configuration: Configuration, projection:
 function projectConditions(conditions: NodeConditions, projection: Projection): Public<NodeConditions> {
   const { output } = projection;
   const projectProblem = (problem: ReadinessProblem) => ({
-    ...pick(problem, "state", "since"),
+    ...pick(problem, "state", "since", "awaits"),
     reason: output(problem.reason),
   });
   return {

@@ -103,6 +103,7 @@ export const readinessProblems = dictionary(
     state: enumeration(enums.ReadinessState, ["warning", "unready", "blocked"]),
     since: number,
     reason: text,
+    awaits: optionalItems(list(text)),
   }),
 );
 

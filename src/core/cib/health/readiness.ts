@@ -21,6 +21,11 @@ export interface ReadinessProblem {
   /** Seconds since 1970, by the node's clock. */
   readonly since: number;
   readonly reason: string;
+  /**
+   * The resources that start before an address, and may create the interface that it lacks. Such a `warning` only
+   * qualifies the forecast of a failover, because nothing needs attention if one of them does.
+   */
+  readonly awaits?: readonly ResourceId[];
 }
 
 /** Takes the place of a resource id for the checks of the node as a whole. */
@@ -31,12 +36,16 @@ export type ReadinessProblems = Readonly<Record<ResourceId, ReadinessProblem>>;
 
 type ProblemConditions = Readonly<Record<"readiness" | "outdated", ReadinessProblems>>;
 
-/** Returns the problem that a node's conditions record for a resource. Outdated files take precedence. */
+/**
+ * Returns the problem that a node's conditions record for a resource, unless it only `awaits` other resources.
+ * Outdated files take precedence.
+ */
 export function readinessProblem(
   conditions: ProblemConditions | undefined,
   resource: ResourceId,
 ): ReadinessProblem | undefined {
-  return getOwn(conditions?.outdated, resource) ?? getOwn(conditions?.readiness, resource);
+  const problem = getOwn(conditions?.outdated, resource) ?? getOwn(conditions?.readiness, resource);
+  return problem?.awaits ? undefined : problem;
 }
 
 /** Returns the keys under which a node's conditions record a problem, sorted. */

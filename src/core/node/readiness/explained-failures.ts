@@ -52,5 +52,6 @@ export function explainedFailures(
  * the result of a test that times out.
  */
 export function hasEnded(before: ReadinessProblem | undefined, after: ReadinessProblem | undefined): boolean {
+  if (before?.awaits) return false;
   return before !== undefined && (after === undefined || (preventsStart(before) && !preventsStart(after)));
 }

@@ -3,7 +3,7 @@
  *
  * On a standby, a test can fail merely because a resource that starts earlier is not there yet, such as the file
  * system that holds the configuration, or the address through which a gateway is reached. Such a failure says nothing,
- * and is not reported.
+ * and is not reported. Only a missing interface is recorded, because few resources create one.
  */
 import type { AgentName } from "../../cib/configuration.js";
 import { mayExplainFailure, mayProvideFor, type ReadinessProblem } from "../../cib/health/readiness.js";
@@ -36,7 +36,8 @@ export function interpretResult(
   const active = activeResources(state);
   const absent = hasJustFailed ? [] : dependenciesOf(state, resource).filter(({ id }) => !active.has(id));
   const failure = { isReadyAction: method === "ready", reason: exitReason, lacksInterface };
-  if (absent.some(({ agent, dependent }) => mayExplainFailure(agent, dependent, failure))) return undefined;
+  const awaits = absent.flatMap(({ id, agent, dependent }) => (mayExplainFailure(agent, dependent, failure) ? id : []));
+  if (awaits.length > 0) return lacksInterface ? { state: "warning", reason, awaits } : undefined;
   // Not written for standbys: it may try to bind an absent address, or report that the resource is not running.
   if (method === "validate-all" && (rc === OcfRc.notRunning || (absent.length > 0 && rc !== OcfRc.notInstalled)))
     return undefined;
