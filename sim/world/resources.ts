@@ -9,7 +9,7 @@
  * Agents of type `Reloadable` and `vip` reload. Agents of type `Stateful` set a promotion score through their daemon, and
  * exit when the daemon has answered. With `score=monitor`, a start sets none.
  * Agents of type `Recovering` report what a failed start has left running as stopped, like a database that cannot answer yet.
- * Agents of type `vip` and `Checked` have a `ready` action; the others only have `validate-all`.
+ * Units, and agents of type `vip` and `Checked`, have a `ready` action; the others only have `validate-all`.
  *
  * A migrating resource runs on the target from the end of `migrate_to`, like a virtual machine. A leased address
  * follows the `vip` agent instead: `migrate_to` releases it and `migrate_from` adds it on the target. A routed
@@ -17,7 +17,7 @@
  */
 
 import { changesAddresses } from "../../src/core/cib/addresses/address-operations.js";
-import { isAddressAgent, isRoutedAddress } from "../../src/core/cib/agent-traits.js";
+import { isAddressAgent, isRoutedAddress, mayBeUnit } from "../../src/core/cib/agent-traits.js";
 import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import { AGENT_WAIT_MS } from "../../src/core/lease/timing.js";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -203,7 +203,8 @@ export class Resources {
 
   /** Runs a readiness test, and passes the result to `done`. Like a real test, it reports what it saw when it began. */
   checkReadiness(spec: OperationSpec | undefined, done: (result: ReadinessResult) => void): void {
-    const method = !spec || HAS_READY_ACTION.includes(spec.agent.type) ? "ready" : "validate-all";
+    const hasReadyAction = !spec || mayBeUnit(spec.agent) || HAS_READY_ACTION.includes(spec.agent.type);
+    const method = hasReadyAction ? "ready" : "validate-all";
     const isMet = (this.#preconditions.get(spec?.resource ?? "") ?? "met") === "met";
     const lacksInterface = spec !== undefined && isAddressAgent(spec.agent);
     const result = isMet ? exited(OcfRc.ok) : { ...exited(OcfRc.notInstalled), lacksInterface };

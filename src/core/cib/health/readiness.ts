@@ -5,7 +5,7 @@
 
 import { type ResourceId, sortedKeys } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
-import { isAddressAgent, traitsOf } from "../agent-traits.js";
+import { isAddressAgent, mayBeUnit, traitsOf } from "../agent-traits.js";
 import type { AgentName } from "../configuration.js";
 
 /**
@@ -90,11 +90,11 @@ export function mayExplainFailure(
 ): boolean {
   if (mayProvideFor(dependency, dependent)) return true;
   const { isReadyAction, reason } = failure;
-  const isOurs = dependent.provider === "quorate";
+  const isOurs = dependent.provider === "quorate" || mayBeUnit(dependent);
   const lacksInterface = isOurs ? failure.lacksInterface === true : MISSING_INTERFACE.test(reason);
   // Any script or unit can create an interface or bring it up, and an address creates the route to its network.
   if (isAddressAgent(dependent)) return lacksInterface && !onlyUsesNetwork(dependency);
-  // The checks of our own agents are written for standbys. Others may look for an address or a server.
+  // Our checks of our own agents and of units are written for standbys. Others may look for an address or a server.
   if (isOurs) return false;
   return isReadyAction ? MISSING_NETWORK.test(reason) : !MISSING_FILE.test(reason);
 }

@@ -30,6 +30,11 @@ test("an absent address explains the failure of another provider's ready action 
   assert.deepEqual(["198.18.1.2 is not configured", "the licence has expired"].map(explains), [true, false]);
 });
 
+test("an absent address never explains the failure of a unit, whatever the unit is called", () => {
+  const failure = { isReadyAction: true, reason: "bind9.service is masked" };
+  assert.equal(mayExplainFailure(quorate("vip"), unit("bind9"), failure), false);
+});
+
 test("our address agents report a missing interface as data", () => {
   const explains = (dependency: AgentName, lacksInterface: boolean) =>
     mayExplainFailure(dependency, quorate("vip"), { isReadyAction: true, reason: "", lacksInterface });
