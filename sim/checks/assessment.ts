@@ -68,10 +68,11 @@ export function checkAssessment<State>(world: World<State>, victim?: NodeName): 
     ...assessmentProblems(world),
     ...services.flatMap((service) => {
       const loss = service.losses.find(({ node }) => node === lost);
-      const isServed = servingNodes(world, state.revision.configuration, service.id, service.parts).length > 0;
-      if (loss?.outcome === "survives" && !isServed)
+      const serving = servingNodes(world, state.revision.configuration, service.id, service.parts);
+      if (loss?.outcome === "survives" && serving.length === 0)
         return `${service.id} was to survive the loss of ${lost}, but is down`;
-      return loss?.outcome === "fails" && isServed
+      // A fencing level with several devices turns the lost node on again.
+      return loss?.outcome === "fails" && serving.some((node) => node !== lost)
         ? `${service.id} has survived the loss of ${lost}, although ${loss.reason}`
         : [];
     }),
