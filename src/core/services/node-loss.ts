@@ -257,7 +257,7 @@ function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], 
   const condition = [
     ...(primary ? [`${primary.id} then passes on ${elected}`] : []),
     ...retryConditions(service, nodes, view),
-    ...interfaceConditions(service, targets, view),
+    ...readinessConditions(service, targets, view),
     ...(candidates.some((node) => compare(node)?.arpDoubt) ? [ARP_WORKS] : []),
   ].join(", and ");
   if (candidates.length > 0 && sound.length === 0)
@@ -289,14 +289,15 @@ function retryConditions({ parts }: Service, nodes: readonly NodeName[], view: C
   return conditions.length === nodes.length ? conditions.slice(0, 1) : [];
 }
 
-/** Returns a condition for each address whose interface a node lacks, and an earlier resource may create. */
-function interfaceConditions({ parts }: Service, nodes: readonly NodeName[], { settings }: ClusterView): string[] {
-  return nodes.flatMap((node) =>
+/** Returns a condition for the first part whose readiness test fails on one of `nodes` while its dependencies are absent. */
+function readinessConditions({ parts }: Service, nodes: readonly NodeName[], { settings }: ClusterView): string[] {
+  const conditions = nodes.flatMap((node) =>
     parts.flatMap(({ id }) => {
       const awaits = getOwn(settings.nodesByName.get(node)?.conditions.readiness, id)?.awaits;
-      return awaits ? `${listNames(awaits, " or ")} brings up the interface of ${id} on ${node}` : [];
+      return awaits ? `${listNames(awaits, " or ")} provides what ${id} lacks on ${node}` : [];
     }),
   );
+  return conditions.slice(0, 1);
 }
 
 /**

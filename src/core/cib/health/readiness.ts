@@ -22,8 +22,8 @@ export interface ReadinessProblem {
   readonly since: number;
   readonly reason: string;
   /**
-   * The resources that start before an address, and may create the interface that it lacks. Such a `warning` only
-   * qualifies the forecast of a failover, because nothing needs attention if one of them does.
+   * The resources that start earlier, and may provide what the test lacks. Such a `warning` only qualifies the forecast
+   * of a failover, because nothing needs attention if one of them does. Its `reason` is empty.
    */
   readonly awaits?: readonly ResourceId[];
 }
@@ -44,13 +44,19 @@ export function readinessProblem(
   conditions: ProblemConditions | undefined,
   resource: ResourceId,
 ): ReadinessProblem | undefined {
-  const problem = getOwn(conditions?.outdated, resource) ?? getOwn(conditions?.readiness, resource);
+  return unlessAwaiting(getOwn(conditions?.outdated, resource) ?? getOwn(conditions?.readiness, resource));
+}
+
+/** Returns the problem, or undefined if it only `awaits` other resources. */
+export function unlessAwaiting(problem: ReadinessProblem | undefined): ReadinessProblem | undefined {
   return problem?.awaits ? undefined : problem;
 }
 
 /** Returns the keys under which a node's conditions record a problem, sorted. */
 export function resourcesWithProblems(conditions: ProblemConditions | undefined): readonly ResourceId[] {
-  return sortedKeys({ ...conditions?.readiness, ...conditions?.outdated });
+  return sortedKeys({ ...conditions?.readiness, ...conditions?.outdated }).filter((resource) =>
+    readinessProblem(conditions, resource),
+  );
 }
 
 /** Returns whether the problem means that a start is expected to fail. */

@@ -7,7 +7,7 @@
  */
 
 import { isAddressAgent } from "../../cib/agent-traits.js";
-import { preventsStart, type ReadinessProblem } from "../../cib/health/readiness.js";
+import { preventsStart, type ReadinessProblem, unlessAwaiting } from "../../cib/health/readiness.js";
 import { withoutDegraded } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { guardsPromotion } from "../../cib/promotion-guard.js";
@@ -102,7 +102,8 @@ export function handleTestResult(context: StepContext, correlationId: number, re
   const block = explainsFailure && verdict?.state === "unready" ? nextBlock(test, now.mono) : test.block;
   const isBlocked = block !== undefined && now.mono < block.until;
   const isDisproved = activeResources(state).has(resource) && !isBlocked && !preventsStart(test.problem);
-  const since = test.problem?.since ?? Math.max(0, Math.floor(now.wall / 1000));
+  const earlier = verdict?.awaits ? test.problem : unlessAwaiting(test.problem);
+  const since = earlier?.since ?? Math.max(0, Math.floor(now.wall / 1000));
   let problem: ReadinessProblem | undefined = verdict && { ...verdict, since };
   if (problem?.state === "unready" && isBlocked) problem = { ...problem, state: "blocked" };
   else if (problem?.state === "unready" && isDisproved) problem = undefined;
@@ -134,10 +135,11 @@ function nextBlock({ block }: ReadinessTest, now: number): ReadinessTest["block"
 function setProblem(
   context: StepContext,
   resource: ResourceId,
-  { problem: previous }: ReadinessTest,
-  problem: ReadinessProblem | undefined,
+  test: ReadinessTest,
+  found: ReadinessProblem | undefined,
 ): void {
-  updateTest(context, resource, { problem, ...(preventsStart(problem) ? {} : { block: undefined }) });
+  updateTest(context, resource, { problem: found, ...(preventsStart(found) ? {} : { block: undefined }) });
+  const [previous, problem] = [test.problem, found].map(unlessAwaiting);
   if (problem?.state === previous?.state) return;
   const subject = resource || "this node";
   const summary = preventsStart(problem) ? `${subject} cannot start here` : subject;

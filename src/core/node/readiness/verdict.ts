@@ -2,8 +2,8 @@
  * Interprets the result of a test.
  *
  * On a standby, a test can fail merely because a resource that starts earlier is not there yet, such as the file
- * system that holds the configuration, or the address through which a gateway is reached. Such a failure says nothing,
- * and is not reported. Only a missing interface is recorded, because few resources create one.
+ * system that holds the configuration, or the address through which a gateway is reached. Such a failure is no
+ * problem, but the test has not passed either, so the forecast of a failover depends on it.
  */
 import type { AgentName } from "../../cib/configuration.js";
 import { mayExplainFailure, mayProvideFor, type ReadinessProblem } from "../../cib/health/readiness.js";
@@ -36,11 +36,11 @@ export function interpretResult(
   const active = activeResources(state);
   const absent = hasJustFailed ? [] : dependenciesOf(state, resource).filter(({ id }) => !active.has(id));
   const failure = { isReadyAction: method === "ready", reason: exitReason, lacksInterface };
-  const awaits = absent.flatMap(({ id, agent, dependent }) => (mayExplainFailure(agent, dependent, failure) ? id : []));
-  if (awaits.length > 0) return lacksInterface ? { state: "warning", reason, awaits } : undefined;
   // Not written for standbys: it may try to bind an absent address, or report that the resource is not running.
-  if (method === "validate-all" && (rc === OcfRc.notRunning || (absent.length > 0 && rc !== OcfRc.notInstalled)))
-    return undefined;
+  if (method === "validate-all" && rc === OcfRc.notRunning) return undefined;
+  const isAmbiguous = method === "validate-all" && rc !== OcfRc.notInstalled;
+  const awaited = absent.filter(({ agent, dependent }) => isAmbiguous || mayExplainFailure(agent, dependent, failure));
+  if (awaited.length > 0) return { state: "warning", reason: "", awaits: awaited.map(({ id }) => id) };
   if (kind !== "exited") return { state: "warning", reason: `the readiness test did not finish: ${reason}` };
   return { state: "unready", reason };
 }
