@@ -80,7 +80,7 @@ function judgeService(
 ): ServiceVerdict {
   // A new proxy may be set up before its servers.
   const isExcused = !service.previous && service.faults.every((fault) => "backend" in fault);
-  // What cannot be probed cannot be started either.
+  // The status calls such a service unknown. But a start waits for the probe, so the change has kept it from running.
   const cannotStart = state.quorate && service.faults[0]?.kind === "unprobed";
   // A failure of the address probe leaves `nodes` as it is.
   const isDown = (service.state === "down" || cannotStart) && service.nodes.length === 0 && !isExcused;

@@ -5,7 +5,12 @@
  * the test too slow for that, or makes the start time out.
  */
 import type { Configuration } from "../../cib/configuration.js";
-import { preventsStart, type ReadinessProblem, type ReadinessProblems } from "../../cib/health/readiness.js";
+import {
+  preventsStart,
+  type ReadinessProblem,
+  type ReadinessProblems,
+  unlessAwaiting,
+} from "../../cib/health/readiness.js";
 import { configuredOptions } from "../../cib/operations/configured-operations.js";
 import { failureAttributes } from "../../cib/operations/failure-attributes.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
@@ -52,6 +57,6 @@ export function explainedFailures(
  * the result of a test that times out.
  */
 export function hasEnded(before: ReadinessProblem | undefined, after: ReadinessProblem | undefined): boolean {
-  if (before?.awaits) return false;
-  return before !== undefined && (after === undefined || (preventsStart(before) && !preventsStart(after)));
+  if (!unlessAwaiting(before)) return false;
+  return !unlessAwaiting(after) || (preventsStart(before) && !preventsStart(after));
 }

@@ -6,6 +6,7 @@ import { judgeServices, newFailures } from "../../../../src/core/change/verdict.
 import { planResult, planWatch } from "../../../../src/core/change/watch.js";
 import type { CheckResult } from "../../../../src/core/cib/health/check-results.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
+import { mapValues } from "../../../../src/core/model/records.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { NOW, primitive, record } from "../../status/cluster-states.js";
 import { ban, type NodeSituation, stateOf, watchOfAll } from "./watch-states.js";
@@ -244,4 +245,20 @@ test("the verdict names the option user if a command without one fails", () => {
   };
   assert.match(verdictWith(""), /its check fails.*add user=NAME or user=root/);
   assert.doesNotMatch(verdictWith("check-user=app"), /user=/);
+});
+
+test("a change is to blame for a service that cannot be probed until a node is unfenced", () => {
+  const text = `${BASE.replace("fake=old", "fake=old meta requires=unfencing")}
+property stonith-enabled=true
+primitive disk stonith:fence_scsi meta provides=unfencing`;
+  const probed = cluster(text);
+  const nodes = mapValues(probed.status.nodes, (node) => ({
+    ...node,
+    operations: Object.fromEntries(Object.entries(node.operations).filter(([, { resource }]) => resource !== "db")),
+  }));
+  const watch = { ...watchOf(edited("fake=old", "fake=new")), awaitsOperations: false };
+  assert.deepEqual(judgeServices(watch, { ...probed, status: { ...probed.status, nodes } }, NOW), {
+    kind: "down",
+    reason: "db is down: db cannot be probed on a node that has not been unfenced",
+  });
 });

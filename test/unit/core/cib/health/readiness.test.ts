@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { AgentName } from "../../../../../src/core/cib/configuration.js";
 import { mayExplainFailure } from "../../../../../src/core/cib/health/readiness.js";
+import { hasEnded } from "../../../../../src/core/node/readiness/explained-failures.js";
 
 const heartbeat = (type: string): AgentName => ({ class: "ocf", provider: "heartbeat", type });
 const quorate = (type: string): AgentName => ({ class: "ocf", provider: "quorate", type });
@@ -41,4 +42,11 @@ test("our address agents report a missing interface as data", () => {
   for (const dependency of [unit("pppoe"), heartbeat("anything"), quorate("vip")])
     assert.deepEqual([explains(dependency, true), explains(dependency, false)], [true, false]);
   assert.equal(explains(quorate("haproxy"), true), false);
+});
+
+test("a test that only awaits a dependency ends a problem, and is none itself", () => {
+  const timedOut = { state: "warning", since: 0, reason: "the readiness test did not finish" } as const;
+  const awaiting = { state: "warning", since: 0, reason: "", awaits: ["fs"] } as const;
+  assert.equal(hasEnded(timedOut, awaiting), true);
+  assert.equal(hasEnded(awaiting, undefined), false);
 });
