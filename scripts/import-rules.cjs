@@ -17,6 +17,7 @@ const CORE = [
   "fencing",
   "scheduler",
   "address-probe",
+  "providers",
   "survey",
   "tickets",
   "transition",

@@ -5,6 +5,7 @@ import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./checks/description.js";
 import type { AgentDescription } from "./description.js";
 import { NOTIFY_DESCRIPTION } from "./notify/description.js";
 import { PROCESS_DESCRIPTION } from "./process/description.js";
+import { PROVIDER_VIP_DESCRIPTION } from "./provider-vip/description.js";
 import { ROUTED_VIP_DESCRIPTION } from "./routed-vip/description.js";
 import { HAPROXY_DESCRIPTION, HTTPD_DESCRIPTION, LVS_DESCRIPTION, NGINX_DESCRIPTION } from "./servers/descriptions.js";
 import { VIP_DESCRIPTION } from "./vip/description.js";
@@ -19,6 +20,7 @@ const DESCRIPTIONS: readonly AgentDescription[] = [
   NOTIFY_DESCRIPTION,
   PING_DESCRIPTION,
   PROCESS_DESCRIPTION,
+  PROVIDER_VIP_DESCRIPTION,
   ROUTED_VIP_DESCRIPTION,
   VIP_DESCRIPTION,
 ];

@@ -9,6 +9,7 @@
 
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { NodeConditions } from "../cib/health/conditions.js";
+import { isFailing } from "../cib/health/provider-reports.js";
 import type { ReadinessProblem } from "../cib/health/readiness.js";
 import { isServerName } from "../cib/health/server-states.js";
 import type { MembershipConfig } from "../cib/membership/membership-config.js";
@@ -231,6 +232,12 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
       restarts: mapValues(conditions.restarts, (result) => ({
         ...pick(result, "test", "state", "skippedTests"),
         ...(result.loss !== undefined && { loss: output(result.loss) }),
+      })),
+    }),
+    ...(conditions.providers && {
+      providers: mapValues(conditions.providers, ({ access, ...report }) => ({
+        ...report,
+        ...(access && { access: isFailing(access) ? { kind: access.kind, reason: output(access.reason) } : access }),
       })),
     }),
     // The paths of sbd's disks are public, as in the configuration.

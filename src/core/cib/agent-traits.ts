@@ -28,10 +28,12 @@ interface AgentTraits {
   /** The agent keeps serving clients through a migration, so `allow-migrate` is true by default. */
   readonly supportsHandover?: true;
   /**
-   * The agent announces its address to routers, for which several nodes may answer at once. Such an address stays on the
-   * source of a migration until the stop, and an anonymous clone holds it on many nodes.
+   * Routers, and not ARP, decide which node gets the packets for the address. Such an address stays on the source of a
+   * migration until the stop. Unless a provider moves it, an anonymous clone holds it on many nodes.
    */
   readonly isRouted?: true;
+  /** The node that has the address asks a provider to deliver it there (docs/internals/providers.md). */
+  readonly usesProvider?: true;
   /**
    * Its part in a drain (docs/internals/handover.md). `holds`: the old holder of the address keeps its connections for
    * `drain_timeout`. `waits`: the stop waits for those connections.
@@ -83,6 +85,7 @@ const OWN_ADDRESS: AgentTraits = { ...ADDRESS, requires: "lease", hasDefaultMoni
 export const AGENT_TRAITS: ReadonlyMap<string, AgentTraits> = new Map<string, AgentTraits>([
   ["ocf:quorate:vip", { ...OWN_ADDRESS, drain: "holds", reloadsAddresses: true, detectsConflicts: true }],
   ["ocf:quorate:routed-vip", { ...OWN_ADDRESS, isRouted: true }],
+  ["ocf:quorate:provider-vip", { ...OWN_ADDRESS, isRouted: true, usesProvider: true }],
   [
     "ocf:quorate:haproxy",
     {
@@ -141,6 +144,15 @@ export function isAddressAgent(agent: AgentName): boolean {
 
 export function isRoutedAddress(agent: AgentName): boolean {
   return traitsOf(agent).isRouted === true;
+}
+
+export function isProviderAddress(agent: AgentName): boolean {
+  return traitsOf(agent).usesProvider === true;
+}
+
+/** Returns whether the address is announced over BGP, where other nodes and sites may announce it too. */
+export function isAnnouncedAddress(agent: AgentName): boolean {
+  return isRoutedAddress(agent) && !isProviderAddress(agent);
 }
 
 /** Returns whether the agent implements a lease. Only such agents can have `requires=lease`. */

@@ -175,6 +175,7 @@ export function conditionsChange(
     comparisons = {},
     certificates = {},
     restarts = {},
+    providers = {},
     ...others
   } = { ...(status.nodes[node]?.conditions ?? NO_CONDITIONS), ...changes };
   const conditions = {
@@ -187,6 +188,7 @@ export function conditionsChange(
     ...(Object.keys(comparisons).length > 0 && { comparisons }),
     ...(Object.keys(certificates).length > 0 && { certificates }),
     ...(Object.keys(restarts).length > 0 && { restarts }),
+    ...(Object.keys(providers).length > 0 && { providers }),
   };
   return { kind: "conditions", node, conditions };
 }

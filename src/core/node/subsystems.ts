@@ -21,6 +21,7 @@ import { JOURNAL } from "./journal/subsystem.js";
 import { LEASES } from "./leases/subsystem.js";
 import { PEERS } from "./peers/subsystem.js";
 import { PROBER } from "./prober/subsystem.js";
+import { PROVIDERS } from "./providers/subsystem.js";
 import { QUORUM } from "./quorum/subsystem.js";
 import { READINESS } from "./readiness/subsystem.js";
 import { REPLICATION } from "./replication/subsystem.js";
@@ -47,6 +48,7 @@ const SUBSYSTEMS = [
   FENCER,
   CONTROLLER,
   TICKETS,
+  PROVIDERS,
   AVAILABILITY,
   READINESS,
   CONFIG,

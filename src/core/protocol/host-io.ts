@@ -37,6 +37,7 @@ import type { PublicText } from "../model/public-text.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
+import type { DriverCall, DriverResult } from "../providers/driver.js";
 import type { FirewallResult, FirewallTest, NodeSurvey, NodeSurveyRequest } from "../survey/node-survey.js";
 import type { Survey, SurveyRequest } from "../survey/survey.js";
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
@@ -99,6 +100,7 @@ export type NodeInput =
     }
   | { readonly kind: "ports-tried"; readonly origin: ProbeOrigin; readonly attempts: readonly PortAttempt[] }
   | { readonly kind: "network-probed"; readonly correlationId: number; readonly result: NetworkProbeResult }
+  | { readonly kind: "driver-finished"; readonly correlationId: number; readonly result: DriverResult }
   | { readonly kind: "file-task-finished"; readonly correlationId: number; readonly result: FileTaskResult }
   /** `isInDoubt`: the write failed, but a restart might nevertheless find the record on disk. */
   | {
@@ -229,6 +231,8 @@ export type NodeEffect =
   | { readonly kind: "try-ports"; readonly origin: ProbeOrigin; readonly requests: readonly PortRequest[] }
   /** Completed by `network-probed`. */
   | { readonly kind: "probe-network"; readonly correlationId: number; readonly probe: NetworkProbe }
+  /** Completed by `driver-finished`, within `DRIVER_TIMEOUTS_MS`. It must not wait for the resource's operations. */
+  | { readonly kind: "run-driver"; readonly correlationId: number; readonly call: DriverCall }
   /** Reads the figures that a proxy's monitor has kept. Answered with `traffic-read`. */
   | { readonly kind: "read-traffic"; readonly query: TrafficQuery }
   /** Answered with `host-task-finished`. */
@@ -328,12 +332,19 @@ export interface ProbeTarget {
   readonly nic: string;
   /** If empty, the default gateways of the interface. */
   readonly gateways: readonly string[];
+  /** A provider delivers the addresses, so their interface is that of the default route. */
+  readonly isRouted?: boolean;
 }
 
-/** `gateway` pings the gateways. `address` sends ARP or NDP requests for the addresses, and for those in `peer`. */
+/**
+ * `gateway` pings the gateways. `address` sends ARP or NDP requests for the addresses, and for those in `peer`.
+ * `delivery` reaches the addresses as a client would, with a ping and with a handshake on each of `ports`. A reset is a
+ * response too. It asks nothing if this node has one of the addresses.
+ */
 export type NetworkProbe = ProbeTarget & { readonly waitMs: Millis } & (
     | { readonly kind: "gateway" }
     | { readonly kind: "address"; readonly peer: readonly string[] }
+    | { readonly kind: "delivery"; readonly ports: readonly number[] }
   );
 
 export interface NetworkProbeResult {

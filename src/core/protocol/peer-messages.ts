@@ -73,6 +73,7 @@ export type PeerMessage =
         checks: NodeConditions["checks"];
         alerts?: NonNullable<NodeConditions["alerts"]>;
         probes?: NonNullable<NodeConditions["probes"]>;
+        providers?: NonNullable<NodeConditions["providers"]>;
         restarts?: NonNullable<NodeConditions["restarts"]>;
         slowness?: NodeConditions["slowness"];
         round: number;

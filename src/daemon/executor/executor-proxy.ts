@@ -115,6 +115,13 @@ export class ExecutorProxy {
       const result = await this.worker.call("probeNetwork", probe).catch(() => ({}));
       return { kind: "network-probed", correlationId, result };
     },
+    "run-driver": async ({ correlationId }) => {
+      return {
+        kind: "driver-finished",
+        correlationId,
+        result: { kind: "unknown", reason: "this host runs no drivers" },
+      };
+    },
     "run-fence-agent": async ({ correlationId, run }) => {
       const result = await this.worker
         .call("runFenceAgent", run)

@@ -29,6 +29,7 @@ export class NetworkProber {
       const answers = await Promise.all(gateways.map((each) => pingOnce(each, probe.waitMs)));
       return { carrierChanges, ...(answers.length > 0 && { responded: answers.includes(true) }) };
     }
+    if (probe.kind === "delivery") return {};
     const peer = kernelSpelling(probe.peer);
     const targets = addresses.flatMap((own) => {
       const link = linkOf(own);

@@ -29,6 +29,13 @@ import {
   type ProbeFailure,
   type ProbeResult,
 } from "../../core/cib/health/probe-results.js";
+import {
+  DELIVERIES,
+  type Owner,
+  type ProviderAccess,
+  type ProviderReport,
+  type Sighting,
+} from "../../core/cib/health/provider-reports.js";
 import type { ReadinessProblem } from "../../core/cib/health/readiness.js";
 import type { ServedCertificate, ServiceCertificates } from "../../core/cib/health/served-certificates.js";
 import type { AddressFindings } from "../../core/cib/health/two-node.js";
@@ -214,6 +221,27 @@ const servedCertificates = record<ServiceCertificates>({
   expiring: list(record<ServedCertificate>({ site: text, expiresAt: number })),
 });
 
+export const addressOwner = union<Owner>({
+  node: { node: text },
+  outside: { server: text },
+  unidentified: { server: text },
+  nobody: {},
+});
+
+const providerReport = record<ProviderReport>({
+  access: optional(
+    union<ProviderAccess>({ works: {}, untested: {}, refused: { reason: text }, unavailable: { reason: text } }),
+  ),
+  server: optional(text),
+  sighting: optional(record<Sighting>({ owner: addressOwner, sequence: count })),
+  isBlind: optional(flag),
+  delivery: optional(enumeration(enums.Delivery, DELIVERIES)),
+  isOverdue: optional(flag),
+  isCutOff: optional(flag),
+  isContested: optional(flag),
+});
+export const providerReports = optionalItems(dictionary(providerReport));
+
 export const nodeConditions = record<NodeConditions>({
   readiness: readinessProblems,
   outdated: readinessProblems,
@@ -227,6 +255,7 @@ export const nodeConditions = record<NodeConditions>({
   machine: optional(machineFacts),
   alerts: alertFailures,
   probes: probeResults,
+  providers: providerReports,
   comparisons: optionalItems(dictionary(shared(comparison))),
   certificates: optionalItems(dictionary(servedCertificates)),
   slowness,

@@ -65,6 +65,7 @@ function setUp(change: Partial<EffectHandlers> = {}) {
     "run-preflight": unexpected,
     route: noop,
     alert: noop,
+    "run-driver": unexpected,
     "network-healed": noop,
     "probe-firewall": noop,
     "probe-machine": noop,

@@ -12,6 +12,7 @@ import type { BackendTrend } from "./backend-attributes.js";
 import type { CheckResults } from "./check-results.js";
 import type { Comparisons } from "./comparisons.js";
 import type { ProbeResults } from "./probe-results.js";
+import type { ProviderReports } from "./provider-reports.js";
 import type { ReadinessProblems } from "./readiness.js";
 import type { ServedCertificates } from "./served-certificates.js";
 import type { AddressFindings } from "./two-node.js";
@@ -29,6 +30,8 @@ export interface NodeConditions {
   readonly backends?: Readonly<Record<string, BackendTrend>>;
   /** The results of the address probe for the services that the node holds. They move nothing by themselves. */
   readonly probes?: ProbeResults;
+  /** What the node knows about each address that a provider moves. */
+  readonly providers?: ProviderReports;
   /** Set by the DC: how the node compares with the holder of each service. */
   readonly comparisons?: Comparisons;
   /** Set by the DC: the expiring certificates that the node shows at the addresses of each service. They move nothing. */

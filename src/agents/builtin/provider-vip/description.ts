@@ -1,0 +1,42 @@
+import { type AgentDescription, parameter } from "../description.js";
+import { ROUTED_VIP_DESCRIPTION } from "../routed-vip/description.js";
+
+export const PROVIDER_VIP_DESCRIPTION: AgentDescription = {
+  type: "provider-vip",
+  summary: "Virtual IP addresses that a provider's API moves (experimental)",
+  description: `Adds IPv4 and IPv6 addresses to the loopback interface. The cluster then asks the provider to deliver them to this
+node, checks that it does, and repairs a call that has failed or come late. The agent itself never calls the provider,
+so an outage of the API fails no start, monitor or stop.
+
+In a planned move, the old node serves until the provider has switched. Open connections then end.`,
+  parameters: [
+    parameter(
+      ["ip", "string", "", "required", "unique"],
+      "IP addresses",
+      `One or more IPv4 or IPv6 addresses without a prefix length, separated by spaces or commas. Packets must arrive with
+these addresses as their destination, without translation.`,
+    ),
+    parameter(
+      ["provider", "string", "", "required", "reloadable"],
+      "Driver",
+      "hetzner, or the absolute path of your own driver. Only root may set it.",
+    ),
+    parameter(
+      ["token", "string", "", "reloadable"],
+      "API token",
+      "The driver gets it on standard input. Store it as a secret.",
+    ),
+    parameter(
+      ["endpoint", "string", "", "reloadable"],
+      "API endpoint",
+      "The URL of the provider's API, if it is not the driver's default. Only root may set it.",
+    ),
+    parameter(
+      ["switch_time", "time", "10", "reloadable"],
+      "Switching time",
+      `Seconds that the provider may need after it has accepted a call. It applies if the driver lacks the operation owner:
+the old node of a planned move then serves for this long.`,
+    ),
+  ],
+  actions: ROUTED_VIP_DESCRIPTION.actions.filter(({ name }) => name !== "announce"),
+};

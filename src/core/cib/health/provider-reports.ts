@@ -1,0 +1,74 @@
+/** What each node knows about the addresses that a provider moves. See docs/internals/providers.md. */
+import type { Name, NodeName, ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+
+/** Where the provider delivers an address. */
+export type Owner =
+  | { readonly kind: "node"; readonly node: NodeName }
+  /** `outside`: the ids of all nodes are known, and none matches. `unidentified`: the server may be a node. */
+  | { readonly kind: "outside"; readonly server: Name }
+  | { readonly kind: "unidentified"; readonly server: Name }
+  | { readonly kind: "nobody" };
+
+/** The sighting with the highest `sequence` is the newest. The nodes' clocks may differ, so it is a counter. */
+export interface Sighting {
+  readonly owner: Owner;
+  readonly sequence: number;
+}
+
+/** `untested`: the driver has neither `ready` nor `owner`. `reason` is the driver's text, and is not public. */
+export type ProviderAccess =
+  | { readonly kind: "works" }
+  | { readonly kind: "untested" }
+  | { readonly kind: "refused"; readonly reason: string }
+  | { readonly kind: "unavailable"; readonly reason: string };
+
+export type FailingAccess = Extract<ProviderAccess, { readonly reason: string }>;
+
+/**
+ * - `delivered`: the provider names this node. If the driver has no `owner`, the address probe has passed instead.
+ * - `assumed`: there is no evidence either way.
+ * - `waiting`: the provider has not switched to this node yet.
+ */
+export const DELIVERIES = ["delivered", "assumed", "waiting"] as const;
+export type Delivery = (typeof DELIVERIES)[number];
+
+export interface ProviderReport {
+  /** Absent until the node's first call has ended. */
+  readonly access?: ProviderAccess;
+  /** The node's id at the provider. */
+  readonly server?: Name;
+  /** The newest sighting that the node knows, whichever node has made it. */
+  readonly sighting?: Sighting;
+  /** The driver has no `owner`. */
+  readonly isBlind?: boolean;
+  /** Present while the node has the address. */
+  readonly delivery?: Delivery;
+  /** The provider has not switched to this node in time. This outlasts the node's attempt for a while. */
+  readonly isOverdue?: boolean;
+  /** The node waits in vain, because its calls fail while those of another node work. */
+  readonly isCutOff?: boolean;
+  /** The node has had to take the address back so often that it has slowed down. */
+  readonly isContested?: boolean;
+}
+
+/** By the id of the primitive. */
+export type ProviderReports = Readonly<Record<ResourceId, ProviderReport>>;
+
+interface Reporter {
+  readonly conditions?: { readonly providers?: ProviderReports } | undefined;
+}
+
+export function providerReport(node: Reporter | undefined, resource: ResourceId): ProviderReport | undefined {
+  return getOwn(node?.conditions?.providers, resource);
+}
+
+/** Returns the newest sighting of the address that any of the nodes has reported. */
+export function newestSighting(nodes: readonly Reporter[], resource: ResourceId): Sighting | undefined {
+  const sightings = nodes.flatMap((node) => providerReport(node, resource)?.sighting ?? []);
+  return sightings.sort((a, b) => b.sequence - a.sequence)[0];
+}
+
+export function isFailing(access: ProviderAccess | undefined): access is FailingAccess {
+  return access?.kind === "refused" || access?.kind === "unavailable";
+}

@@ -1,0 +1,58 @@
+/** The calls of a provider's driver, as a host runs them. docs/reference/provider-drivers.md has the protocol. */
+import type { Values } from "../cib/configuration.js";
+import { addressesIn } from "../cib/setups/setups.js";
+import type { Millis } from "../model/duration.js";
+import type { Name, ResourceId } from "../model/names.js";
+
+export type DriverOperation = "assign" | "owner" | "ready";
+
+/** The host ends a call after this time, and reports it as `unknown`. */
+export const DRIVER_TIMEOUTS_MS: Readonly<Record<DriverOperation, Millis>> = {
+  assign: 30_000,
+  owner: 8000,
+  ready: 8000,
+};
+
+export interface Driver {
+  /** The name of a driver that ships with Quorate, or an absolute path. */
+  readonly provider: string;
+  /** At least one. The host runs the driver for each, and combines the results. */
+  readonly addresses: readonly Name[];
+  /** Empty for the driver's default. */
+  readonly endpoint: string;
+  /** A secret. Empty if there is none. */
+  readonly token: string;
+}
+
+export interface DriverCall extends Driver {
+  readonly resource: ResourceId;
+  readonly operation: DriverOperation;
+}
+
+/** A `reason` is one short line without the token. It is the driver's text, so it is not public. */
+export type DriverResult =
+  /** Of `assign`. The call may take effect at any later time, or never. */
+  | { readonly kind: "accepted" }
+  /** Of `ready`: this node may assign the addresses. `server` is its id at the provider. */
+  | { readonly kind: "ready"; readonly server: Name }
+  /** Of `owner`. `self` means all of the addresses; the others describe the first one that this node lacks. */
+  | { readonly kind: "self" | "nobody" }
+  | { readonly kind: "server"; readonly server: Name }
+  /** The driver does not implement this optional operation. */
+  | { readonly kind: "unsupported" }
+  | DriverFailure;
+
+/**
+ * `refused`: a repetition would fail too, as with a wrong token, an unknown address or a missing tool. `unknown`: any
+ * other error, a timeout or a malformed reply. After either, an `assign` may still take effect.
+ */
+export interface DriverFailure {
+  readonly kind: "refused" | "unknown";
+  readonly reason: string;
+}
+
+/** Returns the driver that the parameters of an `ocf:quorate:provider-vip` name. */
+export function driverOf(params: Values): Driver {
+  const { provider = "", endpoint = "", token = "" } = params;
+  return { provider, addresses: addressesIn(params), endpoint, token };
+}
