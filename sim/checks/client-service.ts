@@ -17,7 +17,7 @@ interface Requirement {
   readonly steadyMs: Millis;
 }
 
-/** The clients of one `ocf:quorate:vip`. */
+/** The clients of one address. */
 export class ClientService<State> {
   constructor(
     private readonly world: World<State>,
@@ -29,7 +29,8 @@ export class ClientService<State> {
   reachedNode(): NodeName | undefined {
     const { segment } = this.world;
     const responders = segment.responders(this.address);
-    return responders.length === 1 ? responders[0] : segment.server(this.address);
+    const followsArp = segment.deliveredAddresses(this.address).length === 0;
+    return followsArp && responders.length === 1 ? responders[0] : segment.server(this.address);
   }
 
   /** Returns the node that would serve a client now, if any. */

@@ -32,8 +32,10 @@ interface WrittenPrimitive {
   readonly isPromotable: boolean;
 }
 
+export const PROVIDER_VIP = "ocf:quorate:provider-vip";
+
 /** The defaults of `requires`, from docs/reference/options.md. Any other agent needs fencing. */
-const LEASED_BY_DEFAULT = ["vip", "routed-vip"].map((type) => `ocf:quorate:${type}`);
+const LEASED_BY_DEFAULT = ["vip", "routed-vip", "provider-vip"].map((type) => `ocf:quorate:${type}`);
 const QUORUM_BY_DEFAULT = ["haproxy", "nginx", "httpd", "lvs", "ping", "check", "notify"].map(
   (type) => `ocf:quorate:${type}`,
 );
@@ -86,6 +88,14 @@ function readPrimitive(configuration: Configuration, own: Primitive, parents: re
     isCloned: clone !== undefined,
     isPromotable: isTrue(valuesOf(clone?.meta).promotable),
   };
+}
+
+/** Returns the resource of each address that a provider moves. IPv6 addresses must be written in their shortest form. */
+export function providerAddressesOf(configuration: Configuration): ReadonlyMap<string, ResourceId> {
+  const primitives = writtenPrimitives(configuration).filter(({ agent }) => agent === PROVIDER_VIP);
+  return new Map(
+    primitives.flatMap(({ id, params }) => (params.ip ?? "").split(/[ ,]+/).map((ip) => [ip, id] as const)),
+  );
 }
 
 /** Returns the primitives at or below the resource with this id. */
@@ -142,7 +152,8 @@ export function proofOfStop(cluster: WrittenCluster, primitive: WrittenPrimitive
   const { requires, agent, isFenceDevice } = primitive;
   if (isFenceDevice || requires === "quorum" || requires === "nothing") return "none";
   if (requires === "lease" && !cluster.membership.quorum.twoNode) return "lease";
-  if (requires === "lease" && agent === "ocf:quorate:vip" && isAvailabilityMode(cluster)) return "none";
+  const canBeProbed = agent === "ocf:quorate:vip" || agent === PROVIDER_VIP;
+  if (requires === "lease" && canBeProbed && isAvailabilityMode(cluster)) return "none";
   return isFencingEnabled(cluster.configuration) ? "fencing" : "none";
 }
 

@@ -265,6 +265,7 @@ export class FaultInjector<State> {
     world.devices.heal();
     world.witness.heal();
     world.etcd.heal();
+    world.provider.heal();
     this.#etcdSnapshots.clear();
     world.agentFaults.length = 0;
     for (const machine of world.machines) {

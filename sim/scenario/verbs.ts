@@ -65,6 +65,15 @@
  *   etcd full|not-full | revoke-leases | delete PREFIX | snapshot | restore [new-id]
  *   etcd keys [PREFIX] | revision             output
  *
+ * The provider of an ocf:quorate:provider-vip (see world/provider.ts)
+ *   provider works|fails|hangs|refuses|locked [NODE...]   what the calls of these nodes meet; by default, of all
+ *   provider late 20s | lost-call | lost-reply            the fate of the next `assign` that the API accepts
+ *   provider console ADDRESS NODE|outside|nobody          an assignment that the cluster has not asked for
+ *   provider takes 1s                         the time from an accepted call to its effect
+ *   provider token TEXT                       the API refuses every other token
+ *   provider driver assign [owner] [ready]    the operations that the driver implements; by default, all
+ *   provider | provider calls                 output: where each address is delivered and active; the calls so far
+ *
  * Agents and fence devices (the op- verbs also take [on NODE] [times=1])
  *   op-fail RSC OP rc=7 [leaves=running] | op-hang RSC OP [leaves=running]
  *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s | op-conflict RSC OP
@@ -161,6 +170,7 @@ import { commandRequest, configurationRequest, isConfigurationChange } from "./c
 import { controlEtcd } from "./etcd-verbs.js";
 import { changeFile, formatFiles } from "./file-verbs.js";
 import { formatEntry } from "./journal-text.js";
+import { controlProvider } from "./provider-verbs.js";
 import { requireDuration, type Scenario } from "./scenario.js";
 
 export type ParseConfiguration = (
@@ -382,6 +392,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
       }),
     ),
   etcd: (scenario, { positional }) => controlEtcd(scenario, positional),
+  provider: ({ world }, { positional }) => controlProvider(world, positional),
   site: (scenario, { positional }) => withoutOutput(() => scenario.selectWorld(requireArgument(positional, 0))),
   sites: ({ world }, { positional }) => {
     const sites = world.environment.siteInvariant.activeSites(requireArgument(positional, 0));

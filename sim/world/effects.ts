@@ -126,6 +126,9 @@ export class Effects<State> {
         this.world.queue.after(delay, () => daemon.components.executor.runWhenReleased(deliver));
         return;
       }
+      case "run-driver":
+        this.#runDriver(machine, daemon, effect);
+        return;
       case "inspect-services": {
         const inspections = this.world.segment.ports.inspect(daemon.node, effect.requests);
         const deliver = () =>
@@ -277,6 +280,30 @@ export class Effects<State> {
     };
     if (run) machine.resources.checks.start(run, resumes, { wall: () => machine.wall, report });
     else machine.resources.checks.end(resource);
+  }
+
+  #runDriver(
+    machine: Machine<State>,
+    daemon: Daemon<State>,
+    { correlationId, call }: Extract<NodeEffect, { kind: "run-driver" }>,
+  ): void {
+    const isAssign = call.operation === "assign";
+    if (isAssign) this.#checkAssignment(machine, daemon, call.resource);
+    if (isAssign) daemon.assigning.add(call.resource);
+    this.world.provider.runDriver(daemon.node, call, (result) => {
+      if (isAssign) daemon.assigning.delete(call.resource);
+      daemon.components.executor.runWhenReleased(() =>
+        this.loop.deliver(daemon, { kind: "driver-finished", correlationId, result }),
+      );
+    });
+  }
+
+  /** Throws a `Violation` unless the node may ask the provider for the address now. */
+  #checkAssignment({ name: node, resources }: Machine<State>, daemon: Daemon<State>, resource: string): void {
+    if (daemon.assigning.has(resource))
+      throw new Violation("a node has two calls of assign under way", { node, resource });
+    if (!resources.isHeld(resource))
+      throw new Violation("S1: assign was called without a running lease", { node, resource });
   }
 
   #sendHeartbeat(daemon: Daemon<State>, to: NodeName, heartbeat: Heartbeat): void {

@@ -44,6 +44,8 @@ export class Daemon<State> implements Endpoint {
   timerAt: Millis = Number.POSITIVE_INFINITY;
   /** The operations that an administrator has forced, and that have not begun. Each entry is `OPERATION RESOURCE`. */
   readonly forcedOperations = new Set<string>();
+  /** The resources for which a call of the driver's `assign` is under way. */
+  readonly assigning = new Set<string>();
   /** Pending client requests by id. */
   readonly requests = new Map<number, (result: AttemptResult) => void>();
   /** Pending requests of resource agents by id. */

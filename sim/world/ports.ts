@@ -15,6 +15,7 @@ import type {
 } from "../../src/core/survey/node-survey.js";
 import { EMPTY_SURVEY, type Offer } from "../../src/core/survey/survey.js";
 import type { Files } from "./files.js";
+import type { Destination } from "./provider.js";
 
 /** The core never parses a node's own address, so the node's name can stand for it. */
 const OWN_ADDRESS_PREFIX = "address-of-";
@@ -61,6 +62,8 @@ export class Ports {
   constructor(
     private readonly detached: ReadonlySet<NodeName>,
     private readonly filesOn: (node: NodeName) => Files | undefined,
+    /** Returns the server that answers at an address through the provider. Undefined for any other address. */
+    private readonly receiverOf: (address: string) => Destination | undefined,
   ) {}
 
   damage(node: NodeName, kind: Damage, ports?: readonly number[]): void {
@@ -100,8 +103,15 @@ export class Ports {
   attempt(from: NodeName, requests: readonly PortRequest[]): PortAttempt[] {
     return requests.map(({ check: _, ...request }) => {
       const port = { ...request, isIsolated: this.detached.has(from) };
-      const holder = this.#holders.get(port.service) ?? "";
-      if (this.#isCutOff(from, holder, port.port) || this.filtered.has(holder, port.port))
+      const receiver = this.receiverOf(port.address);
+      if (receiver?.kind === "outside" && !port.isIsolated)
+        return { ...port, outcome: "passed", reason: publicText`accepted` };
+      const holder = receiver?.kind === "node" ? receiver.node : (this.#holders.get(port.service) ?? "");
+      if (
+        this.#goesElsewhere(port.address, holder) ||
+        this.#isCutOff(from, holder, port.port) ||
+        this.filtered.has(holder, port.port)
+      )
         return { ...port, outcome: "failed", reason: publicText`no answer` };
       return this.#portsOn(holder).includes(port.port)
         ? { ...port, outcome: "passed", reason: publicText`accepted` }
@@ -125,7 +135,7 @@ export class Ports {
     return {
       groups: groups.map((group) => ({ services: group.services, offer: offerOf(group) })),
       interfaces: [{ addresses: addresses.map(({ address }) => address), ownAddress, ownPorts, hasDefaultRoute: true }],
-      idle: this.busy.has(node) ? [] : watched,
+      idle: watched.filter(({ address }) => !this.busy.has(node) || this.#goesElsewhere(address, node)),
     };
   }
 
@@ -144,6 +154,12 @@ export class Ports {
         unanswered: ports.filter((port) => !admitted.includes(port)),
       };
     });
+  }
+
+  /** Returns whether the provider moves the address, and its packets are not answered by this node. */
+  #goesElsewhere(address: string, node: NodeName): boolean {
+    const receiver = this.receiverOf(address);
+    return receiver !== undefined && (receiver.kind !== "node" || receiver.node !== node);
   }
 
   #portsOn(node: NodeName): readonly number[] {

@@ -6,14 +6,14 @@
  * promotion until a demotion or stop succeeds. The operations of one resource run in sequence, and are killed with
  * their daemon.
  *
- * Agents of type `Reloadable` and `vip` reload. Agents of type `Stateful` set a promotion score through their daemon, and
+ * Agents of type `Reloadable`, `vip` and `provider-vip` reload. Agents of type `Stateful` set a promotion score through their daemon, and
  * exit when the daemon has answered. With `score=monitor`, a start sets none.
  * Agents of type `Recovering` report what a failed start has left running as stopped, like a database that cannot answer yet.
  * Units, and agents of type `vip` and `Checked`, have a `ready` action; the others only have `validate-all`.
  *
  * A migrating resource runs on the target from the end of `migrate_to`, like a virtual machine. A leased address
  * follows the `vip` agent instead: `migrate_to` releases it and `migrate_from` adds it on the target. A routed
- * address follows `routed-vip`: `migrate_from` adds it, and it stays on the source until the stop.
+ * address follows `routed-vip` and `provider-vip`: `migrate_from` adds it, and it stays on the source until the stop.
  */
 
 import { changesAddresses } from "../../src/core/cib/addresses/address-operations.js";
@@ -76,14 +76,14 @@ const KERNEL_EXPIRY_DELAY_MS = 1050;
 const READ_ONLY_OPERATIONS: readonly string[] = ["monitor", "notify"];
 
 const STATEFUL: readonly string[] = ["Stateful", "StrictStateful"];
-const HAS_READY_ACTION: readonly string[] = ["vip", "routed-vip", "Checked"];
+const HAS_READY_ACTION: readonly string[] = ["vip", "routed-vip", "provider-vip", "Checked"];
 const CHECK_DURATION_MS = 20;
-/** Can reload all its parameters except `file`. */
 /** For the agents that support a reload: the parameters that their metadata does not call reloadable. */
 const RESTART_NAMES = new Map([
   ["Reloadable", ["file"]],
   ["Strict", ["file"]],
   ["vip", ["ip", "cidr_netmask", "nic", "label"]],
+  ["provider-vip", ["ip"]],
 ]);
 
 /** The callbacks through which agents affect the rest of the world. */
@@ -119,6 +119,8 @@ export class Resources {
   readonly #promoted = new Set<ResourceId>();
   /** The active instances that their agent reports as stopped. */
   readonly #recovering = new Set<ResourceId>();
+  /** The instances that a fault has ended, and whose stop has not begun. */
+  readonly #vanished = new Set<ResourceId>();
   readonly #jobs = new Map<ResourceId, Job[]>();
   readonly #preconditions = new Map<ResourceId, Precondition>();
   readonly #notifications: string[] = [];
@@ -156,6 +158,21 @@ export class Resources {
   /** Returns whether the instance is active and not silenced by the lease gate. */
   isExposed(resource: ResourceId): boolean {
     return this.#active.has(resource) && this.gate.passes(resource);
+  }
+
+  /**
+   * Returns whether the node may count on an address: its gate is open, and no stop has begun. An address that has
+   * vanished counts until its stop, because the daemon may not have noticed that yet.
+   */
+  isHeld(resource: ResourceId): boolean {
+    const activity = this.#active.get(resource);
+    return this.gate.passes(resource) && (activity ? activity !== "stopping" : this.#vanished.has(resource));
+  }
+
+  /** Ends an instance by a fault. Returns false if it was not active. */
+  vanish(resource: ResourceId): boolean {
+    if (this.#active.has(resource)) this.#vanished.add(resource);
+    return this.kill(resource);
   }
 
   migrationTarget(resource: ResourceId): NodeName | undefined {
@@ -289,6 +306,7 @@ export class Resources {
     this.#addDeadlines.clear();
     this.#jobs.clear();
     this.#active.clear();
+    this.#vanished.clear();
     this.#promoted.clear();
   }
 
@@ -304,6 +322,7 @@ export class Resources {
       this.#setActivity(spec.resource, "starting");
       this.#limitStartingAddress(spec.resource);
     }
+    if (spec.operation === "stop") this.#vanished.delete(spec.resource);
     if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#setActivity(spec.resource, "stopping");
     if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
     const usualMs = (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS) + Number(spec.params.CRM_meta_stop_delay ?? 0);

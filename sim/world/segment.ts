@@ -1,12 +1,16 @@
 /**
  * The network on which clients reach the service addresses, which is independent of the cluster's links. It has a
- * gateway, and clients that send to whichever node announced an address last.
+ * gateway, and clients that send to whichever node announced an address last. The address of an
+ * `ocf:quorate:provider-vip` follows the provider instead.
  */
+import type { Configuration } from "../../src/core/cib/configuration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import type { NetworkProbe, NetworkProbeResult } from "../../src/core/protocol/host-io.js";
+import { providerAddressesOf } from "../checks/documented-rules.js";
 import type { Random } from "../random.js";
 import type { Machine } from "./machine.js";
 import { Ports } from "./ports.js";
+import type { Destination, Provider } from "./provider.js";
 
 export class Segment {
   /** The nodes that are cut off from the segment, although they have a carrier. */
@@ -16,11 +20,29 @@ export class Segment {
   readonly withoutGateway = new Set<NodeName>();
   /** The share of each node's packets that the segment loses in each direction, from 0 to 1. It affects only probes. */
   readonly loss = new Map<NodeName, number>();
-  readonly ports = new Ports(this.detached, (node) => this.machines.get(node)?.resources.files);
+  readonly ports = new Ports(
+    this.detached,
+    (node) => this.machines.get(node)?.resources.files,
+    (address) => this.#receiver(address),
+  );
   hasGateway = true;
   readonly #announcedBy = new Map<ResourceId, NodeName>();
 
-  constructor(private readonly machines: ReadonlyMap<NodeName, Machine<unknown>>) {}
+  constructor(
+    private readonly machines: ReadonlyMap<NodeName, Machine<unknown>>,
+    private readonly provider: Provider,
+    private readonly configuration: () => Configuration,
+  ) {}
+
+  /** Returns the resource of each address that the provider moves. */
+  get providerAddresses(): ReadonlyMap<string, ResourceId> {
+    return providerAddressesOf(this.configuration());
+  }
+
+  /** Returns the resource's addresses if the provider moves them, and otherwise none. */
+  deliveredAddresses(resource: ResourceId): string[] {
+    return [...this.providerAddresses].flatMap(([address, owner]) => (owner === resource ? address : []));
+  }
 
   /** Interrupts the node's carrier for a moment. The switch then blocks its port until it is attached again. */
   replug(node: NodeName): void {
@@ -32,7 +54,7 @@ export class Segment {
     return !this.detached.has(node) && !this.withoutGateway.has(node);
   }
 
-  /** Returns the nodes that answer ARP requests for the address. */
+  /** Returns the nodes that answer a packet for the address, such as an ARP request. */
   responders(resource: ResourceId): readonly NodeName[] {
     const holders = [...this.machines.values()].filter(({ resources }) => resources.answers(resource));
     return holders.map(({ name }) => name).filter((node) => !this.detached.has(node));
@@ -44,7 +66,22 @@ export class Segment {
 
   /** Returns the node that clients reach at the address, if any. */
   server(resource: ResourceId): NodeName | undefined {
-    return this.responders(resource).find((node) => node === this.#announcedBy.get(resource));
+    const addresses = this.deliveredAddresses(resource);
+    return this.responders(resource).find((node) =>
+      addresses.length > 0
+        ? this.reachesGateway(node) && addresses.every((address) => this.provider.deliversTo(node, address))
+        : node === this.#announcedBy.get(resource),
+    );
+  }
+
+  /** Returns the server that answers a packet through the provider. Undefined if the provider does not move the address. */
+  #receiver(address: string): Destination | undefined {
+    const resource = this.providerAddresses.get(address);
+    if (resource === undefined) return undefined;
+    const destination = this.provider.destination(address);
+    if (destination.kind !== "node") return destination;
+    const answers = this.reachesGateway(destination.node) && this.responders(resource).includes(destination.node);
+    return answers ? destination : { kind: "nobody" };
   }
 
   probe(node: NodeName, { kind, resource }: NetworkProbe, random: Random): NetworkProbeResult {
@@ -54,6 +91,13 @@ export class Segment {
     if (kind === "gateway")
       return { carrierChanges, ...(this.hasGateway && { responded: this.reachesGateway(node) && passes(node) }) };
     const isHeard = (other: NodeName) => other !== node && passes(node) && passes(other);
+    if (kind === "delivery") {
+      if (this.machines.get(node)?.resources.active.has(resource)) return { carrierChanges };
+      const receivers = this.deliveredAddresses(resource).flatMap((address) => this.#receiver(address) ?? []);
+      const responds = (each: Destination) =>
+        each.kind === "node" ? isHeard(each.node) : each.kind === "outside" && passes(node);
+      return { carrierChanges, responded: this.reachesGateway(node) && receivers.some(responds) };
+    }
     return {
       responded: this.responders(resource).some(isHeard),
       peerResponded: [...this.machines.values()].some(({ name, responds }) => responds && isHeard(name)),

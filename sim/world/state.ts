@@ -19,6 +19,7 @@ import type { Etcd } from "./etcd.js";
 import type { Daemon, Machine } from "./machine.js";
 import { Network } from "./network.js";
 import { membershipConfig, type WorldOptions } from "./options.js";
+import { Provider } from "./provider.js";
 import { Segment } from "./segment.js";
 import { Witness } from "./witness.js";
 
@@ -48,7 +49,8 @@ export class WorldState<State> {
   /** Whether a daemon has been asked to restart or to shut down, for which the nodes may extend their leases. */
   mayExtendLeases = false;
   protected readonly machinesByName = new Map<NodeName, Machine<State>>();
-  readonly segment = new Segment(this.machinesByName);
+  readonly provider: Provider = new Provider(this);
+  readonly segment: Segment = new Segment(this.machinesByName, this.provider, () => this.invariants.configuration);
   readonly #allNodes: MembershipConfig;
 
   constructor(

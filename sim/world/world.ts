@@ -191,7 +191,7 @@ export class World<State> extends WorldState<State> {
     // A check is a timer of the daemon, and has no process that could die.
     const agent = writtenPrimitives(this.invariants.configuration).find(({ id }) => id === resource)?.agent;
     if (agent === "ocf:quorate:check") return;
-    if (!resources.kill(resource)) throw new RangeError(`${resource} is not active on ${node}`);
+    if (!resources.vanish(resource)) throw new RangeError(`${resource} is not active on ${node}`);
     if (detection === "silent" || !daemon) return;
     this.markActivity();
     const input: NodeInput =
