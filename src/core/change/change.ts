@@ -3,7 +3,7 @@ import { allResources, type Configuration, primitivesOf } from "../cib/configura
 import { applyEdit } from "../cib/editing/edits.js";
 import { withoutNode } from "../cib/editing/node-references.js";
 import type { SecretValues } from "../cib/revisions/revision.js";
-import { changeSecret } from "../cib/secrets/secret-values.js";
+import { addSecrets, changeSecret } from "../cib/secrets/secret-values.js";
 import type { ClusterStatus, OneShotRequest } from "../cib/status.js";
 import { applyTicketChange, findTicket, type TicketChange } from "../cib/tickets.js";
 import { inputWithoutSecrets } from "../client/scheduler-input.js";
@@ -37,7 +37,7 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
   };
   switch (change.kind) {
     case "replace-configuration":
-      return withConfiguration(state, change.configuration);
+      return withConfiguration(state, change.configuration, addSecrets(revision.secrets, change.secrets));
     case "restore-backup":
       return withConfiguration(state, change.configuration, change.secrets);
     case "edit": {

@@ -114,8 +114,9 @@ export type RequestBody =
       readonly kind: "replace-configuration";
       readonly configuration: Configuration;
       readonly base?: RevisionVersion;
-      /** These two replace the current ones. Only a user who may write the whole configuration can set them. */
+      /** Replaces the current record. Only a user who may write the whole configuration can set it. */
       readonly applied?: AppliedFile;
+      /** Are added to the stored ones, or replace their values. They need the same permission. */
       readonly secrets?: SecretValues;
       /** See `Revision.restores`. It needs the same permission. */
       readonly restores?: RevisionVersion;

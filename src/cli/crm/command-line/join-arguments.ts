@@ -34,6 +34,8 @@ function maskAlertArgument(word: string, index: number, words: readonly string[]
  * XYZ`.
  */
 function isSecretNameArgument(previousWord = ""): boolean {
+  // This token is a timeout.
+  if (previousWord === "totem.token") return false;
   return isSecretName(previousWord.split(".").at(-1) ?? "") && !previousWord.includes("=");
 }
 

@@ -1,5 +1,5 @@
 /**
- * Passwords: parameters of resources and alerts whose names start with `passw`, and the URLs of webhooks. They are shown
+ * Passwords: parameters of resources and alerts whose names start with `passw`, API tokens, and the URLs of webhooks. They are shown
  * as `******`. When an edited configuration is loaded again, obscured values are restored from the current one.
  */
 
@@ -14,7 +14,7 @@ export const OBSCURED = "******";
 export const WEBHOOK_URL = "webhook_url";
 
 export function isSecretName(name: string): boolean {
-  return name.startsWith("passw") || name === WEBHOOK_URL;
+  return name.startsWith("passw") || name === "token" || name === WEBHOOK_URL;
 }
 
 /** Returns whether the configuration contains masked values, as in a report or the output for an unprivileged user. */

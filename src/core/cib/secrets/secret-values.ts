@@ -9,7 +9,7 @@
  * same effect as changing any other parameter.
  */
 import type { ResourceId } from "../../model/names.js";
-import { getOwn, memoizeRecent } from "../../model/records.js";
+import { getOwn, mapValues, memoizeRecent } from "../../model/records.js";
 import { allResources, type Configuration, type Values } from "../configuration.js";
 import { applyEdit } from "../editing/edits.js";
 import { definedNames, effectiveValues, possibleValues } from "../options/attribute-sets.js";
@@ -76,6 +76,15 @@ export function referencedSecrets(
     ...(Object.keys(usedSecrets).length > 0 ? { secrets: usedSecrets } : {}),
     ...(missing === undefined ? {} : { missing }),
   };
+}
+
+/** Returns the stored secrets with `added`, which take precedence. */
+export function addSecrets(
+  stored: SecretValues | undefined,
+  added: SecretValues | undefined,
+): SecretValues | undefined {
+  if (!added) return stored;
+  return { ...stored, ...mapValues(added, (values, owner) => ({ ...getOwn(stored, owner), ...values })) };
 }
 
 export function lookUpSecret(secrets: SecretValues = {}, owner: string, name: string): string | undefined {

@@ -1,7 +1,7 @@
 /** Validates that the parameter `strict` of a check agrees with the rules that read the check. */
 
 import { memoize } from "../../model/records.js";
-import { isAddressAgent, isRoutedAddress } from "../agent-traits.js";
+import { isAddressAgent, isAnnouncedAddress } from "../agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf } from "../configuration.js";
 import { type ConfiguredCheck, findCheck } from "../health/checks.js";
 import { primitiveValues } from "../options/attribute-sets.js";
@@ -61,7 +61,7 @@ function checkRules(issues: Issues, { id, attribute, strict, dependents }: Confi
       `${lenient} lets ${address.id} run where ${id} fails, although the check has strict=true: ` +
         `write the rule as \`-inf: ${attribute} ne 1\``,
     );
-  else if (isRoutedAddress(address.agent))
+  else if (isAnnouncedAddress(address.agent))
     issues.error(
       ["constraints", lenient],
       `the routed address ${address.id} must be withdrawn when ${id} fails, because another site may announce it: ` +

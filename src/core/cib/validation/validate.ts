@@ -44,6 +44,7 @@ import {
   checkText,
   checkUserDefinedValues,
 } from "./options.js";
+import { checkProviderAddresses } from "./provider-addresses.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 import { checkResource, checkTemplate, checkUtilization } from "./resources.js";
 import { checkAttributeSets } from "./rules.js";
@@ -69,6 +70,7 @@ export function validateConfiguration(configuration: Configuration, context: Val
   checkHealthChecks(issues, configuration);
   checkGuardedAddresses(issues, configuration);
   checkClientPorts(issues, configuration);
+  checkProviderAddresses(issues, configuration);
   checkTags(issues, configuration, known);
   for (const constraint of configuration.constraints) checkConstraint(issues, constraint, known);
   checkSelfColocations(issues, configuration);

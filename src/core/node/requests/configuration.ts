@@ -1,11 +1,20 @@
 /** Requests that write a revision of the resource configuration. */
 
+import { findDriverChange } from "../../access/provider-drivers.js";
+import { providerAddresses } from "../../cib/addresses/provider-addresses.js";
 import type { Configuration } from "../../cib/configuration.js";
 import { applyEdit } from "../../cib/editing/edits.js";
 import { followRenames } from "../../cib/files/file-changes.js";
 import { type ManagedFiles, NO_FILES } from "../../cib/files/managed-files.js";
 import { compareVersions, formatVersion, type Revision } from "../../cib/revisions/revision.js";
-import { changeSecret, referencedSecrets, withSecretValues } from "../../cib/secrets/secret-values.js";
+import {
+  addSecrets,
+  changeSecret,
+  lookUpSecret,
+  referencedSecrets,
+  secretNames,
+  withSecretValues,
+} from "../../cib/secrets/secret-values.js";
 import { limitIssues } from "../../cib/validation/limits.js";
 import { sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
@@ -33,13 +42,14 @@ export function replaceConfiguration(
   queued: QueuedRequest,
   request: Extract<Request, { kind: "replace-configuration" }>,
 ): Refusal | undefined {
-  const { version } = context.dc.replication.revision;
+  const { version, secrets: stored } = context.dc.replication.revision;
   if (request.base && compareVersions(request.base, version) !== 0) {
     const versions = `revision ${formatVersion(request.base)}, now ${formatVersion(version)}`;
     const message = `the configuration has changed since it was read (${versions}): reload it and try again`;
     return { code: "conflict", message };
   }
-  return writeConfiguration(context, queued, request);
+  const secrets = addSecrets(stored, request.secrets);
+  return writeConfiguration(context, queued, { ...request, ...(secrets && { secrets }) });
 }
 
 export function restoreBackup(
@@ -95,6 +105,9 @@ function writeConfiguration(
   const { configuration, comment, applied, restores } = content;
   const secrets = content.secrets ?? current.secrets;
   const files = content.files ?? filesAfterChange(current, configuration);
+  // The DC decides this, because the replica of the client's node may be out of date.
+  const reserved = queued.author === "root" ? undefined : findDriverChange(current.configuration, configuration);
+  if (reserved) return { code: "not-permitted", message: `only root may ${reserved}` };
   const obstacle = findChangeObstacle(context, configuration);
   if (obstacle) return { code: "no-quorum", message: `cannot change the configuration: ${obstacle}` };
   // Any first revision takes the place of quorate.yaml, so it must come from a file or a backup.
@@ -137,6 +150,13 @@ export function checkConfiguration(
   if (limitIssue) return { code: "invalid", message: limitIssue.message };
   const validationError = validateRevision(context, configuration, context.state.membershipConfig);
   if (validationError) return validationError;
+  const tokenless = providerAddresses(configuration).find(
+    ({ id }) => secretNames(configuration, id).includes("token") && lookUpSecret(secrets, id, "token") === undefined,
+  );
+  if (tokenless) {
+    const message = `the cluster has no token for ${tokenless.id}: give its set-up the option token-file`;
+    return { code: "invalid", message };
+  }
   const { missing } = referencedSecrets(configuration, secrets);
   if (missing !== undefined) {
     const message =

@@ -1,0 +1,34 @@
+/**
+ * Only root may decide which program and which URL get a provider's token, whatever the ACLs say. Validation keeps
+ * these parameters on the primitive itself, and free of rules (cib/validation/provider-addresses.ts).
+ */
+import { providerAddresses } from "../cib/addresses/provider-addresses.js";
+import type { Configuration, Primitive } from "../cib/configuration.js";
+import { effectiveValues } from "../cib/options/attribute-sets.js";
+import { mapParams } from "../cib/secrets/passwords.js";
+import { deepEqual } from "../model/deep-equal.js";
+
+/** Returns the first part of the change that needs root, as the rest of "only root may ...", or undefined. */
+export function findDriverChange(before: Configuration, after: Configuration): string | undefined {
+  const earlier = new Map(providerAddresses(before).map((each) => [each.id, recipientOf(each)]));
+  const later = providerAddresses(after);
+  const redirected = later.find((each) => !deepEqual(earlier.get(each.id), recipientOf(each)));
+  if (redirected) return `name the driver or the endpoint of ${redirected.id}`;
+  // A secret belongs to an id, whatever kind of object has that id.
+  const heir = tokenOwners(after).find((id) => earlier.has(id) && !later.some((each) => each.id === id));
+  return heir === undefined ? undefined : `pass the token of ${heir} to another agent`;
+}
+
+function recipientOf({ params }: Primitive): readonly string[] {
+  const { provider = "", endpoint = "" } = effectiveValues(params);
+  return [provider, endpoint];
+}
+
+function tokenOwners(configuration: Configuration): string[] {
+  const owners: string[] = [];
+  mapParams(configuration, (owner, name, value) => {
+    if (name === "token") owners.push(owner);
+    return value;
+  });
+  return owners;
+}
