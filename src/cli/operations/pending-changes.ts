@@ -5,6 +5,7 @@
  * revision. If another client committed first, the changes are rebased onto its revision. The commit fails if both
  * changed the same object, or if the changes replace the whole configuration.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
@@ -14,7 +15,9 @@ import {
   compareVersions,
   formatVersion,
   type RevisionVersion,
+  type SecretValues,
 } from "../../core/cib/revisions/revision.js";
+import { addSecrets } from "../../core/cib/secrets/secret-values.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../core/protocol/client-api.js";
 import { ChangeStands, CommandEnded, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -44,6 +47,8 @@ export class PendingChanges {
   private base: ClusterState | undefined;
   private configuration: Configuration | undefined;
   private applied: AppliedFile | undefined;
+  /** The secrets that the commit adds or replaces. */
+  secrets: SecretValues | undefined;
   private restores: RevisionVersion | undefined;
   private readonly comments: string[] = [];
   /** Whether the changes replace the whole configuration, which rules out merging. */
@@ -89,6 +94,11 @@ export class PendingChanges {
     this.applied = applied;
   }
 
+  /** Adds secrets to the staged configuration. They must differ from the stored ones. */
+  stageSecrets(secrets: SecretValues): void {
+    this.secrets = addSecrets(this.secrets, secrets);
+  }
+
   /**
    * Records that a command found nothing to change in `state`. That state may be stale or uncommitted, so `commit` asks
    * the cluster to confirm it.
@@ -101,7 +111,7 @@ export class PendingChanges {
     if (!this.base || !this.configuration) return false;
     const { configuration, applied } = this.base.revision;
     const isOtherFile = this.applied !== undefined && !isDeepStrictEqual(this.applied, applied);
-    return isOtherFile || !isDeepStrictEqual(this.configuration, configuration);
+    return isOtherFile || this.secrets !== undefined || !isDeepStrictEqual(this.configuration, configuration);
   }
 
   /** Commits atomically. Throws CommandError if the cluster refuses; the changes then stay pending. */
@@ -127,12 +137,12 @@ export class PendingChanges {
 
   private async write(confirmation: Confirmation | undefined): Promise<void> {
     for (let attempt = 1; this.base && this.configuration && this.hasChanges; attempt++) {
-      const { configuration, base, applied, restores } = this;
+      const { configuration, base, applied, secrets, restores } = this;
       const comment = this.comments.join("; ");
       try {
         const request = { kind: "replace-configuration", configuration, base: base.revision.version, comment } as const;
         await this.cluster.request(
-          { ...request, ...(applied && { applied }), ...(restores && { restores }) },
+          { ...request, ...(applied && { applied }), ...(secrets && { secrets }), ...(restores && { restores }) },
           attempt === 1 ? confirmation : undefined,
         );
         return;
@@ -174,6 +184,7 @@ export class PendingChanges {
     this.base = undefined;
     this.configuration = undefined;
     this.applied = undefined;
+    this.secrets = undefined;
     this.restores = undefined;
     this.comments.length = 0;
     this.whole = false;

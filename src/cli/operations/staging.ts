@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
+import type { SecretValues } from "../../core/cib/revisions/revision.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -33,9 +34,11 @@ export async function stageChange(
   after: Configuration,
   warnings: readonly string[],
   replaceAll = false,
+  secrets?: SecretValues,
 ): Promise<number> {
   await warnOfChange(session, before, after, warnings);
-  if (isDeepStrictEqual(after, before.revision.configuration)) {
+  if (secrets) session.pendingChanges.stageSecrets(secrets);
+  if (!secrets && isDeepStrictEqual(after, before.revision.configuration)) {
     session.pendingChanges.confirmUnchanged(before);
     session.info("the configuration is already up to date; nothing was changed");
   } else session.pendingChanges.stage(before, after, line, replaceAll);

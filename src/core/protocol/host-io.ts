@@ -24,7 +24,7 @@ import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import type { TraceSettings } from "../cib/options/tracing.js";
 import type { PrivilegedPath } from "../cib/privileged-paths.js";
 import type { Feature } from "../cib/revisions/feature-level.js";
-import type { Revision } from "../cib/revisions/revision.js";
+import type { Revision, SecretValues } from "../cib/revisions/revision.js";
 import type { EtcdRequest, EtcdResult } from "../etcd/messages.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -187,6 +187,8 @@ export interface NodeFileReport {
 export interface FileContent extends DeclaredFile {
   /** Covers the cluster's name, the membership configuration and `configuration`. */
   readonly digest: string;
+  /** The tokens in the files that the set-ups name. They are read only for the first configuration. */
+  readonly secrets?: SecretValues;
 }
 
 export type NodeEffect =

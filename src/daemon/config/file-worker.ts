@@ -1,4 +1,5 @@
 /** The worker that parses quorate.yaml with its resources. It is started for one call (node-file.ts). */
+
 import { createHash } from "node:crypto";
 import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
 import { cachedAgentMetadata } from "../../agents/metadata-cache.js";
@@ -6,6 +7,7 @@ import { findAddressConflicts } from "../../core/cib/addresses/address-conflicts
 import { nodeIdsByName } from "../../core/cib/membership/membership-config.js";
 import type { FileContent } from "../../core/protocol/host-io.js";
 import type { Problem } from "../../formats/common/problem.js";
+import type { TokenFile } from "../../formats/common/token-file.js";
 import { parseFileConfiguration } from "../../formats/node-config/file-configuration.js";
 import type { QuorateConfig } from "../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../formats/node-config/quorate-yaml.js";
@@ -13,7 +15,12 @@ import { withMembership } from "../../formats/node-config/quorate-yaml-printer.j
 import { connectToMain } from "../workers/worker-process.js";
 
 export type ParsedFile =
-  | { readonly kind: "ok"; readonly config: QuorateConfig; readonly content?: FileContent }
+  | {
+      readonly kind: "ok";
+      readonly config: QuorateConfig;
+      readonly content?: FileContent;
+      readonly tokenFiles?: readonly TokenFile[];
+    }
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };
 
 export const FILE_SERVICE = { parse, withMembership };
@@ -28,7 +35,7 @@ async function parse(text: string, path: string, checksAgents: boolean): Promise
   const { cluster, membership } = settings.config;
   const result = parseFileConfiguration(text, path, { nodeIds: nodeIdsByName(membership) });
   if (result.kind === "problems") return result;
-  const { configuration } = result;
+  const { configuration, tokenFiles = [] } = result;
   const agents = checksAgents && (await lookUpAgents(configuration, cachedAgentMetadata));
   const issues = agents ? checkAgainstAgents(configuration, agents, configuration) : [];
   const conflicts = configuration.resources.flatMap((resource) =>
@@ -40,7 +47,7 @@ async function parse(text: string, path: string, checksAgents: boolean): Promise
   if (problems.length > 0) return { kind: "problems", problems };
   const shared = JSON.stringify([cluster, Object.entries(membership.nodes).sort(), membership.quorum, configuration]);
   const digest = createHash("sha256").update(shared).digest("hex").slice(0, 16);
-  return { ...settings, content: { ...result.declared, digest } };
+  return { ...settings, content: { ...result.declared, digest }, tokenFiles };
 }
 
 export function runFileWorker(): void {

@@ -28,7 +28,7 @@ import type { WorkerLogger } from "../log.js";
 import { replaceFile } from "../store/durable-file.js";
 import { WorkerProcess } from "../workers/worker-process.js";
 import type { FILE_SERVICE, ParsedFile } from "./file-worker.js";
-import { describeExposedPassword, readIfTrusted, resolveForWriting } from "./trusted-file.js";
+import { describeExposedPassword, readIfTrusted, readTokens, resolveForWriting, type Tokens } from "./trusted-file.js";
 
 /** How often the file's metadata are compared. The file is read when they have changed. */
 const STAT_INTERVAL_MS = 2000;
@@ -81,6 +81,7 @@ export class NodeFile {
   private membership: MembershipConfig;
   private revisions: readonly Revision[] | undefined;
   private exposedPassword: PublicText | undefined;
+  private tokens: Tokens = {};
   private reported: NodeFileReport = {};
   private queue: Promise<void> = Promise.resolve();
   private readonly check = () => this.refresh();
@@ -129,7 +130,8 @@ export class NodeFile {
       const isEdited = await this.read();
       while (this.membership !== this.host.cluster().membership) await this.follow(this.host.cluster().membership);
       const hasExposureChanged = await this.checkPasswords();
-      if (isEdited || hasExposureChanged || hasClusterChanged) this.report();
+      const haveTokensChanged = await this.checkTokens();
+      if (isEdited || hasExposureChanged || haveTokensChanged || hasClusterChanged) this.report();
       await this.saveCopy();
     };
     this.queue = this.queue.then(update).catch(({ message }: Error) => {
@@ -161,10 +163,21 @@ export class NodeFile {
   /** Returns true if the result has changed. A report waits for the first configuration, which any problem holds back. */
   private async checkPasswords(): Promise<boolean> {
     const { file, exposedPassword: previous } = this;
-    const isConfigured = this.host.cluster().revisions.some(({ version }) => !isEmptyVersion(version));
-    const configuration = file.kind === "ok" && isConfigured ? file.content?.configuration : undefined;
+    const configuration = file.kind === "ok" && this.isConfigured() ? file.content?.configuration : undefined;
     this.exposedPassword = await describeExposedPassword(this.startup.path, configuration);
     return this.exposedPassword !== previous;
+  }
+
+  /** Returns true if the result has changed. Once the cluster has stored the tokens, their files may be deleted. */
+  private async checkTokens(): Promise<boolean> {
+    const { file, tokens: previous } = this;
+    const tokens = await readTokens((file.kind === "ok" && !this.isConfigured() && file.tokenFiles) || []);
+    if (!deepEqual(tokens, previous)) this.tokens = tokens;
+    return this.tokens !== previous;
+  }
+
+  private isConfigured(): boolean {
+    return this.host.cluster().revisions.some(({ version }) => !isEmptyVersion(version));
   }
 
   /** Writes a new membership configuration into a file that had the previous one. */
@@ -198,8 +211,12 @@ export class NodeFile {
   }
 
   private report(): void {
-    const content = this.file.kind === "ok" ? this.file.content : undefined;
-    const problems = [this.findProblem(), this.exposedPassword].filter((each) => each !== undefined);
+    const declared = this.file.kind === "ok" ? this.file.content : undefined;
+    const { secrets } = this.tokens;
+    const content = declared && secrets ? { ...declared, secrets } : declared;
+    const problems = [this.findProblem(), this.tokens.problem, this.exposedPassword].filter(
+      (each) => each !== undefined,
+    );
     const problem = problems.length > 0 ? joinPublic(problems, "; it also ") : undefined;
     if (content === this.reported.content && problem === this.reported.problem) return;
     if (problem && problem !== this.reported.problem) this.logger.warn(`${this.startup.path} ${problem}`);

@@ -4,11 +4,13 @@ import { readFile, realpath } from "node:fs/promises";
 import { dirname } from "node:path";
 import { examinePath, requireTrustedPath } from "../../agents/trusted-path.js";
 import type { Configuration } from "../../core/cib/configuration.js";
+import type { SecretValues } from "../../core/cib/revisions/revision.js";
 import { containsPassword } from "../../core/cib/secrets/secret-values.js";
 import type { Name } from "../../core/model/names.js";
 import { type PublicText, publicText } from "../../core/model/public-text.js";
 import { memoize } from "../../core/model/records.js";
 import { shellQuote } from "../../core/model/shell.js";
+import { parseToken, type TokenFile, tokenSecrets } from "../../formats/common/token-file.js";
 
 /**
  * Returns whether the configuration contains a password. The permissions are checked after every revision, but a large
@@ -49,4 +51,24 @@ export async function describeExposedPassword(
   return isReadable
     ? publicText`has a password or a webhook that other users can read; run \`chmod 600 ${shellQuote(path)}\`, and replace that secret`
     : undefined;
+}
+
+/** `problem` completes "quorate.yaml ...". Both are absent if the file names no token file. */
+export interface Tokens {
+  readonly secrets?: SecretValues;
+  readonly problem?: PublicText;
+}
+
+/** Returns the tokens in these files, or the problem of the first that has none. */
+export async function readTokens(files: readonly TokenFile[]): Promise<Tokens> {
+  let secrets: SecretValues | undefined;
+  for (const { path, resources, position } of files) {
+    const token = parseToken(await readIfTrusted(path));
+    if (token === undefined)
+      return {
+        problem: publicText`is not loaded, because its token-file in line ${position.line} is unusable; create that file with the token as its only line, and let only root change it`,
+      };
+    secrets = { ...secrets, ...tokenSecrets(resources, token) };
+  }
+  return secrets ? { secrets } : {};
 }

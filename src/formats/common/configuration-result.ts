@@ -17,6 +17,7 @@ import { validateChange } from "../../core/cib/validation/validate.js";
 import type { NodeName } from "../../core/model/names.js";
 import { createProblemList, type Position, type Problem, type ReportProblem, sortedProblems } from "./problem.js";
 import type { SourceMap } from "./source-map.js";
+import type { TokenFile } from "./token-file.js";
 
 export interface ConfigurationContext {
   /** All nodes of the cluster with their numeric ids. */
@@ -40,6 +41,8 @@ export type ConfigurationResult =
       /** The declarations of the text itself, before `complete`. */
       readonly declared: DeclaredFile;
       readonly warnings: readonly Problem[];
+      /** Only quorate.yaml has any. */
+      readonly tokenFiles?: readonly TokenFile[];
       /** Adds a source position to an issue that is found later, for example by checking agent metadata. */
       readonly locate: (issue: Issue) => Problem;
     }

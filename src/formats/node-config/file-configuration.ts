@@ -9,6 +9,7 @@
  * `configuration` is cluster YAML, on top of the defaults of `crm cluster init`. Each entry of `setup` then adds what
  * the `crm setup` command of that name would add.
  */
+
 import * as z from "zod/mini";
 import { declarationKeys } from "../../core/cib/applied-file/declarations.js";
 import { type Configuration, EMPTY_CONFIGURATION, type Options } from "../../core/cib/configuration.js";
@@ -24,6 +25,7 @@ import { type ConfigurationContext, type ConfigurationResult, validateParsed } f
 import { createProblemList, quoted, START_OF_FILE } from "../common/problem.js";
 import { type KeyPath, mapping, SettingsDocument } from "../common/settings-schema.js";
 import { SourceMap } from "../common/source-map.js";
+import type { TokenFile } from "../common/token-file.js";
 import { readMapping, readYaml } from "../common/yaml-item.js";
 import { applySetup, SetupConflict } from "../setups/configuration.js";
 import { parseSetup, SETUP_OPTIONS, type Setup, SetupOptionError, type SetupValues } from "../setups/options.js";
@@ -70,6 +72,7 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
   let configuration = withInitialDefaults(written?.configuration ?? EMPTY_CONFIGURATION);
   const names = new Set<string>();
   const setups: Setup[] = [];
+  const tokenFiles: TokenFile[] = [];
   for (const { kind, values, path } of entries) {
     try {
       const setup = parseSetup(kind as SetupKind, values as SetupValues);
@@ -77,8 +80,15 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
         throw new SetupOptionError("name", `${quoted(setup.name)} is already in use: give each entry its own name`);
       names.add(setup.name);
       checkPreferredNode(document, [...path, "prefer"], values?.prefer ?? [], Object.keys(context.nodeIds));
-      configuration = applySetup(configuration, setup).configuration;
+      const tokenFile = setup.provider?.tokenFile;
+      if (tokenFile?.startsWith("/") === false) throw new SetupOptionError("token-file", "must be an absolute path");
+      const plan = applySetup(configuration, setup);
+      configuration = plan.configuration;
       setups.push(setup);
+      if (tokenFile !== undefined) {
+        const position = document.position([...path, "token-file"]);
+        tokenFiles.push({ path: tokenFile, resources: plan.vips.map(({ id }) => id), position });
+      }
     } catch (error) {
       if (error instanceof SetupOptionError)
         document.report([...path, error.option], `${error.option} ${error.message}`);
@@ -91,7 +101,8 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
         if (!sourceMap.has([section, id])) sourceMap.record([section, id], document.position(path));
   }
   const defaults = findDefaults(configuration, written?.configuration ?? EMPTY_CONFIGURATION, setups);
-  return validateParsed(configuration, context, { file, sourceMap, problems, report, defaults });
+  const result = validateParsed(configuration, context, { file, sourceMap, problems, report, defaults });
+  return result.kind === "ok" ? { ...result, tokenFiles } : result;
 }
 
 /**

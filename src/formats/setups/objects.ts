@@ -11,7 +11,7 @@
  * monitor interval or another id, survive another run.
  */
 
-import { isRoutedAddress } from "../../core/cib/agent-traits.js";
+import { isAnnouncedAddress, isProviderAddress } from "../../core/cib/agent-traits.js";
 import {
   type AgentName,
   type Clone,
@@ -29,6 +29,7 @@ import { commandOf } from "../../core/cib/health/check-users.js";
 import { CLIENT_PORTS, formatClientPort } from "../../core/cib/health/client-ports.js";
 import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
+import { SECRET_PLACEHOLDER } from "../../core/cib/secrets/secret-values.js";
 import { banCondition, checkRuleId } from "../../core/cib/setups/check-rules.js";
 import type { SetupOwner } from "../../core/cib/setups/setup-owner.js";
 import { addressesOf, preferenceId, type StoredSetup, setupOf, withSetupOwner } from "../../core/cib/setups/setups.js";
@@ -41,6 +42,7 @@ import {
   type AddressFamily,
   CHECK_CRITERIA,
   isPrimaryCheck,
+  type ProviderSettings,
   type ProxySettings,
   type Setup,
   type UnitSettings,
@@ -82,7 +84,7 @@ export function checkId(name: string, index: number): string {
 
 export function buildObjects(setup: Setup, stored: StoredSetup | undefined): SetupObjects {
   const owner = { ...setup, stored };
-  const vips = setup.families.map((family) => buildVip(owner, family, setup.ports));
+  const vips = setup.families.map((family) => buildVip(owner, family, setup));
   const checks = buildChecks(owner, setup.checks);
   const clones = checks.map((check) => buildClone(owner, `${check.id}-clone`, check));
   const placeAt = (leader: string, followers: readonly string[]): Constraint[] => [
@@ -110,16 +112,30 @@ export function buildObjects(setup: Setup, stored: StoredSetup | undefined): Set
   };
 }
 
-function buildVip(owner: Owner, { version, addresses, prefix, nic }: AddressFamily, ports: Setup["ports"]): Primitive {
+function buildVip(
+  owner: Owner,
+  { version, addresses, prefix, nic }: AddressFamily,
+  { ports, provider }: Setup,
+): Primitive {
   // A unit stops before its address moves, which leaves no connections to hand over.
   const handover = owner.kind === "service" && { "allow-migrate": "false" };
   const initial = { meta: optionsOf({ "resource-stickiness": "100", ...handover }) };
   const old = owner.stored?.vips.find((vip) => versionOf(vip) === version);
-  const base = old ?? newPrimitive(owner, vipId(owner.name, version), ownAgent("vip"), initial);
+  const agent = ownAgent(provider ? "provider-vip" : "vip");
+  const existing = old ?? newPrimitive(owner, vipId(owner.name, version), agent, initial);
+  // Parameters are not carried over to another agent.
+  const base =
+    isProviderAddress(existing.agent) === isProviderAddress(agent) ? existing : { ...existing, agent, params: [] };
   const ip = !deepEqual(addressesOf(base).toSorted(), addresses) && { ip: addresses.join(" ") };
   const own = ports?.filter(({ address }) => address === undefined || addresses.includes(address));
   const meta = withValues(base.meta, { [CLIENT_PORTS]: own && (own.map(formatClientPort).join(" ") || "none") });
-  return { ...base, meta, params: withValues(base.params, { ...ip, cidr_netmask: prefix, nic }) };
+  const delivery = provider ? providerParameters(provider, base) : { cidr_netmask: prefix, nic };
+  return { ...base, meta, params: withValues(base.params, { ...ip, ...delivery }) };
+}
+
+function providerParameters({ driver, endpoint, hasToken, tokenFile }: ProviderSettings, { params }: Primitive) {
+  const kept = tokenFile === undefined ? effectiveValues(params).token : undefined;
+  return { provider: driver, endpoint, token: hasToken ? kept || SECRET_PLACEHOLDER : undefined };
 }
 
 /**
@@ -163,12 +179,12 @@ export function defaultCheckTiming(params: Values): Values {
 }
 
 /**
- * Returns `strict` for a check whose option omits it. An address must not stay on a replica, and a routed one must be
+ * Returns `strict` for a check whose option omits it. An address must not stay on a replica, and one that BGP announces must be
  * withdrawn, because another site may announce it too.
  */
 export function defaultStrict(params: Values, stored?: StoredSetup): string {
   const primitives = stored?.resources.flatMap(primitivesOf) ?? [];
-  return String(isPrimaryCheck(params) || primitives.some(({ agent }) => isRoutedAddress(agent)));
+  return String(isPrimaryCheck(params) || primitives.some(({ agent }) => isAnnouncedAddress(agent)));
 }
 
 /** Removes what the check no longer tests, but keeps its timing. A command also keeps what no option can set. */

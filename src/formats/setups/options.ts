@@ -1,5 +1,6 @@
 /** Reads the short description of a set-up. The options of `crm setup` and the keys in a file are the same words. */
 
+import { endpointProblem, providerProblem, SHIPPED_DRIVERS } from "../../core/cib/addresses/provider-addresses.js";
 import type { Values } from "../../core/cib/configuration.js";
 import {
   EXPECTATIONS_SYNTAX,
@@ -13,7 +14,7 @@ import { type IpAddress, isHostAddress, parseIpAddress } from "../../core/model/
 import type { NodeName } from "../../core/model/names.js";
 import { splitCommandOption } from "./command-option.js";
 
-const COMMON_OPTIONS = ["name", "vip", "port", "nic", "prefer"] as const;
+const COMMON_OPTIONS = ["name", "vip", "port", "nic", "prefer", "provider", "endpoint", "token-file"] as const;
 
 /** The options of each kind of set-up. */
 export const SETUP_OPTIONS = {
@@ -43,11 +44,22 @@ export interface UnitSettings {
   readonly unitCheck: Values | undefined;
 }
 
+export interface ProviderSettings {
+  /** The name of a driver that ships with Quorate, or an absolute path. */
+  readonly driver: string;
+  readonly endpoint: string | undefined;
+  readonly hasToken: boolean;
+  /** The file with a new token. Without one, the set-up keeps the token that it has. */
+  readonly tokenFile: string | undefined;
+}
+
 export type Setup = {
   readonly name: string;
   /** At least one. IPv4 comes first. */
   readonly families: readonly AddressFamily[];
   readonly prefer: NodeName | undefined;
+  /** Undefined if ARP and NDP move the addresses. */
+  readonly provider: ProviderSettings | undefined;
   /** The ports that clients use. Undefined leaves them to the address probe to find. */
   readonly ports: readonly ClientPort[] | undefined;
   /** The checks that every node runs, as parameters of ocf:quorate:check. */
@@ -68,10 +80,12 @@ export interface AddressFamily {
 
 /** An existing set-up. Its addresses and checks may have edits that `values` cannot express. */
 export interface CurrentSetup extends Pick<Setup, "families" | "checks">, Pick<UnitSettings, "unitCheck"> {
+  /** Lacks `token-file`, which is not stored. */
   readonly values: SetupValues;
+  readonly hasToken: boolean;
 }
 
-const NEW_SETUP: CurrentSetup = { values: {}, families: [], checks: [], unitCheck: undefined };
+export const NEW_SETUP: CurrentSetup = { values: {}, families: [], checks: [], unitCheck: undefined, hasToken: false };
 
 /** The message continues a sentence that begins with the name of the option. */
 export class SetupOptionError extends Error {
@@ -105,12 +119,15 @@ export function parseSetup(kind: SetupKind, named: SetupValues, current = NEW_SE
     "is invalid: use up to 40 letters, digits and hyphens, starting with a letter",
   );
   const { checks, unitCheck } = changeChecks(kind, named, current);
-  const families = changeFamilies(named, current.families);
+  const provider = changeProvider(named, current);
+  const changed = changeFamilies(named, current.families);
+  const families = provider ? changed.map(asHostAddresses) : changed;
   const common = {
     name: name ?? defaultName(kind, values.unit?.[0] ?? ""),
     families,
     ports: parsePorts(values.port ?? [], families),
     prefer: values.prefer?.[0],
+    provider,
     checks,
   };
   if (kind === "load-balancer") return { kind, ...common, ...parseProxy(values) };
@@ -139,6 +156,41 @@ function changeFamilies(named: SetupValues, current: readonly AddressFamily[]): 
     const old = current.find(({ version }) => version === family.version) ?? current[0];
     return { ...family, nic: named.nic ? nic : old?.nic };
   });
+}
+
+function changeProvider(named: SetupValues, current: CurrentSetup): ProviderSettings | undefined {
+  const { provider: [driver] = [], endpoint: [endpoint] = [] } = { ...current.values, ...named };
+  if (driver === undefined) {
+    const option = (["endpoint", "token-file"] as const).find((each) => named[each]?.length);
+    if (option) throw new SetupOptionError(option, "needs the option provider: add that, or remove this one");
+    return undefined;
+  }
+  const invalidDriver = providerProblem(driver);
+  if (invalidDriver) throw new SetupOptionError("provider", `'${driver}' ${invalidDriver}`);
+  const invalidEndpoint = endpoint === undefined ? undefined : endpointProblem(endpoint);
+  if (invalidEndpoint) throw new SetupOptionError("endpoint", invalidEndpoint);
+  const files = named["token-file"];
+  const needsToken = SHIPPED_DRIVERS.includes(driver);
+  if (needsToken && files?.length === 0)
+    throw new SetupOptionError("token-file", `cannot be removed, because ${driver} needs a token`);
+  const hasToken = needsToken || (files ? files.length > 0 : current.hasToken);
+  return { driver, endpoint, hasToken, tokenFile: files?.[0] };
+}
+
+/** Returns the family as a provider's agent holds it: on the loopback interface, and without a network. */
+function asHostAddresses(family: AddressFamily): AddressFamily {
+  const { version, addresses, prefix, nic } = family;
+  if (nic !== undefined)
+    throw new SetupOptionError(
+      "nic",
+      "cannot be used with a provider, whose addresses are on lo: remove the option (--unset nic)",
+    );
+  if (prefix !== undefined && prefix !== (version === 4 ? "32" : "128"))
+    throw new SetupOptionError(
+      "vip",
+      `cannot have the prefix length /${prefix} with a provider, which delivers single addresses: write ${addresses.join(",")}`,
+    );
+  return { ...family, prefix: undefined };
 }
 
 function changeChecks(

@@ -15,7 +15,10 @@ import {
   type CurrentSetup,
   checkWords,
   isPrimaryCheck,
+  NEW_SETUP,
+  parseSetup,
   SETUP_OPTIONS,
+  type Setup,
   type SetupValues,
 } from "./options.js";
 
@@ -24,12 +27,15 @@ export function readSetup({ kind, name, vips, checks, server, preference }: Stor
   const nodeChecks = checks.map(({ params }) => effectiveValues(params));
   const meta = effectiveValues(server?.meta);
   const unitCheck = kind === "service" && meta.check ? checkParameters(meta) : undefined;
+  const { provider, endpoint, token } = effectiveValues(vips[0]?.params);
   const all = {
     name,
     vip: families.flatMap(({ addresses, prefix }) => addresses.map((each) => (prefix ? `${each}/${prefix}` : each))),
     port: readPorts(vips),
     nic: families[0]?.nic,
     prefer: preference?.node,
+    provider,
+    endpoint: endpoint || undefined,
     proxy: server?.agent.type,
     config: effectiveValues(server?.params).conf,
     expect: meta[BACKEND_EXPECT]?.match(/[^\s,]+/g),
@@ -41,8 +47,15 @@ export function readSetup({ kind, name, vips, checks, server, preference }: Stor
     ],
     "primary-check": nodeChecks.filter(isPrimaryCheck).map(formatNodeCheck),
   };
-  const values = Object.fromEntries(SETUP_OPTIONS[kind].map((option) => [option, [all[option] ?? []].flat()]));
-  return { values, families, checks: nodeChecks, unitCheck };
+  const options = SETUP_OPTIONS[kind].filter((option) => option !== "token-file");
+  const values = Object.fromEntries(options.map((option) => [option, [all[option] ?? []].flat()]));
+  return { values, families, checks: nodeChecks, unitCheck, hasToken: Boolean(token) };
+}
+
+/** Returns the set-up as its options describe it, without other edits. Throws SetupOptionError. */
+export function withoutEdits(stored: StoredSetup): Setup {
+  const { values, hasToken } = readSetup(stored);
+  return parseSetup(stored.kind, values, { ...NEW_SETUP, hasToken });
 }
 
 function readPorts(vips: readonly Primitive[]): string[] {

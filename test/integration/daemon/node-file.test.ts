@@ -19,14 +19,14 @@ function print(membership: MembershipConfig): string {
 }
 
 /** Watches a file, through a symbolic link, in a cluster that has the file's nodes. */
-function watch(context: TestContext, text: string) {
+function watch(context: TestContext, text: string, version = { epoch: 1, number: 1 }) {
   const directory = temporaryDirectory(context);
   const path = join(directory, "quorate.yaml");
   writeFileSync(join(directory, "real.yaml"), text, { mode: 0o640 });
   symlinkSync("real.yaml", path);
   const parsed = parseQuorateYaml(text, path);
   assert.ok(parsed.kind === "ok");
-  const revision = { ...NO_REVISION, version: { epoch: 1, number: 1 } };
+  const revision = { ...NO_REVISION, version };
   let cluster = { name: "web", membership: parsed.config.membership, revisions: [revision] };
   const reports: NodeFileReport[] = [];
   const host = { cluster: () => cluster, report: (report: NodeFileReport) => reports.push(report) };
@@ -37,7 +37,7 @@ function watch(context: TestContext, text: string) {
     file.onChange();
     return file.settled();
   };
-  return { path, commit, problems: () => reports.map(({ problem }) => problem) };
+  return { path, commit, reports, problems: () => reports.map(({ problem }) => problem) };
 }
 
 test("a file that matches the cluster is kept up to date, and is never reported", async (context) => {
@@ -107,4 +107,21 @@ test("a password is reported while others can read it", async (context) => {
     await commit();
     assert.equal(problems().at(-1)?.includes("has a password"), mode === 0o644);
   }
+});
+
+test("the first configuration waits for its token file, which a configured cluster does not need", async (context) => {
+  const tokenFile = join(temporaryDirectory(context), "token");
+  const setup = `setup:\n  - address: { vip: 198.18.9.1, provider: hetzner, token-file: ${tokenFile} }\n`;
+  const text = print(membershipConfig("lb1")) + setup;
+  const configured = watch(context, text);
+  await configured.commit();
+  assert.doesNotMatch(configured.problems().join(), /token-file/);
+
+  const { commit, reports, problems } = watch(context, text, NO_REVISION.version);
+  await commit();
+  assert.match(problems().at(-1) ?? "", /is not loaded, because its token-file in line \d+ is unusable/);
+  writeFileSync(tokenFile, "hunter2\n", { mode: 0o600 });
+  await commit();
+  assert.equal(problems().at(-1), undefined);
+  assert.deepEqual(reports.at(-1)?.content?.secrets, { "address-vip": { token: "hunter2" } });
 });

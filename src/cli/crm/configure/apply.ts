@@ -25,6 +25,7 @@ import { makeChange } from "../../operations/changes/change.js";
 import { describeChanges, listChanges } from "../../operations/changes/plan-text.js";
 import { readInput } from "../../operations/configuration-text.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
+import { describeNewTokens, readTokenFiles } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";
 import { stageChange, warnOfChange } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
@@ -42,26 +43,31 @@ export async function apply(call: Invocation): Promise<number> {
   const { configuration, warnings } = parsed;
   const current = before.revision.configuration;
   const applied = recordFile(before.revision, parsed.identity, parsed.declared, Date.now());
-  const changes = listChanges(current, configuration);
-  if (changes.length > 0) session.print(describeChanges(current, configuration, session.options));
+  const secrets = await readTokenFiles(session, before.revision, parsed);
+  const hasChanges = secrets !== undefined || listChanges(current, configuration).length > 0;
+  if (hasChanges)
+    session.print([
+      ...describeChanges(current, configuration, session.options),
+      ...describeNewTokens(before.revision, secrets),
+    ]);
   describeOwnership(call, before, parsed);
   await confirmRemovalOfAll(session, before, configuration);
 
-  if (changes.length > 0 && session.isLive && !call.isStaged) {
+  if (hasChanges && session.isLive && !call.isStaged) {
     await warnOfChange(session, before, configuration, warnings);
     const request = { kind: "replace-configuration", configuration, applied, comment: call.line } as const;
-    await makeChange(session, { before, request });
+    await makeChange(session, { before, request: { ...request, ...(secrets && { secrets }) } });
     await testNewAlerts(session, findNewAlerts(current, configuration));
   } else {
-    const staged = changes.length > 0 ? configuration : current;
-    await stageChange(call, before, staged, warnings, true);
+    const staged = hasChanges ? configuration : current;
+    await stageChange(call, before, staged, warnings, true, secrets);
     // A file that changes nothing still becomes the owner of what it declares.
     if (session.isLive && applied !== (before.revision.applied ?? NO_APPLIED_FILE)) {
-      if (changes.length === 0) session.pendingChanges.stage(before, staged, call.line, true);
+      if (!hasChanges) session.pendingChanges.stage(before, staged, call.line, true);
       session.pendingChanges.stageAppliedFile(applied);
     }
   }
-  return changes.length > 0 && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
+  return hasChanges && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
 }
 
 /** Returns the options with which `apply` and `plan` read their file. */

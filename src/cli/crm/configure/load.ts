@@ -6,6 +6,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandEnded, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { readInput } from "../../operations/configuration-text.js";
+import { readTokenFiles } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";
 import { stageChange } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
@@ -37,10 +38,12 @@ async function loadFile(call: Invocation, readOptions: ReadOptions & { readonly 
 export async function loadText(call: Invocation, text: string, readOptions: ReadOptions): Promise<number> {
   const { session } = call;
   const state = await session.pendingChanges.state();
-  const { configuration, declared, identity, warnings } = await readConfiguration(text, state, readOptions);
+  const parsed = await readConfiguration(text, state, readOptions);
+  const { configuration, declared, identity, warnings } = parsed;
+  const secrets = await readTokenFiles(session, state.revision, parsed);
   await confirmRemovalOfAll(session, state, configuration);
   const isWhole = readOptions.method !== "update";
-  const exitCode = await stageChange(call, state, configuration, warnings, isWhole);
+  const exitCode = await stageChange(call, state, configuration, warnings, isWhole, secrets);
   // The file replaces the whole configuration, so no other file owns anything afterwards.
   if (isWhole && session.pendingChanges.hasChanges)
     session.pendingChanges.stageAppliedFile(

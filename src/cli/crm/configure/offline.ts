@@ -1,8 +1,8 @@
 /** Lets `import`, `verify FILE` and `plan FILE` run without a daemon, so that users can try them before they migrate. */
 
-import type { Configuration } from "../../../core/cib/configuration.js";
 import { mentionedNodes } from "../../../core/cib/mentioned-nodes.js";
 import { clusterProperty } from "../../../core/cib/options/registry.js";
+import type { SecretValues } from "../../../core/cib/revisions/revision.js";
 import { secretParameters } from "../../../core/cib/secrets/secret-values.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { hasNodeStates } from "../../../formats/cib-xml/status.js";
@@ -10,6 +10,7 @@ import { CommandError, RequestError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { detectFormat, readText } from "../../operations/configuration-text.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
+import { readTokenFiles } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";
 import { type ParsedConfiguration, type ReadOptions, readConfiguration } from "./reader.js";
 
@@ -21,6 +22,8 @@ export interface Preview extends ParsedConfiguration {
   readonly state: ClusterState;
   /** Whether `state` is that of a running cluster, whose nodes can try a change. */
   readonly isLive: boolean;
+  /** The tokens that the running cluster would have to store. */
+  readonly secrets?: SecretValues | undefined;
 }
 
 /**
@@ -38,30 +41,37 @@ export async function readForPreview(session: Session, text: string, options: Re
     ? { ...(await readConfiguration(text, state, options)), state, isLive: session.isLive }
     : await readOffline(session, text, options);
   for (const warning of preview.warnings) session.warn(warning);
-  if (state?.quorate && session.isLive) await validateWithCluster(session, preview.configuration);
-  else warnOfRequirements(session, preview.configuration);
-  return preview;
+  const secrets = preview.isLive ? await readTokenFiles(session, preview.state.revision, preview) : undefined;
+  if (state?.quorate && session.isLive) await validateWithCluster(session, preview, secrets);
+  else warnOfRequirements(session, preview);
+  return { ...preview, secrets };
 }
 
 /**
  * Asks the DC to validate the configuration. It has further checks, which depend on its secrets, its nodes and their
  * settings.
  */
-async function validateWithCluster(session: Session, configuration: Configuration): Promise<void> {
+async function validateWithCluster(
+  session: Session,
+  preview: Preview,
+  secrets: SecretValues | undefined,
+): Promise<void> {
+  const { configuration } = preview;
   try {
-    await session.validate({ kind: "replace-configuration", configuration, comment: "" });
+    await session.validate({ kind: "replace-configuration", configuration, comment: "", ...(secrets && { secrets }) });
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     // A preview needs neither quorum nor the permission to write.
-    if (error.exitCode !== ExitCode.invalidConfiguration) warnOfRequirements(session, configuration);
+    if (error.exitCode !== ExitCode.invalidConfiguration) warnOfRequirements(session, preview);
     else if (session.options.force) session.warn(error.message);
     else throw error;
   }
 }
 
 /** Names the settings that only a running cluster can validate. */
-function warnOfRequirements(session: Session, configuration: Configuration): void {
-  for (const { owner, name } of secretParameters(configuration))
+function warnOfRequirements(session: Session, { configuration, tokenFiles }: Preview): void {
+  const supplied = tokenFiles.flatMap(({ resources }) => resources);
+  for (const { owner, name } of secretParameters(configuration).filter(({ owner }) => !supplied.includes(owner)))
     session.warn(
       `${name} of ${owner} refers to a secret: only a cluster that stores it, or \`crm setup from-pacemaker\`, can load this`,
     );

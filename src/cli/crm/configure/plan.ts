@@ -18,6 +18,7 @@ import { describeActions, describePrediction } from "../../operations/changes/pr
 import { DRY_RUN_NOTE, preview } from "../../operations/changes/review.js";
 import { findIssues, formatIssue } from "../../operations/configuration-issues.js";
 import { readInput } from "../../operations/configuration-text.js";
+import { describeNewTokens } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";
 import { readSimulateOptions } from "../../operations/simulation/options.js";
 import { simulateCluster } from "../../operations/simulation/simulation.js";
@@ -64,22 +65,24 @@ export async function readStatusFile(path: string): Promise<ScheduleInput> {
 export async function plan(call: Invocation): Promise<number> {
   const { args, options, session } = call;
   const [file] = args;
-  const { state, isLive, before, after } = await readPlan(call, file);
+  const { state, isLive, before, after, secrets } = await readPlan(call, file);
   requireBase(state, options.base, file ?? "");
   if (state.status.imported) requireLoadable(after, state);
-  const changes = listChanges(before, after);
+  const hasChanges = secrets !== undefined || listChanges(before, after).length > 0;
   const version = formatVersion(state.revision.version);
-  if (changes.length > 0)
+  if (hasChanges)
     session.print([
       `Compared with version ${version} of the configuration.`,
       "",
       ...describeChanges(before, after, session.options),
+      ...describeNewTokens(state.revision, secrets),
     ]);
   else if (!state.status.imported) {
     session.print([`The configuration (${version}) is already up to date; nothing would change.`]);
     return ExitCode.ok;
   }
-  if (isLive) await preview(session, { changes: stepsTo(state, after), explained: [], confirmation: undefined });
+  if (isLive)
+    await preview(session, { changes: stepsTo(state, after, secrets), explained: [], confirmation: undefined });
   else session.print(describeSimulation(session, state, before, after));
   const alias = options.as === undefined ? [] : ["--as", String(options.as)];
   const flags = ["--base", version, ...alias];
@@ -87,7 +90,7 @@ export async function plan(call: Invocation): Promise<number> {
   if (options.resetState) flags.push("--reset-state");
   if (file !== undefined && file !== "-" && !state.status.imported)
     session.print([`To apply these changes, run: crm configure apply ${shellQuote(file)} ${shellLine(flags)}`]);
-  return changes.length > 0 && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
+  return hasChanges && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
 }
 
 /** Prints the plan for `apply --dry-run`, and ends the command. */
@@ -102,12 +105,18 @@ async function readPlan(call: Invocation, file: string | undefined) {
   if (file === undefined) {
     const state = await session.pendingChanges.state();
     const before = await session.pendingChanges.before();
-    return { state, isLive: session.isLive, before, after: state.revision.configuration };
+    return {
+      state,
+      isLive: session.isLive,
+      before,
+      after: state.revision.configuration,
+      secrets: session.pendingChanges.secrets,
+    };
   }
   const parsed = await readForPreview(session, await readInput(session, file), applyOptions(call, file));
-  const { state, isLive, configuration } = parsed;
+  const { state, isLive, configuration, secrets } = parsed;
   describeOwnership(call, state, parsed);
-  return { state, isLive, before: state.revision.configuration, after: configuration };
+  return { state, isLive, before: state.revision.configuration, after: configuration, secrets };
 }
 
 /**

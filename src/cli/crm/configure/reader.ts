@@ -21,6 +21,7 @@ import type { AppliedFile } from "../../../core/cib/revisions/revision.js";
 import { pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
+import type { TokenFile } from "../../../formats/common/token-file.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { changedResources, findAgentIssues } from "../../operations/configuration-issues.js";
@@ -66,6 +67,9 @@ export interface ParsedConfiguration {
   readonly declared: DeclaredFile;
   readonly identity: FileIdentity;
   readonly warnings: readonly string[];
+  /** The name of the text in messages. */
+  readonly file: string;
+  readonly tokenFiles: readonly TokenFile[];
   /** Finds the source position of a part of the configuration. */
   readonly locate: (path: Path) => Problem;
 }
@@ -94,7 +98,8 @@ export async function readConfiguration(
   };
   const formatter = file === undefined ? problemText : formatProblem;
   const parse = await loadParser(text, format ?? detectFormat(text));
-  const result = parse(text, file === "-" ? "stdin" : (file ?? ""), context);
+  const name = file === "-" ? "stdin" : (file ?? "");
+  const result = parse(text, name, context);
   if (result.kind === "problems")
     throw problemsError(result.problems, formatter, result.wrongFormat ? ExitCode.data : undefined);
   const policy = options.importPolicy ?? (comesFromPacemaker(result.configuration, base) ? "warn" : undefined);
@@ -119,6 +124,8 @@ export async function readConfiguration(
     declared: result.declared,
     identity,
     warnings: [...sortedProblems(warnings).map(formatter), ...importWarnings, ...stateWarnings, ...userWarnings],
+    file: name,
+    tokenFiles: result.tokenFiles ?? [],
     locate,
   };
 }

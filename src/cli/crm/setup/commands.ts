@@ -17,6 +17,15 @@ function setupCommand(kind: SetupKind, summary: string, defaultName: string, opt
       },
       { flags: "--prefer <node>", summary: "Return to this node whenever it can serve." },
       { flags: "--nic <interface>", summary: "The interface (default: the one in the address's network)." },
+      {
+        flags: "--provider <driver>",
+        summary: "Move the address through a provider's API (experimental): hetzner, or the path of your own driver.",
+      },
+      {
+        flags: "--token-file <file>",
+        summary: "The file with the provider's API token, or - to type it (default: the stored token, or a prompt).",
+      },
+      { flags: "--endpoint <url>", summary: "The URL of the provider's API (default: the driver's own)." },
       { flags: "--name <name>", summary: `The name of the set-up (default: ${defaultName}).` },
       { flags: "--unset <option...>", summary: "Remove an option from the set-up, such as prefer." },
       { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },

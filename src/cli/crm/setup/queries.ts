@@ -6,8 +6,8 @@ import { addressesOf, listSetups, type StoredSetup } from "../../../core/cib/set
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { applySetup } from "../../../formats/setups/configuration.js";
-import { parseSetup, SetupOptionError } from "../../../formats/setups/options.js";
-import { printSetups, readSetup } from "../../../formats/setups/stored.js";
+import { SetupOptionError } from "../../../formats/setups/options.js";
+import { printSetups, readSetup, withoutEdits } from "../../../formats/setups/stored.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { requireSetup } from "../../operations/object-names.js";
@@ -37,12 +37,14 @@ export async function show({ args: [name], session }: Invocation): Promise<void>
     );
   session.print(text.trimEnd().split("\n"));
   for (const warning of setups.flatMap((setup) => describeOmissions(state, setup) ?? [])) session.warn(warning);
+  for (const { name } of setups.filter((setup) => readSetup(setup).hasToken))
+    session.info(`the token of ${name} is not shown: add token-file to its entry`);
 }
 
 /** Says so if the printed entry would not create the same resources in another cluster. */
 function describeOmissions({ revision }: ClusterState, setup: StoredSetup): string | undefined {
   try {
-    const { configuration } = applySetup(EMPTY_CONFIGURATION, parseSetup(setup.kind, readSetup(setup).values));
+    const { configuration } = applySetup(EMPTY_CONFIGURATION, withoutEdits(setup));
     const differing = differingObjects(revision.configuration, configuration).map((path) => path.at(-1));
     const ids = setup.resources.map(({ id }) => id).filter((id) => differing.includes(id));
     if (ids.length === 0) return undefined;

@@ -24,6 +24,7 @@ import { readState, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireValid } from "../../operations/configuration-issues.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { requireNode, requireSetup } from "../../operations/object-names.js";
+import { describeNewTokens } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
@@ -33,6 +34,7 @@ import { readOptions } from "./options.js";
 import { reportResult } from "./result.js";
 import { describeOwnActivity, reviewSetups } from "./review.js";
 import { Steps, section } from "./steps.js";
+import { readSetupToken } from "./token.js";
 
 const CONFIRMATION = { question: "Do you want to apply this plan", hasShownChanges: true, requiresPassingChecks: true };
 
@@ -46,19 +48,26 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   const setup = await withListenerUsers(session, state, readOptions(kind, call.options, before));
   if (setup.prefer !== undefined) requireNode(state, setup.prefer);
   const plan = planSetup(before, setup, call.options.timing as string | undefined);
-  const hasChanges = !isDeepStrictEqual(plan.configuration, before);
   // The host checks report a missing unit for each node.
   const issues = await requireValid(state, plan.configuration, !force && kind !== "service");
   const mode = describeSetupMode(state, plan);
+  const secrets = await readSetupToken(session, state.revision, setup, plan);
+  const hasChanges = secrets !== undefined || !isDeepStrictEqual(plan.configuration, before);
   session.print(section(`Mode: ${mode.name}`, mode.explanation));
   for (const issue of issues) session.warn(problemText(issue));
   session.print(
     hasChanges
-      ? describeChanges(before, plan.configuration, session.options)
+      ? [...describeChanges(before, plan.configuration, session.options), ...describeNewTokens(state.revision, secrets)]
       : ["The configuration is already up to date.", ""],
   );
   if (dryRun) session.print(mode.advice);
-  if (hasChanges) await commit(call, state, plan);
+  const request = {
+    kind: "replace-configuration",
+    configuration: plan.configuration,
+    comment: call.line,
+    ...(secrets && { secrets }),
+  } as const;
+  if (hasChanges) await makeChange(session, { before: state, request, confirmation: CONFIRMATION });
   else await confirmUnchanged(call, state);
   await requireInEffect(session, plan);
   await reviewSetups(call, [setup.name], async (result) => {
@@ -76,15 +85,6 @@ async function requireInEffect(session: Session, { vips, server }: SetupPlan): P
     .map((resource) => ({ kind: "deferred-change", resource }) as const);
   const starts = session.impact.filter(({ kind }) => kind === "deferred-start");
   requireCarriedOut({ changes: [], impact: [...deferred, ...starts] }, state, "the set-up is configured, but");
-}
-
-async function commit(
-  { session, line }: Invocation,
-  before: ClusterState,
-  { configuration }: SetupPlan,
-): Promise<void> {
-  const request = { kind: "replace-configuration", configuration, comment: line } as const;
-  await makeChange(session, { before, request, confirmation: CONFIRMATION });
 }
 
 export async function remove(call: Invocation): Promise<number> {

@@ -24,7 +24,7 @@ import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { type Configuration, primitivesOf, type Resource } from "../../../core/cib/configuration.js";
 import { findCheck } from "../../../core/cib/health/checks.js";
 import { differingObjects } from "../../../core/cib/objects.js";
-import { formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
+import { formatVersion, type Revision, type SecretValues } from "../../../core/cib/revisions/revision.js";
 import { RETRY_PAUSE_MS } from "../../../core/client/retry.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -87,10 +87,19 @@ function resultOf({ before, request }: Candidate): Configuration {
 }
 
 /** Returns the requests that lead to `configuration`, for a prediction. */
-export function stepsTo({ revision }: ClusterState, configuration: Configuration): Replacement[] {
+export function stepsTo(
+  { revision }: ClusterState,
+  configuration: Configuration,
+  secrets?: SecretValues,
+): Replacement[] {
   const checks = checksToStartFirst(revision.configuration, configuration);
   const steps = checks.length > 0 ? [withResources(revision.configuration, checks), configuration] : [configuration];
-  return steps.map((each) => ({ kind: "replace-configuration", configuration: each, comment: "" }));
+  return steps.map((each) => ({
+    kind: "replace-configuration",
+    configuration: each,
+    comment: "",
+    ...(secrets && { secrets }),
+  }));
 }
 
 function withResources(configuration: Configuration, added: readonly Resource[]): Configuration {
@@ -103,7 +112,7 @@ function withResources(configuration: Configuration, added: readonly Resource[])
  */
 export async function makeChange(session: SessionServices, candidate: Candidate): Promise<string> {
   const { before, request, confirmation } = candidate;
-  const steps = request.kind === "edit" ? [request] : stepsTo(before, request.configuration);
+  const steps = request.kind === "edit" ? [request] : stepsTo(before, request.configuration, request.secrets);
   const send = await session.approveSteps(steps, [], confirmation);
   const { interruption } = session;
   return interruption.ignoringHangup(() => interruption.catching(() => commitAndWatch(session, send, candidate)));
@@ -268,15 +277,18 @@ class WatchedCommit {
   }
 
   private writeOriginal(): Promise<string> {
-    const { configuration, secrets, applied = NO_APPLIED_FILE } = this.candidate.before.revision;
+    const { before, request } = this.candidate;
+    const { configuration, secrets, applied = NO_APPLIED_FILE } = before.revision;
+    const ownSecrets = (request.kind === "replace-configuration" && request.secrets) || {};
+    const laterSecrets = (latest: Revision, id: string) => (id in ownSecrets ? {} : latest.secrets?.[id]);
     return this.commit((latest) =>
       replacing(latest, resultOf(this.candidate), {
         configuration,
         comment: `undo: ${this.comment}`,
-        restores: this.candidate.before.revision.version,
-        ...("applied" in this.candidate.request && { applied }),
+        restores: before.revision.version,
+        ...("applied" in request && { applied }),
         // The secrets of a deleted resource were deleted with it.
-        ...(secrets && { secrets: mapValues(secrets, (values, id) => ({ ...values, ...latest.secrets?.[id] })) }),
+        ...(secrets && { secrets: mapValues(secrets, (values, id) => ({ ...values, ...laterSecrets(latest, id) })) }),
       }),
     );
   }

@@ -12,8 +12,8 @@ import { findSetup, listSetups } from "../../../core/cib/setups/setups.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { splitCommandOption } from "../../../formats/setups/command-option.js";
 import { applySetup, removeSetup } from "../../../formats/setups/configuration.js";
-import { parseSetup, type SetupOption } from "../../../formats/setups/options.js";
-import { readSetup } from "../../../formats/setups/stored.js";
+import type { SetupOption } from "../../../formats/setups/options.js";
+import { readSetup, withoutEdits } from "../../../formats/setups/stored.js";
 import { formatChanges } from "../change-lines.js";
 import type { CommonOptions } from "../session-services.js";
 
@@ -22,6 +22,8 @@ const PHRASES: Partial<Record<SetupOption, (value: string) => string>> = {
   vip: (address) => `serve ${address} from one node`,
   nic: (name) => `use the interface ${name}`,
   prefer: (node) => `return to ${node} whenever it can serve`,
+  provider: (driver) => `have the provider move the address, through the driver ${driver}`,
+  endpoint: (url) => `call the provider at ${url}`,
   proxy: (program) => `run ${program} on every node, and keep the address where it works`,
   config: (path) => `configure the proxy from ${path}`,
   expect: (entry) => `judge a backend by the expectation ${entry}`,
@@ -79,7 +81,7 @@ function withOptionsOf(wanted: Configuration, names: readonly string[], base: Co
   const update = (configuration: Configuration, name: string) => {
     const setup = findSetup(wanted, name);
     if (!setup) return removeSetup(configuration, name);
-    return applySetup(configuration, parseSetup(setup.kind, readSetup(setup).values)).configuration;
+    return applySetup(configuration, withoutEdits(setup)).configuration;
   };
   const updated = names.reduce((each, name) => unlessThrown(() => update(each, name)) ?? each, base);
   const position = ({ id }: Resource) => wanted.resources.findIndex((each) => each.id === id);
@@ -113,10 +115,14 @@ function describeSetupChange(name: string, before: Configuration, after: Configu
 function describeSetup(name: string, configuration: Configuration): string[] {
   const setup = findSetup(configuration, name);
   if (!setup) return [];
-  const { name: _, ...options } = readSetup(setup).values;
-  return Object.entries(options).flatMap(([option, values]) =>
+  const {
+    values: { name: _, ...options },
+    hasToken,
+  } = readSetup(setup);
+  const phrases = Object.entries(options).flatMap(([option, values]) =>
     values.map((value) => PHRASES[option as SetupOption]?.(value) ?? `--${option} ${value}`),
   );
+  return hasToken ? [...phrases, "keep the provider's token on every node"] : phrases;
 }
 
 /** Returns the resources outside the set-up that lose a constraint along with one of its parts. */

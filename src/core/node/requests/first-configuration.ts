@@ -34,7 +34,7 @@ export function loadFirstConfiguration(context: StepContext): void {
   // A member that hears an existing cluster leaves the view.
   if (isListening(state) || now.mono < context.dc.installedAt + LISTEN_MS) return;
   if (!canLoadNodeFile(context)) return;
-  const refusal = checkConfiguration(context, content.configuration, undefined);
+  const refusal = checkConfiguration(context, content.configuration, content.secrets);
   if (refusal) {
     context.trace("error", "config.file-refused", {}, `cannot load quorate.yaml: ${refusal.message}`);
     refuseFile(context, publicText`was refused by the cluster; the log of ${context.self} has the reason`);
@@ -45,6 +45,7 @@ export function loadFirstConfiguration(context: StepContext): void {
     author: CLUSTER_AUTHOR,
     comment: traceCause(context, cause("first-configuration", [], "load the first configuration from quorate.yaml")),
     configuration: content.configuration,
+    ...(content.secrets && { secrets: content.secrets }),
     applied: updateRecord(NODE_FILE, undefined, content, now.wall),
   };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));
