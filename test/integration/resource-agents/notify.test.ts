@@ -50,6 +50,20 @@ test("a recurring monitor leaves a promoted instance in the state MASTER", async
   assert.deepEqual(logLines(), ["VI BACKUP 1", "VI MASTER 1"]);
 });
 
+/** Returns a command that ends only after five seconds, and then writes to the log. */
+const slowCommand = () => `sleep 5; ${script} done`;
+
+test("the scheduler can set how long a promotion waits for its command", async () => {
+  assert.deepEqual(await exitCodes("start promote", { master: slowCommand(), CRM_meta_script_wait: "1" }), [0, 0]);
+  assert.equal(existsSync(log), false);
+});
+
+test("a stop does not wait for its command until it times out", async () => {
+  const params = { stop: slowCommand(), stop_user: "root", CRM_meta_timeout: "3000" };
+  assert.deepEqual(await exitCodes("start stop", params), [0, 0]);
+  assert.equal(existsSync(log), false);
+});
+
 test("a failing check or a missing interface turns BACKUP into FAULT", async () => {
   const params = { backup: `${script} backup`, fault: `${script} fault`, checks: "up=1", CRM_meta_interval: "2000" };
   const setCheck = (value: number) =>

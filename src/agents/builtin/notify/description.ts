@@ -12,6 +12,9 @@ export const NOTIFY_DESCRIPTION: AgentDescription = {
   description: `Runs a command when this node becomes MASTER, BACKUP or FAULT for a service, and when the cluster stops on it, like
 keepalived's notify scripts. Run it as a promotable clone, and colocate the promoted role with the service.
 
+An action waits up to 10 seconds for its commands, which then continue in the background. A planned stop of another node's
+clone instance, such as a proxy, waits up to 60 seconds for the MASTER command.
+
 The exit codes of the commands are ignored. A command is not run as root if another user can replace its program; the
 resource is then reported as degraded.`,
   parameters: [

@@ -21,7 +21,10 @@ import { resourceOf } from "../servers/server-attributes.js";
 import { Network } from "../vip/network.js";
 import { NOTIFY_DESCRIPTION } from "./description.js";
 
-/** Waiting keeps consecutive events in order. A command that takes longer continues in the background. */
+/**
+ * Waiting keeps consecutive events in order. A command that takes longer continues in the background. The scheduler asks
+ * for a longer wait if a stop depends on the command (core/scheduler/sequence/notify-scripts.ts).
+ */
 const WAIT_MS: Millis = 10_000;
 
 export const NOTIFY_AGENT: BuiltInAgent = {
@@ -73,7 +76,8 @@ async function enterState(call: AgentCall, state: string, priority: string): Pro
     );
   const commands = [await start(state.toLowerCase()), await start("any", ...subject, state, priority)];
   call.tryTo("save the warnings", () => call.saveState("warnings", warnings.join("; ")));
-  if (!(await waitUntil(call, WAIT_MS, () => commands.every((each) => !each || each.exitCode() !== undefined))))
+  const waitMs = call.limitToTimeout(Number(call.parameter("CRM_meta_script_wait")) || WAIT_MS);
+  if (!(await waitUntil(call, waitMs, () => commands.every((each) => !each || each.exitCode() !== undefined))))
     call.log(`the commands for ${state} continue in the background`);
 }
 

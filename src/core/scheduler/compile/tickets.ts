@@ -87,3 +87,13 @@ function withoutSelfFencing(observation: Observation, last: ObservedNode, restri
   if (!last.fence || ![...restrictions].some(mustLeave)) return observation;
   return { ...observation, nodes: observation.nodes.with(last.index, { ...last, fence: false }) };
 }
+
+/**
+ * Returns whether the instance depends on a ticket. A site must have stopped such a resource before its ticket expires.
+ */
+export function needsTicket(context: CompileContext, instance: ObservedInstance): boolean {
+  return context.input.configuration.constraints.some(
+    (each) =>
+      each.kind === "ticket" && dependentsOf(context, each).some(({ instances }) => instances.includes(instance)),
+  );
+}

@@ -8,17 +8,18 @@ import { at } from "../../model/collections.js";
 import { type Millis, parseDuration } from "../../model/duration.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import type { Model } from "../compile/model.js";
-import { dependentsOf } from "../compile/tickets.js";
+import { needsTicket } from "../compile/tickets.js";
 import { activityOn, instanceAt, instanceLabel, isActivation } from "../diff/lookup.js";
 import type { Fencing, LifeCycleStep, MonitorChange, Plan, Probe } from "../diff/plan.js";
 import { hasHandover, recoveredFault } from "../diff/service-faults.js";
 import type { FenceAction, ResourceAction } from "../graph.js";
-import type { ObservedInstance } from "../observe/observation.js";
 import { operationDigest } from "../resolve/digest.js";
 import { type AgentCall, agentEnvironment } from "./agent-environment.js";
 import type { ActionDraft } from "./graph-builder.js";
+import { scriptWaitMs } from "./notify-scripts.js";
 
-interface InstanceCall extends Pick<AgentCall, "expectedRc" | "migration" | "notification" | "isRecovery"> {
+interface InstanceCall
+  extends Pick<AgentCall, "expectedRc" | "migration" | "notification" | "isRecovery" | "scriptWaitMs"> {
   readonly instance: number;
   readonly node: number;
   readonly operation: string;
@@ -66,6 +67,7 @@ export function stepAction(
     return { kind: "pseudo", task: `implied ${step.operation} of ${instanceLabel(model, plan, instance)}` };
   const operation = step.operation === "reload" ? "reload-agent" : step.operation;
   const migration = operation.startsWith("migrate_") ? findMigration(model, plan, instance) : undefined;
+  const waitMs = scriptWaitMs(model, plan, step);
   const action = {
     ...resourceAction(model, plan, {
       instance,
@@ -74,7 +76,8 @@ export function stepAction(
       migration,
       notification,
       isRecovery: hasHandover(instanceAt(model, instance).resource.agent) && recoveredFault(model, step) !== undefined,
-      extraMs: drainTimeMs(model, step),
+      scriptWaitMs: waitMs,
+      extraMs: waitMs ?? drainTimeMs(model, step),
     }),
     ...lockTakenBy(model, step),
   };
@@ -149,13 +152,4 @@ function drainTimeMs(model: Model, step: LifeCycleStep): Millis {
     .filter(({ agent }) => traitsOf(agent).drain === "holds")
     .map((address) => parseDuration(address.parametersOn(node).drain_timeout ?? "") ?? DEFAULT_DRAIN_TIMEOUT_MS);
   return Math.max(0, ...timeouts);
-}
-
-/**
- * Returns whether the instance depends on a ticket. A site must have stopped such a resource before its ticket expires.
- */
-function needsTicket(model: Model, instance: ObservedInstance): boolean {
-  return model.input.configuration.constraints.some(
-    (each) => each.kind === "ticket" && dependentsOf(model, each).some(({ instances }) => instances.includes(instance)),
-  );
 }

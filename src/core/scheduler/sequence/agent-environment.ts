@@ -1,6 +1,7 @@
 /** The parameters and `CRM_meta_*` variables of an agent call (Pacemaker Administration, "Environment Variables"). */
 import type { Values } from "../../cib/configuration.js";
 import { timeoutOriginVariable } from "../../cib/operations/unit-timeouts.js";
+import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { ExitCode } from "../../model/ocf.js";
 import type { CloneSettings, NodeSettings, OperationSettings, PrimitiveSettings } from "../resolve/settings.js";
@@ -16,6 +17,8 @@ export interface AgentCall {
   readonly migration?: { readonly source: NodeName; readonly target: NodeName } | undefined;
   /** The operation is part of a recovery, so clients are waiting for it and have nothing to lose. */
   readonly isRecovery?: boolean | undefined;
+  /** How long `ocf:quorate:notify` must wait for its commands, because a stop depends on them. */
+  readonly scriptWaitMs?: Millis | undefined;
   /** The word for the resource in the commands that the agent advises. Defaults to its id. */
   readonly nameInCommand?: string | undefined;
   /** The result of `notificationVariables` or `notifyVariables`. */
@@ -42,6 +45,7 @@ export function agentEnvironment(call: AgentCall): Values {
   if (primitive.clone) Object.assign(variables, cloneVariables(primitive.clone));
   if (instanceNumber !== undefined) variables.CRM_meta_clone = String(instanceNumber);
   if (call.isRecovery) variables.CRM_meta_recovery = "true";
+  if (call.scriptWaitMs) variables.CRM_meta_script_wait = String(call.scriptWaitMs);
   if (call.nameInCommand && call.nameInCommand !== primitive.id)
     variables.CRM_meta_name_in_command = call.nameInCommand;
   if (migration) {

@@ -54,6 +54,15 @@ export class GraphBuilder {
     this.exclusions.push(lists);
   }
 
+  /** Returns the vertices, and all that they wait for so far. Every preferred ordering counts. */
+  predecessorsOf(vertices: Vertices): ReadonlySet<Vertex> {
+    const inputs = this.inputsWithPreferences();
+    const found = new Set(vertices);
+    // Iterating over a Set also visits the items that are added during the loop.
+    for (const vertex of found) for (const input of at(inputs, vertex)) found.add(input);
+    return found;
+  }
+
   build(): Action[] {
     this.applyPreferences();
     const order = postorder(this.inputs);
@@ -75,15 +84,19 @@ export class GraphBuilder {
    */
   private applyPreferences(): void {
     if (this.preferences.length === 0) return;
-    const withPreferences = this.inputs.map((inputs) => [...inputs]);
-    for (const { earlier, later } of this.preferences) at(withPreferences, later).push(earlier);
     const components = new Map(
-      findCycles(withPreferences).flatMap((members, index) => members.map((vertex) => [vertex, index])),
+      findCycles(this.inputsWithPreferences()).flatMap((members, index) => members.map((vertex) => [vertex, index])),
     );
     for (const { earlier, later } of this.preferences) {
       const mayCloseCycle = components.has(later) && components.get(later) === components.get(earlier);
       if (!mayCloseCycle || !shortestPath(this.inputs, earlier, later)) at(this.inputs, later).push(earlier);
     }
+  }
+
+  private inputsWithPreferences(): Vertex[][] {
+    const all = this.inputs.map((inputs) => [...inputs]);
+    for (const { earlier, later } of this.preferences) at(all, later).push(earlier);
+    return all;
   }
 
   /** Adds the edges that `serialize` has asked for. Edges that follow a topological order cannot close a cycle. */

@@ -10,6 +10,7 @@ import type { TransitionGraph } from "../graph.js";
 import { monitorAction } from "./actions.js";
 import { addNotifications, orderClonePhases, variablesByInstance } from "./clones.js";
 import type { Vertex } from "./graph-builder.js";
+import { orderStopsAfterNotifyScripts } from "./notify-scripts.js";
 import { orderOwnProbes, orderProbesAfterPredecessors, orderRelatedProbes } from "./probes.js";
 import { TransitionBuilder } from "./transition.js";
 
@@ -29,6 +30,7 @@ const ORDERING_RULES: readonly ((transition: TransitionBuilder) => void)[] = [
   addRetries,
   orderSerializations,
   orderRelatedProbes,
+  orderStopsAfterNotifyScripts,
 ];
 
 export function sequence(model: Model, plan: Plan): TransitionGraph {
