@@ -5,6 +5,7 @@
 import type { Primitive } from "../../core/cib/configuration.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { ResourceId } from "../../core/model/names.js";
+import { HOST_PROXIES } from "../../core/protocol/host-tasks.js";
 import type { ImportBuilder } from "./builder.js";
 import { commandText } from "./commands.js";
 import type { FailoverUnit } from "./failover-units.js";
@@ -25,10 +26,14 @@ function watchesProxy({ check, reverse }: TrackedCheck): boolean {
   return !reverse && watchedProgram(check) === PROGRAM;
 }
 
-function tracksProxy({ routers }: FailoverUnit): boolean {
-  return routers
-    .flat()
-    .some(({ instance, group }) => [...instance.tracked, ...(group?.tracked ?? [])].some(watchesProxy));
+function trackedChecks({ routers }: FailoverUnit): TrackedCheck[] {
+  return routers.flat().flatMap(({ instance, group }) => [...instance.tracked, ...(group?.tracked ?? [])]);
+}
+
+/** Returns the name of a proxy whose process the unit tracks, or undefined if it tracks none. */
+export function trackedProxy(unit: FailoverUnit): string | undefined {
+  const programs = trackedChecks(unit).map(({ check }) => watchedProgram(check));
+  return HOST_PROXIES.find((proxy) => programs.includes(proxy));
 }
 
 /**
@@ -72,7 +77,7 @@ export function addManagedProxy(
       check.probe.from,
     );
   // The lowest score leaves the election to the priorities and weights, but lets an address leave a crashed proxy.
-  for (const [resource] of [...units].filter(([, unit]) => tracksProxy(unit)))
+  for (const [resource] of [...units].filter(([, unit]) => trackedChecks(unit).some(watchesProxy)))
     builder.addConstraint(
       { kind: "colocation", id: builder.uniqueId(`${resource}-with-${id}`), resource, with: id, score: 1 },
       check.probe.from,

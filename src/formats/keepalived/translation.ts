@@ -9,6 +9,7 @@ import type { Configuration, Values } from "../../core/cib/configuration.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
 import type { Problem } from "../common/problem.js";
@@ -23,7 +24,7 @@ import { checkKeywords } from "./keywords.js";
 import { addLvs, type ImportedFile, LVS_FILE, type NodeStatements, TAKEOVER_LVS_FILE } from "./lvs.js";
 import { addMailAlert, addNotifiers } from "./notifications.js";
 import { Placement, type PlacementContext } from "./placement.js";
-import { addManagedProxy } from "./programs.js";
+import { addManagedProxy, trackedProxy } from "./programs.js";
 import { monitorOperation } from "./rules.js";
 import { RunningProxy } from "./running-proxy.js";
 import type { ReadScript } from "./script-analysis.js";
@@ -114,6 +115,8 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   const unitsById = new Map(
     units.map((unit) => [addUnit(named(unit), addressOwners, placementContext, alertAgents), unit]),
   );
+  for (const unit of units.filter(hasNoAddress))
+    suggestProvider(unit, served.includes(unit) ? context.proxy : trackedProxy(unit), builder);
   if (!isSingleFile) checks.restrictToTrackingNodes();
   if (context.proxy === undefined) addManagedProxy(nodes, unitsById, builder, readScript);
   const managedFiles = addLvs(parsed, [...unitsById.keys()], builder, context.proxy ? TAKEOVER_LVS_FILE : LVS_FILE);
@@ -174,6 +177,22 @@ function placeholder({ name, from }: FailoverUnit): GroupMember {
     from,
     primitive: { kind: "primitive", agent, params: [], meta: optionsOf({ requires: "quorum" }), operations },
   };
+}
+
+function hasNoAddress({ routers }: FailoverUnit): boolean {
+  return routers.flat().every(({ instance }) => instance.addresses.length === 0);
+}
+
+/** Names the set-up that can replace a unit whose notify script calls a provider. `proxy` is the one that it tracks. */
+function suggestProvider({ from }: FailoverUnit, proxy: string | undefined, builder: ImportBuilder): void {
+  const setup = proxy ? `load-balancer --vip ADDRESS --proxy ${shellQuote(proxy)}` : "address --vip ADDRESS";
+  builder.addNote(
+    "unneeded",
+    from,
+    "has no address; if a notify script moves one through a provider's API, nothing repairs a call that fails or comes late. " +
+      `The cluster can make these calls instead: \`crm setup ${setup} --provider hetzner --token-file FILE\`, or ` +
+      "`--provider /PATH` for a driver of your own; see docs/how-to/cloud.md",
+  );
 }
 
 function noteQuorum({ from }: FailoverUnit, needsMajority: boolean, builder: ImportBuilder): void {

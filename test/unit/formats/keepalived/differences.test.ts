@@ -188,3 +188,15 @@ test("a tracked process is mandatory without a weight, and counts only if root o
   const counted = importText(trackedProcess("process appd\nquorum 2\nquorum_max 3")).yaml;
   assert.match(counted, /pgrep -U .* -x appd.*! -u \/proc.*-ge 2.*-le 3/);
 });
+
+test("an instance without an address gets the set-up command for a provider", () => {
+  const advice = (text: string) =>
+    runImport([{ node: "lb1", file: "keepalived.conf", text }], { scripts: SCRIPTS }).notes.flatMap(
+      ({ message }) => /`(crm setup .*?) --provider /.exec(message)?.[1] ?? [],
+    );
+  assert.deepEqual(advice(instance("notify /srv/ok.sh", "")), ["crm setup address --vip ADDRESS"]);
+  assert.deepEqual(advice(script("pidof nginx") + instance(TRACK, "")), [
+    "crm setup load-balancer --vip ADDRESS --proxy nginx",
+  ]);
+  assert.deepEqual(advice(instance("notify /srv/ok.sh")), []);
+});
