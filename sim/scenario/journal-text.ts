@@ -75,6 +75,10 @@ function eventFields(event: JournalEvent): TraceFields {
       return { service: event.service, node: event.node, causes: event.failures.map(({ cause }) => cause) };
     case "probed-ports":
       return { service: event.service, ports: event.ports.map(({ port, method }) => `${port}:${method}`) };
+    case "address-owner":
+      return { resource: event.resource, owner: event.owner.kind === "node" ? event.owner.node : event.owner.kind };
+    case "provider-servers":
+      return { resource: event.resource, nodes: Object.keys(event.servers) };
     case "holders":
       return {
         records: event.records.map(({ service, node, outage }) => `${service}@${node}${outage ? ":outage" : ""}`),

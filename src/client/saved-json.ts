@@ -40,6 +40,7 @@ const schedulerInputSchema = z.strictObject({
   twoNode: z.exactOptional(z.boolean()),
   hasWitness: z.exactOptional(z.boolean()),
   awaitsAddressProbes: z.exactOptional(z.boolean()),
+  awaitsProviderReports: z.exactOptional(z.boolean()),
   assumeWatchdog: z.exactOptional(z.boolean()),
   now: z.number(),
 } satisfies Record<keyof ScheduleInput, z.ZodMiniType>);

@@ -355,6 +355,10 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
       return pick(event, "kind", "service", "node", "failures", "isProbed");
     case "probed-ports":
       return { ...pick(event, "kind", "service", "ports"), digest: EMPTY };
+    case "address-owner":
+      return pick(event, "kind", "resource", "addresses", "owner");
+    case "provider-servers":
+      return { ...pick(event, "kind", "resource"), provider: EMPTY, servers: {} };
     case "holders":
       return pick(event, "kind", "records");
     case "verdict": {

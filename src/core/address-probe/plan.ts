@@ -55,7 +55,7 @@ export interface ProbePlan {
 }
 
 /**
- * Returns a plan for each service that has an uncloned `ocf:quorate:vip`, or another address with stated ports.
+ * Returns a plan for each service that has an uncloned `vip` or `provider-vip`, or another address with stated ports.
  * `portChanges` are those of the managed files. They affect only the digest.
  */
 export function planAddressProbes(
@@ -106,10 +106,10 @@ function probedAddresses(configuration: Configuration, primitive: Primitive): Pr
   if (!isAddressAgent(primitive.agent)) return [];
   const { params, meta } = primitiveValues(primitive, configuration);
   const stated = parseClientPorts(meta[CLIENT_PORTS] ?? "");
-  const { detectsConflicts = false } = traitsOf(primitive.agent);
+  const { detectsConflicts = false, usesProvider } = traitsOf(primitive.agent);
   // An address that depends on a rule may differ from node to node.
   const hasRule = primitive.params.some(({ rule, values }) => rule && addressesIn(values).length > 0);
-  if (hasRule || (!stated && !detectsConflicts)) return [];
+  if (hasRule || (!stated && !detectsConflicts && !usesProvider)) return [];
   return addressesIn(params).map((address) => ({
     resource: primitive.id,
     address,

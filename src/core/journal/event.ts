@@ -7,9 +7,11 @@
  * The kinds and field names are stored on disk and appear in the JSON output of `crm history`.
  */
 
+import type { Values } from "../cib/configuration.js";
 import type { RolloutSummary } from "../cib/files/managed-files.js";
 import type { HolderRecord } from "../cib/health/comparisons.js";
 import type { ProbedPort, ProbeFailure } from "../cib/health/probe-results.js";
+import type { Owner } from "../cib/health/provider-reports.js";
 import type { RevisionVersion } from "../cib/revisions/revision.js";
 import type { FencingRecord, OperationOutcome } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
@@ -155,6 +157,20 @@ export type JournalEvent =
       readonly digest: string;
       readonly ports: readonly ProbedPort[];
     }
+  /** The entry's node has found that a provider now delivers the addresses of `resource` to `owner`. */
+  | {
+      readonly kind: "address-owner";
+      readonly resource: ResourceId;
+      readonly addresses: readonly Name[];
+      readonly owner: Owner;
+    }
+  /** The nodes' ids at the provider of `resource`. `provider` names its driver. The public view has neither. */
+  | {
+      readonly kind: "provider-servers";
+      readonly resource: ResourceId;
+      readonly provider: string;
+      readonly servers: Values;
+    }
   /** All that the DC remembers about the nodes that have held each service. It replaces the previous entry of this kind. */
   | { readonly kind: "holders"; readonly records: readonly HolderRecord[] }
   /**
@@ -209,6 +225,7 @@ export const MAX_MIGRATION_PAUSE_MS: Millis = 1000;
 /**
  * `no-server`: every server behind the proxy is down. `disabled`: the service is no longer meant to run. `migrated`: it
  * left by a migration that kept its connections. `unreachable`: the address probe fails on every port.
+ * `undelivered`: a provider delivers the address elsewhere.
  */
 export const END_REASONS = [
   "stopped",
@@ -219,6 +236,7 @@ export const END_REASONS = [
   "check-failed",
   "unreachable",
   "migrated",
+  "undelivered",
 ] as const;
 
 export interface ServingEnd {

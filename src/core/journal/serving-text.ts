@@ -1,4 +1,5 @@
 /** Why a node has ceased to provide a service, in the words that the log and the history share. */
+import { describeOwner } from "../cib/health/provider-reports.js";
 import type { EventOf, ServingEnd } from "./event.js";
 
 export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reason" | "resource">): string {
@@ -10,6 +11,7 @@ export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reaso
     "lease-ended": `the lease of ${resource} ended`,
     "no-server": `all servers behind ${resource} are down`,
     unreachable: `${resource} does not answer through its address`,
+    undelivered: `the provider delivers ${resource} elsewhere`,
     disabled: `${resource} was disabled or deleted`,
   };
   return texts[reason];
@@ -23,4 +25,8 @@ export function describeProbeState({ failures: [first, ...others], isProbed }: E
 
 export function describeProbeEvent(event: EventOf<"address-probe">): string {
   return `address probe of ${event.service} on ${event.node} ${describeProbeState(event)}`;
+}
+
+export function describeOwnerEvent({ resource, owner }: EventOf<"address-owner">): string {
+  return `the provider delivers ${resource} to ${describeOwner(owner)}`;
 }

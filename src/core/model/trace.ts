@@ -25,6 +25,7 @@ type Subsystem =
   | "node"
   // The events of this node, for its own log. The DC reports the same facts for the cluster.
   | "local"
+  | "provider"
   | "ticket"
   | "etcd"
   | "witness";

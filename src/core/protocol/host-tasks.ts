@@ -34,7 +34,7 @@ export const HOST_QUERIES = [
   "try-ports",
   "survey-servers",
 ] as const;
-export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
+export const HOST_CHANGES = ["retire", "restore", "announce", "take-address"] as const;
 
 /**
  * | Task              | Subject                   | Result                                                       |
@@ -53,6 +53,7 @@ export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
  * | `retire`          | A `HostProgram`           | Records how it runs, and then stops and disables it          |
  * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |
+ * | `take-address`    | The id of a `provider-vip`| Lets its holder take it once from an outside server          |
  */
 type HostTaskName = (typeof HOST_QUERIES)[number] | (typeof HOST_CHANGES)[number];
 
@@ -68,8 +69,8 @@ export interface HostTask {
 
 /** A task as the member passes it to its host. `check` belongs to `run-check`, and `secrets` to `restore pacemakerd`. */
 export type HostTaskRun = HostTask & {
-  /** `list-inputs` is a file task, because it needs the agents. */
-  readonly task: Exclude<HostTaskName, "list-inputs">;
+  /** `list-inputs` is a file task, because it needs the agents. The core carries out `take-address` itself. */
+  readonly task: Exclude<HostTaskName, "list-inputs" | "take-address">;
   readonly check?: CheckRun | undefined;
   readonly secrets?: SecretValues | undefined;
   /** For `diagnose`. */

@@ -48,6 +48,8 @@ export interface ResourceAction extends ActionBase {
   readonly digest: string;
   /** On a stop that locks the resource to its node: when (seconds since the epoch) the node's shutdown began. */
   readonly shutdownLock?: number;
+  /** On the stop that ends a planned move: the node to which a provider must first have switched the address. */
+  readonly successor?: NodeName;
 }
 
 /** A barrier that executes nothing. It lets many actions wait for many others with few edges. */

@@ -35,6 +35,8 @@ export interface ScheduleInput {
   readonly hasWitness?: boolean;
   /** `dc` may not take an address before it has probed it. Only a live DC sets this, so simulations see a takeover. */
   readonly awaitsAddressProbes?: boolean;
+  /** A provider's address does not start before the nodes have asked who has it. Only a live DC sets this too. */
+  readonly awaitsProviderReports?: boolean;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }

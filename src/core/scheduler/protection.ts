@@ -5,7 +5,7 @@
  * Never: a mechanism counts while one of its preconditions is unverified.
  */
 import { defaultRequires } from "../cib/agent-defaults.js";
-import { isRoutedAddress } from "../cib/agent-traits.js";
+import { isAnnouncedAddress } from "../cib/agent-traits.js";
 import { fenceDevices } from "../fencing/device.js";
 import { isSbdDevice, SBD_PROBLEMS, sbdProblem } from "../fencing/sbd.js";
 import { fencingPlan } from "../fencing/summary.js";
@@ -87,7 +87,7 @@ export function pairRemedies({ input }: ProtectionScope, { agent, meta }: Primit
   const requires = meta.requires?.toLowerCase() ?? defaultRequires(agent);
   if (!input.twoNode || !["lease", "quorum", "nothing"].includes(requires ?? "")) return undefined;
   const witness = publicText`add a witness: crm cluster init qdevice --qnetd-hostname HOST`;
-  if (isRoutedAddress(agent)) return witness;
+  if (isAnnouncedAddress(agent)) return witness;
   return publicText`accept that both nodes may serve during a network split (availability mode): crm configure property two-node-mode=auto; or ${witness}`;
 }
 

@@ -20,6 +20,7 @@ import { type Fault, isAbsence, isFatal, type LocatedFault, listNames } from "./
 import type { TrialFailure } from "./forecast.js";
 import { harmlessLoss, lossMayMatter, lossPredictor, type NodeLoss } from "./node-loss.js";
 import { passiveResources } from "./passive-resources.js";
+import { locateByProvider } from "./providers.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
 
 /** Plain data, so that a thread can send it. */
@@ -113,8 +114,8 @@ function isServed({ nodes }: ServiceLocation): boolean {
 }
 
 function assessState(service: Service, state: ClusterState, view: ClusterView): ServiceAssessment {
-  const { nodes, faults: local } = locateService(service, view);
-  const probed = findProbeFaults(service, nodes, view);
+  const { nodes, faults: local, undelivered } = locateByProvider(service, locateService(service, view), view);
+  const probed = undelivered.length > 0 ? undelivered : findProbeFaults(service, nodes, view);
   const faults = [...probed, ...local];
   const located = { ...service, nodes, faults, losses: [] };
   const [firstFault] = faults;

@@ -4,6 +4,7 @@ import { allResources, type Configuration } from "../cib/configuration.js";
 import { CLIENT_PORTS } from "../cib/health/client-ports.js";
 import type { Difference } from "../cib/health/comparisons.js";
 import type { ProbeFailure } from "../cib/health/probe-results.js";
+import { describeOwner } from "../cib/health/provider-reports.js";
 import { WHOLE_NODE } from "../cib/health/readiness.js";
 import { cleanupCommand, nameInCommand, whyCommand } from "../cib/setups/resource-names.js";
 import { setupOf } from "../cib/setups/setups.js";
@@ -82,6 +83,29 @@ export const FAULT_TEXTS = {
     statement: (_names, where, { difference }) => `a failover would lose ${difference.subject}${where}`,
     cure: (_where, { difference, node }, configuration) => adviseOnDifference(configuration, difference, node),
   },
+  undelivered: {
+    statement: (names, _where, { node, owner, failure }) => {
+      if (owner?.kind === "outside") return `the provider delivers ${names} to ${describeOwner(owner)}`;
+      const present = owner
+        ? `, which still delivers ${names} to ${describeOwner(owner)}`
+        : ` to deliver ${names} to ${node}`;
+      return `waiting for the provider${present}${failure === undefined ? "" : `; the calls of ${node} fail: ${failure}`}`;
+    },
+    cure: (_where, fault, configuration) => adviseOnDelivery(configuration, fault),
+  },
+  "no-provider": {
+    title: "no access to the provider",
+    statement: (_names, where, { isRefused }) => `the provider's calls ${isRefused ? "are refused" : "fail"}${where}`,
+    cure: (_where, { isRefused }) =>
+      isRefused
+        ? "correct the token, the address or the driver; until then the address cannot move"
+        : "check the provider's status page, and the network; until the calls work, the address cannot move",
+  },
+  contested: {
+    title: "address keeps being reassigned",
+    statement: (names, where) => `${names} has been taken back three times in ten minutes${where}`,
+    cure: () => "stop whatever else assigns the address, such as a notify script; repairs are two minutes apart now",
+  },
   "expired-certificate": {
     statement: (_names, _where, { certificate }) => describeExpiry(certificate, true),
     cure: (_where, { certificate }) => adviseRenewal(certificate),
@@ -155,6 +179,19 @@ export function adviseOnProbe(
     case "check":
       return `make the server on ${holder} answer on that address, and open its port in the firewall; if it is meant to answer only clients, turn the probe off with ${command("none")}`;
   }
+}
+
+function adviseOnDelivery(
+  configuration: Configuration,
+  { resource, node, owner, failure, isBlind }: Extract<Fault, { readonly kind: "undelivered" }>,
+): string {
+  if (owner?.kind === "outside") {
+    const name = nameInCommand(configuration, resource, "serving");
+    return `the cluster leaves it there; to take it back, run \`crm resource move ${shellQuote(name)} ${shellQuote(node)}\``;
+  }
+  const manual = `assign the address to ${node} in the provider's console`;
+  if (failure !== undefined) return `the cluster keeps trying; to end the outage sooner, ${manual}`;
+  return `the cluster keeps asking; if this lasts, ${manual}${isBlind ? ", and check that node's firewall" : ""}`;
 }
 
 /** Returns a phrase such as `port 443: blocked by its firewall`. */

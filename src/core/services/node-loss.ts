@@ -22,6 +22,7 @@ import { checksOf, type Fault, faultsOn, isAbsence, listNames } from "./faults.j
 import { whyFencingFails } from "./fence-devices.js";
 import { afterLoss, locations, type TrialFailure } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
+import { isProviderUntested, whyProviderWouldNotSwitch } from "./providers.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
 import {
   backendLoss,
@@ -249,6 +250,8 @@ function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], 
   const isSound = (node: NodeName) => confirmedDifferences(compare(node)).length === 0;
   const primary = checksOf(view, service.parts).find((check) => primaryChecks.includes(check));
   const targets = nodes.filter((node) => !service.nodes.includes(node));
+  const [obstacle] = targets.flatMap((node) => whyProviderWouldNotSwitch(observed, service, node) ?? []);
+  if (obstacle) return { outcome: "fails", reason: obstacle };
   // The address follows the primary to whichever standby the service elects.
   const electable = primary && targets.length > 0 ? survivors.map(({ name }) => name).filter(compare) : [];
   const candidates = [...new Set([...targets, ...electable])];
@@ -268,9 +271,12 @@ function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], 
       servesNobody: nodes.every((node) => compare(node)?.servesNobody),
       ...(condition && { condition }),
     };
+  const caveatsOn = (node: NodeName): Caveat[] => [
+    ...caveatsOf(compare(node)),
+    ...(isProviderUntested(view, service, node) ? [{ kind: "provider-untested" } as const] : []),
+  ];
   // A forecast lacks the comparisons that would follow its moves and starts.
-  const caveat =
-    view === observed && comparedServices(view).has(service.id) && mergeCaveats(sound.map(compare).flatMap(caveatsOf));
+  const caveat = view === observed && comparedServices(view).has(service.id) && mergeCaveats(sound.flatMap(caveatsOn));
   if (condition) return { outcome: "conditional", reason: condition, ...(caveat && { caveat }) };
   return { outcome: "survives", nodes, ...(caveat && { caveat }) };
 }

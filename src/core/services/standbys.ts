@@ -13,6 +13,8 @@ import { listNames } from "./faults.js";
 export type Caveat =
   /** `unconfirmed`: it differs from the holder, but a tool may still be updating the nodes. */
   | { readonly kind: "not-compared" | "unconfirmed" }
+  /** The driver cannot test the standby's access to the provider. */
+  | { readonly kind: "provider-untested" }
   | { readonly kind: "untested"; readonly aspects: readonly Aspect[] };
 
 /** The parts of a service that a standby would not serve. */
@@ -50,8 +52,9 @@ export function caveatsOf(comparison: Comparison | undefined): Caveat[] {
 
 /** Returns the one caveat that stands for all of these, or undefined if there is none. */
 export function mergeCaveats(caveats: readonly Caveat[]): Caveat | undefined {
-  const general =
-    caveats.find(({ kind }) => kind === "unconfirmed") ?? caveats.find(({ kind }) => kind === "not-compared");
+  const [general] = ["unconfirmed", "not-compared", "provider-untested"].flatMap((wanted) =>
+    caveats.filter(({ kind }) => kind === wanted),
+  );
   if (general || caveats.length === 0) return general;
   const untested = caveats.flatMap((each) => (each.kind === "untested" ? each.aspects : []));
   return { kind: "untested", aspects: ASPECTS.filter((aspect) => untested.includes(aspect)) };
@@ -66,6 +69,8 @@ export function withCaveat(statement: string, caveat: Caveat | undefined): strin
       return `${statement} (not tested yet)`;
     case "unconfirmed":
       return `${statement} (checking a difference)`;
+    case "provider-untested":
+      return `${statement} (provider not tested)`;
     case "untested":
       return `${statement} (${caveat.aspects.join(", ")} not tested)`;
   }

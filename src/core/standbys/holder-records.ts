@@ -2,6 +2,7 @@
 
 import type { HolderRecord } from "../cib/health/comparisons.js";
 import { isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
+import { isFailing, providerReport } from "../cib/health/provider-reports.js";
 import { at } from "../model/collections.js";
 import type { Name, NodeName } from "../model/names.js";
 import type { Endpoint } from "../survey/survey.js";
@@ -43,7 +44,17 @@ export function updateRecords(
     .map((record) => afterHandover(isMoving ? record : withoutRequest(record), reachable, seen.now));
   if (holder === undefined) return others;
   const updated = probe ? whileHolding(own ?? newRecord(plan, holder), probe, seen.now) : own;
-  return updated ? [...others, updated] : others;
+  if (!updated) return others;
+  const isExcused = !updated.outage?.isBlamed && mayBeUndelivered(seen, plan, holder);
+  return [...others, isExcused ? withoutOutage(updated) : updated];
+}
+
+/** Returns whether a provider, and not the holder, may be the reason why no client arrives. */
+function mayBeUndelivered({ status }: Observations, { addresses }: StandbyPlan, holder: NodeName): boolean {
+  return addresses.some(({ resource }) => {
+    const report = providerReport(status.nodes[holder], resource);
+    return report !== undefined && (report.delivery !== "delivered" || report.isBlind || isFailing(report.access));
+  });
 }
 
 function firstAddress({ addresses }: StandbyPlan): Name {

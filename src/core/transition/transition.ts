@@ -130,8 +130,12 @@ export function describeTransition(transition: Transition): string {
   const running = runningActions(transition).map(describeAction).join(", ");
   const aborted = transition.aborted === undefined ? "" : ` (aborted: ${transition.aborted})`;
   const [delayed] = running ? [] : readyActions(transition);
-  const reason =
-    delayed?.kind === "resource" && startDelayMs(delayed.params) > 0 ? "for the start-delay of" : "to retry";
-  const idle = delayed ? `waiting ${reason} ${describeAction(delayed)}` : "no actions in flight";
+  const idle = delayed ? `waiting ${describeDelay(delayed)} ${describeAction(delayed)}` : "no actions in flight";
   return `transition ${transition.id}: ${running || idle}${aborted}`;
+}
+
+function describeDelay(action: Action): string {
+  if (action.kind !== "resource") return "to retry";
+  if (action.successor !== undefined) return `for the provider to switch to ${action.successor} before`;
+  return startDelayMs(action.params) > 0 ? "for the start-delay of" : "to retry";
 }

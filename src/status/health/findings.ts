@@ -53,6 +53,9 @@ const FINDING_KINDS: Readonly<Record<ReportedFault["kind"], Finding["kind"]>> = 
   "server-down": "server",
   readiness: "not-ready",
   "slow-holder": "not-ready",
+  undelivered: "pending",
+  "no-provider": "not-ready",
+  contested: "warning",
 };
 
 /**
@@ -112,7 +115,8 @@ function merge(reports: readonly Report[]): Finding[] {
       nodes,
       time,
       fault,
-      text: `${statement} on ${nodes.join(", ")}${reason && `: ${reason}`}`,
+      // That statement names the nodes itself.
+      text: fault?.kind === "undelivered" ? statement : `${statement} on ${nodes.join(", ")}${reason && `: ${reason}`}`,
     };
   });
 }
@@ -144,7 +148,7 @@ function faultReport({ view }: StatusModel, fault: ReportedFault): Report {
   const time = kind === "not-ready" ? undefined : fault.since;
   const report = { kind, resource, node, time, fault, statement: textOf(fault).statement(subject, "", fault) };
   if (fault.kind === "slow-holder") return { ...report, reason: FAULT_TEXTS[fault.kind].cure("") };
-  return { ...report, reason: "backend" in fault ? "" : describeResult(fault) };
+  return { ...report, reason: "reason" in fault && !("backend" in fault) ? describeResult(fault) : "" };
 }
 
 function disabledServerReports(model: StatusModel): Report[] {

@@ -1,10 +1,11 @@
 import { backendId } from "../../core/cib/health/backend-states.js";
+import { providerReport } from "../../core/cib/health/provider-reports.js";
 import { nameInStatement } from "../../core/cib/setups/resource-names.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import { isImpaired } from "../../core/services/assessment.js";
-import { adviseOnFaults, FAULT_TEXTS } from "../../core/services/fault-texts.js";
+import { adviseOnFaults, describeFaults, FAULT_TEXTS } from "../../core/services/fault-texts.js";
 import { type ClusterFault, type Fault, listNames } from "../../core/services/faults.js";
 import { passiveResources } from "../../core/services/passive-resources.js";
 import { mayRunElsewhere } from "../cluster/membership.js";
@@ -80,7 +81,10 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
     ...unexplained.map((service) => {
       const { id, state, cause, nextStep = "" } = service;
       const [first] = service.faults;
-      const failed = first?.kind === "address-probe" ? [] : service.faults.map(({ resource }) => resource);
+      const failed =
+        first?.kind === "address-probe" || first?.kind === "undelivered"
+          ? []
+          : service.faults.map(({ resource }) => resource);
       // The problem of the check has all its nodes, and its output.
       const check = checkBehind(service);
       const name = nameInStatement(model.view.input.configuration, id);
@@ -97,6 +101,7 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
       checks.filter((check) => !stated.has(check)),
     ),
     ...serverProblems(model),
+    ...providerProblems(model, faults),
   ];
 }
 
@@ -215,6 +220,28 @@ function optionalProbeProblems({ view }: StatusModel, services: Assessment): Hea
         )
       : [],
   );
+}
+
+/** Returns the warnings about providers. `noticed` are the faults that clients notice, which are reported as outages. */
+function providerProblems(model: StatusModel, noticed: readonly Fault[]): HealthProblem[] {
+  const { view } = model;
+  const resourceOf = ({ resource }: Pick<ClusterFault, "resource">) => resource;
+  const isOverdue = ({ node, resource }: ClusterFault) =>
+    providerReport(view.settings.nodesByName.get(node), resource)?.isOverdue;
+  const stalled = listFaults(view, "undelivered").filter(
+    (fault) =>
+      isOverdue(fault) && !noticed.some(({ kind, resource }) => kind === fault.kind && resource === fault.resource),
+  );
+  return [
+    ...(["no-provider", "contested"] as const).flatMap((kind) =>
+      problemsOf(model, kind, resourceOf, ({ resource }, nodes) =>
+        resourceWarning(FAULT_TEXTS[kind].title, resource, nodes),
+      ),
+    ),
+    ...stalled.map((fault) =>
+      advise(resourceWarning("move waits for the provider", fault.resource, fault.node), describeFaults([fault])),
+    ),
+  ];
 }
 
 function checkProblems(model: StatusModel): HealthProblem[] {

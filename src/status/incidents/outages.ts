@@ -88,6 +88,7 @@ function explains({ event, time, node: origin }: JournalEntry, { service, start,
       event.failures.length > 0 &&
       time >= start - NOTICEABLE_MS
     );
+  if (cause.reason === "undelivered") return false;
   if (cause.reason === "check-failed")
     return event.kind === "check" && !event.isPassing && event.check === cause.resource && event.node === node;
   return event.kind === "ordered" ? event.actions.some(isCause) : event.kind === "operation" && isCause(event);

@@ -34,6 +34,7 @@ export function isInScope(group: EntryGroup, scope: IncidentScope, journal: read
       case "operation":
         return isOwn(event.resource) && (hasDispatchEntry(event) || isFailedOperation(event));
       case "repair":
+      case "address-owner":
       case "retry":
         return isOwn(event.resource);
       case "ordered":
@@ -58,6 +59,7 @@ export function isInScope(group: EntryGroup, scope: IncidentScope, journal: read
       case "revision":
       case "quorum":
       case "probed-ports":
+      case "provider-servers":
       case "holders":
       case "verdict":
       case "verdict-delivered":

@@ -55,7 +55,7 @@ const NODE_LOSS = z.object({
   condition: z.string().optional().describe("An impaired service would move only if this comes true."),
   caveat: z
     .object({
-      kind: z.enum(["not-compared", "unconfirmed", "untested"]),
+      kind: z.enum(["not-compared", "unconfirmed", "provider-untested", "untested"]),
       aspects: STRINGS.optional().describe("What could not be tested, such as `firewall`."),
     })
     .optional()

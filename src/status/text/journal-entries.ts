@@ -6,7 +6,7 @@ import { describeSchedulerError, type FencingRecord } from "../../core/cib/statu
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
 import type { CommandSummary, DispatchedAction, EventOf } from "../../core/journal/event.js";
 import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
-import { describeProbeEvent, describeServingEnd } from "../../core/journal/serving-text.js";
+import { describeOwnerEvent, describeProbeEvent, describeServingEnd } from "../../core/journal/serving-text.js";
 import { formatElapsed } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
@@ -88,6 +88,10 @@ function summarize(entry: JournalEntry, findEntry: FindEntry): [text: string, st
       return [describeProbeEvent(event), event.failures.length > 0 ? "bad" : "good"];
     case "probed-ports":
       return [`${event.service} is probed on ${[...new Set(event.ports.map(formatClientPort))].join(", ")}`];
+    case "address-owner":
+      return [describeOwnerEvent(event), event.owner.kind === "node" ? undefined : "warning"];
+    case "provider-servers":
+      return [`the nodes' ids at the provider of ${event.resource} were recorded`];
     case "holders":
       return ["the record of which nodes have served clients was updated"];
     case "verdict":

@@ -28,9 +28,9 @@ import {
   text,
   union,
 } from "../codec.js";
-import { refusalCode, revisionVersion, viewId } from "./common.js";
+import { refusalCode, revisionVersion, stringMap, viewId } from "./common.js";
 import { rolloutSummary } from "./managed-files.js";
-import { fencingRecord, operationOutcome, probedPorts, probeFailures } from "./status.js";
+import { addressOwner, fencingRecord, operationOutcome, probedPorts, probeFailures } from "./status.js";
 import { endpoints } from "./survey.js";
 
 const summaryLine = record<SummaryLine>({
@@ -195,6 +195,8 @@ const event = union<JournalEvent>({
   verdict: { message: verdictMessage, recipients: list(text) },
   "verdict-delivered": { message: text, recipient: text },
   "probed-ports": { service: text, digest: text, ports: probedPorts },
+  "address-owner": { resource: text, addresses: list(text), owner: addressOwner },
+  "provider-servers": { resource: text, provider: text, servers: stringMap },
   stopping: {},
   serving: { periods: list(servingPeriod) },
 });

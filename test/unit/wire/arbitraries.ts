@@ -17,6 +17,7 @@ import { SKIP_CAUSES } from "../../../src/core/cib/files/skipped-tests.js";
 import { ASPECTS, DIFFERENCE_KINDS } from "../../../src/core/cib/health/comparisons.js";
 import type { FileReport, NodeConditions } from "../../../src/core/cib/health/conditions.js";
 import { PROBE_CAUSES, PROBE_METHODS } from "../../../src/core/cib/health/probe-results.js";
+import { DELIVERIES, type Owner, type ProviderAccess } from "../../../src/core/cib/health/provider-reports.js";
 import type { ReadinessProblem } from "../../../src/core/cib/health/readiness.js";
 import type { AddressFindings } from "../../../src/core/cib/health/two-node.js";
 import type { Credentials } from "../../../src/core/cib/membership/credentials.js";
@@ -433,6 +434,33 @@ const probeFailures = fc.array(
   ),
   { maxLength: 2 },
 );
+const owner = oneOf<Owner>({
+  node: fc.record({ node: text }),
+  outside: fc.record({ server: text }),
+  unidentified: fc.record({ server: text }),
+  nobody: fc.record({}),
+});
+const providerAccess = oneOf<ProviderAccess>({
+  works: fc.record({}),
+  untested: fc.record({}),
+  refused: fc.record({ reason: text }),
+  unavailable: fc.record({ reason: text }),
+});
+const providers = dictionary(
+  withOptional(
+    {},
+    {
+      access: providerAccess,
+      server: text,
+      sighting: fc.record({ owner, sequence: count }),
+      isBlind: fc.boolean(),
+      delivery: fc.constantFrom(...DELIVERIES),
+      isOverdue: fc.boolean(),
+      isCutOff: fc.boolean(),
+      isContested: fc.boolean(),
+    },
+  ),
+);
 const slowness = fc.constantFrom("stalled", "lapsing");
 const some = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 2 });
 const aspect = fc.constantFrom(...ASPECTS);
@@ -557,6 +585,7 @@ const conditions: fc.Arbitrary<NodeConditions> = withOptional(
     probes,
     comparisons: dictionary(comparison),
     slowness,
+    providers,
     backends: dictionary(fc.constantFrom("up", "down", "changing")),
   },
 );
@@ -875,6 +904,8 @@ const journalEvent = oneOf<JournalEvent>({
     recipients: some(text),
   }),
   "verdict-delivered": fc.record({ message: text, recipient: text }),
+  "address-owner": fc.record({ resource: text, addresses: fc.array(text, few), owner }),
+  "provider-servers": fc.record({ resource: text, provider: text, servers: dictionary(text) }),
   "probed-ports": fc.record({ service: text, digest: text, ports: probedPorts }),
   check: withOptional(
     {
@@ -1035,7 +1066,7 @@ export const peerMessage = oneOf<SentMessage>({
   "handover-data": withOptional({ resource: name, text }, { offset: count, hasMore: fc.boolean() }),
   conditions: withOptional(
     { view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count },
-    { alerts, probes, slowness },
+    { alerts, probes, providers, slowness },
   ),
   "try-ports": fc.record({
     view: viewId,

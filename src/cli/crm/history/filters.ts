@@ -9,6 +9,7 @@ export function isNotable({ event }: JournalEntry): boolean {
     case "ordered":
     case "serving":
     case "probed-ports":
+    case "provider-servers":
     case "holders":
     case "verdict-delivered":
       return false;
@@ -38,6 +39,7 @@ export function concernsResource({ event }: JournalEntry, resource: string): boo
       return event.actions.some((action) => matches(action.resource));
     case "operation":
     case "repair":
+    case "address-owner":
     case "retry":
       return matches(event.resource);
     case "check":
@@ -79,7 +81,10 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
       return event.node === nodeName;
     case "awaited":
       return event.peer === nodeName;
+    case "address-owner":
+      return origin === nodeName || (event.owner.kind === "node" && event.owner.node === nodeName);
     case "probed-ports":
+    case "provider-servers":
     case "holders":
     case "verdict-delivered":
     case "stall":

@@ -16,6 +16,7 @@ import { checksAffecting, findCheck, isNeededBy, listChecks } from "./checks.js"
 import type { Difference } from "./comparisons.js";
 import type { NodeConditions } from "./conditions.js";
 import { isFoundByHolder, isUnreachable, type ProbeFailure } from "./probe-results.js";
+import { isFailing, type Owner } from "./provider-reports.js";
 import { type ReadinessProblem, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "./readiness.js";
 import { serversIn } from "./server-attributes.js";
 
@@ -49,6 +50,12 @@ export type NodeFault = FaultBase &
     | { readonly kind: "difference"; readonly service: ResourceId; readonly difference: Difference }
     /** The node's leases keep lapsing. `resource` is `WHOLE_NODE`. */
     | { readonly kind: "slow-holder" }
+    /** The node has the address, but the provider delivers it to `owner`. `failure` is why its calls fail. It moves nothing. */
+    | { readonly kind: "undelivered"; readonly owner?: Owner; readonly failure?: string; readonly isBlind?: boolean }
+    /** The node's calls of the provider fail. */
+    | { readonly kind: "no-provider"; readonly reason: string; readonly isRefused: boolean }
+    /** The node has had to take the address back repeatedly. */
+    | { readonly kind: "contested" }
   );
 
 /** A fault of a backend, or of one of its servers. */
@@ -75,6 +82,7 @@ export function nodeFaults(configuration: Configuration, node: NodeFacts): reado
     ...readinessFaults(node),
     ...probeFaults(node),
     ...differenceFaults(node),
+    ...providerFaults(node),
     ...(node.conditions?.slowness === "lapsing" ? [SLOW_HOLDER] : []),
   ];
   cache.set(node, { configuration, faults });
@@ -106,8 +114,13 @@ export function faultsOfKind<Kind extends NodeFault["kind"]>(
 /** Returns whether the primitive or check has a fault of its own with which the node would serve no client. */
 export function servesNobody(configuration: Configuration, node: NodeFacts, resource: ResourceId): boolean {
   return faultsOf(configuration, node, resource).some(
-    (fault) => fault.kind !== "address-probe" && fault.effect === "serves-nobody",
+    (fault) => !isAboutPath(fault) && fault.effect === "serves-nobody",
   );
+}
+
+/** Returns whether the fault lies between the clients and the node, so that the node's own service may be sound. */
+function isAboutPath({ kind }: NodeFault): boolean {
+  return kind === "address-probe" || kind === "undelivered";
 }
 
 /** Returns whether the proxy has no server for any client. */
@@ -177,8 +190,9 @@ export function clientFaults(
   const related = [...ids].flatMap((id) => faultsOf(configuration, node, id));
   return related
     .sort((a, b) => all.indexOf(a) - all.indexOf(b))
-    .filter(({ kind, resource, effect }) => {
-      if (kind === "address-probe") return false;
+    .filter((fault) => {
+      const { kind, resource, effect } = fault;
+      if (isAboutPath(fault)) return false;
       if (effect !== "serves-nobody" && effect !== "serves-some") return false;
       const check = kind === "check" ? findCheck(configuration, resource) : undefined;
       return parts.some(({ id, mustBePromoted }) => (check ? isNeededBy(check, id, mustBePromoted) : id === resource));
@@ -287,4 +301,25 @@ function differenceFaults({ conditions }: NodeFacts): NodeFault[] {
         : [];
     }),
   );
+}
+
+function providerFaults({ conditions }: NodeFacts): NodeFault[] {
+  return Object.entries(conditions?.providers ?? {}).flatMap(([resource, report]) => {
+    const { access, delivery, sighting, isBlind, isContested } = report;
+    const faults: NodeFault[] = [];
+    if (delivery === "waiting")
+      faults.push({
+        kind: "undelivered",
+        resource,
+        effect: "serves-nobody",
+        ...(isBlind ? { isBlind } : sighting && { owner: sighting.owner }),
+        ...(isFailing(access) && { failure: access.reason }),
+      });
+    if (isFailing(access)) {
+      const isRefused = access.kind === "refused";
+      faults.push({ kind: "no-provider", resource, effect: "warning", reason: access.reason, isRefused });
+    }
+    if (isContested) faults.push({ kind: "contested", resource, effect: "warning" });
+    return faults;
+  });
 }

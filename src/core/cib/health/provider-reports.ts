@@ -65,8 +65,35 @@ export function providerReport(node: Reporter | undefined, resource: ResourceId)
 
 /** Returns the newest sighting of the address that any of the nodes has reported. */
 export function newestSighting(nodes: readonly Reporter[], resource: ResourceId): Sighting | undefined {
-  const sightings = nodes.flatMap((node) => providerReport(node, resource)?.sighting ?? []);
-  return sightings.sort((a, b) => b.sequence - a.sequence)[0];
+  return nodes.map((node) => providerReport(node, resource)?.sighting).reduce(newerSighting, undefined);
+}
+
+/** Returns the newer of two sightings, or `b` if they are equal. All nodes break a tie in the same way. */
+export function newerSighting(a: Sighting | undefined, b: Sighting | undefined): Sighting | undefined {
+  if (!a || !b) return a ?? b;
+  if (a.sequence !== b.sequence) return a.sequence > b.sequence ? a : b;
+  // A node that names itself knows more than one that cannot identify it.
+  const rank = ({ owner }: Sighting) =>
+    owner.kind === "node" ? `0 ${owner.node}` : `1 ${owner.kind} ${"server" in owner ? owner.server : ""}`;
+  return rank(a) < rank(b) ? a : b;
+}
+
+export function namesNode(sighting: Sighting | undefined, node: NodeName): boolean {
+  return sighting?.owner.kind === "node" && sighting.owner.node === node;
+}
+
+/** Returns a phrase such as `lb1`, or `server 42 outside the cluster`. */
+export function describeOwner(owner: Owner): string {
+  switch (owner.kind) {
+    case "node":
+      return owner.node;
+    case "outside":
+      return `server ${owner.server} outside the cluster`;
+    case "unidentified":
+      return `server ${owner.server}`;
+    case "nobody":
+      return "no server";
+  }
 }
 
 export function isFailing(access: ProviderAccess | undefined): access is FailingAccess {

@@ -3,10 +3,11 @@
  * (cib/health/two-node.ts). The gateway is pinged at all times, and the address is probed while the peer is absent.
  */
 
+import { isProviderAddress } from "../../cib/agent-traits.js";
+import { namesNode } from "../../cib/health/provider-reports.js";
 import type { AddressFindings } from "../../cib/health/two-node.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import { isDown } from "../../cib/status.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { actingView } from "../../membership/membership.js";
 import { hasLossyPeer } from "../../membership/path-quality.js";
@@ -19,12 +20,15 @@ import type { NetworkProbe, NodeInput, OperationResult } from "../../protocol/ho
 import { currentQuorum, isInMaintenance, isInStandby, newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
 import type { Call } from "../executor/state.js";
+import { absentPeer, isDaemonDead } from "../fencer/absent-peer.js";
 import { failsClientsOf } from "../fitness/services.js";
+import { clientPorts } from "../providers/records.js";
 import { probeWaitMs, trackUse } from "./address-use.js";
 import { holding, peerStatus } from "./duplicate-addresses.js";
 import { answersReliably, GATEWAY_TIMEOUT_MS, isSteady, trackGateway } from "./gateway.js";
 import { addressLifetimeMs, renewLifetimes } from "./lifetimes.js";
 import { initialOffer, leavesAddressToPeer, stepOffer } from "./offer.js";
+import { DELIVERY_WAIT_MS, trackDelivery, withProviderNews } from "./provider-use.js";
 import type { AddressWatch, NodeState, Offer, StepContext, TwoNodeState } from "./state.js";
 import { setAvailabilityState } from "./writer.js";
 
@@ -43,7 +47,9 @@ export function updateTwoNode(context: StepContext): void {
       updateWatch(context, resource, { usage, offer: undefined, isPeerPresent: undefined, peerDeadSince: undefined });
     }
     trackPeerLifetime(context, watch);
-    updateOffer(context, resource);
+    // An offer would make the nodes take a provider's address from each other in turn.
+    if (watch.target.isRouted) followProvider(context, resource);
+    else updateOffer(context, resource);
     startDueProbes(context, resource, isRoundDue);
     announceIfSoleHolder(context, resource);
   }
@@ -73,7 +79,13 @@ function updateAddresses(context: StepContext): void {
   const gateways = splitAddresses(clusterProperty(revision.configuration, "two-node-gateway"));
   const addresses = Object.entries(targets).flatMap(([resource, { spec, availability }]) => {
     if (availability !== "address") return [];
-    const target = { resource, addresses: splitAddresses(spec.params.ip), nic: spec.params.nic ?? "", gateways };
+    const target = {
+      resource,
+      addresses: splitAddresses(spec.params.ip),
+      nic: spec.params.nic ?? "",
+      gateways,
+      ...(isProviderAddress(spec.agent) && { isRouted: true }),
+    };
     const known = getOwn(previous?.addresses ?? {}, resource);
     const fresh: AddressWatch = { target, gateway: { streak: 0, due: now.mono }, hadGateway: false };
     return [[resource, known && deepEqual(known.target, target) ? known : fresh] as const];
@@ -84,6 +96,27 @@ function updateAddresses(context: StepContext): void {
 
 function splitAddresses(text = ""): string[] {
   return text.split(/[\s,]+/).filter((word) => word !== "");
+}
+
+/** Applies what the provider says to the use of its address. */
+function followProvider(context: StepContext, resource: ResourceId): void {
+  const { state, self, now } = context;
+  const watch = state.availability.twoNode?.addresses[resource];
+  const address = getOwn(state.providers.addresses, resource);
+  if (!watch?.usage || !address) return;
+  const { sighting } = address.reconciler;
+  const isPeerDown = absentPeer(context) === undefined;
+  const news = {
+    isHeld: state.executor.execution.active[resource] !== undefined,
+    mustYield: address.mustYield,
+    isPeerOut: isPeerDown || namesNode(sighting, self) || sighting?.owner.kind === "nobody",
+  };
+  const usage = withProviderNews(watch.usage, news, now.mono);
+  const isPeerPresent = isPeerDown ? false : undefined;
+  if (usage === watch.usage && isPeerPresent === watch.isPeerPresent) return;
+  updateWatch(context, resource, { usage, isPeerPresent });
+  if (usage.use === "yielding" && watch.usage.use !== "yielding")
+    context.trace("warn", "operation.address-use", { resource, use: usage.use }, `${resource}: ${USE_TEXTS.yielding}`);
 }
 
 function updateOffer(context: StepContext, resource: ResourceId): void {
@@ -138,24 +171,14 @@ function startDueProbes(context: StepContext, resource: ResourceId, isRoundDue: 
   }
   if (usage && usage.due <= context.now.mono) {
     const peer = context.state.executor.execution.active[resource] ? (absentPeer(context)?.addresses ?? []) : [];
-    const started = start({ kind: "address", ...target, peer, waitMs: probeWaitMs(usage) });
+    const provided = getOwn(context.state.providers.addresses, resource)?.target;
+    const started = start(
+      provided
+        ? { kind: "delivery", ...target, ports: clientPorts(context, provided), waitMs: DELIVERY_WAIT_MS }
+        : { kind: "address", ...target, peer, waitMs: probeWaitMs(usage) },
+    );
     updateWatch(context, resource, { usage: { ...usage, ...started } });
   }
-}
-
-/** Returns the peer's entry in the membership configuration, or undefined if the peer is known to be down. */
-function absentPeer({ state, self, now }: StepContext) {
-  const mayRun = (node: string) => !isDown(state.status.nodes[node]) && !isDaemonDead(state, node, now.mono);
-  return Object.entries(state.membershipConfig.nodes).find(([node]) => node !== self && mayRun(node))?.[1];
-}
-
-/** Returns whether the node's daemon has closed its connections, and has not restarted within the grace period. */
-function isDaemonDead({ status, fencer, membership, settings }: NodeState, node: NodeName, now: number): boolean {
-  // A live daemon also closes a connection that has stalled.
-  if (silenceMs(membership, node, now) < settings.tokenMs) return false;
-  const exit = fencer.peerExits[node];
-  const { state, awaited } = status.nodes[node] ?? {};
-  return exit !== undefined && exit.newIncarnation === undefined && state === "lost" && !awaited;
 }
 
 /**
@@ -249,7 +272,7 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
   );
   const peerDeadSince = isPeerDead && !isLossy ? (watch.peerDeadSince ?? now.mono) : undefined;
   const input = { isHeld, isAnswered, isPeerPresent, isLossy, gateway: gateway.state, hadGateway, hasLowerId };
-  const usage = trackUse(
+  const usage = (watch.target.isRouted ? trackDelivery : trackUse)(
     watch.usage,
     {
       ...input,

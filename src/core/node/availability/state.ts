@@ -8,10 +8,10 @@ import type { ResourceId } from "../../model/names.js";
 import type { ProbeTarget } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
-import type { NodeState as Fencer } from "../fencer/state.js";
+import type { NodeState as Providers } from "../providers/state.js";
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
-export type NodeState = Fencer & Slice<"availability", AvailabilitySlice>;
+export type NodeState = Providers & Slice<"availability", AvailabilitySlice>;
 export type StepContext = Context<NodeState>;
 
 export interface AvailabilitySlice {

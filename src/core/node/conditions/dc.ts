@@ -1,6 +1,7 @@
 /** The DC stores the conditions that a member reports. */
 
 import type { RestartResults, Slowness } from "../../cib/health/conditions.js";
+import type { ProviderReports } from "../../cib/health/provider-reports.js";
 import { isTestedRestart } from "../../cib/health/restart-results.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -13,11 +14,8 @@ import { changeStatus } from "../replication/broadcast.js";
 import { storeCheckResults } from "./check-results.js";
 import type { StepContext } from "./state.js";
 
-export function storeConditions(
-  context: StepContext,
-  node: NodeName,
-  { problems, addresses, checks, alerts = [], probes = {}, restarts = {}, slowness, round }: MessageOf<"conditions">,
-): void {
+export function storeConditions(context: StepContext, node: NodeName, report: MessageOf<"conditions">): void {
+  const { problems, addresses, checks, alerts = [], probes = {}, restarts = {}, slowness, round } = report;
   const status = context.state.status.nodes[node];
   if (context.dc.phase === "gathering" || !status) return;
   storeReadiness(context, node, status, { readiness: problems, addresses });
@@ -26,9 +24,18 @@ export function storeConditions(
     changeStatus(context, [conditionsChange(context.state.status, node, { alerts })], { kind: "nothing" });
   if (!deepEqual(status.conditions?.probes ?? {}, probes))
     changeStatus(context, [conditionsChange(context.state.status, node, { probes })], { kind: "nothing" });
+  storeProviderReports(context, node, report.providers ?? {});
   storeRestartResults(context, node, restarts);
   storeSlowness(context, node, slowness);
   finishRound(context, node, round);
+}
+
+function storeProviderReports(context: StepContext, node: NodeName, providers: ProviderReports): void {
+  const { status } = context.state;
+  if (deepEqual(status.nodes[node]?.conditions?.providers ?? {}, providers)) return;
+  changeStatus(context, [conditionsChange(status, node, { providers })], { kind: "nothing" });
+  if (context.dc.phase === "ready")
+    requestRevalidation(context, cause("provider", [node], `${node} has news of a provider`));
 }
 
 function storeRestartResults(context: StepContext, node: NodeName, restarts: RestartResults): void {

@@ -7,6 +7,7 @@ import { sameViewId } from "../../model/view-id.js";
 import { currentQuorum } from "../context/queries.js";
 import { ownCheckResults } from "../executor/checks.js";
 import { ownAlertFailures } from "../journal/alerts.js";
+import { isTestingAccess } from "../providers/addresses.js";
 import { takeFinishedRound } from "../readiness/rounds.js";
 import { showsCheckResults } from "./check-results.js";
 import type { StepContext } from "./state.js";
@@ -26,7 +27,8 @@ export function reportConditions(context: StepContext): void {
   const { problems } = state.readiness;
   const { sent } = state.conditions;
   const { findings: addresses } = state.availability;
-  const round = takeFinishedRound(context, view);
+  const { reports: providers } = state.providers;
+  const round = isTestingAccess(state) ? undefined : takeFinishedRound(context, view);
   const status = state.status.nodes[self];
   const stored = status?.conditions ?? NO_CONDITIONS;
   const checks = ownCheckResults(state, stored.checks);
@@ -39,6 +41,7 @@ export function reportConditions(context: StepContext): void {
     sent?.problems === problems &&
     sent.addresses === addresses &&
     sent.probes === probes &&
+    sent.providers === providers &&
     sent.restarts === restarts &&
     sent.slowness === slowness &&
     deepEqual(sent.checks, checks) &&
@@ -51,6 +54,7 @@ export function reportConditions(context: StepContext): void {
       deepEqual(stored.readiness, problems) &&
       deepEqual(stored.addresses, addresses) &&
       deepEqual(stored.probes ?? {}, probes) &&
+      deepEqual(stored.providers ?? {}, providers) &&
       deepEqual(stored.restarts ?? {}, restarts) &&
       stored.slowness === slowness &&
       deepEqual(storedAlerts, alerts);
@@ -61,7 +65,7 @@ export function reportConditions(context: StepContext): void {
     if (isSent) return;
   }
   setConditionsState(context, {
-    sent: { problems, addresses, checks, alerts, probes, restarts, slowness, view, at: now.mono },
+    sent: { problems, addresses, checks, alerts, probes, providers, restarts, slowness, view, at: now.mono },
   });
   context.send([view.node], {
     kind: "conditions",
@@ -71,6 +75,7 @@ export function reportConditions(context: StepContext): void {
     checks,
     ...(alerts.length > 0 && { alerts }),
     ...(Object.keys(probes).length > 0 && { probes }),
+    ...(Object.keys(providers).length > 0 && { providers }),
     ...(Object.keys(restarts).length > 0 && { restarts }),
     ...(slowness && { slowness }),
     round: round ?? 0,

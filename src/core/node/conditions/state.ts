@@ -26,6 +26,7 @@ export interface ConditionsSlice {
         readonly checks: NodeConditions["checks"];
         readonly alerts: NodeConditions["alerts"];
         readonly probes: NodeConditions["probes"];
+        readonly providers: NodeConditions["providers"];
         readonly restarts: NodeConditions["restarts"];
         readonly slowness: NodeConditions["slowness"];
         readonly view: ViewId;

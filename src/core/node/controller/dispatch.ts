@@ -21,6 +21,7 @@ import { completeAction } from "./abort.js";
 import { isDelayed } from "./backoff.js";
 import { callKey } from "./call-key.js";
 import { adoptInFlightAction, dropInFlightActions, isReadOnly } from "./in-flight-actions.js";
+import { awaitProviderSwitch } from "./provider-switch.js";
 import { beginRetry, retriedFailureChanges } from "./retries.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import { lockChanges } from "./shutdown-locks.js";
@@ -40,7 +41,8 @@ export function isDispatchLimitReached(context: StepContext): boolean {
 
 /** Dispatches the actions whose dependencies are met. Returns false if there were none. */
 export function dispatchReadyActions(context: StepContext, transition: Transition): boolean {
-  const mustWait = (action: Action) => isDelayed(context, action) || awaitStartDelay(context, action);
+  const mustWait = (action: Action) =>
+    isDelayed(context, action) || awaitProviderSwitch(context, action) || awaitStartDelay(context, action);
   const ready = readyActions(transition, mustWait).slice(0, ACTIONS_PER_STEP - context.dispatched);
   if (ready.length === 0) return false;
   context.dispatched += ready.length;

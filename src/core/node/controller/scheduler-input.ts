@@ -1,5 +1,6 @@
 /** Builds the scheduler's input from the DC's current state. */
 
+import { providerAddresses } from "../../cib/addresses/provider-addresses.js";
 import type { Configuration } from "../../cib/configuration.js";
 import { confirmedOffNodes } from "../../cib/membership/membership-config.js";
 import { isProbe } from "../../cib/operations/operation-result.js";
@@ -35,6 +36,7 @@ export function currentSchedulerInput(context: StepContext): ScheduleInput {
     ),
     dc: context.self,
     ...(isAvailabilityMode(revision.configuration, context.state.membershipConfig) && { awaitsAddressProbes: true }),
+    ...(providerAddresses(configuration).length > 0 && { awaitsProviderReports: true }),
     now: context.now.wall,
   };
 }

@@ -1,6 +1,6 @@
 /**
  * Keeps slow actions from delaying work that does not depend on them. The stop of a proxy is slow if it waits for a
- * drain. Fencing counts as slow in a cluster with leases.
+ * drain, and that of an address if it waits for a provider. Fencing counts as slow in a cluster with leases.
  *
  * A transition lasts as long as its slowest action, so it is aborted when only slow actions remain. If the whole next
  * graph waits for them, the cluster counts as idle for shutdowns and for requests that the graph does not affect.
@@ -18,7 +18,6 @@ import { describeSuspension } from "../../scheduler/suspension.js";
 import {
   actionEnded,
   actionStarted,
-  anyReady,
   readyActions,
   runningActions,
   type Transition,
@@ -26,6 +25,7 @@ import {
 import { usesLeases } from "../leases/addresses.js";
 import { abortTransition } from "./abort.js";
 import { isInFlight } from "./in-flight-actions.js";
+import { waitsWithoutLimit } from "./provider-switch.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import type { StepContext } from "./state.js";
 
@@ -63,14 +63,20 @@ export function waitsOnlyForSlowActions(context: StepContext, transition: Transi
   }
 }
 
-/** Returns whether a running transition can do nothing before a drain has ended. */
+/** Returns whether a running transition can do nothing before a drain has ended, or a provider has switched. */
 export function waitsOnlyForDrains(context: StepContext, transition: Transition): boolean {
   const running = runningActions(transition);
-  return running.length > 0 && running.every((action) => isDraining(context, action)) && !anyReady(transition);
+  const ready = readyActions(transition);
+  return (
+    running.length + ready.length > 0 &&
+    running.every((action) => isDraining(context, action)) &&
+    ready.every((action) => waitsWithoutLimit(context, action))
+  );
 }
 
 function isSlow(context: StepContext, action: Action): boolean {
-  return action.kind === "fence" ? usesLeases(context.state) : isDraining(context, action);
+  if (action.kind === "fence") return usesLeases(context.state);
+  return isDraining(context, action) || waitsWithoutLimit(context, action);
 }
 
 /** Returns whether the action is the stop of a proxy that has begun, on a node that reports a drain. */

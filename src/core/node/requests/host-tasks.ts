@@ -13,6 +13,7 @@ import { newestRevision } from "../context/queries.js";
 import { findCheckRun } from "../executor/checks.js";
 import { serveInputs } from "../files/served-tasks.js";
 import { prepareAlertTest } from "../journal/alerts.js";
+import { permitTaking } from "../providers/addresses.js";
 import type { StepContext } from "./state.js";
 
 export function relayToMember(
@@ -35,6 +36,13 @@ export function relayToMember(
 export function startHostTask(context: StepContext, task: HostTask): void {
   if (task.task === "list-inputs") {
     serveInputs(context, task);
+    return;
+  }
+  if (task.task === "take-address") {
+    const result = permitTaking(context, task.subject)
+      ? ({ kind: "done", message: "" } as const)
+      : ({ kind: "failed", message: `${task.subject} is not a provider's address that runs here` } as const);
+    answerHostTask(context, { kind: "host-task-finished", task, result });
     return;
   }
   const check = task.task === "run-check" ? findCheckRun(context.state, task.subject) : undefined;

@@ -49,10 +49,12 @@ export function updatePeriods(context: StepContext): void {
   const revision = newestRevision(state);
   const ownStatus = state.status.nodes[self];
   const { answering } = state.leases;
-  if (revision === before.revision && ownStatus === before.ownStatus && answering === before.answering) return;
+  const { addresses: providers } = state.providers;
+  const isSameNetwork = answering === before.answering && providers === before.providers;
+  if (revision === before.revision && ownStatus === before.ownStatus && isSameNetwork) return;
   const isSameConfiguration = revision.configuration === before.revision?.configuration;
   const services = isSameConfiguration ? before.services : (measuredServices(context) ?? before.services);
-  setServingState(context, { revision, ownStatus, answering, services });
+  setServingState(context, { revision, ownStatus, answering, providers, services });
   if (!isSameConfiguration)
     for (const { id } of before.services) if (!services.some((service) => service.id === id)) retire(context, id);
   if (!ownStatus) return;
@@ -71,10 +73,25 @@ export function updatePeriods(context: StepContext): void {
     });
     const states = [...checkStates(context, service, ownStatus), ...parts];
     const wasRunning = before.running.includes(service.id);
-    if (states.every(({ kind }) => kind === "up" || (kind === "unknown" && wasRunning))) running.push(service.id);
-    updatePeriod(context, service, [...states, ...probeStates(context, service, ownStatus)], ownStatus);
+    const isUp = states.every(({ kind }) => kind === "up" || (kind === "unknown" && wasRunning));
+    if (isUp && service.parts.every(({ id }) => getOwn(providers, id)?.wantsProbe !== false)) running.push(service.id);
+    const paths = [...deliveryStates(context, service, records), ...probeStates(context, service, ownStatus)];
+    updatePeriod(context, service, [...states, ...paths], ownStatus);
   }
   if (!deepEqual(running, before.running)) setServingState(context, { running });
+}
+
+/** Returns a `down` state for each address that a provider does not deliver here. */
+function deliveryStates(
+  { state, now }: StepContext,
+  { parts }: Service,
+  records: ReadonlyMap<ResourceId, OperationRecord>,
+): PartState[] {
+  return parts.flatMap(({ id: resource }): PartState | [] => {
+    if (getOwn(state.providers.reports, resource)?.delivery !== "waiting") return [];
+    const reason = records.get(resource)?.operation === "migrate_to" ? "migrated" : "undelivered";
+    return { kind: "down", end: { time: now.wall, reason, resource } };
+  });
 }
 
 /**

@@ -1,10 +1,9 @@
 import { isAddressAgent } from "../../cib/agent-traits.js";
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
-import { NEW_NODE_STATUS } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
-import { unlessThrown } from "../../model/invariant.js";
 import { memoize } from "../../model/records.js";
-import { type ComparisonPlan, NOTHING_TO_COMPARE, planComparisons } from "../../standbys/plan.js";
+import { type ComparisonPlan, NOTHING_TO_COMPARE } from "../../standbys/plan.js";
+import { computeComparisonPlan } from "../context/comparison-plan.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 import { setStandbysState } from "./writer.js";
@@ -25,15 +24,7 @@ export function hasAddresses(configuration: Configuration): boolean {
   return addressPrimitives(configuration).length > 0;
 }
 
-function computePlan({ state, dc, now }: StepContext): ComparisonPlan {
-  const { configuration } = newestRevision(state);
-  if (!hasAddresses(configuration)) return NOTHING_TO_COMPARE;
-  const nodes = memberNames(dc.view).map((name) => [
-    name,
-    { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[name]?.attributes ?? {} },
-  ]);
-  const status = { nodes: Object.fromEntries(nodes), fencing: [], oneShotRequests: [] };
-  const input = { configuration, status, nodeIds: state.nodeIds, quorate: true, now: now.wall };
-  // If this throws, the scheduler hits the same error and reports it.
-  return unlessThrown(() => planComparisons(input)) ?? NOTHING_TO_COMPARE;
+function computePlan(context: StepContext): ComparisonPlan {
+  if (!hasAddresses(newestRevision(context.state).configuration)) return NOTHING_TO_COMPARE;
+  return computeComparisonPlan(context, memberNames(context.dc.view));
 }

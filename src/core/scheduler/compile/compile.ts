@@ -16,6 +16,7 @@ import { withRestoration } from "./lost-addresses.js";
 import type { Model } from "./model.js";
 import { compileOrders } from "./orders.js";
 import { preferNode, totalOn } from "./preference.js";
+import { withProviderRules } from "./providers.js";
 import { withReadiness } from "./readiness.js";
 import { findServedAddresses, withReplicaPenalties } from "./served-addresses.js";
 import { withSlowHolders } from "./slow-holders.js";
@@ -56,7 +57,10 @@ export function compile(
     ...capacityRelations(context),
   ];
   const balanced = withRebalancing(context, policies);
-  const checked = withTwoNodeRules(context, withReadiness(context, balanced, relations));
+  const checked = withTwoNodeRules(
+    context,
+    withReadiness(context, withProviderRules(context, balanced, relations), relations),
+  );
   const dependencies = { served, relations, orders };
   const penalized = withReplicaPenalties(context, withSlowHolders(context, checked, dependencies), dependencies);
   const steered = withDifferences(context, withSoundness(context, penalized.instances, served), dependencies);

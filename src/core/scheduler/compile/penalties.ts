@@ -13,6 +13,8 @@ import type { Source, Term } from "./source.js";
  * The others measure how well the node would serve, and add up.
  */
 const PENALTIES = {
+  /** The node cannot have a provider deliver the address, so it would serve nobody even when its checks recover. */
+  "no-provider": { weight: 2000, group: "service" },
   /** A check fails, or the proxy has no server. */
   "serves-nobody": { weight: 1000, group: "service" },
   /** The standby would serve none of the holder's ports. A start that may fail is the better attempt. */
@@ -23,6 +25,8 @@ const PENALTIES = {
   "cut-off": { weight: 50, group: "obstacle" },
   /** No client reaches the holder. The weight doubles for a standby that has not passed in its place. */
   unreachable: { weight: 40, group: "service" },
+  /** A provider delivers the address to another node, and may not switch. That node serves at least some clients. */
+  undelivered: { weight: 30, group: "service" },
   /** The standby lacks something that the holder serves. That would last longer than a restart of the holder's proxy. */
   "lacks-some": { weight: 20, group: "service" },
   /** The proxy has failed, restarts, or is held down. */

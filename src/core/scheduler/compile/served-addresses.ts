@@ -23,11 +23,13 @@ import type { CompiledInstance } from "./instances.js";
 import type { InstanceOrder, ServedAddress } from "./model.js";
 import { withPenalties } from "./penalties.js";
 import { termsOn } from "./preference.js";
+import { deliveringNode } from "./providers.js";
 import type { ReplicaProblem, Source } from "./source.js";
 
 /** The hold-down time after a replica's first failure. It doubles with the fail count. */
 const FIRST_HOLD_DOWN_MS: Millis = 30_000;
 const MAX_HOLD_DOWN_MS: Millis = 600_000;
+const MAX_RESTARTS_IN_PLACE = 2;
 
 export function findServedAddresses(
   { observation: { instances } }: CompileContext,
@@ -116,9 +118,15 @@ function nodesToAvoid(
     if (problem?.state === "restarting" || problem?.state === "untested" || problem?.state === "worse")
       return [[node, problem] as const];
     if (!problem || (honorsPins && isPinnedTo(node))) return [];
+    if (node === deliveringNode(context, address)?.index && restartsInPlace(at(instances, problem.instance))) return [];
     const mayRun = problem.state !== "failed" && (isRunning(server) || !isProbed(server));
     return mayRun && companions.some(({ observed }) => isActiveOn(observed, node)) ? [] : [[node, problem] as const];
   });
+}
+
+/** Returns whether the replica gets another chance before a provider is asked to switch, which is slower than a restart. */
+function restartsInPlace({ observed }: CompiledInstance): boolean {
+  return observed.failCounts.every(({ count }) => count <= MAX_RESTARTS_IN_PLACE);
 }
 
 /**

@@ -43,6 +43,10 @@ export type Source =
   | { readonly kind: "unproven" }
   /** The node's leases keep lapsing, or it has stalled while those of another node do. */
   | { readonly kind: "slow" }
+  /** The node's calls of the address's provider fail. */
+  | { readonly kind: "no-provider" }
+  /** The provider delivers the address to `owner`. */
+  | { readonly kind: "undelivered"; readonly owner: number }
   /** `symmetric-cluster` is false and no location constraint enables the node. */
   | { readonly kind: "opt-in" }
   /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */

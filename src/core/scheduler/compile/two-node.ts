@@ -5,6 +5,7 @@
  * Never: these rules leave an address without a node while both are online. They yield a penalty, for one node only.
  */
 
+import { isProviderAddress } from "../../cib/agent-traits.js";
 import { type AddressUse, compareHolders } from "../../cib/health/two-node.js";
 import { getOwn } from "../../model/records.js";
 import type { NodeSettings } from "../resolve/settings.js";
@@ -14,6 +15,7 @@ import type { CompiledInstance } from "./instances.js";
 import { withPenalties } from "./penalties.js";
 import { effectiveMultipleActive } from "./policy.js";
 import { ban } from "./preference.js";
+import { deliveringNode } from "./providers.js";
 import type { Source } from "./source.js";
 
 const BAN_REASONS: Readonly<Partial<Record<AddressUse, string>>> = {
@@ -21,6 +23,9 @@ const BAN_REASONS: Readonly<Partial<Record<AddressUse, string>>> = {
   "in-use": "another host still answers for the address",
   yielding: "it yields the address to the other node",
 };
+
+const YIELDED_AT_PROVIDER =
+  "the provider delivers the address to the other node; if that node is off, assign the address to this one at the provider";
 
 export function withTwoNodeRules(
   context: CompileContext,
@@ -60,7 +65,8 @@ function withUseBan(
 ): CompiledInstance {
   const { observed, preferences } = instance;
   const use = getOwn(conditions.addresses, observed.resource.id)?.use ?? (awaitsAddressProbes ? "probing" : "free");
-  const reason = BAN_REASONS[use];
+  const reason =
+    use === "yielding" && isProviderAddress(observed.resource.agent) ? YIELDED_AT_PROVIDER : BAN_REASONS[use];
   // A failed instance would need a new start, which must wait for the address like any other.
   const isHolder = observed.active.some(({ node, failure }) => node === index && !failure);
   if (reason === undefined || (use !== "yielding" && isHolder)) return instance;
@@ -82,6 +88,8 @@ function withPenalty(
     .sort(compareHolders);
   if (!winner || !loser || compareHolders(winner, loser) === 0) return instance;
   const isDuplicate = active.length > 1 && !migration;
+  // Clients use the node to which a provider delivers, and another rule prefers that node.
+  if (isDuplicate && deliveringNode(context, instance.observed)) return instance;
   const penalize = (source: Source) => withPenalties(instance, [{ kind: "cut-off", node: loser.index, source }]);
   if (winner.gateway === "reachable" && loser.gateway !== "reachable")
     return isDuplicate || loser.gateway === "unreachable"

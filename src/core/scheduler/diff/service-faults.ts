@@ -25,7 +25,7 @@ import { activityOn, findSteps, instanceAt } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
 
 /** Returns why the service that the instance belongs to is not sound on the node. Undefined if it is sound. */
-function serviceFault(model: Model, instance: number, node: number): ServiceFault | undefined {
+export function serviceFault(model: Model, instance: number, node: number): ServiceFault | undefined {
   return at(faultsByNode(model), node).get(instance);
 }
 

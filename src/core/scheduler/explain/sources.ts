@@ -150,6 +150,10 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       return { text: publicText`${node} has not shown that clients would reach it` };
     case "slow":
       return { text: publicText`${node} has recently been too slow to renew a lease reliably` };
+    case "no-provider":
+      return { text: publicText`${node} cannot have the provider deliver the address, because its calls fail` };
+    case "undelivered":
+      return { text: publicText`the provider delivers the address to ${context.nodeName(source.owner)}` };
     case "opt-in": {
       const id = topLevelId(context, instance);
       const text = publicText`symmetric-cluster is false and no location constraint allows ${name} on ${node}`;

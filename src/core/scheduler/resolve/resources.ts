@@ -6,7 +6,7 @@
  */
 
 import { defaultRequires, withDefaultMonitor } from "../../cib/agent-defaults.js";
-import { implementsLease, isRoutedAddress, traitsOf } from "../../cib/agent-traits.js";
+import { implementsLease, isAnnouncedAddress, traitsOf } from "../../cib/agent-traits.js";
 import type {
   AttributeSet,
   Clone,
@@ -165,8 +165,8 @@ function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ancestors =
   // one can still apply through a rule or to an orphan.
   const configured = typed.requires ?? defaultRequires(agent);
   const requires = configured === "lease" && !implementsLease(agent) ? "fencing" : configured;
-  // Availability mode probes for the other holder on the local network, where a routed address does not answer.
-  const availability = isRoutedAddress(agent) ? undefined : availabilityKind(requires, isFenceDevice, scope);
+  // Availability mode probes for the other holder on the local network, where an anycast address does not answer.
+  const availability = isAnnouncedAddress(agent) ? undefined : availabilityKind(requires, isFenceDevice, scope);
   const deviceParameters = isFenceDevice
     ? layers.map(({ parameters }) => evaluateSets(parameters, { now })).reduce(override)
     : NO_VALUES;

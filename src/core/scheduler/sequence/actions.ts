@@ -1,6 +1,6 @@
 /** Turns the entries of a plan into the actions that the DC sends to nodes. */
 
-import { traitsOf, waitsForDrain } from "../../cib/agent-traits.js";
+import { isProviderAddress, traitsOf, waitsForDrain } from "../../cib/agent-traits.js";
 import type { Values } from "../../cib/configuration.js";
 import { nameInCommand } from "../../cib/setups/resource-names.js";
 import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../handover/settings.js";
@@ -11,7 +11,7 @@ import type { Model } from "../compile/model.js";
 import { needsTicket } from "../compile/tickets.js";
 import { activityOn, instanceAt, instanceLabel, isActivation } from "../diff/lookup.js";
 import type { Fencing, LifeCycleStep, MonitorChange, Plan, Probe } from "../diff/plan.js";
-import { hasHandover, recoveredFault } from "../diff/service-faults.js";
+import { hasHandover, recoveredFault, serviceFault } from "../diff/service-faults.js";
 import type { FenceAction, ResourceAction } from "../graph.js";
 import { operationDigest } from "../resolve/digest.js";
 import { type AgentCall, agentEnvironment } from "./agent-environment.js";
@@ -80,10 +80,23 @@ export function stepAction(
       extraMs: waitMs ?? drainTimeMs(model, step),
     }),
     ...lockTakenBy(model, step),
+    ...successorOf(model, plan, step),
   };
   // After a change of the agent, the one that started the instance must stop it.
   const running = isActivation(step.operation) ? undefined : activityOn(instanceAt(model, instance), node);
   return running ? { ...action, agent: running.agent } : action;
+}
+
+/** Returns the target of the migration that the step ends, if its source can serve until a provider has switched. */
+function successorOf(model: Model, plan: Plan, step: LifeCycleStep): Pick<ResourceAction, "successor"> {
+  const { instance, node, operation, cause } = step;
+  const { resource, active } = instanceAt(model, instance);
+  if (operation !== "stop" || !isProviderAddress(resource.agent) || serviceFault(model, instance, node)) return {};
+  const steps = at(plan.steps, instance);
+  const arrival = steps.find((each) => each.operation === "migrate_from");
+  const stays = cause.kind === "migration-cleanup" && !steps.some((each) => each.operation === "stop" && each !== step);
+  const target = arrival?.node ?? (stays ? active[0]?.node : undefined);
+  return target === undefined ? {} : { successor: at(model.settings.nodes, target).name };
 }
 
 /** Returns the `shutdown-lock` that a stop takes, if any (Pacemaker Explained, "Cluster Options"). */

@@ -1,0 +1,114 @@
+/** Answers the questions that the reconciler (providers/reconciler.ts) asks about this node and the cluster. */
+
+import { isUnreachable } from "../../cib/health/probe-results.js";
+import { isFailing, newestSighting, providerReport } from "../../cib/health/provider-reports.js";
+import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
+import { isFailedOperation } from "../../cib/operations/operation-result.js";
+import { type NodeStatus, operationKey } from "../../cib/status.js";
+import { primitivesInMaintenance, unmanagedPrimitives } from "../../cib/unmanaged.js";
+import { isAvailabilityMode } from "../../fencing/availability-mode.js";
+import { addressState, isLease } from "../../lease/state.js";
+import { actingView } from "../../membership/membership.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+import type { Facts } from "../../providers/state.js";
+import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
+import { resourcesBeingAdded } from "../executor/active-resources.js";
+import { absentPeer } from "../fencer/absent-peer.js";
+import { knownServers, recordedSighting } from "./records.js";
+import type { ProviderTarget, StepContext } from "./state.js";
+
+/** For each address of the cluster, so that the standbys together make the same number of calls. */
+const TEST_INTERVAL_MS: Millis = 60_000;
+
+export function gatherFacts(context: StepContext, target: ProviderTarget): Facts {
+  const { state, self, now } = context;
+  const { resource, candidates, switchMs } = target;
+  const peers = otherMembers(context).map(([, status]) => status);
+  const otherHolders = peers.filter((peer) => hasAddress(peer, resource));
+  const isSole = otherHolders.every((peer) => isLeaving(peer, resource));
+  return {
+    now: now.mono,
+    self,
+    candidates,
+    servers: knownServers(context, target),
+    sighting: newestSighting(Object.values(state.status.nodes), resource) ?? recordedSighting(context, target),
+    role: findRole(context, resource),
+    wasFound: getOwn(state.executor.execution.active, resource)?.operation === "monitor",
+    // The quorum result arrives with the status of a new view, in which another member may have the address.
+    mayAssign:
+      isSole && currentQuorum(state) !== undefined && isManaged(context, resource) && answers(context, resource),
+    company: isSplit(context) ? "split" : otherHolders.length > 0 ? "source" : "none",
+    probe: probeEvidence(state.status.nodes[self], target),
+    worksElsewhere: peers.some((peer) => providerReport(peer, resource)?.access?.kind === "works"),
+    testIntervalMs: TEST_INTERVAL_MS * Math.max(1, Object.keys(state.providers.addresses).length),
+    switchMs,
+  };
+}
+
+export function findFailingPeers(context: StepContext, resource: ResourceId): NodeName[] {
+  return otherMembers(context).flatMap(([node, status]) =>
+    isFailing(providerReport(status, resource)?.access) ? node : [],
+  );
+}
+
+function otherMembers({ state, self }: StepContext): [NodeName, NodeStatus][] {
+  return Object.entries(state.status.nodes).filter(([node, status]) => node !== self && status.state === "member");
+}
+
+function hasAddress(status: NodeStatus, resource: ResourceId): boolean {
+  const record = latestRecords(status).get(resource);
+  return record !== undefined && !isFailedOperation(record) && showsRunning(record, false);
+}
+
+/** Returns whether the node is the source of a planned move, and only has to stop the address. */
+function isLeaving(status: NodeStatus | undefined, resource: ResourceId): boolean {
+  const callId = (operation: string) => status?.operations[operationKey(resource, operation, 0)]?.callId ?? 0;
+  return callId("migrate_to") > Math.max(callId("start"), callId("migrate_from"));
+}
+
+function findRole({ state, self }: StepContext, resource: ResourceId): Facts["role"] {
+  const { active, calls } = state.executor.execution;
+  const { holder } = state.leases;
+  if (resourcesBeingAdded(calls).has(resource)) return "starting";
+  if (!getOwn(active, resource)) return "none";
+  if (holder.leased.includes(resource) && !isLease(addressState(holder, resource))) return "none";
+  return isLeaving(state.status.nodes[self], resource) ? "leaving" : "holder";
+}
+
+/** Returns whether the address answers here, and is not about to be stopped. */
+function answers({ state, self }: StepContext, resource: ResourceId): boolean {
+  const { holder, answering } = state.leases;
+  if (state.fenced || (holder.leased.includes(resource) && !answering.includes(resource))) return false;
+  const status = state.status.nodes[self];
+  const isStopping = status?.operations[operationKey(resource, "stop", 0)]?.outcome === "pending";
+  return status !== undefined && !isStopping && hasAddress(status, resource);
+}
+
+function isManaged({ state, self }: StepContext, resource: ResourceId): boolean {
+  const { configuration } = newestRevision(state);
+  if (isInMaintenance(state, self)) return false;
+  return !unmanagedPrimitives(configuration).has(resource) && !primitivesInMaintenance(configuration).has(resource);
+}
+
+function isSplit(context: StepContext): boolean {
+  const { state } = context;
+  if (!isAvailabilityMode(newestRevision(state).configuration, state.membershipConfig)) return false;
+  return actingView(state.membership)?.members.length === 1 && absentPeer(context) !== undefined;
+}
+
+function probeEvidence(status: NodeStatus | undefined, { service, driver }: ProviderTarget): Facts["probe"] {
+  const result = service === undefined ? undefined : getOwn(status?.conditions?.probes, service);
+  if (!result?.isProbed) return "unknown";
+  // Each address may be delivered elsewhere while the others of the service are not.
+  const perAddress = driver.addresses.map((address) => {
+    const isOwn = (port: { readonly address?: string }) => port.address === address;
+    const failures = result.failures.filter(isOwn);
+    if (!isUnreachable({ ...result, ports: result.ports.filter(isOwn), failures }))
+      return result.answered.some(isOwn) ? "passing" : "unknown";
+    return failures.some(({ cause }) => cause === "blocked" || cause === "check") ? "silent" : "unknown";
+  });
+  if (perAddress.includes("silent")) return "silent";
+  return perAddress.every((each) => each === "passing") ? "passing" : "unknown";
+}

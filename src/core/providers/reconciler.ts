@@ -1,0 +1,409 @@
+/**
+ * The state machine that has a provider deliver an address to the node that holds it. See docs/internals/providers.md.
+ *
+ * Never: a node assigns without `Facts.mayAssign`; it has two calls running; it takes the address from a server outside
+ * the cluster unasked; a node of a split pair takes the address back from its peer.
+ */
+import {
+  type Delivery,
+  type FailingAccess,
+  isFailing,
+  namesNode,
+  newerSighting,
+  type ProviderAccess,
+  type ProviderReport,
+} from "../cib/health/provider-reports.js";
+import { formatDuration, type Millis } from "../model/duration.js";
+import type { DriverFailure, DriverOperation, DriverResult } from "./driver.js";
+import { identifyOwner, type OwnerResult, sight } from "./owners.js";
+import type { Facts, Reconciler, Tenure } from "./state.js";
+
+/** A new address waits at most this long for a node to find out who has it. */
+const FIRST_REPORT_MS: Millis = 3000;
+/** A request does not repeat a test that is this recent. */
+const FRESH_MS: Millis = 2000;
+/** A requested test that takes longer counts as failed, because the command that waits for it gives up after 5 s. */
+const REQUEST_TIMEOUT_MS: Millis = 4000;
+/** A single error is common, so a test is repeated before its failure counts. */
+const RETEST_MS: Millis = 2000;
+/** The limits of the pause between two readings while the provider delivers here, and while it does not. */
+const WATCH_MS = { min: 2000, max: 60_000 };
+const POLL_MS = { min: 300, max: 20_000 };
+/** The limits of the pause after a failed `assign`, and after an accepted one that has not taken effect. */
+const RETRY_MS = { min: 1000, max: 40_000 };
+const REPEAT_MS = { min: 10_000, max: 60_000 };
+/** Without `owner` and without the address probe, only another `assign` repairs a fault. */
+const BLIND_REPEAT_MS: Millis = 90_000;
+/** The provider is overdue after this time. It doubles with each abandoned tenure, so that a slow provider can finish. */
+const PATIENCE_MS: Millis = 10_000;
+/** How long an abandoned tenure and a refused `assign` are remembered. */
+const MEMORY_MS: Millis = 300_000;
+/** Outlasts the time that the other nodes need to notice a general outage. */
+const CUT_OFF_MS: Millis = 30_000;
+const MAX_REPAIRS = 3;
+const REPAIR_WINDOW_MS: Millis = 600_000;
+const CONTESTED_PAUSE_MS: Millis = 120_000;
+/** An earlier result of the address probe leaves the status within this time. */
+const STALE_PROBE_MS: Millis = 1000;
+
+export function initialReconciler(now: number): Reconciler {
+  return { createdAt: now, lacks: [], failures: 0, hasLooked: false, testAt: now, testedAt: -Infinity, repairs: [] };
+}
+
+/** Returns the state for a new token, endpoint or driver. It keeps what is known about the address, and tests the rest. */
+export function withNewDriver({ createdAt, call, sighting, tenure, repairs }: Reconciler, now: number): Reconciler {
+  const fresh = { ...initialReconciler(now), createdAt, call, sighting, repairs };
+  return { ...fresh, tenure: tenure && { ...tenure, readAt: now, assignAt: now, assignFailures: 0, isCutOff: false } };
+}
+
+/** Returns the state with an early test of the access. With `isRequest`, an administrator waits for the result. */
+export function withEarlyTest(state: Reconciler, now: number, isRequest: boolean): Reconciler {
+  if (isRequest && now < state.testedAt + FRESH_MS && state.failures === 0) return state;
+  const { tenure, testAt, testedAt, requestedAt } = state;
+  const at = isRequest ? now : Math.max(now, testedAt + FRESH_MS);
+  return {
+    ...state,
+    testAt: Math.min(testAt, at),
+    requestedAt: requestedAt ?? (isRequest ? now : undefined),
+    tenure: tenure && { ...tenure, readAt: Math.min(tenure.readAt, at), assignAt: hastenRetry(tenure, at) },
+  };
+}
+
+function hastenRetry({ assignAt, assignFailures }: Tenure, at: number): number {
+  return assignFailures > 0 ? Math.min(assignAt, at) : assignAt;
+}
+
+/** Returns the state in which the holder may take the address once from a server outside the cluster. */
+export function withPermissionToTake(state: Reconciler, now: number): Reconciler {
+  return withTenure(state, { mayTake: true, assignAt: now, readAt: now });
+}
+
+// --- Reactions to the facts ---
+
+/** Returns the state after the facts, or the passing of time, have been taken in. */
+export function observe(before: Reconciler, facts: Facts): Reconciler {
+  const state = withTimeouts({ ...before, sighting: newerSighting(facts.sighting, before.sighting) }, facts);
+  if (facts.role === "none") return state.tenure ? endTenure(state, facts) : state;
+  if (!state.tenure) return { ...state, tenure: beginTenure(state, facts) };
+  const { tenure } = state;
+  const isContradicted = state.sighting !== before.sighting && !namesNode(state.sighting, facts.self);
+  const isNews =
+    isContradicted || facts.company !== tenure.company || (facts.probe === "silent" && tenure.probe !== "silent");
+  const watched = withTenure(state, {
+    probe: facts.probe,
+    company: facts.company,
+    outdoneSince: facts.worksElsewhere && isFailing(accessOf(state)) ? (tenure.outdoneSince ?? facts.now) : undefined,
+    ...(isNews && { readAt: facts.now, watchedSince: facts.now }),
+  });
+  return withProbeEvidence(watched, facts);
+}
+
+function withTimeouts(state: Reconciler, { now }: Facts): Reconciler {
+  const { denial, abandoned, repairs, requestedAt } = state;
+  const reason = `it has not answered within ${formatDuration(REQUEST_TIMEOUT_MS)}`;
+  const isLate = requestedAt !== undefined && now >= requestedAt + REQUEST_TIMEOUT_MS;
+  // A slow `assign` is no sign of an outage.
+  const hangs = isLate && state.call !== undefined && state.call.operation !== "assign" && !isFailing(state.access);
+  return {
+    ...state,
+    denial: denial && now < denial.until ? denial : undefined,
+    abandoned: abandoned && now < abandoned.until ? abandoned : undefined,
+    repairs: repairs.filter((time) => now < time + REPAIR_WINDOW_MS),
+    ...(isLate && { requestedAt: undefined }),
+    ...(hangs && { access: { kind: "unavailable", reason } }),
+  };
+}
+
+function beginTenure({ sighting }: Reconciler, { now, self, wasFound, probe, company }: Facts): Tenure {
+  const isDelivered = sighting ? namesNode(sighting, self) : wasFound;
+  return {
+    waitingSince: isDelivered ? undefined : now,
+    isConfirmed: false,
+    reading: "none",
+    watchedSince: now,
+    readAt: now,
+    assignAt: now,
+    attempts: 0,
+    assignFailures: 0,
+    mayTake: false,
+    isCutOff: false,
+    probe,
+    company,
+  };
+}
+
+function endTenure(state: Reconciler, facts: Facts): Reconciler {
+  const { now } = facts;
+  const abandoned = isOverdue(state, facts)
+    ? { count: (state.abandoned?.count ?? 0) + 1, until: now + MEMORY_MS }
+    : state.abandoned;
+  // The tests of a standby tell when an outage has ended, but not whether a token may write.
+  const denial = state.denial?.access.kind === "refused" ? state.denial : undefined;
+  const testAt = Math.min(state.testAt, now + (facts.company === "split" ? RETEST_MS : facts.testIntervalMs));
+  return { ...state, tenure: undefined, abandoned, denial, testAt };
+}
+
+/** Lets the address probe decide while `owner` cannot. The source of a move and an outside server answer it too. */
+function withProbeEvidence(state: Reconciler, facts: Facts): Reconciler {
+  const { tenure, sighting } = state;
+  const { now, role, probe, company } = facts;
+  if (!tenure || role !== "holder" || !isBlind(state) || sighting?.owner.kind === "outside") return state;
+  const { waitingSince, acceptedAt } = tenure;
+  const lacksOwner = state.lacks.includes("owner");
+  if (probe === "silent") return lacksOwner ? startWaiting(state, now) : state;
+  if (probe === "passing" && company === "none" && now >= (waitingSince ?? -Infinity) + STALE_PROBE_MS)
+    return withDelivery(state, facts, true);
+  const hasHadTime = lacksOwner && acceptedAt !== undefined && now >= acceptedAt + facts.switchMs;
+  return waitingSince !== undefined && hasHadTime ? withDelivery(state, facts, false) : state;
+}
+
+function withDelivery(state: Reconciler, { self }: Facts, isConfirmed: boolean): Reconciler {
+  const sighting = sight({ kind: "node", node: self }, state.sighting);
+  return withTenure(
+    { ...state, sighting, abandoned: undefined },
+    { waitingSince: undefined, isConfirmed, attempts: 0, mayTake: false, isCutOff: false },
+  );
+}
+
+/** Returns the state of a holder that has found that the provider does not deliver to it. */
+function startWaiting(state: Reconciler, now: number): Reconciler {
+  const { tenure, repairs } = state;
+  if (!tenure || tenure.waitingSince !== undefined) return state;
+  const assignAt = repairs.length >= MAX_REPAIRS ? Math.max(...repairs) + CONTESTED_PAUSE_MS : now;
+  return withTenure(state, { waitingSince: now, watchedSince: now, assignAt });
+}
+
+// --- Calls ---
+
+export interface PlannedCall {
+  readonly operation: DriverOperation;
+  readonly at: number;
+}
+
+/** Returns the next call and its earliest time, or undefined if none is planned. A call that clients wait for goes first. */
+export function nextCall(state: Reconciler, facts: Facts): PlannedCall | undefined {
+  if (state.call) return undefined;
+  const planned = [plannedAssign(state, facts), plannedReading(state, facts), plannedTest(state, facts)];
+  const calls = planned.filter((each) => each !== undefined);
+  return calls.find(({ at }) => at <= facts.now) ?? calls.sort((a, b) => a.at - b.at)[0];
+}
+
+function plannedAssign(state: Reconciler, facts: Facts): PlannedCall | undefined {
+  const { tenure } = state;
+  if (!tenure || !mayAssign(state, tenure, facts)) return undefined;
+  const { waitingSince, reading, acceptedAt, assignAt } = tenure;
+  const call = { operation: "assign", at: assignAt } as const;
+  if (!state.lacks.includes("owner")) {
+    const isSuspected = reading === "failed" && facts.probe === "silent";
+    return reading !== "none" && (waitingSince !== undefined || isSuspected) ? call : undefined;
+  }
+  if (acceptedAt === undefined) return call;
+  if (facts.company === "split" || facts.probe === "passing") return undefined;
+  return facts.probe === "silent" ? call : { ...call, at: Math.max(assignAt, acceptedAt + BLIND_REPEAT_MS) };
+}
+
+function mayAssign(state: Reconciler, { mayTake }: Tenure, facts: Facts): boolean {
+  if (facts.role !== "holder" || !facts.mayAssign || mustYield(state, facts)) return false;
+  return mayTake || state.sighting?.owner.kind !== "outside";
+}
+
+/** Returns whether a node of a split pair must give the address up, because its peer has taken it. */
+export function mustYield({ tenure, sighting, lacks }: Reconciler, { company, self }: Facts): boolean {
+  if (company !== "split" || !tenure?.isConfirmed || tenure.waitingSince === undefined || lacks.includes("owner"))
+    return false;
+  const kind = sighting?.owner.kind;
+  return kind === "unidentified" || (kind === "node" && !namesNode(sighting, self));
+}
+
+function plannedReading({ tenure, lacks }: Reconciler, { role }: Facts): PlannedCall | undefined {
+  if (!tenure || role === "starting" || lacks.includes("owner")) return undefined;
+  return { operation: "owner", at: tenure.readAt };
+}
+
+/** A standby finds out its id and the owner, and then tests its access. The readings of a holder are its test. */
+function plannedTest(state: Reconciler, { candidates, self, company }: Facts): PlannedCall | undefined {
+  const { tenure, server, hasLooked, testAt, createdAt, access, failures } = state;
+  const hasReady = !state.lacks.includes("ready");
+  const hasOwner = !state.lacks.includes("owner");
+  if (!tenure && !candidates.includes(self)) return undefined;
+  if (tenure && hasOwner) return hasReady && server === undefined ? { operation: "ready", at: testAt } : undefined;
+  const isFirstTestDone = !hasReady || access !== undefined || failures > 0;
+  if (hasOwner && !hasLooked && isFirstTestDone) return { operation: "owner", at: createdAt };
+  // A node that has yielded may take the address again if the provider names it.
+  if (hasOwner && (!hasReady || (company === "split" && server !== undefined)))
+    return { operation: "owner", at: testAt };
+  return hasReady ? { operation: "ready", at: testAt } : undefined;
+}
+
+export function beginCall(state: Reconciler, operation: DriverOperation, now: number): Reconciler {
+  const calling = { ...state, call: { operation, since: now } };
+  const { tenure } = state;
+  if (operation !== "assign" || !tenure) return calling;
+  const isRepair = tenure.isConfirmed && tenure.waitingSince !== undefined && tenure.attempts === 0;
+  return withTenure(
+    { ...calling, repairs: isRepair ? [...state.repairs, now] : state.repairs },
+    { attempts: tenure.attempts + 1, reading: "none" },
+  );
+}
+
+/** Returns the state after the running call has ended. A result of an earlier driver is `undefined`. */
+export function endCall(before: Reconciler, result: DriverResult | undefined, facts: Facts): Reconciler {
+  const { call } = before;
+  const state = { ...before, call: undefined };
+  if (!call || !result) return state;
+  const { operation } = call;
+  if (operation === "assign") return endAssign(state, result, facts);
+  if (result.kind === "unsupported") return { ...state, lacks: [...state.lacks, operation] };
+  const tested = withTestResult({ ...state, hasLooked: state.hasLooked || operation === "owner" }, result, facts);
+  if (operation === "ready") return result.kind === "ready" ? { ...tested, server: result.server } : tested;
+  const isAnswer = result.kind === "self" || result.kind === "nobody" || result.kind === "server";
+  return scheduleReading(isAnswer ? withOwner(tested, result, facts) : withFailedReading(tested, facts), facts);
+}
+
+function withTestResult(state: Reconciler, result: DriverResult, { now, testIntervalMs }: Facts): Reconciler {
+  const tested = { ...state, testedAt: now, testAt: now + testIntervalMs, requestedAt: undefined };
+  if (result.kind !== "refused" && result.kind !== "unknown")
+    return { ...tested, failures: 0, access: { kind: "works" } };
+  const failures = state.failures + 1;
+  const isCertain = result.kind === "refused" || failures > 1 || state.requestedAt !== undefined;
+  if (!isCertain) return { ...tested, failures, testAt: now + RETEST_MS };
+  const testAt = now + Math.min(testIntervalMs, RETEST_MS * 2 ** failures);
+  return { ...tested, failures, testAt, access: failingAccess(result, state.access) };
+}
+
+/** Keeps the first wording of a failure, because a reason may contain a time, and each change is replicated. */
+function failingAccess({ kind, reason }: DriverFailure, earlier: ProviderAccess | undefined): FailingAccess {
+  const access = { kind: kind === "refused" ? kind : "unavailable", reason } as const;
+  return isFailing(earlier) && earlier.kind === "unavailable" && kind === "unknown" ? earlier : access;
+}
+
+function withOwner(state: Reconciler, result: OwnerResult, facts: Facts): Reconciler {
+  const seen = { ...state, sighting: sight(identifyOwner(result, state.sighting, facts), state.sighting) };
+  const read = withTenure(seen, { reading: "answered" });
+  if (result.kind !== "self") return startWaiting(read, facts.now);
+  const isNew = state.tenure?.waitingSince !== undefined;
+  const denial = state.denial?.access.kind === "refused" ? state.denial : undefined;
+  const delivered = withDelivery({ ...read, denial }, facts, true);
+  return withTenure(delivered, { assignFailures: 0, ...(isNew && { watchedSince: facts.now }) });
+}
+
+function withFailedReading(state: Reconciler, facts: Facts): Reconciler {
+  return withCutOff(withTenure(state, { reading: "failed" }), facts);
+}
+
+/** Call it after a failure. An outage that has just ended must not count, so a failure has to follow the long difference. */
+function withCutOff(state: Reconciler, { now }: Facts): Reconciler {
+  const { outdoneSince = now, waitingSince } = state.tenure ?? {};
+  return withTenure(state, { isCutOff: waitingSince !== undefined && now >= outdoneSince + CUT_OFF_MS });
+}
+
+function scheduleReading(state: Reconciler, { now }: Facts): Reconciler {
+  const { tenure } = state;
+  if (!tenure) return state;
+  const { waitingSince, watchedSince, reading, assignAt } = tenure;
+  if (waitingSince === undefined) {
+    const pauseMs = state.failures === 1 ? RETEST_MS : within(now - watchedSince, WATCH_MS);
+    return withTenure(state, { readAt: now + pauseMs });
+  }
+  // While the provider does not answer, the next `assign` sets the pace.
+  const pauseMs = within((now - watchedSince) / 4, reading === "failed" ? RETRY_MS : POLL_MS);
+  return withTenure(state, { readAt: Math.max(now + pauseMs, reading === "failed" ? assignAt : now) });
+}
+
+function endAssign(state: Reconciler, result: DriverResult, facts: Facts): Reconciler {
+  const { tenure } = state;
+  const { now } = facts;
+  if (!tenure) return state;
+  if (result.kind !== "refused" && result.kind !== "unknown") {
+    const pauseMs = within(REPEAT_MS.min * 2 ** (tenure.attempts - 1), REPEAT_MS);
+    const assignAt = now + (state.lacks.includes("owner") ? Math.max(pauseMs, facts.switchMs) : pauseMs);
+    return withTenure({ ...state, denial: undefined }, { acceptedAt: now, assignFailures: 0, assignAt, readAt: now });
+  }
+  const assignFailures = tenure.assignFailures + 1;
+  const assignAt = now + within((now - (tenure.waitingSince ?? tenure.watchedSince)) / 4, RETRY_MS);
+  const isCertain = result.kind === "refused" || assignFailures > 1;
+  const denial = isCertain
+    ? { access: failingAccess(result, state.denial?.access), until: now + MEMORY_MS }
+    : undefined;
+  // Only the reply may have been lost, so the first failure is followed by a reading at once.
+  const readAt = assignFailures === 1 ? now : assignAt;
+  return withCutOff(withTenure({ ...state, denial }, { assignFailures, assignAt, readAt }), facts);
+}
+
+// --- Results ---
+
+/** Returns whether the node cannot learn from the provider who has the address. */
+function isBlind({ lacks, tenure, failures }: Reconciler): boolean {
+  return lacks.includes("owner") || (failures > 0 && tenure?.reading !== "answered");
+}
+
+/** Returns whether the address probe should run. While the provider names another owner, its result would only mislead. */
+export function wantsProbe(state: Reconciler): boolean {
+  return state.tenure?.waitingSince === undefined || isBlind(state);
+}
+
+function accessOf({ denial, access, lacks }: Reconciler): ProviderAccess | undefined {
+  if (isFailing(access)) return access;
+  return denial?.access ?? (lacks.includes("owner") && lacks.includes("ready") ? { kind: "untested" } : access);
+}
+
+/** Returns when the provider becomes overdue, or Infinity if the node is not waiting for a call of its own. */
+function overdueAt({ tenure, abandoned, failures, lacks }: Reconciler, { switchMs }: Facts): number {
+  if (tenure?.waitingSince === undefined || tenure.attempts === 0) return Infinity;
+  // After an abandoned tenure, a second error must not send the address back and forth.
+  const isOutage = tenure.assignFailures > 0 && (failures > 0 || tenure.assignFailures > 1) && !abandoned;
+  if (isOutage) return tenure.waitingSince;
+  return tenure.waitingSince + PATIENCE_MS * 2 ** (abandoned?.count ?? 0) + (lacks.includes("owner") ? switchMs : 0);
+}
+
+function isOverdue(state: Reconciler, facts: Facts): boolean {
+  return facts.now >= overdueAt(state, facts);
+}
+
+function deliveryOf({ waitingSince, isConfirmed }: Tenure): Delivery {
+  if (waitingSince !== undefined) return "waiting";
+  return isConfirmed ? "delivered" : "assumed";
+}
+
+/** Returns what the node tells the cluster, or undefined while it is still finding out who has the address. */
+export function reportOf(state: Reconciler, facts: Facts): ProviderReport | undefined {
+  const { tenure, server, sighting, hasLooked, lacks, abandoned } = state;
+  const isAsking = !hasLooked && !lacks.includes("owner") && facts.candidates.includes(facts.self);
+  if (isAsking && !tenure && facts.now < state.createdAt + FIRST_REPORT_MS) return undefined;
+  const access = tenure || facts.candidates.includes(facts.self) ? accessOf(state) : undefined;
+  return {
+    ...(access && { access }),
+    ...(server !== undefined && { server }),
+    ...(sighting && { sighting }),
+    ...(lacks.includes("owner") && { isBlind: true }),
+    ...(tenure && { delivery: deliveryOf(tenure) }),
+    ...((tenure ? isOverdue(state, facts) : abandoned !== undefined) && { isOverdue: true }),
+    ...(tenure?.isCutOff && { isCutOff: true }),
+    ...(tenure && state.repairs.length >= MAX_REPAIRS && { isContested: true }),
+  };
+}
+
+/** Returns the next time after `facts.now` at which the state or the report may change by itself, or Infinity. */
+export function reconcilerDeadline(state: Reconciler, facts: Facts): number {
+  const { tenure, denial, abandoned, repairs, requestedAt = Infinity, createdAt } = state;
+  const times = [
+    nextCall(state, facts)?.at,
+    overdueAt(state, facts),
+    createdAt + FIRST_REPORT_MS,
+    requestedAt + REQUEST_TIMEOUT_MS,
+    denial?.until,
+    abandoned?.until,
+    (repairs[0] ?? Infinity) + REPAIR_WINDOW_MS,
+    (tenure?.waitingSince ?? Infinity) + STALE_PROBE_MS,
+    (tenure?.acceptedAt ?? Infinity) + facts.switchMs,
+  ];
+  return Math.min(...times.map((time) => (time !== undefined && time > facts.now ? time : Infinity)));
+}
+
+function withTenure(state: Reconciler, changes: Partial<Tenure>): Reconciler {
+  return state.tenure ? { ...state, tenure: { ...state.tenure, ...changes } } : state;
+}
+
+function within(value: Millis, { min, max }: { readonly min: Millis; readonly max: Millis }): Millis {
+  return Math.min(max, Math.max(min, value));
+}
