@@ -25,6 +25,7 @@ import { actionsOf } from "./description.js";
 import { builtInDescription } from "./descriptions.js";
 import { NOTIFY_AGENT } from "./notify/notify-agent.js";
 import { PROCESS_AGENT } from "./process/process-agent.js";
+import { PROVIDER_VIP_AGENT } from "./provider-vip/provider-vip-agent.js";
 import { ROUTED_VIP_AGENT } from "./routed-vip/routed-vip-agent.js";
 import { Haproxy } from "./servers/haproxy.js";
 import { HTTPD } from "./servers/httpd.js";
@@ -38,6 +39,7 @@ const AGENTS = new Map<string, () => BuiltInAgent>([
   ["ping", () => CHECK_AGENT],
   ["notify", () => NOTIFY_AGENT],
   ["process", () => PROCESS_AGENT],
+  ["provider-vip", () => PROVIDER_VIP_AGENT],
   ["routed-vip", () => ROUTED_VIP_AGENT],
   ["vip", () => new VipAgent()],
   ["haproxy", () => new ServerAgent(new Haproxy())],

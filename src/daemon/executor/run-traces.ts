@@ -14,6 +14,7 @@ import { readdir, unlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type AgentResult, type AgentRun, runAgent } from "../../agents/agent-process.js";
 import { withPinnedPath } from "../../agents/safe-path.js";
+import { isProviderAddress } from "../../core/cib/agent-traits.js";
 import { isSecretName, OBSCURED } from "../../core/cib/secrets/passwords.js";
 import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import { formatDuration } from "../../core/model/duration.js";
@@ -37,11 +38,8 @@ export class RunTraces {
     const startedAt = new Date();
     const traced: AgentRun = { ...run, environment: { ...run.environment, ...SHELL_TRACE }, captureTrace: true };
     const result = await execute(traced);
-    const text = withoutSecrets(
-      formatTrace(run, spec, result, startedAt, new Date()),
-      run.environment,
-      spec.trace.hidden,
-    );
+    const hidden = [...(spec.trace.hidden ?? []), ...(isProviderAddress(spec.agent) ? ["token"] : [])];
+    const text = withoutSecrets(formatTrace(run, spec, result, startedAt, new Date()), run.environment, hidden);
     const directory = spec.trace.directory ?? join(this.directory, spec.resource);
     void writeTrace(directory, runName(spec), startedAt, text).catch((error: Error) =>
       this.onError(`${spec.resource}: cannot write the trace of ${spec.operation}: ${error.message}`),
@@ -115,7 +113,7 @@ function section(title: string, text: string): readonly string[] {
 }
 
 /** Masks secrets everywhere in the text. Lines cut by truncation are dropped, as they could hold part of a secret. */
-function withoutSecrets(text: string, environment: AgentRun["environment"], hidden: readonly string[] = []): string {
+function withoutSecrets(text: string, environment: AgentRun["environment"], hidden: readonly string[]): string {
   const isSecret = (name: string) => isSecretName(name) || hidden.includes(name);
   const secrets = Object.entries(environment)
     .filter(([name, value]) => isSecret(name.replace(/^OCF_RESKEY_/, "")) && value !== "")

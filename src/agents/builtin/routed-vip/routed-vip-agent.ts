@@ -11,17 +11,15 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import { familyOf, hostPrefix } from "../../../linux/inet.js";
-import { type Link, LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
+import { familyOf } from "../../../linux/inet.js";
 import { LOCAL_TABLE, removeLocalRoute, routes, setLocalRoute } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
 import { isSystemUser, runsProgram } from "../../../linux/programs.js";
-import { awaitLease } from "../../lease-deadline.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
 import { isTrue, readParameters, timeToMs } from "../parameters.js";
-import { addAddresses, removeAddresses, requireUsable, watchLines } from "../vip/addresses.js";
+import { removeAddresses, watchLines } from "../vip/addresses.js";
+import { addToLoopback, findOnLoopback, readHostAddresses, requireOnLoopback } from "../vip/loopback.js";
 import { Network, type PresentAddress } from "../vip/network.js";
-import { readAddresses } from "../vip/settings.js";
 import { Bird } from "./bird.js";
 import { ROUTED_VIP_DESCRIPTION } from "./description.js";
 
@@ -60,8 +58,8 @@ export const ROUTED_VIP_AGENT: BuiltInAgent = {
 
 function readSettings(call: AgentCall) {
   const values = readParameters(call, ROUTED_VIP_DESCRIPTION);
-  const { ip = "", socket = "", protocols = "", bfd = "", convergence_time: convergence = "" } = values;
-  const addresses = readAddresses(ip, "omit the prefix length");
+  const { socket = "", protocols = "", bfd = "", convergence_time: convergence = "" } = values;
+  const addresses = readHostAddresses(call);
   // A stop must remove the addresses even if the rest is invalid.
   if (call.action !== "stop" && !/^[\w, ]*$/.test(protocols))
     throw notConfigured(`parameter protocols: '${protocols}' is not a list of protocol names`);
@@ -73,7 +71,6 @@ function readSettings(call: AgentCall) {
     protocols: protocols.match(/\w+/g) ?? [],
     expectsBfd: isTrue(bfd),
     convergenceMs: call.limitToTimeout(timeToMs(convergence)),
-    isLeased: call.parameter("CRM_meta_requires") === "lease",
   };
 }
 
@@ -81,46 +78,23 @@ function readSettings(call: AgentCall) {
 async function start(call: AgentCall, settings: Settings, holdMs: Millis = 0): Promise<void> {
   call.tryTo("forget the migration", () => call.clearState("migrated"));
   refuseLocalNetworks(settings);
+  const refresh = () => addToLoopback(call, settings.addresses);
   // Add first and ask BIRD afterwards, because clients are waiting.
-  await refresh(call, settings);
+  await refresh();
   const bird = new Bird(call, settings);
   for (const address of settings.addresses) {
-    const isExported = async () => (await bird.isExported(address)) || refresh(call, settings).then(() => false);
+    const isExported = async () => (await bird.isExported(address)) || refresh().then(() => false);
     if (!(await waitUntil(call, EXPORT_WAIT_MS, isExported))) throw await bird.exportFailure(address);
   }
   for (const end = performance.now() + holdMs; performance.now() < end; ) {
-    await refresh(call, settings);
+    await refresh();
     await delay(Math.min(REFRESH_MS, holdMs), undefined, { signal: call.signal });
   }
-  watch(call, await refresh(call, settings), bird);
-}
-
-/**
- * Adds the addresses. quorated renews a lease only after the start has finished, so a start that takes time must call
- * this again before their initial lifetime has passed.
- */
-async function refresh(call: AgentCall, settings: Settings): Promise<PresentAddress[]> {
-  const link = new Network().links.get(LOOPBACK_INDEX) as Link;
-  const wanted = settings.addresses.map((address) => ({
-    link,
-    index: link.index,
-    address,
-    prefix: hostPrefix(address),
-  }));
-  call.signal.throwIfAborted();
-  // The result is that of a lease that ends just after the start. A failure would ban this node.
-  if (settings.isLeased && !(await awaitLease(call)))
-    throw new AgentFailure(OcfRc.ok, "the lease ended during the start, so the addresses were not kept");
-  await addAddresses(wanted, settings);
-  const present = holders(settings);
-  requireUsable(settings.addresses, present, link.name);
-  return present;
+  watch(call, await refresh(), bird);
 }
 
 async function monitor(call: AgentCall, settings: Settings): Promise<void> {
-  const present = holders(settings);
-  if (present.length === 0) throw new AgentFailure(OcfRc.notRunning);
-  requireUsable(settings.addresses, present, "lo");
+  const present = requireOnLoopback(settings.addresses);
   const bird = new Bird(call, settings);
   for (const address of settings.addresses) {
     if (!(await bird.isExported(address))) throw await bird.exportFailure(address);
@@ -144,7 +118,7 @@ async function checkReadiness(call: AgentCall, settings: Settings): Promise<void
 
 async function stop(call: AgentCall, settings: Settings): Promise<void> {
   const socket = sharedSocket(NETLINK_ROUTE);
-  const present = holders(settings);
+  const present = findOnLoopback(settings.addresses);
   // A local route accepts the packets that are still routed here after the address has gone. BIRD does not see it.
   const lingering = shouldLinger(call) ? present : [];
   const errors = socket.request(lingering.map(({ address }) => setLocalRoute(address, LOCAL_TABLE, LINGERING_METRIC)));
@@ -168,11 +142,6 @@ async function stop(call: AgentCall, settings: Settings): Promise<void> {
 function shouldLinger(call: AgentCall): boolean {
   if (call.parameter("CRM_meta_recovery") === "true") return false;
   return call.parameter("CRM_meta_clone_max") !== "" || call.loadState("migrated") !== undefined;
-}
-
-/** Returns the resource's addresses that are on `lo`. A copy on another interface belongs to someone else. */
-function holders({ addresses }: Settings): PresentAddress[] {
-  return new Network({ includesExpiring: true }).holders(addresses).filter(({ index }) => index === LOOPBACK_INDEX);
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Places, adds and removes the addresses of `vip` and `routed-vip`. Each step handles all of them in one batch. */
+/** Places, adds and removes the addresses of the built-in agents. Each step handles all of them in one batch. */
 
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,9 +1,10 @@
 /** This node's interfaces, addresses and routes at one moment. Each is listed once, when it is first needed. */
 
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { type Family, familyOf, hostPrefix, isInNetwork } from "../../../linux/inet.js";
 import { ADDRESSES, type ListedAddress } from "../../../linux/netlink/addresses.js";
 import { LINKS, type Link, LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
-import { MAIN_TABLE, type Route, routes } from "../../../linux/netlink/routes.js";
+import { MAIN_TABLE, type Route, routes, routeTo } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
 import { batched } from "../batch.js";
 import type { VipSettings } from "./settings.js";
@@ -21,6 +22,7 @@ export type PresentAddress = Assignment & ListedAddress;
 export class Network {
   private listedLinks: ReadonlyMap<number, Link> | undefined;
   private listedAddresses: readonly PresentAddress[] | undefined;
+  private keptAddresses: readonly PresentAddress[] | undefined;
   private readonly listedRoutes = new Map<Family, readonly Route[]>();
 
   /** Expiring addresses on `lo` are left out by default: for `vip`, they only serve the connections of a drain. */
@@ -36,13 +38,18 @@ export class Network {
   }
 
   get addresses(): readonly PresentAddress[] {
+    this.keptAddresses ??= this.allAddresses.filter(
+      (each) => this.options.includesExpiring || !isExpiringOnLoopback(each),
+    );
+    return this.keptAddresses;
+  }
+
+  private get allAddresses(): readonly PresentAddress[] {
     this.listedAddresses ??= sharedSocket(NETLINK_ROUTE)
       .dump(ADDRESSES)
       .flatMap((each) => {
         const link = this.links.get(each.index);
-        const isExpiring = each.lifetimeSeconds < Infinity;
-        const isLeftOut = each.index === LOOPBACK_INDEX && isExpiring && !this.options.includesExpiring;
-        return link && !isLeftOut ? [{ ...each, link }] : [];
+        return link ? [{ ...each, link }] : [];
       });
     return this.listedAddresses;
   }
@@ -69,6 +76,21 @@ export class Network {
   holders(addresses: readonly string[]): PresentAddress[] {
     const wanted = new Set(addresses);
     return this.addresses.filter(({ address }) => wanted.has(address));
+  }
+
+  /**
+   * Returns whether a routed address is on `lo`, so that packets to it stay on this node. The copy that a drain keeps
+   * there has no local route.
+   */
+  hasRoutedAddress(address: string): boolean {
+    const isPresent = this.allAddresses.some((each) => each.address === address && isExpiringOnLoopback(each));
+    const [route] = (isPresent && unlessThrown(() => sharedSocket(NETLINK_ROUTE).dump(routeTo(address)))) || [];
+    return route?.nextHops[0]?.index === LOOPBACK_INDEX;
+  }
+
+  /** Returns whether this node itself would get the packets that it sends to the address. */
+  isLocal(address: string): boolean {
+    return this.holders([address]).length > 0 || this.hasRoutedAddress(address);
   }
 
   /**
@@ -109,6 +131,11 @@ export class Network {
     return this.links.get(route?.nextHops[0]?.index ?? 0);
   }
 
+  /** Returns the interface on which the packets for a routed address arrive: that of its network, or of the default route. */
+  deliveryLink(address: string): Link | undefined {
+    return this.connectedLink(address) ?? this.links.get(this.defaultRoutes(address)[0]?.nextHops[0]?.index ?? 0);
+  }
+
   /**
    * Returns the routes without a gateway on other interfaces, in the family of the address, except those that contain
    * it.
@@ -145,6 +172,10 @@ export class Network {
     this.listedRoutes.set(family, listed);
     return listed;
   }
+}
+
+function isExpiringOnLoopback({ index, lifetimeSeconds }: PresentAddress): boolean {
+  return index === LOOPBACK_INDEX && lifetimeSeconds < Infinity;
 }
 
 /** Resolves with a `Network` that concurrent actions share. It shows every change that was made before the call. */

@@ -17,12 +17,17 @@ const PROPOSAL_WAIT_MS: Millis = 500;
 
 export async function checkReadiness(call: AgentCall, settings: VipSettings): Promise<void> {
   const network = await readNetwork();
-  for (const each of assign(network, settings)) checkInterface(each);
-  if (!hasCapability("CAP_NET_ADMIN"))
-    throw new AgentFailure(OcfRc.insufficientPrivileges, `addresses cannot be added ${without("CAP_NET_ADMIN")}`);
+  requireAddable(assign(network, settings));
   if (call.proposal.isStrict) await checkProposal(call, settings, network);
   if (!hasCapability("CAP_NET_RAW"))
     throw new AgentFailure(OcfRc.degraded, `addresses cannot be announced ${without("CAP_NET_RAW")}`);
+}
+
+/** Throws unless this process could add the addresses, and their interfaces work. */
+export function requireAddable(wanted: readonly Assignment[]): void {
+  for (const each of wanted) checkInterface(each);
+  if (!hasCapability("CAP_NET_ADMIN"))
+    throw new AgentFailure(OcfRc.insufficientPrivileges, `addresses cannot be added ${without("CAP_NET_ADMIN")}`);
 }
 
 function without(capability: string): string {
