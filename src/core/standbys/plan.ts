@@ -1,7 +1,7 @@
 /** Derives from the configuration which nodes are compared for each service, and what each of them surveys. */
 
 import { type ProbePlan, planAddressProbes } from "../address-probe/plan.js";
-import { isAddressAgent, traitsOf } from "../cib/agent-traits.js";
+import { isAddressAgent, isProviderAddress, traitsOf } from "../cib/agent-traits.js";
 import { listChecks } from "../cib/health/checks.js";
 import { groupBy } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -74,7 +74,11 @@ export function planComparisons(input: ScheduleInput): ComparisonPlan {
   const requests = settings.nodes.map((node) => {
     const addresses = services
       .flatMap((plan) => plan.addresses)
-      .map(({ resource, address }) => ({ address, nic: primitiveOf(resource).parametersOn(node).nic }));
+      .map(({ resource, address }) => ({
+        address,
+        nic: primitiveOf(resource).parametersOn(node).nic,
+        ...(isProviderAddress(primitiveOf(resource).agent) && { isRouted: true }),
+      }));
     return [node.name, { groups, addresses }];
   });
   return { services, requests: Object.fromEntries(requests) };

@@ -10,7 +10,12 @@ export interface ServiceGroup extends Pick<SurveyRequest, "servers" | "addresses
 export interface NodeSurveyRequest {
   readonly groups: readonly ServiceGroup[];
   /** Every virtual address, with its parameter `nic` on this node, if it has one. */
-  readonly addresses: readonly { readonly address: Name; readonly nic?: Name | undefined }[];
+  readonly addresses: readonly {
+    readonly address: Name;
+    readonly nic?: Name | undefined;
+    /** A provider delivers the address, so its interface is that of its network, or of the default route. */
+    readonly isRouted?: boolean;
+  }[];
   /** Repeats the requests to the sites. Otherwise they are sent only if a proxy has loaded its files since the last ones. */
   readonly isThorough: boolean;
   /** The ports of this node's virtual addresses at which to watch for new clients. The survey then takes longer. */

@@ -39,9 +39,7 @@ export async function tryPorts(requests: readonly PortRequest[]): Promise<PortAt
 }
 
 async function tryPort({ address, port, method, check }: PortRequest, network: Network): Promise<AttemptOutcome> {
-  // The packets would not leave this node. Those to an address that it only drains do, and `network` omits such an address.
-  if (network.holders([address]).length > 0)
-    return { outcome: "untried", reason: publicText`it has the address itself` };
+  if (network.isLocal(address)) return { outcome: "untried", reason: publicText`it has the address itself` };
   const source = sourceAddress(address);
   if (method === "handshake") return HANDSHAKES[await tryHandshake(source, { address, port }, ATTEMPT_TIMEOUT_MS)];
   if (check?.target.kind !== "http" && check?.target.kind !== "dns")

@@ -1,11 +1,12 @@
-/** Runs the probes of `two-node-mode=availability`: pings the gateway, and resolves addresses with ARP or NDP. */
+/** Runs the probes of `two-node-mode=availability`: pings the gateway, and looks for a host that has the addresses. */
 
 import { batched } from "../../agents/builtin/batch.js";
 import { probeTogether } from "../../agents/builtin/vip/addresses.js";
 import { type Network, readNetwork } from "../../agents/builtin/vip/network.js";
 import type { Millis } from "../../core/model/duration.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
-import type { NetworkProbe, NetworkProbeResult } from "../../core/protocol/host-io.js";
+import type { NetworkProbe, NetworkProbeResult, ProbeTarget } from "../../core/protocol/host-io.js";
+import { sourceAddress, tryHandshake } from "../../linux/half-open.js";
 import { addressBytes, addressText } from "../../linux/inet.js";
 import type { Link } from "../../linux/netlink/links.js";
 import type { Neighbour } from "../../linux/netlink/neighbours.js";
@@ -19,7 +20,8 @@ export class NetworkProber {
   async probe(probe: NetworkProbe): Promise<NetworkProbeResult> {
     const network = await readNetwork();
     const addresses = kernelSpelling(probe.addresses);
-    const linkOf = (address: string) => (probe.nic ? network.link(probe.nic) : network.localNetwork(address)?.link);
+    if (probe.kind === "delivery") return probeDelivery(addresses, probe.ports, probe.waitMs, network);
+    const linkOf = (address: string) => findLink(address, probe, network);
     if (probe.kind === "gateway") {
       const { index = 0, carrierChanges } = (addresses[0] && linkOf(addresses[0])) || {};
       const gateways =
@@ -29,7 +31,6 @@ export class NetworkProber {
       const answers = await Promise.all(gateways.map((each) => pingOnce(each, probe.waitMs)));
       return { carrierChanges, ...(answers.length > 0 && { responded: answers.includes(true) }) };
     }
-    if (probe.kind === "delivery") return {};
     const peer = kernelSpelling(probe.peer);
     const targets = addresses.flatMap((own) => {
       const link = linkOf(own);
@@ -52,6 +53,30 @@ export class NetworkProber {
     // A router's only address on this network may have moved to the peer. Without one, no gateway can answer.
     return known.filter((gateway) => network.localNetwork(gateway.address, link));
   }
+}
+
+function findLink(address: string, { nic, isRouted }: ProbeTarget, network: Network): Link | undefined {
+  if (nic) return network.link(nic);
+  return isRouted ? network.deliveryLink(address) : network.localNetwork(address)?.link;
+}
+
+async function probeDelivery(
+  addresses: readonly string[],
+  ports: readonly number[],
+  waitMs: Millis,
+  network: Network,
+): Promise<NetworkProbeResult> {
+  if (addresses.length === 0 || addresses.some((address) => network.isLocal(address))) return {};
+  const answersOn = async (address: string, port: number) =>
+    (await tryHandshake(sourceAddress(address), { address, port }, waitMs)) !== "unanswered";
+  const answers = await Promise.all(
+    addresses.flatMap((address) => [
+      ping(address, 0, waitMs),
+      // As for the ping, a packet that cannot be sent gets no response.
+      ...ports.map((port) => answersOn(address, port).catch(() => false)),
+    ]),
+  );
+  return { responded: answers.includes(true) };
 }
 
 const pingsOfBatch = batched(() => new Map<string, Promise<boolean>>());

@@ -12,8 +12,8 @@ const MAX_OWN_PORTS = 256;
 /** Returns one entry for the addresses that have the same interface, family and own address. */
 export function surveyInterfaces(requested: NodeSurveyRequest["addresses"], network: Network): SurveyedInterface[] {
   const virtual = new Set(requested.map(({ address }) => address));
-  const placed = requested.flatMap(({ address, nic }) => {
-    const link = findLink(address, nic, network);
+  const placed = requested.flatMap(({ address, nic, isRouted }) => {
+    const link = isRouted ? network.deliveryLink(address) : findLink(address, nic, network);
     return link ? { address, link, ownAddress: findOwnAddress(address, link, virtual, network) } : [];
   });
   const listeners = listListeners([...new Set(placed.flatMap(({ ownAddress }) => ownAddress ?? []))]);

@@ -80,8 +80,9 @@ export async function findListeners(subject: Subject, snapshot: Snapshot, host: 
   const isIntended = intentionTest(subject, snapshot, host);
   const own = await selectOwnSockets(servers, snapshot.sockets.filter(isIntended), host);
   const found = addresses.map(({ address, ports, foreignPorts = [] }) => {
-    const copies = snapshot.network.holders([address]);
-    const isHolder = copies.some(({ index }) => index !== LOOPBACK_INDEX);
+    const { network } = snapshot;
+    const isHolder =
+      network.holders([address]).some(({ index }) => index !== LOOPBACK_INDEX) || network.hasRoutedAddress(address);
     const foreign = socketsByPort(address, snapshot.foreignSockets)
       .filter(([port]) => foreignPorts.includes(port))
       // What a standby has in addition raises no alarm, but a socket that it omits would.
@@ -90,7 +91,7 @@ export async function findListeners(subject: Subject, snapshot: Snapshot, host: 
       const sockets = [...own.sockets, ...foreign].filter(({ state }) => state === LISTENING_STATES[protocol]);
       return socketsByPort(address, sockets)
         .sort(([a], [b]) => a - b)
-        .map(([port, reached]) => describeListener({ address, port }, reached, copies.length > 0));
+        .map(([port, reached]) => describeListener({ address, port }, reached, network.isLocal(address)));
     };
     const isWanted = ({ port }: Endpoint) => ports?.includes(port) ?? true;
     const allTcp = listenersOf("tcp");

@@ -39,7 +39,9 @@ const serviceGroup = record<ServiceGroup>({
 
 export const nodeSurveyRequest = record<NodeSurveyRequest>({
   groups: list(serviceGroup),
-  addresses: list(record<NodeSurveyRequest["addresses"][number]>({ address: text, nic: optional(text) })),
+  addresses: list(
+    record<NodeSurveyRequest["addresses"][number]>({ address: text, nic: optional(text), isRouted: optional(flag) }),
+  ),
   isThorough: flag,
   watched: endpoints,
 });

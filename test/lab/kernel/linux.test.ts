@@ -18,6 +18,7 @@ import { listSockets, listTranslated, resetConnections } from "../../../src/agen
 import { Network } from "../../../src/agents/builtin/vip/network.js";
 import { NetworkProber } from "../../../src/daemon/executor/network-probe.js";
 import { mayBeUp } from "../../../src/daemon/links/machine-probe.js";
+import { surveyInterfaces } from "../../../src/daemon/survey/interfaces.js";
 import { AF_INET, AF_INET6, RawSocket } from "../../../src/linux/inet.js";
 import { type NetworkChange, NetworkMonitor } from "../../../src/linux/netlink/network-monitor.js";
 import { NETLINK_SOCK_DIAG, sharedSocket } from "../../../src/linux/netlink/socket.js";
@@ -123,6 +124,36 @@ await inLab(import.meta.url, () => {
       );
       ip("route del default");
       assert.equal(await responds("198.18.0.100", 100), false);
+    });
+
+    test("a routed address has the interface of the default route, and is probed as a client would", async (context) => {
+      const address = "198.19.9.1";
+      const onClient = (script: string) => client.runOrFail(["sh", "-ec", script]);
+      const prober = new NetworkProber();
+      const target = { resource: "vip", addresses: [address], gateways: [], nic: "", isRouted: true };
+      const isDelivered = async (ports: readonly number[]) =>
+        (await prober.probe({ ...target, kind: "delivery", ports, waitMs: 300 })).responded;
+      ip(`route add default via ${client.address}`);
+      context.after(() => ip("route del default"));
+      assert.equal((await prober.probe({ ...target, kind: "gateway", waitMs: 10_000 })).responded, true);
+      assert.equal(surveyInterfaces([{ address, isRouted: true }], new Network())[0]?.ownAddress, "198.18.0.2");
+
+      // Without a route, the router answers with ICMP errors.
+      await onClient("echo 1 >/proc/sys/net/ipv4/ip_forward");
+      assert.equal(await isDelivered([80]), false);
+      await onClient(`echo 0 >/proc/sys/net/ipv4/ip_forward; ip address add ${address} dev lo`);
+      await eventually("the ping is answered", async () => assert.equal(await isDelivered([]), true));
+      await onClient("echo 1 >/proc/sys/net/ipv4/icmp_echo_ignore_all");
+      assert.equal(await isDelivered([]), false);
+      await eventually("the reset counts", async () => assert.equal(await isDelivered([80]), true));
+      await onClient("echo 0 >/proc/sys/net/ipv4/icmp_echo_ignore_all");
+
+      ip(`address add ${address} dev lo valid_lft 600 preferred_lft 600`);
+      assert.equal(await isDelivered([80]), undefined);
+      // A drain keeps an address in this way.
+      ip(`route del local ${address} table local`);
+      assert.notEqual(await isDelivered([80]), undefined);
+      ip(`address del ${address}/32 dev lo`);
     });
 
     test("a flood of other ICMP packets does not displace the reply to a ping", async () => {

@@ -31,7 +31,8 @@ test("a local user cannot add a protocol to the holder's port, or hide one on a 
   const protocolsOn = async (copies: readonly object[], tcpUser: number, udpUser: number) => {
     const socket = (state: string, uid: number) => ({ state, uid, local: { address: VIP, port: 8080 } }) as TcpSocket;
     const foreignSockets = [socket("listening", tcpUser), socket("closed", udpUser)];
-    const snapshot = { network: { holders: () => copies }, sockets: [], foreignSockets } as unknown as Snapshot;
+    const network = { holders: () => copies, hasRoutedAddress: () => false, isLocal: () => copies.length > 0 };
+    const snapshot = { network, sockets: [], foreignSockets } as unknown as Snapshot;
     const host = { directory: "", units: new SystemdUnits(), watchedProcesses: () => [] };
     const subject = { servers: [], addresses: [{ address: VIP, foreignPorts: [8080] }] };
     const { tcp, udp } = await findListeners(subject, snapshot, host);
