@@ -51,6 +51,7 @@ const COMMANDS = {
   "executor-worker": { module: "dist/src/daemon/executor/executor-worker.js", name: "runExecutorWorker" },
   "tool-server": { module: "dist/src/cli/tools/tool-server.js", name: "serveTools" },
   "built-in-agent": { module: "dist/src/agents/builtin/main.js", name: "builtInAgent" },
+  "hetzner-driver": { module: "dist/src/agents/provider-drivers/hetzner.js", name: "hetznerDriver" },
   "vip-drain": { module: "dist/src/cli/vip-drain/main.js", name: "vipDrain" },
   "scheduler-thread": { module: "dist/src/daemon/scheduler/scheduler-thread.js", name: "runSchedulerThread" },
   "file-worker": { module: "dist/src/daemon/config/file-worker.js", name: "runFileWorker" },

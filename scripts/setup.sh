@@ -48,6 +48,7 @@ test_packages=(
   "iptables iptables"
   "conntrackd conntrackd"
   "bird2 bird"
+  "hcloud-cli hcloud"
   "etcd-server etcd"
   "etcd-client etcdctl"
   "redis-server redis-server"

@@ -20,7 +20,7 @@ Requires: gawk, iproute, nftables, util-linux
 Requires: perl-interpreter, perl(constant), perl(Cwd), perl(Errno), perl(Fcntl), perl(POSIX), perl(Socket)
 Requires(posttrans): coreutils, findutils, shadow-utils
 Recommends: curl
-Suggests: procps-ng, resource-agents
+Suggests: hcloud, procps-ng, resource-agents
 %{?node_version:Provides: bundled(nodejs) = %{node_version}}
 
 %description

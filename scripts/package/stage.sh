@@ -13,7 +13,7 @@ home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate units=$root/usr/lib/s
 mkdir -p "$home" "$doc/licenses" "$units" "$root"/{etc/quorate,usr/sbin,var/lib/quorate}
 
 copy_programs() {
-  cp -a --parents package.json bin dist/{bundles,dashboard} resource-agents alert-agents "$home"
+  cp -a --parents package.json bin dist/{bundles,dashboard} resource-agents alert-agents provider-drivers "$home"
   # Installed files do not change, so commands can skip the check for a stale bundle.
   sed -i 's/"made":[0-9]*,"inputs":\[[^]]*\]/"made":0,"inputs":[]/' "$home"/dist/bundles/*.json
   # A code cache is valid only for the Node.js that wrote it, and is not reproducible. postinst writes new ones.

@@ -46,6 +46,8 @@ export interface LaunchRequest {
    * that runs again and again could otherwise use up the launcher's descriptors or time, and then no stop could run.
    */
   readonly limitsLeftovers?: boolean | undefined;
+  /** Kills the program's process group as soon as the program has exited, or the caller has. */
+  readonly killsGroup?: boolean | undefined;
   /** Without it, the program runs in the caller's unit. */
   readonly scope?: Scope | undefined;
   /** Bounds the wait for the scope. The caller enforces the timeout itself. */
@@ -146,7 +148,17 @@ class Launcher {
   }
 
   start(
-    { path, args, environment, input, descriptors, limitsLeftovers = false, scope, timeoutMs }: LaunchRequest,
+    {
+      path,
+      args,
+      environment,
+      input,
+      descriptors,
+      limitsLeftovers = false,
+      killsGroup,
+      scope,
+      timeoutMs,
+    }: LaunchRequest,
     events: LaunchEvents,
   ): void {
     const id = ++this.lastId;
@@ -160,7 +172,7 @@ class Launcher {
     this.runningCount++;
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
     const hold = run.moveToScope ? 1 : 0;
-    this.send([id, path, input, descriptors, hold, variables.length, ...variables, ...args]);
+    this.send([id, path, input, descriptors, hold, killsGroup ? 1 : 0, variables.length, ...variables, ...args]);
     this.keepAlive();
   }
 

@@ -18,7 +18,7 @@ const DRAIN_MS = 50;
 /** Bytes kept from each end of a shell trace. */
 const TRACE_BYTES = 128 * 1024;
 
-export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers" | "scope"> {
+export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers" | "killsGroup" | "scope"> {
   readonly path: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -26,6 +26,8 @@ export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers" | "scope
   readonly timeoutMs: number;
   /** Bytes kept from the start of standard output. The default is enough for log messages. */
   readonly keptBytes?: number;
+  /** The program times out at once if it prints more than this. Anything less is kept in full. */
+  readonly maxOutputBytes?: number;
   /** Also capture descriptor 3, which carries the shell trace. */
   readonly captureTrace?: true;
 }
@@ -98,18 +100,20 @@ export function terminateRunningAgents(): void {
 
 class RunningAgent implements LaunchEvents {
   private readonly stdout: BoundedOutput;
-  private readonly stderr = new BoundedOutput();
+  private readonly stderr: BoundedOutput;
   private readonly trace = new BoundedOutput(TRACE_BYTES, TRACE_BYTES);
   private limit: TimeLimit | undefined;
   private status: ExitStatus | undefined;
   private isClosed = false;
+  private outputBytes = 0;
 
   constructor(
     private readonly run: AgentRun,
     /** Delivers the result. Only the first call counts. */
     private readonly resolve: (result: AgentResult) => void,
   ) {
-    this.stdout = new BoundedOutput(run.keptBytes);
+    this.stdout = new BoundedOutput(run.keptBytes ?? run.maxOutputBytes);
+    this.stderr = new BoundedOutput(run.maxOutputBytes);
   }
 
   started(group: number): void {
@@ -125,6 +129,12 @@ class RunningAgent implements LaunchEvents {
   output(descriptor: number, chunk: Buffer): void {
     const output = [this.stdout, this.stderr, this.trace][descriptor - 1];
     output?.add(chunk);
+    this.outputBytes += chunk.length;
+    if (this.hasFlooded) this.limit?.terminate();
+  }
+
+  private get hasFlooded(): boolean {
+    return this.outputBytes > (this.run.maxOutputBytes ?? Infinity);
   }
 
   exited(status: ExitStatus): void {
@@ -148,7 +158,9 @@ class RunningAgent implements LaunchEvents {
   private finish(status: ExitStatus): void {
     const trace = this.run.captureTrace ? { trace: this.trace.text() } : {};
     const output = { stdout: this.stdout.text(), stderr: this.stderr.text(), ...trace };
-    if (this.limit?.reached) this.resolve({ kind: "timed-out", ...output });
+    if (this.hasFlooded)
+      this.resolve({ kind: "timed-out", reason: `printed more than ${this.run.maxOutputBytes} bytes`, ...output });
+    else if (this.limit?.reached) this.resolve({ kind: "timed-out", ...output });
     else if ("signal" in status) this.resolve({ kind: "signalled", ...status, ...output });
     else this.resolve({ kind: "exited", ...status, ...output });
   }
@@ -174,8 +186,9 @@ class TimeLimit {
     if (this.reached) sendSignal(-this.group, "SIGKILL");
   }
 
-  private terminate(): void {
-    if (this.hasExited) return;
+  terminate(): void {
+    if (this.hasExited || this.reached) return;
+    clearTimeout(this.timer);
     this.reached = true;
     sendSignal(-this.group, "SIGTERM");
     this.timer = setTimeout(() => sendSignal(-this.group, "SIGKILL"), KILL_GRACE_MS);

@@ -274,7 +274,13 @@ export class Daemon {
     };
     const { runDir, stateDir, keyFile } = this.settings.config;
     const ownFiles = [resolve(this.settings.file.path), keyFile, dirname(DEFAULT_PATHS.configFile), COROSYNC_DIRECTORY];
-    const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: socketPath(runDir), ownFiles };
+    const paths = {
+      runDirectory: runDir,
+      stateDirectory: stateDir,
+      socket: socketPath(runDir),
+      ownFiles,
+      node: this.settings.self,
+    };
     return this.register(new ExecutorProxy(paths, events, this.logger, this.callbacks.onFatal));
   }
 

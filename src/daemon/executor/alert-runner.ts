@@ -18,7 +18,7 @@ import { NAMED_AGENTS, ownAgentOf } from "../../core/cib/alert-agents.js";
 import { ALERT_USER } from "../../core/cib/alert-users.js";
 import { quoteLine } from "../diagnosis/quoting.js";
 import type { WorkerLogger } from "../log.js";
-import { userIds } from "../system/accounts.js";
+import { lookUpUser } from "../system/accounts.js";
 import { exitReason } from "./exit-reason.js";
 
 const MAX_CONCURRENT = 8;
@@ -132,11 +132,6 @@ async function findAlertUser(name: string): Promise<User | undefined> {
   const user = await lookUpUser(name);
   if (!user) throw new Error(`user ${name} does not exist`);
   return user.uid === process.getuid?.() ? undefined : user;
-}
-
-async function lookUpUser(name: string): Promise<User | undefined> {
-  const account = await userIds(name);
-  return account && { name, uid: account.uid, group: String(account.gid), home: account.home };
 }
 
 /** Formats with date(1), since `timestamp-format` uses its syntax. */

@@ -115,11 +115,12 @@ export class ExecutorProxy {
       const result = await this.worker.call("probeNetwork", probe).catch(() => ({}));
       return { kind: "network-probed", correlationId, result };
     },
-    "run-driver": async ({ correlationId }) => {
+    "run-driver": async ({ correlationId, call }) => {
+      const failed = (error: unknown) => ({ kind: "unknown", reason: errorSummary(error) }) as const;
       return {
         kind: "driver-finished",
         correlationId,
-        result: { kind: "unknown", reason: "this host runs no drivers" },
+        result: await this.worker.call("runDriver", call).catch(failed),
       };
     },
     "run-fence-agent": async ({ correlationId, run }) => {

@@ -61,6 +61,7 @@ export function runExecutorWorker(): void {
     readTraffic: (resource, since) => executor.readTraffic(resource, since),
     runHostTask: (task) => executor.runHostTask(task, alerts),
     runFileTask: (task) => executor.runFileTask(task),
+    runDriver: (call) => executor.runDriver(call),
     runFenceAgent,
     announceAddresses: () => executor.announceAddresses(),
     storeHandoverData: (resource, text) => executor.storeHandoverData(resource, text),

@@ -49,7 +49,7 @@ import type { OperationSpec } from "../../core/cib/operations/operation-spec.js"
 import type { PrivilegedPath } from "../../core/cib/privileged-paths.js";
 import { buildMonitorSpec } from "../../core/fencing/device.js";
 import { errorSummary } from "../../core/model/invariant.js";
-import { primitiveId, type ResourceId } from "../../core/model/names.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { FileTask, FileTaskResult, ProxyInputs } from "../../core/protocol/file-tasks.js";
 import type {
@@ -61,6 +61,7 @@ import type {
 } from "../../core/protocol/host-io.js";
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
+import type { DriverCall, DriverResult } from "../../core/providers/driver.js";
 import type { NodeSurvey, NodeSurveyRequest } from "../../core/survey/node-survey.js";
 import type { Survey, SurveyRequest } from "../../core/survey/survey.js";
 import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
@@ -89,6 +90,7 @@ import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environm
 import { operationScope } from "./operation-scope.js";
 import { toOutcome } from "./outcome.js";
 import { ProcessWatch } from "./process-watch.js";
+import { runDriver } from "./provider-driver.js";
 import { checkMethod, checkWholeNode, notInstalled, UNCHECKED } from "./readiness.js";
 import { RunTraces } from "./run-traces.js";
 import { shareAgentState } from "./shared-agent-state.js";
@@ -134,6 +136,8 @@ export interface ExecutorPaths {
   readonly socket: string;
   /** Quorate's files and directories outside the two above, which cannot be managed files. */
   readonly ownFiles?: readonly string[];
+  /** The name of this node, for the drivers of providers. Defaults to the host name. */
+  readonly node?: NodeName;
   /** Serves the tool calls of agents. Without it, each call starts its own process. */
   readonly tools?: ToolProcess;
 }
@@ -165,13 +169,14 @@ export class Executor {
   private readonly startGuards: StartGuards;
   private readonly systemd: SystemdExecutor;
   private readonly runDirectory: string;
+  private readonly node: NodeName | undefined;
   private readonly drains: NodeDrains;
   private isPrepared = false;
   /** For each busy resource, the completion of its last queued operation. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
 
   constructor(
-    { runDirectory, stateDirectory, socket, ownFiles = [], tools }: ExecutorPaths,
+    { runDirectory, stateDirectory, socket, ownFiles = [], node, tools }: ExecutorPaths,
     private readonly callbacks: ExecutorCallbacks,
     private readonly activeDevices = new Set<ResourceId>(),
   ) {
@@ -184,6 +189,7 @@ export class Executor {
       ...(tools ? { tools: tools.path } : {}),
     };
     this.runDirectory = runDirectory;
+    this.node = node;
     this.tools = tools;
     this.startGuards = new StartGuards(runDirectory, callbacks.warn);
     this.systemd = new SystemdExecutor(this.startGuards);
@@ -251,6 +257,11 @@ export class Executor {
       surveyServers: (request) => this.surveyServers(request),
       testAlert: (run) => alerts.runNow(run),
     });
+  }
+
+  /** Bypasses the resource's queue. Never rejects. */
+  runDriver(call: DriverCall): Promise<DriverResult> {
+    return runDriver(call, this.node);
   }
 
   inspectServices(requests: readonly InspectionRequest[]): Promise<Inspection[]> {

@@ -3,6 +3,7 @@
  * ones. Lookups are asynchronous and cached, because a directory server can be slow.
  */
 import { execFile } from "node:child_process";
+import type { User } from "../../agents/as-user.js";
 import type { Millis } from "../../core/model/duration.js";
 import { shellQuote } from "../../core/model/shell.js";
 
@@ -30,6 +31,12 @@ export interface UserIds {
 export async function userIds(name: string): Promise<UserIds | undefined> {
   const entry = await lookUp("passwd", name);
   return entry && { uid: Number(entry[2]), gid: Number(entry[3]), home: entry[5] ?? "/" };
+}
+
+/** Returns the account as `asUser` needs it, or undefined if there is no such user. Rejects if the lookup fails. */
+export async function lookUpUser(name: string): Promise<User | undefined> {
+  const account = await userIds(name);
+  return account && { name, uid: account.uid, group: String(account.gid), home: account.home };
 }
 
 /** Returns the name for a uid, or undefined if there is no such user or the lookup fails. */
