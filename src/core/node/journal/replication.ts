@@ -115,7 +115,8 @@ export function sendJournalIfDue(context: StepContext): void {
   if (unsent.length > 0 && context.now.mono - sentAt >= SEND_INTERVAL_MS) sendJournal(context);
 }
 
-function sendJournal(context: StepContext): void {
+/** Sends the batched entries at once. DC only. */
+export function sendJournal(context: StepContext): void {
   const { unsent } = context.dc.journal;
   setJournalDcState(context, { unsent: [], sentAt: context.now.mono });
   const others = memberNames(context.dc.view).filter((node) => node !== context.self);

@@ -2,6 +2,7 @@
 
 import type { Subsystem } from "../context/subsystem.js";
 import { exitIfStopped, isNewFenceNotification } from "../fencer/fence-reaction.js";
+import { sendJournal } from "../journal/replication.js";
 import { rejectRevision } from "../peers/compatibility.js";
 import {
   advanceRestart,
@@ -42,7 +43,11 @@ export const SHUTDOWN = {
     "request-restart": (context, { timeoutMs }, from) => handleRestartRequest(context, from.node, timeoutMs),
   },
   continuations: {
-    "grant-shutdown": (context, { kind, node }) => context.send([node], { kind, view: context.dc.view.id }),
+    "grant-shutdown"(context, { kind, node }) {
+      // Nobody can fetch the batched entries from a DC that has left.
+      if (node === context.self) sendJournal(context);
+      context.send([node], { kind, view: context.dc.view.id });
+    },
     "grant-restart": (context, { kind, node }) => context.send([node], { kind, view: context.dc.view.id }),
   },
   act(context) {
