@@ -337,9 +337,15 @@ function isBlind({ lacks, tenure, failures }: Reconciler): boolean {
   return lacks.includes("owner") || (failures > 0 && tenure?.reading !== "answered");
 }
 
-/** Returns whether the address probe should run. While the provider names another owner, its result would only mislead. */
+/**
+ * Returns whether the address probe should run. It would blame this node while the provider names another owner, and credit
+ * it while the source of a move answers.
+ */
 export function wantsProbe(state: Reconciler): boolean {
-  return state.tenure?.waitingSince === undefined || isBlind(state);
+  const { tenure } = state;
+  if (!tenure) return true;
+  if (tenure.company === "source" && !tenure.isConfirmed) return false;
+  return tenure.waitingSince === undefined || isBlind(state);
 }
 
 function accessOf({ denial, access, lacks }: Reconciler): ProviderAccess | undefined {

@@ -6,6 +6,7 @@
 import { namesNode, newestSighting, providerReport } from "../../cib/health/provider-reports.js";
 import type { Millis } from "../../model/duration.js";
 import { type Action, describeAction } from "../../scheduler/graph.js";
+import { readyActions, type Transition } from "../../transition/transition.js";
 import { isInFlight } from "./in-flight-actions.js";
 import type { StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
@@ -31,6 +32,12 @@ export function waitsWithoutLimit(context: StepContext, action: Action): boolean
   return waitLimitMs(context, action) === Infinity;
 }
 
+/** Returns whether nothing runs in the transition, and nothing can start before a provider has switched. */
+export function waitsOnlyForProvider(context: StepContext, transition: Transition): boolean {
+  const ready = readyActions(transition);
+  return !transition.progress.anyRunning && ready.length > 0 && ready.every((each) => waitsWithoutLimit(context, each));
+}
+
 function waitLimitMs(context: StepContext, action: Action): Millis {
   if (action.kind !== "resource" || action.successor === undefined || isInFlight(context, action)) return 0;
   const { resource, node, successor } = action;
@@ -38,8 +45,7 @@ function waitLimitMs(context: StepContext, action: Action): Millis {
   const [source, target] = [node, successor].map((each) => providerReport(nodes[each], resource)?.delivery);
   if (source === undefined) return 0;
   const hasSwitched = target === "delivered" || namesNode(newestSighting(Object.values(nodes), resource), successor);
-  if (hasSwitched) return SETTLE_MS;
   // The source may learn of the switch first, or may never have had the clients.
-  if (source === "waiting") return SETTLE_MS;
+  if (hasSwitched || source === "waiting") return SETTLE_MS;
   return nodes[node]?.attributes.shutdown === undefined ? Infinity : SHUTDOWN_WAIT_MS;
 }

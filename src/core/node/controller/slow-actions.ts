@@ -18,6 +18,7 @@ import { describeSuspension } from "../../scheduler/suspension.js";
 import {
   actionEnded,
   actionStarted,
+  anyReady,
   readyActions,
   runningActions,
   type Transition,
@@ -25,7 +26,7 @@ import {
 import { usesLeases } from "../leases/addresses.js";
 import { abortTransition } from "./abort.js";
 import { isInFlight } from "./in-flight-actions.js";
-import { waitsWithoutLimit } from "./provider-switch.js";
+import { waitsOnlyForProvider, waitsWithoutLimit } from "./provider-switch.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import type { StepContext } from "./state.js";
 
@@ -66,12 +67,8 @@ export function waitsOnlyForSlowActions(context: StepContext, transition: Transi
 /** Returns whether a running transition can do nothing before a drain has ended, or a provider has switched. */
 export function waitsOnlyForDrains(context: StepContext, transition: Transition): boolean {
   const running = runningActions(transition);
-  const ready = readyActions(transition);
-  return (
-    running.length + ready.length > 0 &&
-    running.every((action) => isDraining(context, action)) &&
-    ready.every((action) => waitsWithoutLimit(context, action))
-  );
+  if (running.length === 0) return waitsOnlyForProvider(context, transition);
+  return running.every((action) => isDraining(context, action)) && !anyReady(transition);
 }
 
 function isSlow(context: StepContext, action: Action): boolean {

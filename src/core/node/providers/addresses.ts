@@ -129,6 +129,13 @@ export function isTestingAccess({ providers }: NodeState): boolean {
   );
 }
 
+/** Returns whether this node is the target of a planned move whose source still serves the clients. */
+export function isAwaitingSwitch({ providers }: NodeState): boolean {
+  return Object.values(providers.addresses).some(
+    ({ reconciler: { tenure } }) => tenure?.company === "source" && !tenure.isConfirmed,
+  );
+}
+
 /** Lets this node take the address from a server outside the cluster. Returns false if it does not have the address. */
 export function permitTaking(context: StepContext, resource: ResourceId): boolean {
   const address = getOwn(context.state.providers.addresses, resource);

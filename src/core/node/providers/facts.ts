@@ -39,7 +39,11 @@ export function gatherFacts(context: StepContext, target: ProviderTarget): Facts
     // The quorum result arrives with the status of a new view, in which another member may have the address.
     mayAssign:
       isSole && currentQuorum(state) !== undefined && isManaged(context, resource) && answers(context, resource),
-    company: isSplit(context) ? "split" : otherHolders.length > 0 ? "source" : "none",
+    company: isSplit(context)
+      ? "split"
+      : otherHolders.length > 0 || hasRestartingSource(context, resource)
+        ? "source"
+        : "none",
     probe: probeEvidence(state.status.nodes[self], target),
     worksElsewhere: peers.some((peer) => providerReport(peer, resource)?.access?.kind === "works"),
     testIntervalMs: TEST_INTERVAL_MS * Math.max(1, Object.keys(state.providers.addresses).length),
@@ -66,6 +70,14 @@ function hasAddress(status: NodeStatus, resource: ResourceId): boolean {
 function isLeaving(status: NodeStatus | undefined, resource: ResourceId): boolean {
   const callId = (operation: string) => status?.operations[operationKey(resource, operation, 0)]?.callId ?? 0;
   return callId("migrate_to") > Math.max(callId("start"), callId("migrate_from"));
+}
+
+/** Returns whether the address has come from a node whose daemon is restarting, and which may therefore still answer. */
+function hasRestartingSource({ state, self }: StepContext, resource: ResourceId): boolean {
+  const { nodes } = state.status;
+  const source = getOwn(nodes, nodes[self]?.operations[operationKey(resource, "migrate_from", 0)]?.migrateSource ?? "");
+  if (!source || (source.state !== "member" && !source.awaited)) return false;
+  return !latestRecords(source).has(resource) || hasAddress(source, resource);
 }
 
 function findRole({ state, self }: StepContext, resource: ResourceId): Facts["role"] {

@@ -24,9 +24,11 @@ import type { NodeName } from "../../model/names.js";
 import { type Cause, cause } from "../../model/trace.js";
 import { sameViewId } from "../../model/view-id.js";
 import { isInMaintenance, newestRevision } from "../context/queries.js";
+import { waitsOnlyForProvider } from "../controller/provider-switch.js";
 import { writeJournal } from "../journal/replication.js";
 import { holdsUnmanagedAddress, unextendedAddresses, usesLeases } from "../leases/addresses.js";
 import { extendDuringShutdown } from "../leases/extension.js";
+import { isAwaitingSwitch } from "../providers/addresses.js";
 import { strandedBy } from "../quorum/departures.js";
 import { grantedWitnessVotes } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -93,6 +95,8 @@ function announceRestart(context: StepContext, view: View): void {
 /** Returns why the resources cannot keep running, or undefined if they can. */
 function findObstacle(context: StepContext): Cause | undefined {
   if (restartTimeoutMs(context) === 0) return cause("disabled", [], "daemon-restart-timeout is 0");
+  // The next daemon would not know of the move, and the DC would recover from it by stopping the source.
+  if (isAwaitingSwitch(context.state)) return cause("provider", [], "a move to this node waits for the provider");
   // An armed watchdog would reset a slow node. Without it, the peers could not recover from a failed restart.
   const { watchdog } = context.state.fencer;
   const { settings } = context.state;
@@ -162,10 +166,13 @@ export function grantNextRestart(context: StepContext): void {
   changeStatus(context, [change], { kind: "grant-restart", node });
 }
 
-function isQuiet({ state, dc, now }: StepContext, { timeoutMs, receivedAt }: RestartRequest): boolean {
+function isQuiet(context: StepContext, { timeoutMs, receivedAt }: RestartRequest): boolean {
+  const { state, dc, now } = context;
+  const { transition, schedulerRun, rescheduleReason } = dc.controller;
   const nodes = Object.values(state.status.nodes);
-  if (nodes.some(isLeavingOrAwaited) || dc.config.writing || dc.controller.transition) return false;
-  const isIdle = dc.controller.schedulerRun === undefined && dc.controller.rescheduleReason === undefined;
+  if (nodes.some(isLeavingOrAwaited) || dc.config.writing) return false;
+  if (transition && !waitsOnlyForProvider(context, transition)) return false;
+  const isIdle = !transition && schedulerRun === undefined && rescheduleReason === undefined;
   // A node that has left may be restarting too, and will be needed to take the resources.
   const mayLackTargets = timeoutMs === 0 && nodes.some((node) => node.state === "left");
   return (isIdle && !mayLackTargets) || now.mono - receivedAt >= IDLE_TIMEOUT_MS;

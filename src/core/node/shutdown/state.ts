@@ -5,9 +5,10 @@ import type { ViewId } from "../../model/view-id.js";
 import type { NodeState as Config } from "../config/state.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
+import type { NodeState as Providers } from "../providers/state.js";
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
-export type NodeState = Config & Slice<"shutdown", ShutdownSlice> & DcSlice<"shutdown", ShutdownDcSlice>;
+export type NodeState = Config & Providers & Slice<"shutdown", ShutdownSlice> & DcSlice<"shutdown", ShutdownDcSlice>;
 export type StepContext = Context<NodeState>;
 
 export interface ShutdownSlice {

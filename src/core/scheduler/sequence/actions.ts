@@ -96,7 +96,9 @@ function successorOf(model: Model, plan: Plan, step: LifeCycleStep): Pick<Resour
   const arrival = steps.find((each) => each.operation === "migrate_from");
   const stays = cause.kind === "migration-cleanup" && !steps.some((each) => each.operation === "stop" && each !== step);
   const target = arrival?.node ?? (stays ? active[0]?.node : undefined);
-  return target === undefined ? {} : { successor: at(model.settings.nodes, target).name };
+  // A target that must give the address up again waits for this stop.
+  if (target === undefined || !at(model.observation.nodes, target).available) return {};
+  return { successor: at(model.settings.nodes, target).name };
 }
 
 /** Returns the `shutdown-lock` that a stop takes, if any (Pacemaker Explained, "Cluster Options"). */
