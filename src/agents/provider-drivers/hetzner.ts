@@ -10,8 +10,6 @@ import { text } from "node:stream/consumers";
 
 const INSTANCE_ID_URL = "http://169.254.169.254/hetzner/v1/metadata/instance-id";
 const METADATA_TIMEOUT_MS = 3000;
-/** `hcloud` asks for the progress of an assignment at this interval. Each question counts against the rate limit. */
-const POLL_INTERVAL = "1s";
 const TOKEN_ADVICE = "create a token with the permission Read & Write in the project of the servers";
 
 /** A part of an entry of `hcloud floating-ip list -o json`. */
@@ -69,10 +67,7 @@ function contains({ ip }: FloatingIp, address: string): boolean {
 function hcloud(token: string, ...args: readonly string[]): string {
   const endpoint = process.env.QUORATE_ENDPOINT;
   const env = { ...process.env, HCLOUD_TOKEN: token, ...(endpoint && { HCLOUD_ENDPOINT: endpoint }) };
-  const { status, stdout, stderr, error } = spawnSync("hcloud", ["--poll-interval", POLL_INTERVAL, ...args], {
-    env,
-    encoding: "utf8",
-  });
+  const { status, stdout, stderr, error } = spawnSync("hcloud", args, { env, encoding: "utf8" });
   if (error && "code" in error && error.code === "ENOENT")
     throw new Refusal("hcloud is not installed: on Debian, run 'apt install hcloud-cli' on every node");
   if (error) throw new Error(`cannot run hcloud: ${error.message}`);
