@@ -159,6 +159,11 @@ export class Lab {
     return watch;
   }
 
+  /** Registers a helper's cleanup, which runs when the lab closes. */
+  onClose(close: () => void): void {
+    this.closers.push(close);
+  }
+
   /** Stops all helpers and powers off all machines. */
   async close(): Promise<void> {
     this.powerSwitch.close();

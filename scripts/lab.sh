@@ -1,9 +1,12 @@
 #!/bin/bash
-# npm run lab [-- [--systemd [--bare]] [-c COMMAND]]: installs missing packages, builds, and opens a shell with lab
+# npm run lab [-- [--systemd [--bare] | --cloud] [-c COMMAND]]: installs missing packages, builds, and opens a shell with lab
 # machines (lab/shell).
 set -euo pipefail
 cd "$(dirname "$0")/.."
-if [ "${1:-}" = --systemd ]; then scripts/setup.sh --systemd; else scripts/setup.sh; fi
+case ${1:-} in
+  --systemd | --cloud) scripts/setup.sh "$1" ;;
+  *) scripts/setup.sh ;;
+esac
 npm run --silent build
 # An ordinary user's PATH lacks the directories of haproxy and nft.
 PATH=$PATH:/usr/sbin:/sbin

@@ -5,7 +5,8 @@
 #   setup.sh           packages for the lab, the demo and `npm test`
 #   setup.sh --test    those, plus the packages for `npm run test:full` and `npm run test:nightly`
 #   setup.sh --systemd those of the lab, plus the packages that create the systemd lab's image
-#   setup.sh --vm      those, plus QEMU, for `npm run test:vm`
+#   setup.sh --cloud   those of the lab, plus hcloud, curl and keepalived, for the lab's cloud
+#   setup.sh --vm      those of --systemd, plus QEMU, for `npm run test:vm`
 #   setup.sh --release those of --systemd, plus the packages for `npm run release` and `npm run test:release`
 #   setup.sh --check   only shellcheck
 #   setup.sh --image   only debootstrap, for debian-image.sh
@@ -159,6 +160,7 @@ case "$*" in
   "") packages=("${demo_packages[@]}") ;;
   --test) packages=("${demo_packages[@]}" "${test_packages[@]}" "${peer_packages[@]}" "${systemd_packages[@]}") ;;
   --systemd) packages=("${demo_packages[@]}" "${systemd_packages[@]}") ;;
+  --cloud) packages=("${demo_packages[@]}" "hcloud-cli hcloud" "curl curl" "keepalived keepalived") ;;
   --vm) packages=("${demo_packages[@]}" "${systemd_packages[@]}" "${vm_packages[@]}") ;;
   --release) packages=("${demo_packages[@]}" "${systemd_packages[@]}" "${release_packages[@]}") ;;
   --check) packages=("shellcheck shellcheck") ;;
@@ -172,7 +174,7 @@ case "$*" in
     exit
     ;;
   *)
-    echo "usage: setup.sh [--test | --systemd | --vm | --release | --check | --image | --build | --peer | --bench | --import | --kubernetes]" >&2
+    echo "usage: setup.sh [--test | --systemd | --cloud | --vm | --release | --check | --image | --build | --peer | --bench | --import | --kubernetes]" >&2
     exit 64
     ;;
 esac

@@ -8,10 +8,12 @@
  * With `--systemd`, the nodes boot Debian with systemd, install the package and form a cluster with a fence device.
  * With `--systemd --bare` they only boot, and the package is in /lab/quorate.deb. A further `--certbot` gives them
  * certbot and nginx.
+ *
+ * With `--cloud`, the machines are servers of a cloud with a stand-in for Hetzner's API, which `cloud` controls.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -22,8 +24,11 @@ import { Lab } from "../lab.js";
 import { insideLab, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
 import type { Machine } from "../namespaces/machine.js";
 import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
+import { API_ENDPOINT, Cloud, FLOATING_IPS } from "../services/cloud.js";
+import { READ_ONLY_TOKEN } from "../services/hetzner-api.js";
 import { SystemdCluster } from "../systemd/cluster.js";
 import { prepareSystemdLab, whySystemdLabUnavailable } from "../systemd/host.js";
+import { CLOUD_SCRIPT, serveCloudCommand } from "./cloud-command.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const SERVERS = ["web1", "web2"];
@@ -32,8 +37,9 @@ const args = process.argv.slice(2);
 const useSystemd = args[0] === "--systemd";
 const bare = useSystemd && args[1] === "--bare";
 const hasCertbot = bare && args[2] === "--certbot";
+const useCloud = args[0] === "--cloud";
 /** The remaining arguments, such as `-c COMMAND`, are passed on to bash. */
-const bashArgs = args.slice(Number(useSystemd) + Number(bare) + Number(hasCertbot));
+const bashArgs = args.slice(Number(useSystemd) + Number(bare) + Number(hasCertbot) + Number(useCloud));
 
 /** The `on` command. Restores the working directory if it exists, because entering a mount namespace resets it to /. */
 const ON_SCRIPT = `#!/bin/sh
@@ -76,6 +82,7 @@ async function openShell(directory: string): Promise<number> {
     ...(await Promise.all([...SERVERS.map((name) => lab.startWebServer(name))])).map((server) => server.machine),
     await lab.startClient("client"),
   ];
+  if (useCloud) await startCloud(lab, machines);
   mkdirSync(join(directory, "pids"));
   for (const machine of machines) maintainPidFile(machine, join(directory, "pids", machine.name));
   writeCommands(directory);
@@ -105,6 +112,16 @@ async function startSystemdNodes(lab: Lab): Promise<Machine[]> {
   return cluster.nodes.map((node) => node.machine);
 }
 
+async function startCloud(lab: Lab, machines: readonly Machine[]): Promise<void> {
+  const { directory } = lab.settings;
+  const cloud = await Cloud.start(lab);
+  await cloud.connect(machines);
+  serveCloudCommand(cloud, join(directory, "cloud.sock"));
+  writeFileSync(join(directory, "read-only-token"), `${READ_ONLY_TOKEN}\n`, { mode: 0o600 });
+  // Drivers run without privileges, and may be in this directory.
+  chmodSync(directory, 0o755);
+}
+
 function maintainPidFile(machine: Machine, file: string): void {
   const { boot } = machine;
   const write = () => writeFileSync(file, `${machine.initPid}\n`);
@@ -118,7 +135,11 @@ function maintainPidFile(machine: Machine, file: string): void {
 function writeCommands(directory: string): void {
   const bin = join(directory, "bin");
   mkdirSync(bin);
-  const scripts: Record<string, string> = { on: ON_SCRIPT, power: POWER_SCRIPT };
+  const scripts: Record<string, string> = {
+    on: ON_SCRIPT,
+    power: POWER_SCRIPT,
+    ...(useCloud && { cloud: CLOUD_SCRIPT }),
+  };
   for (const program of PROGRAMS) {
     const line = programArgv(program).map((word) => `'${word}'`);
     scripts[program] = `#!/bin/sh\nexec ${line.join(" ")} "$@"\n`;
@@ -134,6 +155,13 @@ function welcomeText(machines: readonly Machine[], directory: string): string {
     "Unplug and reconnect a node: ip link set lb1 down; ip link set lb1 up",
     "List all power operations:   cat $LAB/power/history",
     ...(useSystemd ? ["Files for the nodes:         $LAB/shared is /lab on every node, and contains quorate.deb"] : []),
+    ...(useCloud
+      ? [
+          `Floating IPs:                ${FLOATING_IPS.join(" ")}`,
+          `Options for crm setup:       --provider hetzner --token-file $LAB/token --endpoint ${API_ENDPOINT}`,
+          "Control the provider:        cloud help",
+        ]
+      : []),
     `Shared directory:            $LAB (${directory}), deleted when this shell exits`,
   ].join("\n");
 }
