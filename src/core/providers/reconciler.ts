@@ -161,7 +161,7 @@ function withDelivery(state: Reconciler, { self }: Facts, isConfirmed: boolean):
   const sighting = sight({ kind: "node", node: self }, state.sighting);
   return withTenure(
     { ...state, sighting, abandoned: undefined },
-    { waitingSince: undefined, isConfirmed, attempts: 0, mayTake: false, isCutOff: false },
+    { waitingSince: undefined, isConfirmed, attempts: 0, askingSince: undefined, mayTake: false, isCutOff: false },
   );
 }
 
@@ -170,7 +170,7 @@ function startWaiting(state: Reconciler, now: number): Reconciler {
   const { tenure, repairs } = state;
   if (!tenure || tenure.waitingSince !== undefined) return state;
   const assignAt = repairs.length >= MAX_REPAIRS ? Math.max(...repairs) + CONTESTED_PAUSE_MS : now;
-  return withTenure(state, { waitingSince: now, watchedSince: now, assignAt });
+  return withTenure(state, { waitingSince: now, watchedSince: now, assignAt, attempts: 0, askingSince: undefined });
 }
 
 // --- Calls ---
@@ -242,7 +242,7 @@ export function beginCall(state: Reconciler, operation: DriverOperation, now: nu
   const isRepair = tenure.isConfirmed && tenure.waitingSince !== undefined && tenure.attempts === 0;
   return withTenure(
     { ...calling, repairs: isRepair ? [...state.repairs, now] : state.repairs },
-    { attempts: tenure.attempts + 1, reading: "none" },
+    { attempts: tenure.attempts + 1, askingSince: tenure.askingSince ?? now, reading: "none" },
   );
 }
 
@@ -317,10 +317,19 @@ function endAssign(state: Reconciler, result: DriverResult, facts: Facts): Recon
   if (result.kind !== "refused" && result.kind !== "unknown") {
     const pauseMs = within(REPEAT_MS.min * 2 ** (tenure.attempts - 1), REPEAT_MS);
     const assignAt = now + (state.lacks.includes("owner") ? Math.max(pauseMs, facts.switchMs) : pauseMs);
-    return withTenure({ ...state, denial: undefined }, { acceptedAt: now, assignFailures: 0, assignAt, readAt: now });
+    return withTenure(
+      { ...state, denial: undefined },
+      {
+        acceptedAt: now,
+        assignFailures: 0,
+        assignAt,
+        readAt: now,
+        ...(tenure.attempts === 1 && { watchedSince: now }),
+      },
+    );
   }
   const assignFailures = tenure.assignFailures + 1;
-  const assignAt = now + within((now - (tenure.waitingSince ?? tenure.watchedSince)) / 4, RETRY_MS);
+  const assignAt = now + within((now - (tenure.askingSince ?? now)) / 4, RETRY_MS);
   const isCertain = result.kind === "refused" || assignFailures > 1;
   const denial = isCertain
     ? { access: failingAccess(result, state.denial?.access), until: now + MEMORY_MS }
@@ -355,11 +364,11 @@ function accessOf({ denial, access, lacks }: Reconciler): ProviderAccess | undef
 
 /** Returns when the provider becomes overdue, or Infinity if the node is not waiting for a call of its own. */
 function overdueAt({ tenure, abandoned, failures, lacks }: Reconciler, { switchMs }: Facts): number {
-  if (tenure?.waitingSince === undefined || tenure.attempts === 0) return Infinity;
+  if (tenure?.waitingSince === undefined || tenure.askingSince === undefined) return Infinity;
   // After an abandoned tenure, a second error must not send the address back and forth.
   const isOutage = tenure.assignFailures > 0 && (failures > 0 || tenure.assignFailures > 1) && !abandoned;
-  if (isOutage) return tenure.waitingSince;
-  return tenure.waitingSince + PATIENCE_MS * 2 ** (abandoned?.count ?? 0) + (lacks.includes("owner") ? switchMs : 0);
+  if (isOutage) return tenure.askingSince;
+  return tenure.askingSince + PATIENCE_MS * 2 ** (abandoned?.count ?? 0) + (lacks.includes("owner") ? switchMs : 0);
 }
 
 function isOverdue(state: Reconciler, facts: Facts): boolean {

@@ -51,6 +51,8 @@ export interface Tenure {
   /** The calls of `assign` since the provider last delivered the address here, and the failures among them in a row. */
   readonly attempts: number;
   readonly assignFailures: number;
+  /** When the first of those calls began. */
+  readonly askingSince?: number | undefined;
   readonly acceptedAt?: number | undefined;
   /** The administrator lets the node take the address from a server outside the cluster. */
   readonly mayTake: boolean;

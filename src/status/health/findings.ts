@@ -22,7 +22,7 @@ import { clusterFaults } from "./faults.js";
 import { describeWithheldRetry } from "./withheld-retries.js";
 
 export interface Finding {
-  readonly kind: "failure" | "warning" | "check" | "address-probe" | "server" | "not-ready" | "pending";
+  readonly kind: "failure" | "warning" | "check" | "address-probe" | "provider" | "server" | "not-ready" | "pending";
   readonly resource: ResourceId;
   readonly nodes: readonly NodeName[];
   /** For example `db failed to start on lb1, lb2: no such file`. */
@@ -53,9 +53,9 @@ const FINDING_KINDS: Readonly<Record<ReportedFault["kind"], Finding["kind"]>> = 
   "server-down": "server",
   readiness: "not-ready",
   "slow-holder": "not-ready",
-  undelivered: "pending",
-  "no-provider": "not-ready",
-  contested: "warning",
+  undelivered: "provider",
+  "no-provider": "provider",
+  contested: "provider",
 };
 
 /**

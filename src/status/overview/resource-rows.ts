@@ -2,6 +2,7 @@
 
 import { traitsOf } from "../../core/cib/agent-traits.js";
 import { formatAgent } from "../../core/cib/configuration.js";
+import { namesNode, newestSighting, providerReport } from "../../core/cib/health/provider-reports.js";
 import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
 import { expandResourceName, setupNamed } from "../../core/cib/setups/resource-names.js";
 import { lastFailureKey, operationKey } from "../../core/cib/status.js";
@@ -82,13 +83,23 @@ function primitiveRow(id: string, instances: InstanceView[], model: StatusModel,
     promoted: nodesOf(locations.filter(({ role }) => role === "Promoted")),
     state: stateOf(id, instances, settings, model),
     serving: serving.length > 0,
-    servingOn: serving,
+    servingOn: deliveredTo(id, model) ?? serving,
     disabled: instances.every(({ disabled, orphan }) => disabled || orphan),
     ...sinceOf(instances, model),
     failures: Math.min(INFINITY, sum(failCounts.map(({ count }) => count))),
     ...lastFailureOf(instances, model),
     ...(standby && { standby }),
   };
+}
+
+/** Returns the node that has a provider's address and gets its packets. In a planned move, that is first the source. */
+function deliveredTo(id: string, { view }: StatusModel): string[] | undefined {
+  const sighting = newestSighting(view.settings.nodes, id);
+  const isOnline = (node: string) => view.nodes.some(({ name, online }) => name === node && online);
+  const owner = view.settings.nodes.find(
+    (node) => namesNode(sighting, node.name) && isOnline(node.name) && providerReport(node, id)?.delivery,
+  );
+  return owner && [owner.name];
 }
 
 function isServing({ failed, unclean, pending }: ActiveView): boolean {

@@ -89,7 +89,7 @@ export interface ResourceRow {
   readonly state: Label;
   /** At least one instance is running on a reachable node and has not failed. */
   readonly serving: boolean;
-  /** The nodes of those instances. */
+  /** The nodes of those instances. For an address that a provider moves, the node that gets its packets. */
   readonly servingOn: readonly string[];
   readonly disabled: boolean;
   /** When the resource entered its state, if known. */

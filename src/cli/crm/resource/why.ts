@@ -380,6 +380,7 @@ function advise(model: StatusModel, { kind, resource, nodes, fault }: Finding): 
     const related = listFaults(model.view, fault.kind).filter(({ service }) => service === fault.service);
     return toSentence(adviseOnFaults(configuration, related));
   }
+  if (fault?.kind === "undelivered") return toSentence(FAULT_TEXTS.undelivered.cure("", fault, configuration));
   const where = ` on ${nodes.join(", ")}`;
   // A disabled server and a degraded monitor are no faults, but have the same cures.
   const similar = FAULT_TEXTS[kind === "server" ? "server-down" : "readiness"];

@@ -281,7 +281,9 @@ function readinessFaults({ conditions }: NodeFacts): NodeFault[] {
 function probeFaults({ conditions }: NodeFacts): NodeFault[] {
   return Object.entries(conditions?.probes ?? {}).flatMap(([service, result]) => {
     const effect = isUnreachable(result) ? "serves-nobody" : "serves-some";
-    return result.failures.map((failure) => {
+    return result.failures.flatMap((failure) => {
+      // That is the fault `undelivered`.
+      if (getOwn(conditions?.providers, failure.resource)?.delivery === "waiting") return [];
       const isCurrent = result.isProbed || isFoundByHolder(failure);
       const reason = isCurrent
         ? failure.reason

@@ -35,7 +35,7 @@ function storeProviderReports(context: StepContext, node: NodeName, providers: P
   if (deepEqual(status.nodes[node]?.conditions?.providers ?? {}, providers)) return;
   changeStatus(context, [conditionsChange(status, node, { providers })], { kind: "nothing" });
   if (context.dc.phase === "ready")
-    requestRevalidation(context, cause("provider", [node], `${node} has news of a provider`));
+    requestRevalidation(context, cause("provider", [node], `${node} has reported on a provider's address`));
 }
 
 function storeRestartResults(context: StepContext, node: NodeName, restarts: RestartResults): void {

@@ -12,7 +12,7 @@ import type { EventOf } from "../../journal/event.js";
 import { describeProbeEvent } from "../../journal/serving-text.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { ResourceId } from "../../model/names.js";
-import { memoize } from "../../model/records.js";
+import { getOwn, memoize } from "../../model/records.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import type { StepContext } from "./state.js";
 
@@ -58,6 +58,9 @@ export function recordRound(context: StepContext, tracker: Tracker): void {
   const recordedCount = recorded?.digest === digest ? recorded.ports.length : 0;
   if (tracker.search.kind !== "redefined" && ports.length > recordedCount)
     recordLocalEvent(context, { kind: "probed-ports", service, digest, ports });
+  // No port can answer before a provider has switched.
+  if (plan.addresses.some(({ resource }) => getOwn(context.state.providers.reports, resource)?.delivery === "waiting"))
+    return;
   const { failures, isProbed } = resultOf(tracker);
   if (!deepEqual(failures, lastEvent(context, service)?.failures ?? []))
     record(context, { kind: "address-probe", service, node: context.self, failures, isProbed });
