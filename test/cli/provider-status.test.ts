@@ -33,7 +33,7 @@ test("the status promises no failover during an outage of the API, and waits for
   after(12, "crash lb1");
   assert.match(await crm("status"), /CRITICAL\n.*Down: waiting for the provider, which still delivers vip .*to lb1/);
   const explanation = await crm("why vip");
-  assert.match(explanation, /assign the address to lb2 in the provider's console/);
+  assert.match(explanation, /assign the address to lb2 by hand at the provider/);
   assert.doesNotMatch(explanation, /firewall/);
   after(10, "provider works");
   assert.match(await crm("status"), /Up: 198\.19\.0\.1 on lb2/);

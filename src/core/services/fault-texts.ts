@@ -189,7 +189,7 @@ function adviseOnDelivery(
     const name = nameInCommand(configuration, resource, "serving");
     return `the cluster leaves it there; to take it back, run \`crm resource move ${shellQuote(name)} ${shellQuote(node)}\``;
   }
-  const manual = `assign the address to ${node} in the provider's console`;
+  const manual = `assign the address to ${node} by hand at the provider`;
   if (failure !== undefined) return `the cluster keeps trying; to end the outage sooner, ${manual}`;
   return `the cluster keeps asking; if this lasts, ${manual}${isBlind ? ", and check that node's firewall" : ""}`;
 }
