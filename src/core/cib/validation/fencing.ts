@@ -49,7 +49,7 @@ function checkLease(issues: Issues, { primitive, candidates }: Requirement): voi
   issues.error(
     lease.path,
     `requires=lease cannot apply to ${primitive.id}, because a lease does not stop ${formatAgent(primitive.agent)}; ` +
-      `set it only on ${leaseAgents().join(" and ")} resources`,
+      `set it only on ${leaseAgents().join(", ")} resources`,
   );
 }
 

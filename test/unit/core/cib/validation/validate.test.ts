@@ -121,7 +121,7 @@ describe("requires=lease", () => {
   const db = primitive("db");
   const refusal = (path: string) => [
     `${path}.requires: requires=lease cannot apply to db, because a lease does not stop ocf:quorate:Dummy; ` +
-      "set it only on ocf:quorate:vip and ocf:quorate:routed-vip resources",
+      "set it only on ocf:quorate:vip, ocf:quorate:routed-vip, ocf:quorate:provider-vip resources",
   ];
 
   it("is refused where it is written, if it reaches an agent that does not implement a lease", () => {
