@@ -2,10 +2,12 @@
 
 import { implementsLease, isStateless } from "../../cib/agent-traits.js";
 import { findCheck, isNeededBy } from "../../cib/health/checks.js";
+import { namesNode, newestSighting } from "../../cib/health/provider-reports.js";
 import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { Model, Source } from "../compile/model.js";
+import { isRequestedMove } from "../compile/readiness.js";
 import type { Solution } from "../solve/problem.js";
 import { withFixed } from "./immovable.js";
 import { isFitToMigrate } from "./life-cycle.js";
@@ -92,8 +94,20 @@ function movesTooEarly(model: Model, steps: readonly LifeCycleStep[]): boolean {
   if (first?.cause.kind !== "migration-cleanup" || steps.some(({ blocked }) => blocked)) return false;
   const { resource, active } = instanceAt(model, first.instance);
   const start = steps.find(({ operation }) => operation === "start");
-  if (!start || !resource.allowMigrate || active.length !== 1) return false;
+  if (!start || !resource.allowMigrate || active.length !== 1 || callsOffMove(model, first, start)) return false;
   return active.every((activity) => activity.node !== start.node && isFitToMigrate(model, activity));
+}
+
+/**
+ * Returns whether an administrator sends an address back to the source of its move, to which the provider still delivers
+ * it. The stop there waits for a switch that may never come.
+ */
+function callsOffMove(model: Model, cleanup: LifeCycleStep, { instance, node }: LifeCycleStep): boolean {
+  const { nodes } = model.settings;
+  const sighting = newestSighting(nodes, instanceAt(model, instance).resource.id);
+  if (node !== cleanup.node || !namesNode(sighting, at(nodes, node).name)) return false;
+  const related = relatedByInstance(model).get(instance) ?? [instance];
+  return related.some((index) => model.termsOf(index, node, false).some(isRequestedMove));
 }
 
 /**
