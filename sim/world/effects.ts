@@ -100,11 +100,15 @@ export class Effects<State> {
         this.loop.deliver(daemon, { kind: "traffic-read", query: effect.query, traffic: undefined });
         return;
       case "run-host-task": {
-        const answer = this.world.segment.ports.runTask(daemon.node, effect.task);
-        const result = answer
-          ? ({ kind: "done", message: JSON.stringify(answer) } as const)
-          : ({ kind: "failed", message: "a simulated machine has no other programs" } as const);
-        this.loop.deliver(daemon, { kind: "host-task-finished", task: effect.task, result });
+        const { task } = effect;
+        const finish = (answer: unknown) => {
+          const result = answer
+            ? ({ kind: "done", message: JSON.stringify(answer) } as const)
+            : ({ kind: "failed", message: "a simulated machine has no other programs" } as const);
+          this.loop.deliver(daemon, { kind: "host-task-finished", task, result });
+        };
+        if (task.task === "try-driver") this.world.provider.runDriver(daemon.node, JSON.parse(task.subject), finish);
+        else finish(this.world.segment.ports.runTask(daemon.node, task));
         return;
       }
       case "run-file-task":

@@ -70,7 +70,9 @@ export function movesToWorseNodes(view: ClusterView, consequences: readonly Cons
 export function describeArpDoubts(view: ClusterView, consequences: readonly Consequence[]): string[] {
   return addressMoves(view, consequences).flatMap(({ service: { id }, to }) => {
     const doubt = comparisonOn(view, id, to)?.arpDoubt;
-    return doubt ? `clients may not follow ${id} to ${to}: ${doubt}, and no move has been seen to work` : [];
+    return doubt
+      ? `clients may not follow ${id} to ${to}: ${doubt}, and no move has been seen to work; if ARP moves nothing here, set the address up with --provider`
+      : [];
   });
 }
 

@@ -24,6 +24,7 @@ import { findServices } from "../scheduler/services.js";
 import { checksOf } from "../services/faults.js";
 import { locations, type TrialFailure } from "../services/forecast.js";
 import { withCheckResults } from "./check-results.js";
+import { type DriverTrial, planDriverTrial } from "./driver-trials.js";
 
 export interface Trial {
   /** `readiness` tests whether the resource could start. `check` makes one attempt of a health check. */
@@ -33,6 +34,8 @@ export interface Trial {
   /** The `ready` operation, without the parameters of the proposal. */
   readonly operation: OperationSpec;
   readonly proposal: Partial<Proposal>;
+  /** Follows the operation, if the change gives a provider's address another driver, endpoint, token or address. */
+  readonly driverTrial?: DriverTrial;
 }
 
 export interface TrialPlan {
@@ -183,9 +186,9 @@ function readinessTrials(current: ClusterView, next: ClusterView): Trial[] {
         const { agent } = operation;
         if (!["ocf", "systemd"].includes(agent.class) || checkAgentType(agent)) return [];
         const propose = isAddressAgent(agent) ? proposeAddress : proposeServer;
-        return [
-          { kind: "readiness", resource, node, operation, proposal: propose(resource, operation, current, next) },
-        ];
+        const proposal = propose(resource, operation, current, next);
+        const driverTrial = planDriverTrial(resource, current.input.configuration, input.configuration);
+        return [{ kind: "readiness", resource, node, operation, proposal, ...(driverTrial && { driverTrial }) }];
       });
     });
 }

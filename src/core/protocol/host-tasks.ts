@@ -33,6 +33,7 @@ export const HOST_QUERIES = [
   "inspect-service",
   "try-ports",
   "survey-servers",
+  "try-driver",
 ] as const;
 export const HOST_CHANGES = ["retire", "restore", "announce", "take-address"] as const;
 
@@ -50,6 +51,7 @@ export const HOST_CHANGES = ["retire", "restore", "announce", "take-address"] as
  * | `list-inputs`     | The id of a proxy         | `ProxyInputs`, or null if it may not run on the node         |
  * | `inspect-service` | An `InspectionRequest`    | An `Inspection`                                              |
  * | `try-ports`       | A list of `PortRequest`   | A list of `PortAttempt`                                      |
+ * | `try-driver`      | A `DriverCall`            | A `DriverResult`. Not for `assign`. The subject has a secret |
  * | `retire`          | A `HostProgram`           | Records how it runs, and then stops and disables it          |
  * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |

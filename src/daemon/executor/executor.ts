@@ -256,6 +256,7 @@ export class Executor {
       inspectServices: (requests) => this.inspectServices(requests),
       surveyServers: (request) => this.surveyServers(request),
       testAlert: (run) => alerts.runNow(run),
+      runDriver: (call) => this.runDriver(call),
     });
   }
 

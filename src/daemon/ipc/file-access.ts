@@ -5,7 +5,7 @@
 import { type ManagedFile, mapFiles } from "../../core/cib/files/managed-files.js";
 import type { Revision } from "../../core/cib/revisions/revision.js";
 import { memoize } from "../../core/model/records.js";
-import type { Request, Response } from "../../core/protocol/client-api.js";
+import type { Request, RequestOf, Response } from "../../core/protocol/client-api.js";
 import { type Caller, isRoot } from "./peer-credentials.js";
 
 export type Refused = Extract<Response, { readonly kind: "refused" }>;
@@ -22,10 +22,14 @@ const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
   "change-host": "change the programs of a node",
 };
 
+const HOST_QUERY_ACTIONS: Partial<Record<RequestOf<"inspect-host">["task"], string>> = {
+  "test-alert": "test alerts",
+  "try-driver": "run a driver",
+};
+
 /** Returns a refusal if the request is reserved for root and the caller is not root, and otherwise undefined. */
 export function checkFileRequest(caller: Caller, request: Request): Refused | undefined {
-  const action =
-    request.kind === "inspect-host" && request.task === "test-alert" ? "test alerts" : ROOT_ONLY[request.kind];
+  const action = (request.kind === "inspect-host" && HOST_QUERY_ACTIONS[request.task]) || ROOT_ONLY[request.kind];
   if (action === undefined || isRoot(caller)) return undefined;
   return { kind: "refused", code: "not-permitted", message: `only root may ${action}` };
 }

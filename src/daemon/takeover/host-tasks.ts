@@ -29,6 +29,7 @@ import {
   PACEMAKER_PROGRAMS,
   type ProgramReport,
 } from "../../core/protocol/host-tasks.js";
+import type { DriverCall, DriverResult } from "../../core/providers/driver.js";
 import type { SurveyRequest } from "../../core/survey/survey.js";
 import type { TextFile } from "../../formats/keepalived/statements.js";
 import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
@@ -62,6 +63,7 @@ interface ExecutorTasks {
   inspectServices(requests: readonly InspectionRequest[]): Promise<readonly unknown[]>;
   surveyServers(request: SurveyRequest): Promise<unknown>;
   testAlert(run: AlertRun): Promise<unknown>;
+  runDriver(call: DriverCall): Promise<DriverResult>;
 }
 
 /** Runs a task on this host, and returns its result as JSON, or its error. Never rejects. */
@@ -75,6 +77,8 @@ export async function runHostTask(
     if (message.length > MAX_RESULT_LENGTH) throw new Error("the files are larger than 1 MiB");
     return { kind: "done", message };
   } catch (error) {
+    // The subject has a token, and an error of the parser quotes it.
+    if (task.task === "try-driver") return { kind: "failed", message: "try-driver needs a call of ready or owner" };
     return { kind: "failed", message: `${task.task} ${task.subject}: ${errorSummary(error)}` };
   }
 }
@@ -115,6 +119,11 @@ async function execute(
       return executor.surveyServers(JSON.parse(subject));
     case "try-ports":
       return tryPorts(JSON.parse(subject));
+    case "try-driver": {
+      const call: DriverCall = JSON.parse(subject);
+      if (call.operation !== "ready" && call.operation !== "owner") throw new Error("only the holder may assign");
+      return executor.runDriver(call);
+    }
     case "retire":
       return retire(parseProgram(subject), directories);
     case "restore":

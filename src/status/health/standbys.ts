@@ -81,5 +81,5 @@ export function describeUntested(untested: readonly UntestedAspect[]): string[] 
 
 /** Returns the consequence of a `Comparison.arpDoubt`, and the next step, without a final full stop. */
 export function describeArpDoubt(doubt: string): string {
-  return `ARP may not move the address here, because ${doubt}; test a move with \`crm cluster drill\`, and if it fails, see docs/how-to/cloud.md`;
+  return `ARP may not move the address here, because ${doubt}; test a move with \`crm cluster drill\`, and if it fails, set the address up with --provider (docs/how-to/cloud.md)`;
 }

@@ -44,7 +44,7 @@ export function assign(network: Network, settings: VipSettings, addresses = sett
     if (!link)
       throw new AgentFailure(
         OcfRc.error,
-        `no active interface is in the network of ${address}: bring the interface up, or set nic and cidr_netmask`,
+        `no active interface is in the network of ${address}: bring the interface up, or set nic and cidr_netmask; if a provider routes the address, set it up with --provider`,
         { lacksInterface: true },
       );
     if (link.index === LOOPBACK_INDEX) throw notConfigured(`${address}: ${LOOPBACK_PROBLEM}`);

@@ -1,5 +1,7 @@
 /** Describes what will keep the address on one node. The cluster derives that from its shape, whenever it changes. */
 
+import { DRIVER_LIMITS } from "../../../core/change/driver-trials.js";
+import { SHIPPED_DRIVERS } from "../../../core/cib/addresses/provider-addresses.js";
 import type { Configuration, Primitive } from "../../../core/cib/configuration.js";
 import { inputWithoutSecrets } from "../../../core/client/scheduler-input.js";
 import { isAvailabilityMode } from "../../../core/fencing/availability-mode.js";
@@ -15,6 +17,7 @@ import {
 } from "../../../core/scheduler/protection.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
+import type { ProviderSettings } from "../../../formats/setups/options.js";
 import { describePauseRisk } from "../../../status/cluster/fencing-readiness.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -62,6 +65,19 @@ export function describeSetupMode(state: ClusterState, plan: SetupPlan): Mode {
     explanation: [...explanation, ...(pauseRisk ? [`NOT GUARANTEED: ${pauseRisk}.`] : [])],
     advice: [],
   };
+}
+
+/** Returns what a set-up with this driver can and cannot promise. */
+export function describeProvider({ driver }: ProviderSettings): string[] {
+  const limits = [
+    `If the driver lacks the operation owner, ${DRIVER_LIMITS.owner}.`,
+    `If it lacks ready too, ${DRIVER_LIMITS.both}.`,
+  ];
+  return [
+    "EXPERIMENTAL: drivers have not been tested with a real provider. Test a move with `crm cluster drill`.",
+    "The address can move only while the provider's API works. Every move ends the open connections.",
+    ...(SHIPPED_DRIVERS.includes(driver) ? [] : limits),
+  ];
 }
 
 function scopeOf(state: ClusterState, configuration: Configuration): ProtectionScope {

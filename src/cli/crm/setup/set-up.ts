@@ -29,7 +29,7 @@ import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
 import { recordUnitListener, withListenerUsers } from "./listener-users.js";
-import { describeSetupMode } from "./mode.js";
+import { describeProvider, describeSetupMode } from "./mode.js";
 import { readOptions } from "./options.js";
 import { reportResult } from "./result.js";
 import { describeOwnActivity, reviewSetups } from "./review.js";
@@ -54,6 +54,7 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   const secrets = await readSetupToken(session, state.revision, setup, plan);
   const hasChanges = secrets !== undefined || !isDeepStrictEqual(plan.configuration, before);
   session.print(section(`Mode: ${mode.name}`, mode.explanation));
+  if (setup.provider) session.print(section(`Provider: ${setup.provider.driver}`, describeProvider(setup.provider)));
   for (const issue of issues) session.warn(problemText(issue));
   session.print(
     hasChanges

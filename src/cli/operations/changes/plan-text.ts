@@ -22,7 +22,7 @@ const PHRASES: Partial<Record<SetupOption, (value: string) => string>> = {
   vip: (address) => `serve ${address} from one node`,
   nic: (name) => `use the interface ${name}`,
   prefer: (node) => `return to ${node} whenever it can serve`,
-  provider: (driver) => `have the provider move the address, through the driver ${driver}`,
+  provider: (driver) => `have the provider move the address, through the experimental driver ${driver}`,
   endpoint: (url) => `call the provider at ${url}`,
   proxy: (program) => `run ${program} on every node, and keep the address where it works`,
   config: (path) => `configure the proxy from ${path}`,

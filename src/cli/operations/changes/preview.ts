@@ -89,7 +89,11 @@ export function describeUntried(
 ): string[] {
   if (force)
     return withheld.length + deferred.length > 0 ? ["Nothing was tried on the nodes, because of --force.", ""] : [];
-  const commands = groupBy(withheld, (trial) => describeTrial(operationOf(trial), before.revision));
+  const commands = groupBy(withheld, (trial) =>
+    trial.driverTrial
+      ? `${trial.resource}: the driver ${trial.driverTrial.driver.provider}, which tests the access to the provider and asks who has the address`
+      : describeTrial(operationOf(trial), before.revision),
+  );
   // The checks of the plan contain the values of secrets, and those of the configuration do not.
   const checks = deferred.flatMap(({ id }) => findCheck(after.revision.configuration, id) ?? []);
   return [

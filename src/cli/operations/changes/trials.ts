@@ -11,6 +11,7 @@ import { groupBy } from "../../../core/model/collections.js";
 import { CommandError } from "../../common/command-error.js";
 import { mapConcurrently } from "../../common/concurrency.js";
 import type { SessionServices } from "../session-services.js";
+import { withDriverTrials } from "./driver-trials.js";
 
 /** The trial of an address mostly waits for a conflict. A node accepts this many trials from each of several commands. */
 const MAX_TRIALS_PER_NODE = 8;
@@ -23,7 +24,8 @@ export async function runTrials(session: SessionServices, trials: readonly Trial
   const share = Math.max(1, Math.floor(MAX_TRIALS / byNode.length));
   const limit = Math.min(MAX_TRIALS_PER_NODE, share);
   const run = async (trial: Trial) => ({ ...trial, ...(await runTrial(session, trial)) });
-  return (await Promise.all(byNode.map((ofNode) => mapConcurrently(ofNode, limit, run)))).flat();
+  const results = await Promise.all(byNode.map((ofNode) => mapConcurrently(ofNode, limit, run)));
+  return withDriverTrials(session, results.flat());
 }
 
 async function runTrial(session: SessionServices, trial: Trial): Promise<TrialVerdict> {
