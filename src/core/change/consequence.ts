@@ -103,6 +103,17 @@ export type Consequence =
   | { readonly kind: "unsound"; readonly resource: ResourceId; readonly reason: string }
   /** The service `resource` moves to a node that would serve less than its holder. `losses` includes the cure. */
   | { readonly kind: "worse-node"; readonly resource: ResourceId; readonly node: NodeName; readonly losses: string }
+  /**
+   * The address `resource` moves to a node whose calls to the provider fail. `isHeldBack`: it migrates, so the stop on
+   * `from` waits for the provider.
+   */
+  | {
+      readonly kind: "no-access";
+      readonly resource: ResourceId;
+      readonly from: NodeName;
+      readonly reason: string;
+      readonly isHeldBack: boolean;
+    }
   /** `protection` is what remains. */
   | { readonly kind: "unprotected"; readonly resource: ResourceId; readonly protection: Protection }
   | { readonly kind: "fence"; readonly node: NodeName }
@@ -217,6 +228,13 @@ function describe(consequence: Consequence, subject: string): string {
       return `${subject} will serve no client: ${consequence.reason}`;
     case "worse-node":
       return `${subject} will move to ${consequence.node}, and lose ${consequence.losses}`;
+    case "no-access": {
+      const { from, reason, isHeldBack } = consequence;
+      const outcome = isHeldBack
+        ? `${from} keeps serving it, but if ${from} shuts down, it is down`
+        : `it stops on ${from}, and is down`;
+      return `the provider will not switch ${subject} now, because ${reason}: ${outcome} until a call succeeds`;
+    }
     case "unprotected":
       if (consequence.protection.kind === "not-needed")
         return `${subject} will no longer be protected against running twice`;

@@ -24,6 +24,7 @@ import type { Forecast } from "../services/forecast.js";
 import { withConfiguration } from "./change.js";
 import { holderOf, type Placement, steer, withDrillConstraints } from "./drill-constraints.js";
 import { describeLosses, restartingParts } from "./moves.js";
+import { describeLackOfAccess } from "./provider-moves.js";
 import { isNoWorse } from "./verdict.js";
 
 /** The bans that say where the administrator wants a resource. */
@@ -56,9 +57,14 @@ type Obstacle = Pick<DrillResult, "outcome" | "reason">;
 /**
  * Returns the plan for the services on `node`, or for all. In round k, each service goes to the k-th node after its
  * holder, so services that run together stay together, and those that avoid each other stay apart. `now` is in
- * milliseconds since 1970. Throws if the scheduler does.
+ * milliseconds since 1970. `isForced` also tries the nodes whose calls to a provider fail. Throws if the scheduler does.
  */
-export function planDrill(original: ClusterState, node: NodeName | undefined, now: number): DrillPlan {
+export function planDrill(
+  original: ClusterState,
+  node: NodeName | undefined,
+  now: number,
+  isForced = false,
+): DrillPlan {
   const state = withConfiguration(original, withDrillConstraints(original.revision.configuration, [], now));
   const run = runScheduler(inputWithSecrets(state, now));
   const view = observedView(run);
@@ -70,13 +76,18 @@ export function planDrill(original: ClusterState, node: NodeName | undefined, no
   const results: DrillResult[] = [];
   const standbys = new Map<Service, NodeName[]>();
   for (const service of subjects) {
-    const obstacle = obstacleToDrill(view, service);
+    const lackOfAccess = (name: NodeName) => (isForced ? undefined : obstacleAtProvider(view, service, name));
+    // The service has to return to its holder.
+    const obstacle = obstacleToDrill(view, service) ?? lackOfAccess(at(service.nodes, 0));
     if (obstacle) {
       results.push({ service, ...obstacle });
       continue;
     }
     const others = view.observation.nodes.filter(({ name }) => name !== homes.get(service));
-    const judged = others.map((each) => ({ node: each.name, found: obstacleOn(run, service, each) }));
+    const judged = others.map((each) => ({
+      node: each.name,
+      found: obstacleOn(run, service, each) ?? lackOfAccess(each.name),
+    }));
     results.push(...judged.flatMap(({ node, found }) => (found ? { service, node, ...found } : [])));
     if (judged.every(({ found }) => found?.outcome === "skipped"))
       results.push({ service, outcome: "untested", reason: "it has no standby" });
@@ -162,6 +173,12 @@ function obstacleToDrill(view: ClusterView, service: ServiceAssessment): Obstacl
   const primary = checksOf(view, service.parts).find(({ passesOn }) => passesOn === "one");
   const reason = `it follows the primary check ${primary?.id}, so only a switchover of the primary moves it`;
   return primary && { outcome: "untested", reason };
+}
+
+function obstacleAtProvider(view: ClusterView, { parts }: Service, node: NodeName): Obstacle | undefined {
+  const problem = parts.map(({ id }) => describeLackOfAccess(view, id, node)).find(Boolean);
+  if (problem === undefined) return undefined;
+  return { outcome: "failed", reason: `it was not moved, because ${problem}; to try it anyway, add --force` };
 }
 
 /** Returns why the service must not go to this node. */

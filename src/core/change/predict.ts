@@ -22,6 +22,7 @@ import type { Consequence, Impact, Severity } from "./consequence.js";
 import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
 import { failingChecks } from "./health-checks.js";
 import { movesToWorseNodes } from "./moves.js";
+import { movesWithoutAccess } from "./provider-moves.js";
 import { predictReloads } from "./reloads.js";
 import { lostProtection, lostService } from "./resilience.js";
 import { deferredStops, serviceChanges, unmanagedPrimitives, withReasons } from "./services.js";
@@ -89,6 +90,11 @@ export function predictImpact(
     ...failingChecks(state, current, future, unhealthy),
     ...withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view).map(rate),
     ...movesToWorseNodes(current, services).map(rate),
+    // The nodes have tested their access with the earlier token and driver.
+    ...movesWithoutAccess(
+      current,
+      services.filter((each) => !("resource" in each && redefined.includes(each.resource))),
+    ).map(rate),
     ...droppedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...reassignedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...[...new Set(unmanagedPrimitives(next))]
@@ -111,6 +117,11 @@ export function applyChanges(state: ClusterState, changes: readonly Change[], no
 function cleanups(before: ClusterView, after: ClusterView): Change[] {
   const resumed = resumedFailures(repairableFailures(before), repairableFailures(after));
   return resumed.map(({ resource, node }) => ({ kind: "cleanup", resource, node }));
+}
+
+/** Returns whether the change deals with a node that is lost or hangs. Such a change is no planned work. */
+export function isEmergency({ kind }: Change): boolean {
+  return kind === "fence" || kind === "confirm-fenced" || kind === "force-quorum";
 }
 
 /** Returns whether a service leaves its place, even if only for a moment. */
@@ -159,6 +170,8 @@ function severityOf(consequence: Consequence, changes: readonly Change[], state:
         : "harmful";
     case "reassign-address":
       return "dangerous";
+    case "no-access":
+      return changes.some(isEmergency) ? "harmful" : "dangerous";
     case "no-failover":
       return consequence.unmanaged ? "harmless" : "harmful";
     default:

@@ -43,11 +43,11 @@ export interface Judgement {
 
 /**
  * Returns the worst verdict that may be the fault of the change. It ignores `unserved`, so watched-ports.ts must judge the
- * ports. `now` is in milliseconds since 1970.
+ * ports.
  */
-export function judgeServices(watch: Watch, state: ClusterState, now: number): ServiceVerdict {
+export function worstVerdict(state: ClusterState, judgements: readonly Judgement[]): ServiceVerdict {
   if (state.dc === undefined) return { kind: "pending", reason: "the cluster has no DC" };
-  return firstVerdict(judgeEachService(watch, state, now), ["failed", "down", "pending", "inconclusive"]);
+  return firstVerdict(judgements, ["failed", "down", "pending", "inconclusive"]);
 }
 
 /** Returns a verdict of the first of `kinds` that occurs, or else `up`. */

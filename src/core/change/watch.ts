@@ -1,12 +1,13 @@
 /** Decides which services a committed change is judged by, and for how long. See docs/internals/changes.md. */
 
 import { planAddressProbes } from "../address-probe/plan.js";
+import { providerAddresses } from "../cib/addresses/provider-addresses.js";
 import type { Configuration } from "../cib/configuration.js";
 import { parseCheck } from "../cib/health/check-settings.js";
 import type { ConfiguredCheck } from "../cib/health/checks.js";
 import { differingObjects } from "../cib/objects.js";
 import { withoutOperatingState } from "../cib/operating-state.js";
-import { findSetup, listSetups } from "../cib/setups/setups.js";
+import { addressesOf, findSetup, listSetups } from "../cib/setups/setups.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import type { Millis } from "../model/duration.js";
 import type { ResourceId } from "../model/names.js";
@@ -154,6 +155,13 @@ export function setupsToReview(before: ClusterState, after: ClusterState, now: n
       ({ name, vips }) => !findSetup(current.input.configuration, name) || vips.some(({ id }) => changed.includes(id)),
     )
     .map(({ name }) => name);
+}
+
+/** Returns the names of the set-ups that have an address which the cluster has not asked a provider for yet. */
+export function setupsWithNewDelivery(before: Configuration, after: Configuration): string[] {
+  const known = providerAddresses(before).flatMap(addressesOf);
+  const added = providerAddresses(after).filter((vip) => addressesOf(vip).some((each) => !known.includes(each)));
+  return listSetups(after).flatMap(({ name, vips }) => (vips.some((vip) => added.includes(vip)) ? name : []));
 }
 
 /** Returns the units of new set-ups, and their proxies with checks. Neither can be tested before it runs. */

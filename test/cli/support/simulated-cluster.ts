@@ -17,11 +17,13 @@ import { runVerb } from "../../../sim/scenario/verbs.js";
 import type { Etcd } from "../../../sim/world/etcd.js";
 import type { Files } from "../../../sim/world/files.js";
 import { START_WALL_MS } from "../../../sim/world/machine.js";
+import type { Provider } from "../../../sim/world/provider.js";
 import type { Precondition } from "../../../sim/world/resources.js";
 import type { Configuration } from "../../../src/core/cib/configuration.js";
 import type { MachineFacts } from "../../../src/core/cib/health/conditions.js";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership/membership-config.js";
 import type { OperationSpec } from "../../../src/core/cib/operations/operation-spec.js";
+import type { JournalEntry } from "../../../src/core/journal/entry.js";
 import type { NodeState } from "../../../src/core/node/node.js";
 import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
@@ -134,6 +136,22 @@ export class SimulatedCluster {
 
   get etcd(): Etcd {
     return this.scenario.world.etcd;
+  }
+
+  get provider(): Provider {
+    return this.scenario.world.provider;
+  }
+
+  get journal(): readonly JournalEntry[] {
+    const response = this.requestAs("root", { kind: "get-journal" });
+    return response?.kind === "journal" ? response.entries : assert.fail("no journal");
+  }
+
+  /** Returns the core's response to a request that has passed the ACLs of the socket. */
+  requestAs(author: string, request: Request): Response | undefined {
+    const responses: Response[] = [];
+    this.submit(request, { author, reply: (response) => responses.push(response) });
+    return responses[0];
   }
 
   /** Without an event, so that only a requested or periodic check notices. */

@@ -28,6 +28,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivityExceptDrains } from "../../operations/activity.js";
 import { probeAll } from "../../operations/address-probe.js";
 import { type Arrival, trackArrival } from "../../operations/changes/arrival.js";
+import { SwitchTimer } from "../../operations/changes/switches.js";
 import { readState, waitFor } from "../../operations/changes/wait.js";
 import { refreshComparisons } from "../../operations/readiness.js";
 import type { CommandContext } from "../../operations/session.js";
@@ -170,6 +171,7 @@ export class DrillMoves {
     const { now } = session.clock;
     const required = ports.get(service) ?? [];
     const probe = trackArrival(session, () => required, expectedDelays(view, service, node));
+    const switches = new SwitchTimer(session);
     const failed = (reason: string) => ({ outcome: "failed", reason }) as const;
     let arrival: Arrival | undefined;
     let troubledSince: Millis | undefined;
@@ -183,6 +185,8 @@ export class DrillMoves {
         (each) => each.node === node && includesAny(service, [each.resource]),
       );
       if (failure) return failed(failure.description);
+      const awaited = switches.judgeService(state, service);
+      if (awaited) return awaited.kind === "failed" ? failed(awaited.reason) : awaited.reason;
       const [holder] = assessed.nodes;
       if (holder !== node && arrival?.kind === "pending" && arrival.isFailing) return failed(arrival.reason);
       if (holder === node && verdict.kind !== "pending") arrival = await probe(model, assessed);

@@ -7,6 +7,7 @@
 import { holderOf, isDrillConstraint, type Placement } from "../../../core/change/drill-constraints.js";
 import { type DrillPlan, type DrillResult, planDrill } from "../../../core/change/drill-plan.js";
 import { portsToCarry } from "../../../core/change/moves.js";
+import { usesProvider } from "../../../core/change/provider-moves.js";
 import { hasExpired } from "../../../core/cib/constraints/constraint-expiry.js";
 import { whyCommand } from "../../../core/cib/setups/resource-names.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
@@ -57,14 +58,14 @@ async function drill({ args, session, line }: Invocation): Promise<void> {
   requireReady(initial);
   const state = await stateWithFreshFindings(session);
   const view = viewOf(state);
-  const plan = planDrill(state, node, Date.now());
+  const plan = planDrill(state, node, Date.now(), session.options.force);
   requireSubjects(view, plan, node);
   if (plan.rounds.length === 0) {
     session.print(plan.results.map(describeResult));
     return requirePassed(plan.results);
   }
 
-  session.print(describePlan(plan));
+  session.print(describePlan(view, plan));
   await session.approveLocal("move the services to their standbys and back", {
     question: "Do you want to move the services to each standby and back",
     notice: ["If a standby does not work, its clients are not served for several seconds."],
@@ -120,7 +121,7 @@ function requireSubjects(view: ClusterView, { subjects, homes }: DrillPlan, node
     throw unsafe("no other node can take over; start one, or take it out of standby or maintenance");
 }
 
-function describePlan({ rounds, homes, restarts }: DrillPlan): string[] {
+function describePlan(view: ClusterView, { rounds, homes, restarts }: DrillPlan): string[] {
   const visits = groupBy(
     rounds.flatMap((round) => [...round]),
     ([service]) => service,
@@ -135,6 +136,9 @@ function describePlan({ rounds, homes, restarts }: DrillPlan): string[] {
       ([{ id }, count]) =>
         `${id} will restart ${count} times, which ends its sessions. A standby that fails can add a restart.`,
     ),
+    ...[...visits.keys()]
+      .filter((service) => !restarts.has(service) && service.parts.some(({ id }) => usesProvider(view, id)))
+      .map(({ id }) => `A provider moves ${id}, so each move ends its sessions.`),
   ];
 }
 

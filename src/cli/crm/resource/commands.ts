@@ -24,7 +24,7 @@ import { currentValues } from "../../operations/current-values.js";
 import { scheduleCurrentState } from "../../operations/explanation.js";
 import { cleanupRequests } from "../../operations/fail-counts.js";
 import { definitionOf, requireNode, requireResource, requireResources } from "../../operations/object-names.js";
-import { locationLines } from "../../operations/resource-location.js";
+import { findActiveNodes, locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Commands, Invocation } from "../command.js";
@@ -327,14 +327,19 @@ async function move({ args, options, session, line }: Invocation): Promise<void>
   const state = await session.state();
   const request = parseMove(args, options, state, session.options.force, Date.now());
   applyForceWord(session, parsePlacement(args, state, Date.now()));
+  const claim = await (await import("./outside-owner.js")).planClaim(session, state, request.resource);
+  const confirmation = claim?.confirmation;
   try {
     if (request.kind === "add-location")
-      reportConstraint(await session.request(editRequest(request, line)), request, state, session);
-    else session.info(`${await session.request(request)}; no constraint was added`);
+      reportConstraint(await session.request(editRequest(request, line), confirmation), request, state, session);
+    else if (claim && findActiveNodes(request.resource, state, Date.now()).includes(request.to ?? ""))
+      await session.approveLocal("take the address from a server outside the cluster", confirmation);
+    else session.info(`${await session.request(request, confirmation)}; no constraint was added`);
   } catch (error) {
     if (!(error instanceof CommandError) || error.exitCode !== ExitCode.alreadyExists) throw error;
     throw new CommandError(error.exitCode, `${error.message} (Requested item already exists)`);
   }
+  await claim?.finish();
 }
 
 /**

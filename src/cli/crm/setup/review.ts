@@ -13,13 +13,16 @@ import { describeSuspension, unmonitoredNodes } from "../../../core/scheduler/su
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { isAbsence } from "../../../core/services/faults.js";
 import { describeActivity, withoutDrainingStops } from "../../operations/activity.js";
-import { readState, waitUntilQuiet } from "../../operations/changes/wait.js";
+import { waitUntilDelivered } from "../../operations/changes/switches.js";
+import { readState } from "../../operations/changes/wait.js";
 import { requireServed } from "../../operations/changes/watch.js";
 import type { CommandContext, Session } from "../../operations/session.js";
 import { describeTimingChange } from "../../operations/timing.js";
 import { reviewBackends } from "./backends.js";
 import { compareStandbys } from "./first-comparison.js";
 import { probeServices } from "./first-probe.js";
+
+const PREFIX = "the set-up is configured, but";
 
 export interface SetupResult {
   readonly state: ClusterState;
@@ -45,14 +48,18 @@ export function reviewSetups(
     const addresses = setups.flatMap(({ vips }) => vips.map(({ id }) => id));
     const watch = planResult(committed, committed, { ids: addresses }, Date.now());
     const describeWork = (state: ClusterState) => describeOwnWork(watch, state, ids);
-    await waitUntilQuiet(session, describeWork);
+    await waitUntilDelivered(session, describeWork, {
+      ids: addresses,
+      prefix: PREFIX,
+      takesFromOutside: session.options.force,
+    });
     const starting = subjectsOf(session.impact, "start");
     // A proxy may be set up before its servers. A file may also declare an address before the service that its check tests.
     const mustServe = (service: ServiceAssessment) =>
       service.faults.some(isAbsence) &&
       (report !== undefined ||
         (includesAny(service, starting) && !service.faults.some(({ kind }) => kind === "check")));
-    const { state, services } = await requireServed(session, watch, "the set-up is configured, but", {
+    const { state, services } = await requireServed(session, watch, PREFIX, {
       mustServe,
       describeWork,
     });

@@ -17,6 +17,7 @@ import {
   planRecovery,
   planWatch,
   setupsToReview,
+  setupsWithNewDelivery,
   type Watch,
 } from "../../../core/change/watch.js";
 import { describeWaysBack } from "../../../core/change/way-back.js";
@@ -125,6 +126,8 @@ async function commitAndWatch(session: SessionServices, send: Send, candidate: C
   const after = applyChanges(before, [request], Date.now());
   // An edit applies to the newest configuration, and a replacement only to the one from which it was derived.
   const commit = new WatchedCommit(session, send, request.kind === "edit" ? { before, request } : candidate);
+  // Even with --force, the command waits for a provider, and may have to take the address from another server.
+  session.unreviewedSetups.push(...setupsWithNewDelivery(before.revision.configuration, after.revision.configuration));
   if (session.options.force) return commit.write();
 
   const mayUndo = changesDefinitions(before.revision.configuration, after.revision.configuration);

@@ -9,7 +9,7 @@ import { isInertTrial } from "../../../core/access/trial-effects.js";
 import type { Change } from "../../../core/change/change.js";
 import type { Impact } from "../../../core/change/consequence.js";
 import { addressMoves, describeArpDoubts } from "../../../core/change/moves.js";
-import { applyChanges, isInterruption, predictImpact } from "../../../core/change/predict.js";
+import { applyChanges, isEmergency, isInterruption, predictImpact } from "../../../core/change/predict.js";
 import { describeEditsAtStart } from "../../../core/change/reloads.js";
 import { brokenSetups, unfencedSetups } from "../../../core/change/setup-trials.js";
 import {
@@ -118,7 +118,7 @@ async function predict(
   const isUnplannedStop = impact.some(({ kind, severity }) => kind === "stop" && severity === "harmful");
   const startsSomething = impact.some(({ kind }) => ["move", "restart", "cannot-start"].includes(kind));
   // Fencing is often urgent, and a check would wait for the very node that hangs.
-  const isUrgent = changes.some(({ kind }) => kind === "fence" || kind === "confirm-fenced" || kind === "force-quorum");
+  const isUrgent = changes.some(isEmergency);
   if (!force && !isTool && !isUrgent && (isUnplannedStop || startsSomething)) {
     // The previous command of a script may still be starting something that this change relies on.
     if (isUnplannedStop && describeActivity(state) !== undefined)

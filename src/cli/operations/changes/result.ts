@@ -17,6 +17,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity, describeActivityExceptDrains } from "../activity.js";
 import type { Session } from "../session.js";
 import { awaitArrivals } from "./arrival.js";
+import { waitUntilDelivered } from "./switches.js";
 import { readState, waitUntilQuiet } from "./wait.js";
 import { requireServed } from "./watch.js";
 
@@ -30,11 +31,12 @@ export async function requireResult(session: Session): Promise<void> {
   const { before, impact } = session;
   const view = before && impact.some(({ kind }) => kind === "move") ? viewOf(before) : undefined;
   const moves = view ? addressMoves(view, impact) : [];
+  const arrivals = { ids: subjectsOf(impact, ...ARRIVALS), prefix: PREFIX };
   if (!before || !view || moves.length === 0)
-    return requireIdleResult(session, await waitUntilQuiet(session, describeActivity));
+    return requireIdleResult(session, await waitUntilDelivered(session, describeActivity, arrivals));
 
   // New clients must not go unserved for as long as the old ones take to drain.
-  await waitUntilQuiet(session, describeActivityExceptDrains);
+  await waitUntilDelivered(session, describeActivityExceptDrains, arrivals);
   const results = await awaitArrivals(session, view, moves);
   const failed = results.filter(({ arrival }) => arrival.kind === "failed");
   const failWithWayBack = async (errors: readonly string[], suspects: readonly AddressMove[]) =>

@@ -28,6 +28,12 @@ const TRIAL_FINDINGS: readonly Consequence["kind"][] = [
   "broken-setup",
 ];
 
+/**
+ * A yes does not accept these. The plan of a set-up always ends with a question, so a yes does not show that the user
+ * wants a broken one. A move that the provider does not follow can only be waited out.
+ */
+const ALWAYS_FORCED: readonly Consequence["kind"][] = ["broken-setup", "no-access"];
+
 interface Review {
   readonly changes: readonly Change[];
   /** False for a shadow CIB or a file, whose changes affect no service. */
@@ -148,9 +154,8 @@ async function decide(
   const warnings = impact.filter(({ severity }) => severity !== "harmless");
   if (mode !== "tool") await printPrediction(session, subject, prediction, warnings, isDetailed);
 
-  // The plan of a set-up always ends with a question, so a yes does not show that the user wants a broken one.
   const needsForce = news.some(
-    ({ kind, severity }) => severity === "dangerous" && (!asks(mode) || kind === "broken-setup"),
+    ({ kind, severity }) => severity === "dangerous" && (!asks(mode) || ALWAYS_FORCED.includes(kind)),
   );
   if (needsForce && !acceptsDanger(mode))
     throw unsafe(

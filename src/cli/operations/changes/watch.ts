@@ -1,4 +1,5 @@
 /** Waits for a lasting verdict on the services of a command. The watch of a change also tries them through their addresses. */
+
 import type { ProbePlan } from "../../../core/address-probe/plan.js";
 import { worseReplies } from "../../../core/canary/site-losses.js";
 import {
@@ -6,9 +7,9 @@ import {
   type JudgedService,
   type Judgement,
   judgeEachService,
-  judgeServices,
   lostNodes,
   type ServiceVerdict,
+  worstVerdict,
 } from "../../../core/change/verdict.js";
 import type { Watch } from "../../../core/change/watch.js";
 import { portGrace, portsToKeep } from "../../../core/change/watched-ports.js";
@@ -24,6 +25,7 @@ import { commandFailed, ignoring } from "../../common/command-error.js";
 import { describeActivity } from "../activity.js";
 import { type ProbeRound, probeAll, probeNow, surveyHolder } from "../address-probe.js";
 import type { SessionServices } from "../session-services.js";
+import { SwitchTimer } from "./switches.js";
 import { waitFor } from "./wait.js";
 
 /** A service may be waiting for something that the scheduler does not show, such as the `rise` of a check. */
@@ -96,9 +98,10 @@ export async function requireServed(
 ) {
   const { mustServe = () => true, describeWork = describeActivity, softTimeoutMs } = options;
   const describeDoubt = trackVerdicts(session, watch);
+  const switches = new SwitchTimer(session);
   let judgements: readonly Judgement[] = [];
   const judge = (state: ClusterState) => {
-    judgements = judgeEachService(watch, state, Date.now()).map(withoutWaitForQuorum);
+    judgements = switches.amend(state, judgeEachService(watch, state, Date.now())).map(withoutWaitForQuorum);
     const verdict = firstVerdict(judgements, ["failed", "pending", "down", "inconclusive", "unserved"]);
     // The recoveries of a service that keeps failing would never end.
     const work = verdict.kind === "failed" ? undefined : describeWork(state);
@@ -135,6 +138,7 @@ export async function findOutage(
 ): Promise<string | undefined> {
   const { now, sleep } = session.clock;
   const describeDoubt = trackVerdicts(session, watch);
+  const switches = new SwitchTimer(session);
   const failingSince = new Map<ResourceId, Millis>();
   let outage: string | undefined;
 
@@ -150,7 +154,7 @@ export async function findOutage(
     return problems[0]?.reason;
   };
   const describeWork = (state: ClusterState) => {
-    const verdict = judgeServices(watch, state, Date.now());
+    const verdict = worstVerdict(state, switches.amend(state, judgeEachService(watch, state, Date.now())));
     if (verdict.kind !== "up") failingSince.clear();
     const doubt = describeDoubt(verdict);
     if (doubt) return doubt;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Consequence, ServiceChange } from "../../../../src/core/change/consequence.js";
-import { judgeServices, newFailures } from "../../../../src/core/change/verdict.js";
+import { judgeEachService, newFailures, worstVerdict } from "../../../../src/core/change/verdict.js";
 import { planResult, planWatch } from "../../../../src/core/change/watch.js";
 import type { CheckResult } from "../../../../src/core/cib/health/check-results.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
@@ -114,6 +114,10 @@ const HOLDS: readonly (readonly [title: string, Change, holdMs: number])[] = [
 
 for (const [title, change, holdMs] of HOLDS)
   test(`the hold after ${title} is ${holdMs} ms`, () => assert.equal(watchOf(change).holdMs, holdMs));
+
+function judgeServices(...args: Parameters<typeof judgeEachService>) {
+  return worstVerdict(args[1], judgeEachService(...args));
+}
 
 test("the result of a restart waits for a server that was down before", () => {
   const { services, holdMs } = planResult(BEFORE, BEFORE, { ids: ["idle"], ...predicted("restart", "idle") }, NOW);
