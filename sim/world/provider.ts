@@ -20,7 +20,6 @@ import type { Machine } from "./machine.js";
 interface Surroundings {
   readonly queue: EventQueue;
   readonly segment: { reachesGateway(node: NodeName): boolean };
-  pendingTasks: number;
   machine(node: NodeName): Machine<unknown>;
   record(node: NodeName, line: Omit<TraceLine, "at" | "node">): void;
 }
@@ -69,8 +68,14 @@ export class Provider {
   readonly #conditions = new Map<NodeName, ApiCondition>();
   readonly #destinations = new Map<string, Destination>();
   readonly #locked = new Set<string>();
+  #pendingCalls = 0;
 
   constructor(private readonly world: Surroundings) {}
+
+  /** Returns whether an accepted call has yet to take effect. */
+  get isSwitching(): boolean {
+    return this.#pendingCalls > 0;
+  }
 
   destination(address: string): Destination {
     return this.#destinations.get(address) ?? { kind: "nobody" };
@@ -110,11 +115,10 @@ export class Provider {
   runDriver(node: NodeName, call: DriverCall, done: (result: DriverResult) => void): void {
     const { operation, resource } = call;
     const result = this.#answer(node, call);
-    const isAssign = operation === "assign";
     this.world.record(node, {
       name: `world.driver-${operation}`,
-      level: isAssign ? "info" : "debug",
-      fields: { resource, result: result === TIMED_OUT ? "timeout" : result.kind },
+      level: "debug",
+      fields: {},
       text: `${operation} ${resource}: ${Object.values(result).join(" ")}`,
     });
     const delayMs = result === TIMED_OUT ? DRIVER_TIMEOUTS_MS[operation] : REPLY_MS;
@@ -150,9 +154,9 @@ export class Provider {
     if (fault?.kind === "lost-call") return { kind: "accepted" };
     const locked = fault?.kind === "late" ? [] : addresses;
     for (const address of locked) this.#locked.add(address);
-    this.world.pendingTasks++;
+    this.#pendingCalls++;
     this.world.queue.after(fault?.kind === "late" ? fault.delayMs : this.switchMs, () => {
-      this.world.pendingTasks--;
+      this.#pendingCalls--;
       for (const address of locked) this.#locked.delete(address);
       for (const address of addresses) this.switchTo(address, { kind: "node", node });
     });
@@ -165,6 +169,7 @@ export function describeDestination(destination: Destination): string {
   return destination.kind === "node" ? destination.node : destination.kind;
 }
 
-function serverOf(name: string): string {
+/** Returns the id at the provider of a node, or of `outside`. */
+export function serverOf(name: string): string {
   return `server-${name}`;
 }

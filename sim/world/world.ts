@@ -339,7 +339,7 @@ export class World<State> extends WorldState<State> {
   }
 
   isBusy(): boolean {
-    if (this.pendingTasks > 0 || this.devices.busy) return true;
+    if (this.pendingTasks > 0 || this.devices.busy || this.provider.isSwitching) return true;
     for (const { resources, disk, daemon, clock } of this.machinesByName.values()) {
       if (clock.isPaused) continue;
       if (resources.busy || disk.busy) return true;
