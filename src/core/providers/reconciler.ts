@@ -28,7 +28,9 @@ const REQUEST_TIMEOUT_MS: Millis = 4000;
 const RETEST_MS: Millis = 2000;
 /** The limits of the pause between two readings while the provider delivers here, and while it does not. */
 const WATCH_MS = { min: 2000, max: 60_000 };
-const POLL_MS = { min: 300, max: 20_000 };
+const POLL_MS = { min: 300, max: 30_000 };
+/** A repeated `assign` gets this time before the next reading. Quick readings after each would exceed the share of calls. */
+const REPEAT_READ_MS: Millis = 5000;
 /** The limits of the pause after a failed `assign`, and after an accepted one that has not taken effect. */
 const RETRY_MS = { min: 1000, max: 40_000 };
 const REPEAT_MS = { min: 10_000, max: 60_000 };
@@ -169,7 +171,7 @@ function withDelivery(state: Reconciler, { self }: Facts, isConfirmed: boolean):
 function startWaiting(state: Reconciler, now: number): Reconciler {
   const { tenure, repairs } = state;
   if (!tenure || tenure.waitingSince !== undefined) return state;
-  const assignAt = repairs.length >= MAX_REPAIRS ? Math.max(...repairs) + CONTESTED_PAUSE_MS : now;
+  const assignAt = isContested(state) ? Math.max(...repairs) + CONTESTED_PAUSE_MS : now;
   return withTenure(state, { waitingSince: now, watchedSince: now, assignAt, attempts: 0, askingSince: undefined });
 }
 
@@ -262,8 +264,11 @@ export function endCall(before: Reconciler, result: DriverResult | undefined, fa
 
 function withTestResult(state: Reconciler, result: DriverResult, { now, testIntervalMs }: Facts): Reconciler {
   const tested = { ...state, testedAt: now, testAt: now + testIntervalMs, requestedAt: undefined };
-  if (result.kind !== "refused" && result.kind !== "unknown")
-    return { ...tested, failures: 0, access: { kind: "works" } };
+  if (result.kind !== "refused" && result.kind !== "unknown") {
+    // If readings were refused too, the refusal of `assign` had the same cause, and has ended with it.
+    const denial = state.access?.kind === "refused" ? undefined : state.denial;
+    return { ...tested, failures: 0, access: { kind: "works" }, denial };
+  }
   const failures = state.failures + 1;
   const isCertain = result.kind === "refused" || failures > 1 || state.requestedAt !== undefined;
   if (!isCertain) return { ...tested, failures, testAt: now + RETEST_MS };
@@ -300,14 +305,22 @@ function withCutOff(state: Reconciler, { now }: Facts): Reconciler {
 function scheduleReading(state: Reconciler, { now }: Facts): Reconciler {
   const { tenure } = state;
   if (!tenure) return state;
-  const { waitingSince, watchedSince, reading, assignAt } = tenure;
-  if (waitingSince === undefined) {
-    const pauseMs = state.failures === 1 ? RETEST_MS : within(now - watchedSince, WATCH_MS);
-    return withTenure(state, { readAt: now + pauseMs });
-  }
+  const pauseMs = Math.max(readingPauseMs(state, tenure, now), isContested(state) ? POLL_MS.max : 0);
   // While the provider does not answer, the next `assign` sets the pace.
-  const pauseMs = within((now - watchedSince) / 4, reading === "failed" ? RETRY_MS : POLL_MS);
-  return withTenure(state, { readAt: Math.max(now + pauseMs, reading === "failed" ? assignAt : now) });
+  const isPacedByAssign = tenure.waitingSince !== undefined && tenure.reading === "failed";
+  return withTenure(state, { readAt: Math.max(now + pauseMs, isPacedByAssign ? tenure.assignAt : now) });
+}
+
+function readingPauseMs({ failures }: Reconciler, tenure: Tenure, now: number): Millis {
+  const watchedMs = now - tenure.watchedSince;
+  if (tenure.waitingSince === undefined) return failures === 1 ? RETEST_MS : within(watchedMs, WATCH_MS);
+  // Only a call of this node is expected to take effect soon.
+  if (tenure.attempts === 0) return within(watchedMs, { min: WATCH_MS.min, max: POLL_MS.max });
+  return within(watchedMs / 4, tenure.reading === "failed" ? RETRY_MS : POLL_MS);
+}
+
+function isContested({ repairs }: Reconciler): boolean {
+  return repairs.length >= MAX_REPAIRS;
 }
 
 function endAssign(state: Reconciler, result: DriverResult, facts: Facts): Reconciler {
@@ -317,14 +330,14 @@ function endAssign(state: Reconciler, result: DriverResult, facts: Facts): Recon
   if (result.kind !== "refused" && result.kind !== "unknown") {
     const pauseMs = within(REPEAT_MS.min * 2 ** (tenure.attempts - 1), REPEAT_MS);
     const assignAt = now + (state.lacks.includes("owner") ? Math.max(pauseMs, facts.switchMs) : pauseMs);
+    const isRepeat = isContested(state) || (tenure.acceptedAt ?? -Infinity) > (tenure.askingSince ?? Infinity);
     return withTenure(
       { ...state, denial: undefined },
       {
         acceptedAt: now,
         assignFailures: 0,
         assignAt,
-        readAt: now,
-        ...(tenure.attempts === 1 && { watchedSince: now }),
+        ...(isRepeat ? { readAt: now + REPEAT_READ_MS } : { readAt: now, watchedSince: now }),
       },
     );
   }
@@ -394,7 +407,7 @@ export function reportOf(state: Reconciler, facts: Facts): ProviderReport | unde
     ...(tenure && { delivery: deliveryOf(tenure) }),
     ...((tenure ? isOverdue(state, facts) : abandoned !== undefined) && { isOverdue: true }),
     ...(tenure?.isCutOff && { isCutOff: true }),
-    ...(tenure && state.repairs.length >= MAX_REPAIRS && { isContested: true }),
+    ...(tenure && isContested(state) && { isContested: true }),
   };
 }
 

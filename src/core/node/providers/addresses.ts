@@ -68,6 +68,11 @@ function advance(context: StepContext, address: ProviderAddress): void {
   const failingPeers = findFailingPeers(context, resource);
   const isNews = !deepEqual(failingPeers, address.failingPeers);
   let reconciler = observe(isNews ? withEarlyTest(address.reconciler, facts.now, false) : address.reconciler, facts);
+  const { sighting, tenure } = reconciler;
+  // At first, a standby knows none of the other nodes' ids.
+  const isTelling = tenure !== undefined || sighting?.owner.kind !== "unidentified";
+  if (sighting && isTelling && sighting.sequence > (facts.sighting?.sequence ?? 0))
+    recordOwner(context, target, sighting.owner);
   let { running } = address;
   const call = nextCall(reconciler, facts);
   if (call && call.at <= facts.now) {
@@ -85,11 +90,6 @@ function advance(context: StepContext, address: ProviderAddress): void {
   };
   if (!deepEqual(next, address)) store(context, next);
   publish(context, resource, reportOf(reconciler, facts));
-  const { sighting, tenure } = reconciler;
-  // At first, a standby knows none of the other nodes' ids.
-  const isTelling = tenure !== undefined || sighting?.owner.kind !== "unidentified";
-  if (sighting && isTelling && sighting.sequence > (facts.sighting?.sequence ?? 0))
-    recordOwner(context, target, sighting.owner);
   recordServers(context, target, facts.servers);
 }
 

@@ -65,7 +65,9 @@ function findPenalties(context: CompileContext, address: ObservedInstance): Pena
   const reportOn = (node: NodeSettings) => providerReport(node, address.resource.id);
   const holders = online.filter(({ index }) => isActiveOn(address, index));
   const isSettled = holders.length === 1 || address.migration !== undefined;
-  const prefersOwner = !isSettled || online.some((node) => reportOn(node)?.isOverdue);
+  // An earlier holder's flag only keeps the address in place. A move would cross the repair of the present holder.
+  const reporters = owner && holders.includes(owner) ? online : holders;
+  const prefersOwner = !isSettled || reporters.some((node) => reportOn(node)?.isOverdue);
   return online.flatMap((node): Penalty | [] => {
     const report = reportOn(node);
     if (node === owner) return [];
