@@ -87,6 +87,7 @@ function createCommand(): Command {
     .addOption(
       new Option("--sites", "check two or three clusters that share an automatic ticket instead").conflicts("match"),
     )
+    .addOption(new Option("--providers", "draw only clusters whose address a provider moves").conflicts("sites"))
     .addHelpText("after", EXAMPLES)
     .exitOverride();
 }
@@ -97,7 +98,12 @@ async function run(files: readonly string[], options: Options): Promise<number> 
     if (extraFaults === undefined) return runScenarioFiles(files, rewrite, trace);
     return runFilesWithExtraFaults(files, seedRange(from, extraFaults), trace);
   }
-  const cluster = { nodes: options.nodes, minutes: options.minutes, sites: options.sites };
+  const cluster = {
+    nodes: options.nodes,
+    minutes: options.minutes,
+    sites: options.sites,
+    providers: options.providers,
+  };
   if (seed !== undefined) return replay({ ...cluster, seed }, trace);
   if (options.mutants) return testMutants(cluster, options.bound, workers);
   if (seeds !== undefined)

@@ -32,7 +32,10 @@ export function assessmentProblems<State>(world: World<State>): string[] {
   return dcStates(world).flatMap((state) =>
     assess(world, state).flatMap((service) => {
       const served = servingNodes(world, state.revision.configuration, service.id, service.parts);
-      const claimed = service.nodes.filter((node) => !served.includes(node));
+      // A holder that waits for its provider is listed, and the service is down (providers/outside-server.scn).
+      const isUndelivered = (node: NodeName) =>
+        service.state === "down" && service.faults.some((each) => each.kind === "undelivered" && each.node === node);
+      const claimed = service.nodes.filter((node) => !served.includes(node) && !isUndelivered(node));
       if (claimed.length > 0)
         return `${service.id} counts as ${service.state} on ${claimed}, but serves no client there`;
       // A resource that has failed may still answer, and so may one whose migration is stuck.

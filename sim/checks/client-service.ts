@@ -70,9 +70,12 @@ export function servingNodes<State>(
   const ids = parts.map(({ id }) => id);
   const checks = [...ids, ...ids.map(serversOf), ...checksReadBy(configuration, ids)];
   const serving = world.machines.filter(
-    ({ resources }) =>
+    ({ name, resources }) =>
       parts.every(
-        ({ id, mustBePromoted }) => resources.serves(id) && (!mustBePromoted || resources.promoted.has(id)),
+        ({ id, mustBePromoted }) =>
+          resources.serves(id) &&
+          world.segment.isDeliveredTo(name, id) &&
+          (!mustBePromoted || resources.promoted.has(id)),
       ) && checks.every((check) => resources.checks.isSound(check)),
   );
   return serving.map(({ name }) => name);

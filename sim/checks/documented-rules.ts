@@ -41,6 +41,7 @@ const QUORUM_BY_DEFAULT = ["haproxy", "nginx", "httpd", "lvs", "ping", "check", 
 );
 
 const knownPrimitives = new WeakMap<Configuration, readonly WrittenPrimitive[]>();
+const knownProviderAddresses = new WeakMap<Configuration, ReadonlyMap<string, ResourceId>>();
 
 export function valuesOf(options: Options = []): Values {
   const sets = options.filter(({ rule }) => !rule).toSorted((a, b) => a.score - b.score);
@@ -92,10 +93,13 @@ function readPrimitive(configuration: Configuration, own: Primitive, parents: re
 
 /** Returns the resource of each address that a provider moves. IPv6 addresses must be written in their shortest form. */
 export function providerAddressesOf(configuration: Configuration): ReadonlyMap<string, ResourceId> {
-  const primitives = writtenPrimitives(configuration).filter(({ agent }) => agent === PROVIDER_VIP);
-  return new Map(
-    primitives.flatMap(({ id, params }) => (params.ip ?? "").split(/[ ,]+/).map((ip) => [ip, id] as const)),
-  );
+  const known = knownProviderAddresses.get(configuration);
+  if (known) return known;
+  const addresses = new Map<string, ResourceId>();
+  for (const { id, agent, params } of writtenPrimitives(configuration))
+    if (agent === PROVIDER_VIP) for (const address of (params.ip ?? "").split(/[ ,]+/)) addresses.set(address, id);
+  knownProviderAddresses.set(configuration, addresses);
+  return addresses;
 }
 
 /** Returns the primitives at or below the resource with this id. */

@@ -10,7 +10,7 @@ import type { FaultInjector } from "../faults/injector.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
 import { ClientService } from "./client-service.js";
-import { isTrue, valuesOf, writtenPrimitives } from "./documented-rules.js";
+import { isTrue, PROVIDER_VIP, valuesOf, writtenPrimitives } from "./documented-rules.js";
 import { Violation } from "./violation.js";
 
 const KINDS = ["cluster", "node", "resource", "group", "unmanaged"] as const;
@@ -29,7 +29,7 @@ type Blip = (typeof BLIPS)[number];
 
 /** These leave the holder in the cluster. */
 const LOCAL_BLIPS: readonly Blip[] = ["flushed addresses", "link down"];
-const ADDRESS_AGENTS = ["ocf:quorate:vip", "ocf:quorate:routed-vip"];
+const ADDRESS_AGENTS = ["ocf:quorate:vip", "ocf:quorate:routed-vip", PROVIDER_VIP];
 /** Covers the extended lease that a new daemon or witness assumes. */
 const RECOVERY_MS: Millis = 30_000;
 const SETTLING_MS: Millis = 6000;

@@ -97,6 +97,7 @@ function converge<State>(
       ),
       ...convergenceProblems(world),
       ...assessmentProblems(world),
+      ...misdeliveries(world),
       ...differingHistories(world),
       ...differingJournals(world),
       ...fileProblems(world),
@@ -105,6 +106,14 @@ function converge<State>(
     ];
   } while (problems.length > 0 && world.now < deadline);
   if (problems.length > 0) throw new Violation(rule, { problems });
+}
+
+/** Returns one problem for each running address that its provider delivers elsewhere, except to an outside server. */
+function misdeliveries<State>(world: World<State>): string[] {
+  const { segment } = world;
+  return [...new Set(segment.providerAddresses.values())]
+    .filter((resource) => world.holders(resource).length > 0 && !segment.isDeliveredOutside(resource))
+    .flatMap((resource) => (segment.server(resource) ? [] : `the provider does not deliver ${resource} to its holder`));
 }
 
 /**

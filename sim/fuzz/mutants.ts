@@ -22,6 +22,7 @@ import { withStatus } from "../../src/core/scheduler/input.js";
 import type { Tenure } from "../../src/core/tickets/state.js";
 import { productionCoreFor } from "../checks/skipped-hooks.js";
 import { type NodeCore, productionCore } from "../node-core.js";
+import { serverOf } from "../world/provider.js";
 import {
   allOf,
   anyOf,
@@ -215,6 +216,14 @@ export const MUTANTS: readonly Mutant[] = [
   mutant("leave-again", "S13", "moves an address more than once in one outage", {
     select: hasStep("check standbys"),
     before: forgetsDepartures,
+  }),
+  mutant("hide-refusals", "S11", "takes a refused token for a working one", {
+    select: hasStep("check provider"),
+    input: withoutRefusals,
+  }),
+  mutant("take-from-outside", "S13", "takes an address from a server outside the cluster", {
+    select: hasStep("check provider"),
+    input: withoutOutsideServers,
   }),
   siteMutant("skip-ticket-wait", "uses a ticket as soon as its tenure begins", {
     before: (state) => withDelay(state, 0),
@@ -663,4 +672,16 @@ function forgetsDepartures(state: NodeState): NodeState {
   });
   const isChanged = entries.some((entry, index) => entry !== state.journal.entries[index]);
   return isChanged ? { ...state, journal: { ...state.journal, entries } } : state;
+}
+
+// --- Providers
+
+function withoutRefusals(input: NodeInput, { settings }: NodeState): NodeInput {
+  if (input.kind !== "driver-finished" || input.result.kind !== "refused") return input;
+  return { ...input, result: { kind: "ready", server: serverOf(settings.self) } };
+}
+
+function withoutOutsideServers(input: NodeInput): NodeInput {
+  if (input.kind !== "driver-finished" || input.result.kind !== "server") return input;
+  return input.result.server === serverOf("outside") ? { ...input, result: { kind: "nobody" } } : input;
 }

@@ -8,9 +8,11 @@ export interface FuzzOptions {
   readonly minutes?: number;
   /** Check several clusters that share an automatic ticket instead (sites.ts). */
   readonly sites?: boolean;
+  /** Draw only clusters whose address a provider moves (providers.ts). */
+  readonly providers?: boolean;
 }
 
-export type SiteFuzzOptions = Required<Omit<FuzzOptions, "sites">>;
+export type SiteFuzzOptions = Required<Omit<FuzzOptions, "sites" | "providers">>;
 
 export function siteOptions({ seed, nodes = 3, minutes = 2 }: FuzzOptions): SiteFuzzOptions {
   return { seed, nodes, minutes };

@@ -1,5 +1,5 @@
 /** Draws a configuration as `crm cluster init` and `crm setup` write it, by running their code. */
-import { primitivesOf, type Resource } from "../../src/core/cib/configuration.js";
+import { type Configuration, primitivesOf, type Resource } from "../../src/core/cib/configuration.js";
 import type { SetupKind } from "../../src/core/cib/setups/setup-owner.js";
 import { initialConfiguration } from "../../src/core/joining/initial-configuration.js";
 import { crmStatements } from "../../src/formats/crm/printer.js";
@@ -9,6 +9,8 @@ import { writtenPrimitives } from "../checks/documented-rules.js";
 import type { Random } from "../random.js";
 import type { DrawnCluster } from "./cluster.js";
 import { type DrawnConfiguration, type DrawnService, drawProperties, fencingLines } from "./configuration.js";
+
+export const PROVIDER_ADDRESS = "198.18.0.100";
 
 const KINDS: readonly SetupKind[] = ["load-balancer", "load-balancer", "address", "address", "service", "service"];
 
@@ -21,15 +23,18 @@ export function drawSetups(random: Random, cluster: DrawnCluster): DrawnConfigur
     const kind = random.pick(KINDS);
     return applySetup(current, parseSetup(kind, drawOptions(random, cluster, kind, name, index))).configuration;
   }, initialConfiguration(undefined));
+  const drawn = describe(configuration);
+  const fencing = fencingLines(cluster, random.chance(0.3) ? drawProperties(random, cluster) : []);
+  return { ...drawn, lines: [...drawn.lines, ...fencing] };
+}
+
+function describe(configuration: Configuration): DrawnConfiguration {
   const checks = writtenPrimitives(configuration).filter(({ agent }) => agent === "ocf:quorate:check");
   const services = configuration.resources.filter(({ id }) => !checks.some(({ path }) => path.includes(id)));
   return {
     services: services.map(asService),
     checks: [...checks, ...writtenPrimitives(configuration).filter(({ meta }) => meta.check)].map(({ id }) => id),
-    lines: [
-      ...crmStatements(configuration, {}).map(({ lines }) => lines.join(" ")),
-      ...fencingLines(cluster, random.chance(0.3) ? drawProperties(random, cluster) : []),
-    ],
+    lines: crmStatements(configuration, {}).map(({ lines }) => lines.join(" ")),
   };
 }
 
@@ -84,6 +89,23 @@ export function drawComparedSetup(random: Random, cluster: DrawnCluster, listeni
   return crmStatements(configuration, {}).map(({ lines }) => lines.join(" "));
 }
 
+/** Returns one set-up of any job, whose address a provider moves. Its servers listen on port 80. */
+export function drawProviderSetup(random: Random, cluster: DrawnCluster, mayPrefer: boolean): DrawnConfiguration {
+  const [kind, options] = random.pickWeighted<[SetupKind, SetupValues]>([
+    [2, ["load-balancer", { proxy: [random.pick(["haproxy", "nginx"])] }]],
+    [1, ["address", { check: ["tcp://127.0.0.1:80"] }]],
+    [1, ["service", { unit: ["web"], "may-run-twice": [String(cluster.fencing === "none")] }]],
+  ]);
+  const setup = parseSetup(kind, {
+    name: ["web"],
+    vip: [PROVIDER_ADDRESS],
+    provider: ["/usr/local/bin/driver"],
+    ...options,
+    ...(mayPrefer && random.chance(0.3) && { prefer: [random.pick(cluster.nodes)] }),
+  });
+  return describe(applySetup(initialConfiguration(undefined), setup).configuration);
+}
+
 function drawOptions(
   random: Random,
   { nodes }: DrawnCluster,
@@ -104,7 +126,7 @@ function drawOptions(
 
 function asService(resource: Resource): DrawnService {
   const primitives = primitivesOf(resource).map(
-    ({ id, agent }) => ({ id, kind: agent.type === "vip" ? "address" : "plain" }) as const,
+    ({ id, agent }) => ({ id, kind: agent.type.endsWith("vip") ? "address" : "plain" }) as const,
   );
   return { id: resource.id, kind: resource.kind, primitives };
 }

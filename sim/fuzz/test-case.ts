@@ -11,6 +11,7 @@ import { drawForcedQuorum } from "./forced-quorum.js";
 import { drawCheck, drawHealthChanges, drawLastingFault } from "./health-checks.js";
 import { maintenanceCheck } from "./maintenance.js";
 import type { FuzzOptions } from "./options.js";
+import { drawProviderCase } from "./providers.js";
 import { drawCheckedSetup, drawFailOpenSetups, drawSetups } from "./setups.js";
 import { drawSidePath } from "./side-paths.js";
 import { drawPortDamage, drawStandbysCheck } from "./standbys.js";
@@ -57,11 +58,17 @@ const REMOVED_SHARE = 0.02;
 const SIDE_PATH_SHARE = 0.06;
 const HEALTH_CHECK_SHARE = 0.12;
 const STANDBYS_SHARE = 0.04;
+const PROVIDER_SHARE = 0.04;
 const LISTENING_SHARE = 0.25;
 
-export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCase {
+export function drawTestCase({ seed, nodes, minutes, providers }: FuzzOptions): DrawnTestCase {
   const random = new Random(seed, "test case");
   const nodeCount = nodes ?? drawNodeCount(random);
+  const durationMs = minutes === undefined ? DEFAULT_DURATION_MS : minutes * 60_000;
+  if (providers || (nodeCount > 1 && new Random(seed, "provider share").chance(PROVIDER_SHARE))) {
+    const drawn = drawProviderCase(random, nodeCount, durationMs);
+    return { cluster: clusterStep(drawn.machines, seed), ...drawn };
+  }
   if (nodeCount > 1 && new Random(seed, "returning share").chance(RETURNING_SHARE))
     return returningNodesCheck(random, nodeCount, seed);
   if (nodeCount > 1 && new Random(seed, "removed share").chance(REMOVED_SHARE))
@@ -90,7 +97,6 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
     [nodeCount > 1 ? 2 : 0, checkOnly("resumed-node")],
     [nodeCount === 2 ? 2 : 0, availabilityCheck],
   ];
-  const durationMs = minutes === undefined ? DEFAULT_DURATION_MS : minutes * 60_000;
   const checks = new Random(seed, "health checks");
   const usualDraw = nodeCount > 1 && checks.chance(ASSESSMENT_SHARE) ? assessmentCheck : random.pickWeighted(draws);
   const isForced = nodeCount > 1 && new Random(seed, "forced quorum").chance(FORCED_QUORUM_SHARE);

@@ -100,6 +100,8 @@
  *   check cables                              pull a cable or fail a switch, and judge the service while that lasts
  *   check slow-holder                         let the leases of one node or of all lapse, and follow the address
  *   check standbys                            damage the ports of nodes, and judge the warnings, moves and forecasts
+ *   check provider                            let the provider and the nodes fail, and judge repairs, status and calls
+ *   check provider-calls                      require that the calls to the provider so far are within their limit
  *   check assessment                          compare the status with what clients see, before and after a loss
  *   check partial-failure|service-recovery|sound-majority|resumed-node|availability|returning-nodes|removed-nodes
  *                                             in a new cluster: inject faults drawn from the seed; see checks/
@@ -146,6 +148,7 @@ import { checkLiveness } from "../checks/liveness.js";
 import { checkMaintenance } from "../checks/maintenance.js";
 import { checkNeverFenced } from "../checks/never-fenced.js";
 import { checkPlacement } from "../checks/placement.js";
+import { checkProvider, checkProviderCalls } from "../checks/provider.js";
 import { checkRecovery } from "../checks/recovery.js";
 import { checkRemovedNodes } from "../checks/removed-nodes.js";
 import { checkResumedNode } from "../checks/resumed-node.js";
@@ -204,10 +207,13 @@ export function runVerb<State>(
   if (verb === "config") return configure(scenario, body, parse);
   if (verb === "quorate.yaml") return writeNodeFiles(scenario, { positional, named, body }, parse);
   if (verb === "fault") return injectFault(scenario, words);
+  if (verb === "check") return runCheck(scenario, requireArgument(positional, 0), parse);
   if (verb === "repeat") return repeat(scenario, Number(requireArgument(words, 0)), body, parse);
   const handler = HANDLERS[verb];
   if (!handler)
-    throw new RangeError(`unknown verb ${verb}; use one of: config, fault, repeat, ${sortedKeys(HANDLERS).join(", ")}`);
+    throw new RangeError(
+      `unknown verb ${verb}; use one of: check, config, fault, repeat, ${sortedKeys(HANDLERS).join(", ")}`,
+    );
   return handler(scenario, { positional, named, body }) ?? [];
 }
 
@@ -249,7 +255,17 @@ const CHECKS = {
   "slow-holder": checkSlowHolder,
   standbys: checkStandbys,
   assessment: <State>(world: World<State>) => checkAssessment(world),
+  provider: <State>(world: World<State>, _faults: unknown, runStep: (line: string) => void) =>
+    checkProvider(world, runStep),
+  "provider-calls": checkProviderCalls,
 };
+
+function runCheck<State>(scenario: Scenario<State>, text: string, parse: ParseConfiguration): readonly string[] {
+  const name = oneOf(Object.keys(CHECKS) as (keyof typeof CHECKS)[], text);
+  scenario.begin();
+  CHECKS[name](scenario.world, scenario.faults, (line) => repeat(scenario, 1, [line], parse));
+  return [];
+}
 
 const HANDLERS: Readonly<Record<string, Handler>> = {
   cluster: (scenario, args) => createCluster(scenario, args),
@@ -261,12 +277,6 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     named.get("until") === "idle"
       ? scenario.runUntilIdle(requireDuration(named.get("within") ?? "120s"))
       : scenario.runFor(requireDuration(requireNamed(named, "for"))),
-  check: (scenario, { positional }) => {
-    const name = oneOf(Object.keys(CHECKS) as (keyof typeof CHECKS)[], requireArgument(positional, 0));
-    scenario.begin();
-    CHECKS[name](scenario.world, scenario.faults);
-    return [];
-  },
   "confirm-if-off": ({ world }, { positional }) =>
     forEachNode(positional, (node) => {
       const via = world.machines.find(({ daemon }) => daemon && !daemon.frozen)?.name;

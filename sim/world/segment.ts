@@ -66,12 +66,21 @@ export class Segment {
 
   /** Returns the node that clients reach at the address, if any. */
   server(resource: ResourceId): NodeName | undefined {
-    const addresses = this.deliveredAddresses(resource);
+    const followsProvider = this.deliveredAddresses(resource).length > 0;
     return this.responders(resource).find((node) =>
-      addresses.length > 0
-        ? this.reachesGateway(node) && addresses.every((address) => this.provider.deliversTo(node, address))
-        : node === this.#announcedBy.get(resource),
+      followsProvider ? this.isDeliveredTo(node, resource) : node === this.#announcedBy.get(resource),
     );
+  }
+
+  /** Returns whether the provider's packets for the resource reach the node. True if no provider moves the resource. */
+  isDeliveredTo(node: NodeName, resource: ResourceId): boolean {
+    const reaches = (address: string) => this.provider.deliversTo(node, address) && this.reachesGateway(node);
+    return this.deliveredAddresses(resource).every(reaches);
+  }
+
+  /** Returns whether the provider delivers one of the resource's addresses to a server outside the cluster. */
+  isDeliveredOutside(resource: ResourceId): boolean {
+    return this.deliveredAddresses(resource).some((address) => this.provider.destination(address).kind === "outside");
   }
 
   /** Returns the server that answers a packet through the provider. Undefined if the provider does not move the address. */
