@@ -89,13 +89,15 @@ export function observe(before: Reconciler, facts: Facts): Reconciler {
   if (!state.tenure) return { ...state, tenure: beginTenure(state, facts) };
   const { tenure } = state;
   const isContradicted = state.sighting !== before.sighting && !namesNode(state.sighting, facts.self);
-  const isNews =
-    isContradicted || facts.company !== tenure.company || (facts.probe === "silent" && tenure.probe !== "silent");
+  const hasFallenSilent = facts.probe === "silent" && tenure.probe !== "silent";
+  const isNews = isContradicted || facts.company !== tenure.company || hasFallenSilent;
   const watched = withTenure(state, {
     probe: facts.probe,
     company: facts.company,
     outdoneSince: facts.worksElsewhere && isFailing(accessOf(state)) ? (tenure.outdoneSince ?? facts.now) : undefined,
     ...(isNews && { readAt: facts.now, watchedSince: facts.now }),
+    // The API may have returned since that failure, and an outside server may have the address now.
+    ...(hasFallenSilent && tenure.reading === "failed" && { reading: "none" }),
   });
   return withProbeEvidence(watched, facts);
 }
