@@ -59,11 +59,12 @@ test("a new token, driver or endpoint restarts nothing, but another address does
   );
 });
 
-test("a set-up changes from ARP to a provider and back", AS_ROOT, async (context) => {
-  const { cluster, tokenFile, destination } = await openCloud(context);
+test("a set-up changes from ARP to a provider, with a typed token, and back", AS_ROOT, async (context) => {
+  const { cluster, destination } = await openCloud(context);
   await cluster.crm(`setup address --name web --vip ${IP}`);
   assert.match(await cluster.crm("setup address --provider hetzner", ExitCode.usage), /add --token-file FILE/);
-  assert.match(await cluster.crm(`setup address --provider hetzner --token-file ${tokenFile}`), /will restart/);
+  const answers = [TOKEN, "y"];
+  assert.match(await cluster.crm("setup address --provider hetzner", 0, () => answers.shift() ?? "n"), /will restart/);
   assert.equal(destination(), nodeOf(cluster, "web-vip"));
   await cluster.crm("setup address --unset provider");
   assert.equal(cluster.state.revision.secrets, undefined);

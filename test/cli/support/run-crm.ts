@@ -19,7 +19,8 @@ export async function runCrm(script: string, { answerQuestion, clock }: Surround
     output += formatOutput(text);
   };
   const isTty = answerQuestion !== undefined;
-  const terminal = { isTty, print, printError: print, prompt: async () => answerQuestion?.() };
+  const prompt = async () => answerQuestion?.();
+  const terminal = { isTty, print, printError: print, prompt, promptSecret: prompt };
   const options = { ...NO_OPTIONS, yes: !isTty };
   const session = new Session(terminal, options, process.env, clock);
   let level: string | undefined;

@@ -13,7 +13,7 @@ interface Claim {
   /** The question to ask before the move. */
   readonly confirmation: Confirmation;
   /** Has the new holder take the addresses, and waits for the provider. Throws CommandError. */
-  finish(): Promise<unknown>;
+  finish(): Promise<void>;
 }
 
 /**
@@ -43,6 +43,9 @@ export async function planClaim(
     confirmation: {
       question: `Do you want to take ${foreign.map(({ text }) => text).join(" and ")}, outside the cluster`,
     },
-    finish: () => waitUntilDelivered(session, describeActivityExceptDrains, options),
+    finish: async () => {
+      await waitUntilDelivered(session, describeActivityExceptDrains, options);
+      session.info(`the provider delivers ${ids.join(", ")} to the cluster again`);
+    },
   };
 }
