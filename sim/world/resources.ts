@@ -119,8 +119,8 @@ export class Resources {
   readonly #promoted = new Set<ResourceId>();
   /** The active instances that their agent reports as stopped. */
   readonly #recovering = new Set<ResourceId>();
-  /** The instances that a fault has ended, and whose stop has not begun. */
-  readonly #vanished = new Set<ResourceId>();
+  /** The instances that a fault has ended or that an agent has made up, and whose stop has not begun. */
+  readonly #presumed = new Set<ResourceId>();
   readonly #jobs = new Map<ResourceId, Job[]>();
   readonly #preconditions = new Map<ResourceId, Precondition>();
   readonly #notifications: string[] = [];
@@ -162,16 +162,16 @@ export class Resources {
 
   /**
    * Returns whether the node may count on an address: its gate is open, and no stop has begun. An address that has
-   * vanished counts until its stop, because the daemon may not have noticed that yet.
+   * vanished, or that a monitor has made up, counts until its stop (providers/lying-monitor.scn).
    */
   isHeld(resource: ResourceId): boolean {
     const activity = this.#active.get(resource);
-    return this.gate.passes(resource) && (activity ? activity !== "stopping" : this.#vanished.has(resource));
+    return this.gate.passes(resource) && (activity ? activity !== "stopping" : this.#presumed.has(resource));
   }
 
   /** Ends an instance by a fault. Returns false if it was not active. */
   vanish(resource: ResourceId): boolean {
-    if (this.#active.has(resource)) this.#vanished.add(resource);
+    if (this.#active.has(resource)) this.#presumed.add(resource);
     return this.kill(resource);
   }
 
@@ -306,7 +306,7 @@ export class Resources {
     this.#addDeadlines.clear();
     this.#jobs.clear();
     this.#active.clear();
-    this.#vanished.clear();
+    this.#presumed.clear();
     this.#promoted.clear();
   }
 
@@ -322,7 +322,7 @@ export class Resources {
       this.#setActivity(spec.resource, "starting");
       this.#limitStartingAddress(spec.resource);
     }
-    if (spec.operation === "stop") this.#vanished.delete(spec.resource);
+    if (spec.operation === "stop") this.#presumed.delete(spec.resource);
     if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#setActivity(spec.resource, "stopping");
     if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
     const usualMs = (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS) + Number(spec.params.CRM_meta_stop_delay ?? 0);
@@ -388,6 +388,8 @@ export class Resources {
       return { ...exited(failure.rc), ...(failure.isAddressConflict && ADDRESS_CONFLICT) };
     }
     const rc = this.#applySuccess(job);
+    if (failure?.kind === "lies" && failure.rc === OcfRc.ok && rc === OcfRc.notRunning)
+      this.#presumed.add(job.spec.resource);
     return exited(failure?.kind === "lies" ? failure.rc : rc);
   }
 
