@@ -52,7 +52,7 @@ test("the status names an outside server, and the holder repairs a later assignm
   after(20, "provider console 198.19.0.1 outside");
   assert.match(await crm("status"), /Down: the provider delivers vip .*to server \S+ outside the cluster/);
   assert.match(await crm("why vip"), /to take it back, run `crm resource move vip lb1`/);
-  after(15, "provider console 198.19.0.1 lb3");
+  after(40, "provider console 198.19.0.1 lb3");
   assert.match(await crm("status"), /Verdict: healthy\n.*Up: 198\.19\.0\.1 on lb1/);
   assert.doesNotMatch(await crm("history"), /migrated/);
 });
