@@ -8,14 +8,17 @@ import { writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import { join } from "node:path";
 import { runOrFail } from "../common/command.js";
+import { monotonicMs } from "../common/monotonic.js";
 import type { Lab } from "../lab.js";
+import type { Window } from "../measure/outage.js";
 import { type Machine, macAddress } from "../namespaces/machine.js";
 import { switchName } from "../namespaces/network.js";
 import { type ApiFault, type CloudServer, HetznerApi, TOKEN } from "./hetzner-api.js";
 
 export const FLOATING_IP = "198.18.9.100";
-export const FLOATING_NETWORK = "2001:2:0:9::/64";
-export const FLOATING_IPS = [FLOATING_IP, "198.18.9.101", FLOATING_NETWORK];
+export const SECOND_FLOATING_IP = "198.18.9.101";
+const FLOATING_NETWORK = "2001:2:0:9::/64";
+export const FLOATING_IPS = [FLOATING_IP, SECOND_FLOATING_IP, FLOATING_NETWORK];
 const GATEWAY = "198.18.0.1";
 const GATEWAY_IPV6 = "fe80::1";
 const METADATA_SERVER = "169.254.169.254";
@@ -56,6 +59,8 @@ export class Cloud {
   readonly api = new HetznerApi(FLOATING_IPS, (ip, server) => this.deliver(ip, server));
   /** A file with the API's token. */
   readonly tokenFile: string;
+  /** The time within which the router last changed a route. */
+  lastSwitch: Window = { fromMs: 0, toMs: 0 };
   private readonly owners = new Map<string, CloudServer>();
 
   private constructor(private readonly lab: Lab) {
@@ -123,7 +128,9 @@ export class Cloud {
     // Both servers may send while the route changes, so that the switch itself loses no packet.
     await this.allowSenders({ ip, server });
     const nextHop = ip.includes(":") ? ipv6Of(server.address) : server.address;
+    const fromMs = monotonicMs();
     await runOrFail(["ip", "route", "replace", ip, "via", nextHop]);
+    this.lastSwitch = { fromMs, toMs: monotonicMs() };
     this.owners.set(ip, server);
     await this.allowSenders();
   }
