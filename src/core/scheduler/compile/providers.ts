@@ -43,7 +43,11 @@ export function withProviderRules(
 }
 
 /** Returns the node to which the provider delivers the address, as far as the cluster knows. */
-export function deliveringNode({ settings }: CompileContext, { resource }: ObservedInstance): NodeSettings | undefined {
+export function deliveringNode({ settings }: CompileContext, address: ObservedInstance): NodeSettings | undefined {
+  const { resource, active, migration } = address;
+  // Without `owner`, a lone node names itself only after `switch_time`, so the newest sighting of a pair may be stale.
+  const isBlind = settings.nodes.some((node) => providerReport(node, resource.id)?.isBlind);
+  if (isBlind && active.length > 1 && !migration) return undefined;
   const sighting = newestSighting(settings.nodes, resource.id);
   return settings.nodes.find(({ name }) => namesNode(sighting, name));
 }
