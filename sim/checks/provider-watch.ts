@@ -7,9 +7,10 @@ import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import { currentView } from "../../src/core/scheduler/current.js";
 import { assessServices } from "../../src/core/services/assessment.js";
+import type { Machine } from "../world/machine.js";
 import type { World } from "../world/world.js";
-import { ClientService } from "./client-service.js";
 import { dcStates } from "./convergence.js";
+import { PROVIDER_VIP, writtenPrimitives } from "./documented-rules.js";
 import { Violation } from "./violation.js";
 
 /** The time within which the cluster notices and repairs a fault, by the evidence that it has. */
@@ -21,17 +22,28 @@ const SAMPLE_MS: Millis = 100;
 const STATUS_SAMPLE_MS: Millis = 2000;
 
 export class ProviderWatch<State> {
-  readonly clients: ClientService<State>;
   #nextStatusAt: Millis = 0;
   /** The false state that the status has shown at every sample since then. */
   #falseState: { readonly state: string; readonly since: Millis } | undefined;
 
   constructor(
     private readonly world: World<State>,
-    private readonly address: ResourceId,
     private readonly service: ResourceId,
-  ) {
-    this.clients = new ClientService(world, world.invariants.configuration, address);
+  ) {}
+
+  /**
+   * Returns the node that serves the first address, unless a client of any address gets no service. During a move, the
+   * addresses may be served by different nodes.
+   */
+  servingNode(): NodeName | undefined {
+    const { world } = this;
+    const primitives = writtenPrimitives(world.invariants.configuration).filter(({ isFenceDevice }) => !isFenceDevice);
+    const works = ({ resources }: Machine<State>) =>
+      primitives.every(({ id, agent }) =>
+        agent === "ocf:quorate:check" ? resources.checks.isSound(id) : agent === PROVIDER_VIP || resources.serves(id),
+      );
+    const servers = this.#resources.map((resource) => world.segment.server(resource));
+    return servers.every((node) => node !== undefined && works(world.machine(node))) ? servers[0] : undefined;
   }
 
   /** Returns whether the address probe has ports, and another node to try them. */
@@ -56,20 +68,28 @@ export class ProviderWatch<State> {
   }
 
   requireServed(withinMs: Millis, situation: string): void {
-    if (!this.run(withinMs, () => this.clients.servingNode() !== undefined))
+    if (!this.run(withinMs, () => this.servingNode() !== undefined))
       this.violate(`S9: clients are not served ${situation}`, { withinMs });
   }
 
   /** Requires that some node serves at every sample. */
   requireUninterrupted(durationMs: Millis, situation: string): void {
-    if (this.run(durationMs, () => this.clients.servingNode() === undefined))
+    if (this.run(durationMs, () => this.servingNode() === undefined))
       this.violate(`S13: clients were interrupted ${situation}`);
   }
 
   violate(rule: string, details: object = {}): never {
     const { segment, provider } = this.world;
-    const destinations = segment.deliveredAddresses(this.address).map((address) => provider.destination(address));
-    throw new Violation(rule, { holders: this.world.holders(this.address), destinations, ...details });
+    const destinations = [...segment.providerAddresses.keys()].map((address) => provider.destination(address));
+    throw new Violation(rule, { holders: this.#holders, destinations, ...details });
+  }
+
+  get #resources(): ResourceId[] {
+    return [...this.world.segment.providerAddresses.values()];
+  }
+
+  get #holders(): NodeName[] {
+    return this.#resources.flatMap((resource) => this.world.holders(resource));
   }
 
   #checkStatus(): void {
@@ -86,7 +106,7 @@ export class ProviderWatch<State> {
   /** Returns `up` or `down` if a quorate DC says so although clients see the opposite. */
   #findFalseState(): string | undefined {
     const { world } = this;
-    const server = this.clients.servingNode();
+    const server = this.servingNode();
     const states = dcStates(world).flatMap((dc) => {
       const seesServer = server === undefined || dc.view?.members.some(({ node }) => node === server);
       if (!dc.quorate || !seesServer) return [];
@@ -100,19 +120,21 @@ export class ProviderWatch<State> {
   #noticeMs(): Millis | undefined {
     const { provider, segment } = this.world;
     // An outside server answers the probe.
-    if (this.hasProbe && !segment.isDeliveredOutside(this.address)) return NOTICE_MS.probe;
+    if (this.hasProbe && !this.#resources.some((resource) => segment.isDeliveredOutside(resource)))
+      return NOTICE_MS.probe;
     const readsOwner = (node: NodeName) => ["works", "locked"].includes(provider.condition(node));
-    const hasOwner = provider.operations.includes("owner") && this.world.holders(this.address).every(readsOwner);
+    const hasOwner = provider.operations.includes("owner") && this.#holders.every(readsOwner);
     return hasOwner ? NOTICE_MS.owner : undefined;
   }
 }
 
 /**
- * Throws a `Violation` if the cluster has made too many calls since that time. `events` is the number of faults and
+ * Throws a `Violation` if the cluster has made too many calls for one resource since that time. `events` is the number of faults and
  * requests in the period.
  */
 export function checkCalls<State>(world: World<State>, since: Millis, events: number): void {
   const limit = Math.floor((world.now - since) * CALLS_PER_MS + events * CALLS_PER_EVENT);
-  const calls = world.provider.calls.filter(({ at }) => at >= since).length;
+  const resources = world.provider.calls.flatMap(({ at, call }) => (at >= since ? call.resource : []));
+  const calls = Math.max(0, ...[...new Set(resources)].map((id) => resources.filter((each) => each === id).length));
   if (calls > limit) throw new Violation("S13: too many calls to the provider", { calls, limit, since, events });
 }

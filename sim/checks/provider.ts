@@ -64,7 +64,7 @@ class Trial<State> {
     private readonly subject: Subject,
   ) {
     this.random = new Random(world.options.seed, "provider");
-    this.watch = new ProviderWatch(world, subject.address, subject.service);
+    this.watch = new ProviderWatch(world, subject.service);
   }
 
   run(): void {
@@ -123,8 +123,7 @@ class Trial<State> {
     const isSeamless = this.subject.migrates && (delayMs === 0 || (hasOwner && !undo.startsWith("restart")));
     if (isSeamless) this.watch.requireUninterrupted(SETTLE_MS, "by a planned move");
     else this.watch.run(SETTLE_MS);
-    if (delayMs === 0 && this.watch.clients.servingNode() === holder)
-      this.watch.violate("S9: a planned move has not happened");
+    if (delayMs === 0 && this.watch.servingNode() === holder) this.watch.violate("S9: a planned move has not happened");
     if (hasOwner || this.watch.hasProbe) this.watch.requireServed(this.repairMs + delayMs, "after a planned move");
     this.undoMove(undo);
   }
@@ -144,7 +143,7 @@ class Trial<State> {
 
   private disturbSplitPair(): void {
     const { world, random, watch } = this;
-    const server = watch.clients.servingNode();
+    const server = watch.servingNode();
     const delayMs = this.spoilNextCall();
     const firstLine = world.trace.length;
     if (server !== undefined && random.chance(0.6)) {
@@ -190,7 +189,8 @@ class Trial<State> {
     if (!world.segment.isDeliveredOutside(this.subject.address))
       watch.violate("S13: the address was taken from an outside server");
     this.step(`boot-if-off ${this.holder}`);
-    this.misdeliver();
+    this.misdeliveries.push(world.now);
+    this.assignAtConsole(random.pick(["nobody", ...world.options.nodes]));
     watch.requireServed(SLOW_REPAIR_MS, "after an outside server has released the address");
   }
 
@@ -245,7 +245,7 @@ class Trial<State> {
   private crashServer(): void {
     const { world, watch, holder } = this;
     const server = writtenPrimitives(world.invariants.configuration).find(
-      ({ id, isFenceDevice }) => id !== this.subject.address && !isFenceDevice,
+      ({ agent, isFenceDevice }) => agent !== PROVIDER_VIP && !isFenceDevice,
     );
     if (!server) return;
     const isCheck = server.agent === "ocf:quorate:check";
@@ -308,13 +308,14 @@ class Trial<State> {
   }
 
   private misdeliver(): void {
-    const server = this.watch.clients.servingNode();
+    const server = this.watch.servingNode();
     this.misdeliveries.push(this.world.now);
-    this.assignAtConsole(this.random.pick(["nobody", ...this.world.options.nodes.filter((node) => node !== server)]));
+    const destination = this.random.pick(["nobody", ...this.world.options.nodes.filter((node) => node !== server)]);
+    this.assignAtConsole(destination, this.random.chance(0.5) ? this.addresses : [this.random.pick(this.addresses)]);
   }
 
-  private assignAtConsole(destination: string): void {
-    for (const address of this.addresses) this.step(`provider console ${address} ${destination}`);
+  private assignAtConsole(destination: string, addresses = this.addresses): void {
+    for (const address of addresses) this.step(`provider console ${address} ${destination}`);
   }
 
   /** Executes a step, and records its text so that a failure can be saved as a scenario. */
@@ -336,7 +337,7 @@ class Trial<State> {
     } while (world.provider.isSwitching);
     if (!watch.run(SLOW_REPAIR_MS, () => assessmentProblems(world).length === 0))
       watch.violate("S11: the assessment differs from what clients see", { problems: assessmentProblems(world) });
-    this.holder = watch.clients.servingNode() ?? watch.violate("S9: clients are not served steadily");
+    this.holder = watch.servingNode() ?? watch.violate("S9: clients are not served steadily");
   }
 
   // --- the world
@@ -348,7 +349,7 @@ class Trial<State> {
   }
 
   private get addresses(): string[] {
-    return this.world.segment.deliveredAddresses(this.subject.address);
+    return [...this.world.segment.providerAddresses.keys()];
   }
 
   private get standbys(): NodeName[] {

@@ -1,6 +1,6 @@
 /** Draws the test cases in which a provider moves the address. */
 import type { Millis } from "../../src/core/model/duration.js";
-import type { Random } from "../random.js";
+import type { Random, Weighted } from "../random.js";
 import { API_CONDITIONS } from "../world/provider.js";
 import { drawCabledCluster } from "./cables.js";
 import type { DrawnCluster } from "./cluster.js";
@@ -11,6 +11,14 @@ import { drawFocus, drawTimeline, type TimedStep } from "./timeline.js";
 
 /** A trial lasts many minutes, and most of its cost is heartbeats. */
 const TRIAL_TOKEN_MS: Millis = 2000;
+/** All but the last draw their own faults. */
+const CHECKS: readonly Weighted<string>[] = [
+  [6, "provider"],
+  [1, "maintenance"],
+  [1, "resumed-node"],
+  [1, "assessment"],
+  [9, "convergence"],
+];
 const DRIVERS = [
   "assign owner ready",
   "assign owner ready",
@@ -21,18 +29,22 @@ const DRIVERS = [
 ];
 
 /**
- * Returns a test case for two or three nodes: `check provider`, or the usual random events together with those of the
+ * Returns a test case for two or three nodes: a check that draws its own faults, or the usual random events together with those of the
  * provider.
  */
 export function drawProviderCase(random: Random, nodeCount: number, durationMs: Millis) {
-  const isTrial = random.chance(0.5);
+  const check = random.pickWeighted(CHECKS);
+  const isTrial = check !== "convergence";
   const machines: DrawnCluster = {
     ...drawCabledCluster(random, Math.max(2, nodeCount)),
     ...(random.chance(0.2) && { fencing: "one", devices: ["power"] }),
     ...(isTrial ? { tokenMs: TRIAL_TOKEN_MS, links: 1, watchdogMs: undefined } : { bootMs: 8000 }),
   };
   const { services, checks, lines } = drawProviderSetup(random, machines, !isTrial);
-  const configuration = [...lines, ...(machines.fencing === "one" ? fencingLines(machines, []) : [])];
+  const configuration = [
+    ...lines,
+    ...(machines.fencing === "one" ? fencingLines(machines, isTrial ? ["stonith-action=off"] : []) : []),
+  ];
   const driver = random.pick(DRIVERS);
   const start = [
     `provider driver ${driver}`,
@@ -41,7 +53,7 @@ export function drawProviderCase(random: Random, nodeCount: number, durationMs: 
     ...(!driver.includes("owner") || random.chance(0.7) ? ["listen 80"] : []),
     ...(random.chance(0.5) ? [`provider console ${PROVIDER_ADDRESS} ${random.pick(machines.nodes)}`] : []),
   ].map((text) => ({ at: 0, text }));
-  if (isTrial) return { machines, configuration, steps: [...start, { at: 0, text: "check provider" }] };
+  if (isTrial) return { machines, configuration, steps: [...start, { at: 0, text: `check ${check}` }] };
   const usual = drawTimeline(random, machines, services, drawFocus(random, machines, services), durationMs);
   const events = [
     ...drawProviderEvents(random, machines, usual, driver.includes("owner")),

@@ -98,7 +98,7 @@ export function drawProviderSetup(random: Random, cluster: DrawnCluster, mayPref
   ]);
   const setup = parseSetup(kind, {
     name: ["web"],
-    vip: [PROVIDER_ADDRESS],
+    vip: [PROVIDER_ADDRESS, ...(random.chance(0.2) ? ["2001:2::100"] : [])],
     provider: ["/usr/local/bin/driver"],
     ...options,
     ...(mayPrefer && random.chance(0.3) && { prefer: [random.pick(cluster.nodes)] }),
