@@ -12,7 +12,7 @@ npm run --silent check:imports
 npm run --silent check:unused
 node dist/scripts/reference/main.js --check
 if command -v shellcheck >/dev/null 2>&1; then
-  git ls-files bin/quorate-certbot resource-agents alert-agents provider-drivers scripts deploy systemd lab/manual lab/programs .ci/run | while read -r file; do
+  git ls-files bin/quorate-certbot resource-agents alert-agents provider-drivers scripts deploy systemd examples/aws-driver lab/manual lab/programs .ci/run | while read -r file; do
     case $(head -n 1 "$file") in '#!/bin/sh' | '#!/bin/bash' | '# shellcheck shell='*) shellcheck -x "$file" ;; esac
   done
 fi

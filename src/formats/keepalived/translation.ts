@@ -9,7 +9,7 @@ import type { Configuration, Values } from "../../core/cib/configuration.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
-import { shellQuote } from "../../core/model/shell.js";
+import { shellLine } from "../../core/model/shell.js";
 import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
 import type { Problem } from "../common/problem.js";
@@ -185,13 +185,13 @@ function hasNoAddress({ routers }: FailoverUnit): boolean {
 
 /** Names the set-up that can replace a unit whose notify script calls a provider. `proxy` is the one that it tracks. */
 function suggestProvider({ from }: FailoverUnit, proxy: string | undefined, builder: ImportBuilder): void {
-  const setup = proxy ? `load-balancer --vip ADDRESS --proxy ${shellQuote(proxy)}` : "address --vip ADDRESS";
+  const setup = proxy ? ["load-balancer", "--vip", "ADDRESS", "--proxy", proxy] : ["address", "--vip", "ADDRESS"];
   builder.addNote(
     "unneeded",
     from,
     "has no address; if a notify script moves one through a provider's API, nothing repairs a call that fails or comes late. " +
-      `The cluster can make these calls instead: \`crm setup ${setup} --provider hetzner --token-file FILE\`, or ` +
-      "`--provider /PATH` for a driver of your own; see docs/how-to/cloud.md",
+      `To let the cluster make these calls, replace this instance's resources with \`crm setup ${shellLine(setup)} --provider hetzner\`, ` +
+      'or name your own driver; see "Replace the script" in docs/how-to/migrate-from-keepalived.md',
   );
 }
 
