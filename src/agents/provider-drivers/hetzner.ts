@@ -51,7 +51,8 @@ async function run(operation: string, address: string, token: string): Promise<s
   if (operation === "assign")
     return owner === self ? "" : hcloud(token, "floating-ip", "assign", String(floatingIp.id), self);
   // The API has no dry run. An update without values changes nothing, but fails for a token that can only read.
-  hcloud(token, "floating-ip", "update", String(floatingIp.id));
+  // The permissions of a token never change, so that test is not repeated.
+  if (!process.env.QUORATE_REPEAT) hcloud(token, "floating-ip", "update", String(floatingIp.id));
   return self;
 }
 

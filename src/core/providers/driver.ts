@@ -27,6 +27,8 @@ export interface Driver {
 export interface DriverCall extends Driver {
   readonly resource: ResourceId;
   readonly operation: DriverOperation;
+  /** This `ready` has passed here before with the same parameters, so the driver may omit its costly tests. */
+  readonly isRepeat?: true;
 }
 
 /** A `reason` is one short line without the token. It is the driver's text, so it is not public. */

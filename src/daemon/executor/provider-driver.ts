@@ -90,6 +90,7 @@ function execute(call: DriverCall, address: string, node: NodeName, user: User |
       ...(user ? {} : ownAccountVariables()),
       QUORATE_NODE: node,
       QUORATE_ENDPOINT: endpoint,
+      ...(call.isRepeat && { QUORATE_REPEAT: "1" }),
     },
   };
   const { command, environment } = user ? asUser(user, driver) : driver;

@@ -66,6 +66,16 @@ await inLab(import.meta.url, () => {
       await waitForStatus(/Verdict: healthy/);
     });
 
+    test("a repeated test of a node's access only reads", async () => {
+      const count = (method: string) => cloud.api.requests.filter((each) => each.includes(` ${method} `)).length;
+      const [reads, writes] = [count("GET"), count("PUT")];
+      const standby = standbyOf(await waitUntilServed());
+      await delay(2500);
+      await cluster.crm("--dry-run", "resource", "move", "lb", standby);
+      await eventually("the nodes have tested their access", () => assert.ok(count("GET") >= reads + 3));
+      assert.equal(count("PUT"), writes);
+    });
+
     test("in a planned move, the old node serves until the provider has switched", async () => {
       const source = await waitUntilServed();
       cloud.api.switchMs = 3000;

@@ -77,7 +77,7 @@ function advance(context: StepContext, address: ProviderAddress): void {
   const call = nextCall(reconciler, facts);
   if (call && call.at <= facts.now) {
     reconciler = beginCall(reconciler, call.operation, facts.now);
-    running = startCall(context, target, call.operation);
+    running = startCall(context, target, call.operation, reconciler);
   }
   const next = {
     target,
@@ -93,11 +93,21 @@ function advance(context: StepContext, address: ProviderAddress): void {
   recordServers(context, target, facts.servers);
 }
 
-function startCall(context: StepContext, { resource, driver }: ProviderTarget, operation: DriverOperation) {
+function startCall(
+  context: StepContext,
+  { resource, driver }: ProviderTarget,
+  operation: DriverOperation,
+  { server }: Reconciler,
+) {
   const correlationId = context.allocateCorrelationId();
+  const isRepeat = operation === "ready" && server !== undefined;
   if (operation === "assign")
     context.trace("info", "provider.assign", { resource }, `${resource}: asking the provider to deliver it here`);
-  context.emit({ kind: "run-driver", correlationId, call: { ...driver, resource, operation } });
+  context.emit({
+    kind: "run-driver",
+    correlationId,
+    call: { ...driver, resource, operation, ...(isRepeat && { isRepeat }) },
+  });
   return { correlationId, driver };
 }
 

@@ -46,9 +46,13 @@ export function gatherFacts(context: StepContext, target: ProviderTarget): Facts
         : "none",
     probe: probeEvidence(state.status.nodes[self], target),
     worksElsewhere: peers.some((peer) => providerReport(peer, resource)?.access?.kind === "works"),
-    testIntervalMs: TEST_INTERVAL_MS * Math.max(1, Object.keys(state.providers.addresses).length),
+    testIntervalMs: TEST_INTERVAL_MS * Math.max(1, countAddresses(context)),
     switchMs,
   };
+}
+
+function countAddresses({ state }: StepContext): number {
+  return Object.values(state.providers.addresses).flatMap(({ target }) => target.driver.addresses).length;
 }
 
 export function findFailingPeers(context: StepContext, resource: ResourceId): NodeName[] {
