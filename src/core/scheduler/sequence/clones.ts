@@ -9,6 +9,7 @@ import type { LifeCycleStep, Plan, StepOperation } from "../diff/plan.js";
 import { resourceAction } from "./actions.js";
 import type { Vertex } from "./graph-builder.js";
 import { type NotifiedInstance, notificationVariables, notifyVariables } from "./notification-variables.js";
+import { isPlannedCloneStop, runsMasterCommand } from "./notify-scripts.js";
 import type { TransitionBuilder } from "./transition.js";
 
 /** Agents interpret the notification variables on the assumption that a clone's steps run in these phases. */
@@ -35,6 +36,28 @@ export function orderClonePhases(transition: TransitionBuilder): void {
 function isLeavingProxy({ model, steps }: TransitionBuilder, replica: readonly number[]): boolean {
   const proxies = replica.filter((index) => waitsForDrain(instanceAt(model, index).resource.agent));
   return findSteps(steps, proxies, "stop").length > 0 && findSteps(steps, replica, "start").length === 0;
+}
+
+/**
+ * Orders planned stops after the notify scripts of other nodes (notify-scripts.ts). It must come after all other orderings,
+ * to see which actions wait for a stop.
+ */
+export function orderStopsAfterNotifyScripts(transition: TransitionBuilder): void {
+  const { model, graph } = transition;
+  const steps = transition.steps.flat();
+  if (!steps.some((step) => runsMasterCommand(model, step))) return;
+  const stopsByNode = groupBy(
+    steps.filter((step) => isPlannedCloneStop(model, step)),
+    ({ node }) => node,
+  );
+  for (const [node, stops] of stopsByNode) {
+    const activations = steps.filter((step) => step.node !== node && isActivation(step.operation));
+    const urgent = graph.predecessorsOf(transition.vertices(activations));
+    graph.prefer(
+      transition.vertices(activations.filter((step) => runsMasterCommand(model, step))),
+      transition.vertices(stops).filter((vertex) => !urgent.has(vertex)),
+    );
+  }
 }
 
 /**

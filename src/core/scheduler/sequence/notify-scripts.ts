@@ -2,18 +2,17 @@
  * Quorate rule: a planned stop of a clone instance waits for the MASTER command of `ocf:quorate:notify` on another node.
  * That command may ask a provider to deliver an address elsewhere, and until then clients still reach the old node's proxy.
  *
- * The rule reads only the present plan, because the old node is no longer known when a move is scheduled again halfway.
+ * `orderStopsAfterNotifyScripts` in clones.ts applies the rule.
+ * It reads only the present plan, because the old node is no longer known when a move is scheduled again halfway.
  *
  * Never: this rule delays a recovery, or a start or promotion on another node.
  */
 import { isHelperAgent, traitsOf } from "../../cib/agent-traits.js";
-import { groupBy } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import type { Model } from "../compile/model.js";
 import { needsTicket } from "../compile/tickets.js";
-import { activityOn, instanceAt, isActivation } from "../diff/lookup.js";
+import { activityOn, instanceAt } from "../diff/lookup.js";
 import type { LifeCycleStep, Plan, StepCause } from "../diff/plan.js";
-import type { TransitionBuilder } from "./transition.js";
 
 /** The longest time for which a script that hangs delays a standby or a shutdown. */
 const SCRIPT_WAIT_MS: Millis = 60_000;
@@ -30,31 +29,12 @@ export function scriptWaitMs(model: Model, plan: Plan, step: LifeCycleStep): Mil
   return isAwaited ? SCRIPT_WAIT_MS : undefined;
 }
 
-/** Applies the rule. It must come after all other orderings, to see which actions wait for a stop. */
-export function orderStopsAfterNotifyScripts(transition: TransitionBuilder): void {
-  const { model, graph } = transition;
-  const steps = transition.steps.flat();
-  if (!steps.some((step) => runsMasterCommand(model, step))) return;
-  const stopsByNode = groupBy(
-    steps.filter((step) => isPlannedCloneStop(model, step)),
-    ({ node }) => node,
-  );
-  for (const [node, stops] of stopsByNode) {
-    const activations = steps.filter((step) => step.node !== node && isActivation(step.operation));
-    const urgent = graph.predecessorsOf(transition.vertices(activations));
-    graph.prefer(
-      transition.vertices(activations.filter((step) => runsMasterCommand(model, step))),
-      transition.vertices(stops).filter((vertex) => !urgent.has(vertex)),
-    );
-  }
-}
-
-function runsMasterCommand(model: Model, { instance, operation }: LifeCycleStep): boolean {
+export function runsMasterCommand(model: Model, { instance, operation }: LifeCycleStep): boolean {
   return operation === "promote" && traitsOf(instanceAt(model, instance).resource.agent).role === "notifier";
 }
 
 /** Returns whether the step stops a sound instance that may serve clients while another node runs the same. */
-function isPlannedCloneStop(model: Model, step: LifeCycleStep): boolean {
+export function isPlannedCloneStop(model: Model, step: LifeCycleStep): boolean {
   if (step.operation !== "stop" || step.implied || step.blocked || !PLANNED_CAUSES.includes(step.cause.kind))
     return false;
   const instance = instanceAt(model, step.instance);

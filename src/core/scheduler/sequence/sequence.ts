@@ -8,9 +8,8 @@ import { findStepsOnSide, firstActivationStep, instanceAt, isActivation, isMigra
 import type { LifeCycleStep, Plan, Probe } from "../diff/plan.js";
 import type { TransitionGraph } from "../graph.js";
 import { monitorAction } from "./actions.js";
-import { addNotifications, orderClonePhases, variablesByInstance } from "./clones.js";
+import { addNotifications, orderClonePhases, orderStopsAfterNotifyScripts, variablesByInstance } from "./clones.js";
 import type { Vertex } from "./graph-builder.js";
-import { orderStopsAfterNotifyScripts } from "./notify-scripts.js";
 import { orderOwnProbes, orderProbesAfterPredecessors, orderRelatedProbes } from "./probes.js";
 import { TransitionBuilder } from "./transition.js";
 
