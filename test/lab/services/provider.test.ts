@@ -68,7 +68,8 @@ await inLab(import.meta.url, () => {
 
     test("a repeated test of a node's access only reads", async () => {
       const count = (method: string) => cloud.api.requests.filter((each) => each.includes(` ${method} `)).length;
-      const [reads, writes] = [count("GET"), count("PUT")];
+      const reads = count("GET");
+      const writes = count("PUT");
       const standby = standbyOf(await waitUntilServed());
       await delay(2500);
       await cluster.crm("--dry-run", "resource", "move", "lb", standby);
