@@ -7,6 +7,7 @@
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import {
+  combineResults,
   DRIVER_TIMEOUTS_MS,
   type DriverCall,
   type DriverOperation,
@@ -135,16 +136,19 @@ export class Provider {
     if (condition === "refuses" || call.token !== (this.token ?? call.token))
       return { kind: "refused", reason: "simulated: the token is not valid" };
     if (operation === "ready") return { kind: "ready", server: serverOf(node) };
-    if (operation === "owner") return this.#owner(node, addresses);
+    if (operation === "owner")
+      return combineResults(
+        addresses,
+        addresses.map((address) => this.#owner(node, address)),
+      );
     if (condition === "locked" || addresses.some((address) => this.#locked.has(address)))
       return { kind: "unknown", reason: "simulated: the address is locked" };
     return this.#assign(node, addresses);
   }
 
-  #owner(node: NodeName, addresses: readonly string[]): DriverResult {
-    const lacking = addresses.find((address) => !this.deliversTo(node, address));
-    if (lacking === undefined) return { kind: "self" };
-    const destination = this.destination(lacking);
+  #owner(node: NodeName, address: string): DriverResult {
+    if (this.deliversTo(node, address)) return { kind: "self" };
+    const destination = this.destination(address);
     if (destination.kind === "nobody") return { kind: "nobody" };
     return { kind: "server", server: serverOf(describeDestination(destination)) };
   }

@@ -1,6 +1,7 @@
 /** The calls of a provider's driver, as a host runs them. docs/reference/provider-drivers.md has the protocol. */
 import type { Values } from "../cib/configuration.js";
 import { addressesIn } from "../cib/setups/setups.js";
+import { at } from "../model/collections.js";
 import type { Millis } from "../model/duration.js";
 import type { Name, ResourceId } from "../model/names.js";
 
@@ -37,12 +38,15 @@ export type DriverResult =
   | { readonly kind: "accepted" }
   /** Of `ready`: this node may assign the addresses. `server` is its id at the provider. */
   | { readonly kind: "ready"; readonly server: Name }
-  /** Of `owner`. `self` means all of the addresses; the others describe the first one that this node lacks. */
-  | { readonly kind: "self" | "nobody" }
-  | { readonly kind: "server"; readonly server: Name }
+  /** Of `owner`. `self` means all of the addresses. */
+  | { readonly kind: "self" }
+  /** Of `owner`, about the first address that this node lacks. With several addresses, `lacking` has all that it lacks. */
+  | (OtherOwner & { readonly lacking?: readonly (OtherOwner & { readonly address: Name })[] })
   /** The driver does not implement this optional operation. */
   | { readonly kind: "unsupported" }
   | DriverFailure;
+
+export type OtherOwner = { readonly kind: "nobody" } | { readonly kind: "server"; readonly server: Name };
 
 /**
  * `refused`: a repetition would fail too, as with a wrong token, an unknown address or a missing tool. `unknown`: any
@@ -57,4 +61,19 @@ export interface DriverFailure {
 export function driverOf(params: Values): Driver {
   const { provider = "", endpoint = "", token = "" } = params;
   return { provider, addresses: addressesIn(params), endpoint, token };
+}
+
+/** Of the results for several addresses, the first of these kinds stands for all. */
+const PRECEDENCE: readonly DriverResult["kind"][] = ["refused", "unknown", "unsupported"];
+
+/** Returns the result of a call, given that of the driver's run for each of its addresses. */
+export function combineResults(addresses: readonly Name[], results: readonly DriverResult[]): DriverResult {
+  const [decisive] = PRECEDENCE.flatMap((kind) => results.filter((result) => result.kind === kind));
+  if (decisive || results.length === 1) return decisive ?? at(results, 0);
+  const lacking = results.flatMap((result, index) =>
+    result.kind === "server" || result.kind === "nobody" ? { ...result, address: at(addresses, index) } : [],
+  );
+  if (!lacking[0]) return at(results, 0);
+  const { address: _, ...first } = lacking[0];
+  return { ...first, lacking };
 }

@@ -1,14 +1,31 @@
 /** Interprets the answers of `owner`. */
 import type { Owner, Sighting } from "../cib/health/provider-reports.js";
 import { deepEqual } from "../model/deep-equal.js";
+import type { Name } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { DriverResult } from "./driver.js";
 import type { Facts } from "./state.js";
 
 export type OwnerResult = Extract<DriverResult, { readonly kind: "self" | "nobody" | "server" }>;
 
+export interface Reading {
+  /** If the addresses have several owners, a server outside the cluster stands for them. */
+  readonly owner: Owner;
+  /** Of several addresses, those that this node lacks, and that no outside server has. */
+  readonly assignable: readonly Name[];
+}
+
+export function interpretReading(result: OwnerResult, known: Sighting | undefined, facts: Facts): Reading {
+  const lacking = (result.kind === "self" ? undefined : result.lacking) ?? [];
+  const owners = lacking.map((each) => ({ address: each.address, owner: identifyOwner(each, known, facts) }));
+  return {
+    owner: owners.find(({ owner }) => owner.kind === "outside")?.owner ?? identifyOwner(result, known, facts),
+    assignable: owners.flatMap(({ address, owner }) => (owner.kind === "outside" ? [] : address)),
+  };
+}
+
 /** Returns the owner that an answer means. A server is outside the cluster only if the ids of all candidates are known. */
-export function identifyOwner(result: OwnerResult, known: Sighting | undefined, facts: Facts): Owner {
+function identifyOwner(result: OwnerResult, known: Sighting | undefined, facts: Facts): Owner {
   const { self, candidates, servers } = facts;
   if (result.kind !== "server") return result.kind === "self" ? { kind: "node", node: self } : { kind: "nobody" };
   const { server } = result;

@@ -14,14 +14,16 @@ import {
   type ProviderReport,
 } from "../cib/health/provider-reports.js";
 import { formatDuration, type Millis } from "../model/duration.js";
+import type { Name } from "../model/names.js";
 import type { DriverFailure, DriverOperation, DriverResult } from "./driver.js";
-import { identifyOwner, type OwnerResult, sight } from "./owners.js";
+import { interpretReading, type OwnerResult, sight } from "./owners.js";
 import type { Facts, Reconciler, Tenure } from "./state.js";
 
 /** A new address waits at most this long for a node to find out who has it. */
 const FIRST_REPORT_MS: Millis = 3000;
-/** A request does not repeat a test that is this recent. */
-const FRESH_MS: Millis = 2000;
+/** Any user who may read the status can request tests, and must not use up the provider's limit on calls. */
+const MAX_REQUESTS = 10;
+const REQUEST_WINDOW_MS: Millis = 900_000;
 /** A requested test that takes longer counts as failed, because the command that waits for it gives up after 5 s. */
 const REQUEST_TIMEOUT_MS: Millis = 4000;
 /** A single error is common, so a test is repeated before its failure counts. */
@@ -49,24 +51,52 @@ const CONTESTED_PAUSE_MS: Millis = 120_000;
 const STALE_PROBE_MS: Millis = 1000;
 
 export function initialReconciler(now: number): Reconciler {
-  return { createdAt: now, lacks: [], failures: 0, hasLooked: false, testAt: now, testedAt: -Infinity, repairs: [] };
+  return {
+    createdAt: now,
+    lacks: [],
+    failures: 0,
+    hasLooked: false,
+    testAt: now,
+    testedAt: -Infinity,
+    requests: [],
+    repairs: [],
+  };
 }
 
 /** Returns the state for a new token, endpoint or driver. It keeps what is known about the address, and tests the rest. */
 export function withNewDriver({ createdAt, call, sighting, tenure, repairs }: Reconciler, now: number): Reconciler {
   const fresh = { ...initialReconciler(now), createdAt, call, sighting, repairs };
-  return { ...fresh, tenure: tenure && { ...tenure, readAt: now, assignAt: now, assignFailures: 0, isCutOff: false } };
+  return {
+    ...fresh,
+    tenure: tenure && {
+      ...tenure,
+      readAt: now,
+      assignAt: now,
+      assignFailures: 0,
+      isCutOff: false,
+      reading: "none",
+      assignable: [],
+    },
+  };
 }
 
-/** Returns the state with an early test of the access. With `isRequest`, an administrator waits for the result. */
-export function withEarlyTest(state: Reconciler, now: number, isRequest: boolean): Reconciler {
-  if (isRequest && now < state.testedAt + FRESH_MS && state.failures === 0) return state;
-  const { tenure, testAt, testedAt, requestedAt } = state;
-  const at = isRequest ? now : Math.max(now, testedAt + FRESH_MS);
+/** Returns the state with a test of the access for which an administrator waits, unless there have been too many. */
+export function withRequestedTest(state: Reconciler, now: number): Reconciler {
+  const requests = state.requests.filter((time) => now < time + REQUEST_WINDOW_MS);
+  if (requests.length >= MAX_REQUESTS || state.requestedAt !== undefined) return state;
+  return withTestAt({ ...state, requestedAt: now, requests: [...requests, now] }, now);
+}
+
+/** Returns the state with an early test of the access, because that of another node has changed. */
+export function withEarlyTest(state: Reconciler, now: number): Reconciler {
+  return withTestAt(state, Math.max(now, state.testedAt + RETEST_MS));
+}
+
+function withTestAt(state: Reconciler, at: number): Reconciler {
+  const { tenure, testAt } = state;
   return {
     ...state,
     testAt: Math.min(testAt, at),
-    requestedAt: requestedAt ?? (isRequest ? now : undefined),
     tenure: tenure && { ...tenure, readAt: Math.min(tenure.readAt, at), assignAt: hastenRetry(tenure, at) },
   };
 }
@@ -129,6 +159,7 @@ function beginTenure({ sighting }: Reconciler, { now, self, wasFound, probe, com
     assignAt: now,
     attempts: 0,
     assignFailures: 0,
+    assignable: [],
     mayTake: false,
     isCutOff: false,
     probe,
@@ -194,7 +225,7 @@ export function nextCall(state: Reconciler, facts: Facts): PlannedCall | undefin
 
 function plannedAssign(state: Reconciler, facts: Facts): PlannedCall | undefined {
   const { tenure } = state;
-  if (!tenure || !mayAssign(state, tenure, facts)) return undefined;
+  if (!tenure || !mayAssign(state, facts)) return undefined;
   const { waitingSince, reading, acceptedAt, assignAt } = tenure;
   const call = { operation: "assign", at: assignAt } as const;
   if (!state.lacks.includes("owner")) {
@@ -206,9 +237,14 @@ function plannedAssign(state: Reconciler, facts: Facts): PlannedCall | undefined
   return facts.probe === "silent" ? call : { ...call, at: Math.max(assignAt, acceptedAt + BLIND_REPEAT_MS) };
 }
 
-function mayAssign(state: Reconciler, { mayTake }: Tenure, facts: Facts): boolean {
+function mayAssign(state: Reconciler, facts: Facts): boolean {
   if (facts.role !== "holder" || !facts.mayAssign || mustYield(state, facts)) return false;
-  return mayTake || state.sighting?.owner.kind !== "outside";
+  return restrictedAddresses(state)?.length !== 0;
+}
+
+/** Returns the addresses that the holder may assign while an outside server has the others, or undefined for all. */
+export function restrictedAddresses({ tenure, sighting }: Reconciler): readonly Name[] | undefined {
+  return sighting?.owner.kind === "outside" && !tenure?.mayTake ? (tenure?.assignable ?? []) : undefined;
 }
 
 /** Returns whether a node of a split pair must give the address up, because its peer has taken it. */
@@ -285,8 +321,8 @@ function failingAccess({ kind, reason }: DriverFailure, earlier: ProviderAccess 
 }
 
 function withOwner(state: Reconciler, result: OwnerResult, facts: Facts): Reconciler {
-  const seen = { ...state, sighting: sight(identifyOwner(result, state.sighting, facts), state.sighting) };
-  const read = withTenure(seen, { reading: "answered" });
+  const { owner, assignable } = interpretReading(result, state.sighting, facts);
+  const read = withTenure({ ...state, sighting: sight(owner, state.sighting) }, { reading: "answered", assignable });
   if (result.kind !== "self") return startWaiting(read, facts.now);
   const isNew = state.tenure?.waitingSince !== undefined;
   const denial = state.denial?.access.kind === "refused" ? state.denial : undefined;

@@ -27,6 +27,8 @@ export interface Reconciler {
   readonly testedAt: number;
   /** Since when an administrator has been waiting for a fresh test. */
   readonly requestedAt?: number | undefined;
+  /** When the node has recently granted such requests, oldest first. */
+  readonly requests: readonly number[];
   /** Present while the node has the address. */
   readonly tenure?: Tenure | undefined;
   /** The node's recent tenures that ended while the provider was overdue. They are forgotten at `until`. */
@@ -54,6 +56,8 @@ export interface Tenure {
   /** When the first of those calls began. */
   readonly askingSince?: number | undefined;
   readonly acceptedAt?: number | undefined;
+  /** See `Reading.assignable`. */
+  readonly assignable: readonly Name[];
   /** The administrator lets the node take the address from a server outside the cluster. */
   readonly mayTake: boolean;
   /** Since when this node's calls have failed while those of another node work. */

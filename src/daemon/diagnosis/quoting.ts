@@ -23,7 +23,9 @@ const ASSIGNED_CREDENTIAL =
 
 /** Returns one line of bounded length, without control characters, `secrets`, or what looks like a password. */
 export function quoteLine(text: string, secrets: readonly string[] = []): string {
-  const plain = stripVTControlCharacters(valueMask(secrets)(text).slice(0, MAX_EXAMINED_LENGTH));
+  const mask = valueMask(secrets);
+  // An escape sequence within a secret hides it from the first mask.
+  const plain = mask(stripVTControlCharacters(mask(text).slice(0, MAX_EXAMINED_LENGTH)));
   return oneLine(plain.replace(ASSIGNED_CREDENTIAL, `$1${OBSCURED}`));
 }
 

@@ -1,7 +1,7 @@
 /**
  * Runs the driver of a provider, and interprets its reply. docs/reference/provider-drivers.md has the protocol.
  *
- * Never: the token is in a command line, in the environment or in a result.
+ * Never: the token is in a command line, in the driver's environment or in a result.
  * Never: a process in the driver's group outlives the call. It could reach the provider after a later call.
  */
 import { constants } from "node:fs";
@@ -17,7 +17,7 @@ import { errorSummary } from "../../core/model/invariant.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
-import { DRIVER_TIMEOUTS_MS, type DriverCall, type DriverResult } from "../../core/providers/driver.js";
+import { combineResults, DRIVER_TIMEOUTS_MS, type DriverCall, type DriverResult } from "../../core/providers/driver.js";
 import { quoteLine } from "../diagnosis/quoting.js";
 import { lookUpUser } from "../system/accounts.js";
 
@@ -32,9 +32,6 @@ const EXIT_UNSUPPORTED = 3;
 /** The exit codes of env(1) and of the shell for a program that cannot be executed, or is missing. */
 const EXIT_NOT_RUN = [126, 127];
 
-/** Of the results for several addresses, the first of these kinds stands for all. */
-const PRECEDENCE: readonly DriverResult["kind"][][] = [["refused"], ["unknown"], ["unsupported"], ["server", "nobody"]];
-
 /**
  * Returns the combined result of the driver's runs for all addresses, within the operation's timeout. Never rejects.
  * `node` is the name of this node in the cluster.
@@ -47,8 +44,7 @@ export async function runDriver(call: DriverCall, node: NodeName = hostname()): 
     const results = await Promise.all(
       call.addresses.map(async (address) => interpret(await execute(call, address, node, user), call)),
     );
-    const [decisive] = PRECEDENCE.flatMap((kinds) => results.filter(({ kind }) => kinds.includes(kind)));
-    return decisive ?? (results[0] as DriverResult);
+    return combineResults(call.addresses, results);
   } catch (error) {
     return { kind: "unknown", reason: quoteLine(`cannot run the driver: ${errorSummary(error)}`) };
   }

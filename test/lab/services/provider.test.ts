@@ -71,7 +71,6 @@ await inLab(import.meta.url, () => {
       const reads = count("GET");
       const writes = count("PUT");
       const standby = standbyOf(await waitUntilServed());
-      await delay(2500);
       await cluster.crm("--dry-run", "resource", "move", "lb", standby);
       await eventually("the nodes have tested their access", () => assert.ok(count("GET") >= reads + 3));
       assert.equal(count("PUT"), writes);
@@ -105,8 +104,6 @@ await inLab(import.meta.url, () => {
       await waitForStatus(/Verdict: healthy/);
       const fromMs = monotonicMs();
       cloud.setFault("error");
-      // A command trusts a test of the access that is less than 2 s old.
-      await delay(2500);
       await assert.rejects(cluster.crm("--yes", "node", "standby", holder), /--force/);
       await waitForStatus(/service is unavailable/);
       assert.deepEqual(holders(), [holder]);

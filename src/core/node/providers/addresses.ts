@@ -14,10 +14,12 @@ import {
   observe,
   reconcilerDeadline,
   reportOf,
+  restrictedAddresses,
   wantsProbe,
   withEarlyTest,
   withNewDriver,
   withPermissionToTake,
+  withRequestedTest,
 } from "../../providers/reconciler.js";
 import type { Reconciler } from "../../providers/state.js";
 import { newestRevision } from "../context/queries.js";
@@ -67,7 +69,7 @@ function advance(context: StepContext, address: ProviderAddress): void {
   const facts = gatherFacts(context, target);
   const failingPeers = findFailingPeers(context, resource);
   const isNews = !deepEqual(failingPeers, address.failingPeers);
-  let reconciler = observe(isNews ? withEarlyTest(address.reconciler, facts.now, false) : address.reconciler, facts);
+  let reconciler = observe(isNews ? withEarlyTest(address.reconciler, facts.now) : address.reconciler, facts);
   const { sighting, tenure } = reconciler;
   // At first, a standby knows none of the other nodes' ids.
   const isTelling = tenure !== undefined || sighting?.owner.kind !== "unidentified";
@@ -97,16 +99,17 @@ function startCall(
   context: StepContext,
   { resource, driver }: ProviderTarget,
   operation: DriverOperation,
-  { server }: Reconciler,
+  reconciler: Reconciler,
 ) {
   const correlationId = context.allocateCorrelationId();
-  const isRepeat = operation === "ready" && server !== undefined;
+  const isRepeat = operation === "ready" && reconciler.server !== undefined;
+  const addresses = (operation === "assign" && restrictedAddresses(reconciler)) || driver.addresses;
   if (operation === "assign")
     context.trace("info", "provider.assign", { resource }, `${resource}: asking the provider to deliver it here`);
   context.emit({
     kind: "run-driver",
     correlationId,
-    call: { ...driver, resource, operation, ...(isRepeat && { isRepeat }) },
+    call: { ...driver, addresses, resource, operation, ...(isRepeat && { isRepeat }) },
   });
   return { correlationId, driver };
 }
@@ -129,7 +132,7 @@ export function handleDriverResult(context: StepContext, correlationId: number, 
 /** Tests the access to the provider now, because an administrator is about to rely on it. */
 export function retestAccess(context: StepContext): void {
   for (const address of Object.values(context.state.providers.addresses))
-    change(context, address, (reconciler) => withEarlyTest(reconciler, context.now.mono, true));
+    change(context, address, (reconciler) => withRequestedTest(reconciler, context.now.mono));
 }
 
 /** Returns whether a test that `retestAccess` has asked for is still to finish. */

@@ -61,6 +61,7 @@ const REPLIES: readonly (readonly [DriverCall["operation"], script: string, expe
   ["ready", "cat", /^unknown: the driver printed "\*+" for ready/],
   ["assign", String.raw`printf '\033[2Jbad\r %s' "$(cat)" >&2; exit 1`, /^unknown: bad \*+$/],
   ["assign", 'printf "%0290d%s" 1 "$(cat)" >&2; exit 1', /^unknown: 0+1\*+$/],
+  ["assign", String.raw`sed 's/./&\x1b[0m/5' >&2; exit 1`, /^unknown: \*+$/],
   ["assign", "yes", /^unknown: the driver printed more than 65536 bytes$/],
   ["owner", "echo self; yes >&2", /^unknown: the driver printed more than 65536 bytes$/],
 ];
@@ -85,11 +86,16 @@ test("a driver has no privileges, and gets the token only on standard input", as
 test("the result for several addresses is self only if it is so for each", async (context) => {
   const script = "case $2 in *.1) echo self ;; *.2) echo server 2 ;; *.3) echo nobody ;; *) exit 1 ;; esac";
   const { call } = installDriver(context, script);
-  const ownerOf = async (...hosts: number[]) =>
-    summarize(await runDriver({ ...call, addresses: hosts.map((host) => `198.18.9.${host}`) }));
-  assert.equal(await ownerOf(1, 2, 3), "server: 2");
-  assert.equal(await ownerOf(1, 3, 2), "nobody");
-  assert.match(await ownerOf(1, 2, 4), /^unknown/);
+  const ownerOf = (...hosts: number[]) => runDriver({ ...call, addresses: hosts.map((host) => `198.18.9.${host}`) });
+  assert.deepEqual(await ownerOf(1, 1), { kind: "self" });
+  assert.deepEqual(await ownerOf(1, 3, 2), {
+    kind: "nobody",
+    lacking: [
+      { kind: "nobody", address: "198.18.9.3" },
+      { kind: "server", server: "2", address: "198.18.9.2" },
+    ],
+  });
+  assert.equal((await ownerOf(1, 2, 4)).kind, "unknown");
 });
 
 test("a driver that cannot be used is refused with the cure, and does not run", async (context) => {

@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { combineResults } from "../../../../src/core/providers/driver.js";
+import { restrictedAddresses, withRequestedTest, beginCall, endCall, initialReconciler, nextCall, observe } from "../../../../src/core/providers/reconciler.js";
+import type { Facts, Reconciler } from "../../../../src/core/providers/state.js";
+
+const SERVING: Facts = {
+  now: 0,
+  self: "a",
+  candidates: ["a", "b"],
+  servers: { a: "1", b: "2" },
+  sighting: { owner: { kind: "node", node: "a" }, sequence: 1 },
+  role: "holder",
+  wasFound: false,
+  mayAssign: true,
+  company: "none",
+  probe: "passing",
+  worksElsewhere: false,
+  testIntervalMs: 60_000,
+  switchMs: 10_000,
+};
+
+function failReading(state: Reconciler, facts: Facts): Reconciler {
+  return endCall(beginCall(state, "owner", facts.now), { kind: "unknown", reason: "down" }, facts);
+}
+
+test("a reading that failed before the address fell silent is repeated before the holder assigns", () => {
+  const silent: Facts = { ...SERVING, now: 500, probe: "silent" };
+  const state = observe(failReading(observe(initialReconciler(0), SERVING), SERVING), silent);
+  assert.equal(nextCall(state, silent)?.operation, "owner");
+  assert.equal(nextCall(failReading(state, silent), silent)?.operation, "assign");
+});
+
+test("the holder assigns only those of its addresses that no outside server has", () => {
+  const results = ["2", "99"].map((server) => ({ kind: "server", server }) as const);
+  const reading = combineResults(["198.19.0.1", "198.19.0.2"], results);
+  const state = endCall(beginCall(observe(initialReconciler(0), SERVING), "owner", 0), reading, SERVING);
+  assert.deepEqual(state.sighting?.owner, { kind: "outside", server: "99" });
+  assert.equal(nextCall(state, SERVING)?.operation, "assign");
+  assert.deepEqual(restrictedAddresses(state), ["198.19.0.1"]);
+});
+
+test("repeated requests for a test do not use up the provider's limit", () => {
+  let state = initialReconciler(0);
+  let calls = 0;
+  for (let now = 0; now < 3_600_000; now += 1000) {
+    const facts: Facts = { ...SERVING, now, role: "none" };
+    state = observe(withRequestedTest(state, now), facts);
+    const call = nextCall(state, facts);
+    if (!call || call.at > now) continue;
+    state = endCall(beginCall(state, call.operation, now), { kind: "unknown", reason: "down" }, facts);
+    calls++;
+  }
+  assert.ok(calls > 60 && calls < 120, `${calls} calls`);
+});
