@@ -1,5 +1,6 @@
 /**
- * Only root may decide which program and which URL get a provider's token, whatever the ACLs say. Validation keeps
+ * Only root may decide which program and which URL get a provider's token, and for which addresses it is used, whatever
+ * the ACLs say. An address on `lo` would also capture the calls of an endpoint that has it. Validation keeps
  * these parameters on the primitive itself, and free of rules (cib/validation/provider-addresses.ts).
  */
 import { providerAddresses } from "../cib/addresses/provider-addresses.js";
@@ -13,15 +14,17 @@ export function findDriverChange(before: Configuration, after: Configuration): s
   const earlier = new Map(providerAddresses(before).map((each) => [each.id, recipientOf(each)]));
   const later = providerAddresses(after);
   const redirected = later.find((each) => !deepEqual(earlier.get(each.id), recipientOf(each)));
-  if (redirected) return `name the driver or the endpoint of ${redirected.id}`;
+  if (redirected) return `name the driver, the endpoint or the addresses of ${redirected.id}`;
   // A secret belongs to an id, whatever kind of object has that id.
   const heir = tokenOwners(after).find((id) => earlier.has(id) && !later.some((each) => each.id === id));
   return heir === undefined ? undefined : `pass the token of ${heir} to another agent`;
 }
 
-function recipientOf({ params }: Primitive): readonly string[] {
-  const { provider = "", endpoint = "" } = effectiveValues(params);
-  return [provider, endpoint];
+/** An overridden value counts too, because it takes effect when root removes the one that overrides it. */
+function recipientOf({ params }: Primitive): unknown {
+  const effective = effectiveValues(params);
+  const valuesOf = (name: string) => [...new Set(params.flatMap(({ values }) => values[name] ?? []))].sort();
+  return ["provider", "endpoint", "ip"].map((name) => [effective[name], valuesOf(name)]);
 }
 
 function tokenOwners(configuration: Configuration): string[] {

@@ -19,7 +19,7 @@ const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
   "read-contents": "read managed files",
   "read-node-file": "read managed files",
   "inspect-host": "inspect the programs of a node",
-  "change-host": "change the programs of a node",
+  "change-host": "change the programs of a node, or take an address from another server",
 };
 
 const HOST_QUERY_ACTIONS: Partial<Record<RequestOf<"inspect-host">["task"], string>> = {

@@ -14,7 +14,7 @@ In a planned move, the old node serves until the provider has switched. Open con
       ["ip", "string", "", "required", "unique"],
       "IP addresses",
       `One or more IPv4 or IPv6 addresses without a prefix length, separated by spaces or commas. Packets must arrive with
-these addresses as their destination, without translation.`,
+these addresses as their destination, without translation. There can be eight, and only root may set them.`,
     ),
     parameter(
       ["provider", "string", "", "required", "reloadable"],

@@ -7,10 +7,13 @@ import { isProviderAddress } from "../agent-traits.js";
 import { type Configuration, type Options, type Primitive, primitivesOf, type Resource } from "../configuration.js";
 import { definedNames, optionsOf } from "../options/attribute-sets.js";
 import { type Path, setPath } from "../path.js";
+import { addressesIn } from "../setups/setups.js";
 import type { Issues } from "./issue.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 
 const DRIVER_PARAMETERS = ["ip", "provider", "endpoint", "token"];
+/** The driver runs for all addresses at once. */
+const MAX_ADDRESSES = 8;
 
 export function checkProviderAddresses(issues: Issues, configuration: Configuration): void {
   for (const { resource, path } of resourcesWithPaths(configuration)) {
@@ -44,6 +47,11 @@ function checkOwnParameters(issues: Issues, path: Path, { id, params }: Primitiv
     for (const name of DRIVER_PARAMETERS)
       if (rule && values[name] !== undefined) report(name, "cannot depend on a rule: set it without one");
     if (values.provider !== undefined) report("provider", providerProblem(values.provider));
+    if (addressesIn(values).length > MAX_ADDRESSES)
+      report(
+        "ip",
+        `has more than ${MAX_ADDRESSES} addresses, which would exceed the provider's limit on calls: use fewer`,
+      );
     if (values.endpoint) report("endpoint", endpointProblem(values.endpoint));
   }
 }

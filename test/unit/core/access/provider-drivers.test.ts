@@ -10,11 +10,13 @@ const VIP = `primitive vip ${AGENT} ${PARAMS}`;
 const read = (text: string) => readConfiguration(text.split("; "), { a: 1 });
 
 for (const [after, expected] of [
-  [VIP.replace("hetzner", "/tmp/driver"), /driver or the endpoint of vip/],
-  [VIP.replace("api.test", "evil.test"), /driver or the endpoint of vip/],
-  [VIP.replace(" endpoint=https://api.test", ""), /driver or the endpoint of vip/],
-  [`${VIP} params 5: endpoint=https://evil.test`, /driver or the endpoint of vip/],
-  [`${VIP}; ${VIP.replace("vip ", "copy ").replace("9.1", "9.2")}`, /driver or the endpoint of copy/],
+  [VIP.replace("hetzner", "/tmp/driver"), /endpoint or the addresses of vip/],
+  [VIP.replace("api.test", "evil.test"), /endpoint or the addresses of vip/],
+  [VIP.replace(" endpoint=https://api.test", ""), /endpoint or the addresses of vip/],
+  [`${VIP} params 5: endpoint=https://evil.test`, /endpoint or the addresses of vip/],
+  [`${VIP}; ${VIP.replace("vip ", "copy ").replace("9.1", "9.2")}`, /endpoint or the addresses of copy/],
+  [`${VIP} params -5: endpoint=https://evil.test`, /endpoint or the addresses of vip/],
+  [VIP.replace("9.1", "9.2"), /endpoint or the addresses of vip/],
   [VIP.replace(AGENT, "ocf:test:Dummy"), /token of vip to another agent/],
   ["rsc_template vip ocf:test:Dummy params token=lrm://; primitive spy @vip", /token of vip to another agent/],
   ["primitive spy ocf:test:Dummy; group vip spy params token=lrm://", /token of vip to another agent/],
@@ -38,6 +40,7 @@ for (const [text, expected] of [
   [`${BARE} op start op_params endpoint=https://evil.test`, /endpoint of vip cannot come from an operation/],
   [`${BARE} params rule #uname eq a endpoint=https://evil.test`, /endpoint of vip cannot depend on a rule/],
   [`${BARE} endpoint=lrm://`, /endpoint of vip must be an https/],
+  [BARE.replace("198.18.9.1", [..."123456789"].map((host) => `198.18.9.${host}`).join()), /more than 8 addresses/],
   [BARE.replace("hetzner", "../driver"), /provider of vip must be hetzner or the absolute path/],
 ] as const)
   test(`validation refuses ${text}`, () => {
