@@ -4,7 +4,10 @@
  * The agent only adds the addresses to `lo` and removes them. The core calls the provider's driver, so the result of an
  * action never depends on the provider's API.
  */
-import { type AgentCall, type BuiltInAgent, notConfigured } from "../agent.js";
+import { OcfRc } from "../../../core/model/ocf.js";
+import { shellLine } from "../../../core/model/shell.js";
+import { LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
+import { type AgentCall, AgentFailure, type BuiltInAgent, notConfigured } from "../agent.js";
 import { readParameters } from "../parameters.js";
 import { removeAddresses, watchLines } from "../vip/addresses.js";
 import {
@@ -14,6 +17,7 @@ import {
   readHostAddresses,
   requireOnLoopback,
 } from "../vip/loopback.js";
+import { Network } from "../vip/network.js";
 import { requireAddable } from "../vip/readiness.js";
 import { PROVIDER_VIP_DESCRIPTION } from "./description.js";
 
@@ -31,7 +35,8 @@ export const PROVIDER_VIP_AGENT: BuiltInAgent = {
       case "monitor":
         return call.writeWatchFile(watchLines(requireOnLoopback(addresses)));
       case "ready":
-        return requireAddable(assignToLoopback(addresses));
+        requireAddable(assignToLoopback(addresses));
+        return warnOfCopies(addresses);
       // The other actions have nothing to do. After migrate_to, this node serves until the provider has switched.
     }
   },
@@ -41,4 +46,15 @@ function validate(call: AgentCall): void {
   readParameters(call, PROVIDER_VIP_DESCRIPTION);
   if (call.parameter("CRM_meta_clone_max") !== "")
     throw notConfigured("a provider delivers an address to only one node: take the resource out of its clone");
+}
+
+/** Providers tell their users to configure a floating address on every server. Such a copy answers without a lease. */
+function warnOfCopies(addresses: readonly string[]): void {
+  const [copy] = new Network().holders(addresses).filter(({ index }) => index !== LOOPBACK_INDEX);
+  if (!copy) return;
+  const command = shellLine(["ip", "address", "del", `${copy.address}/${copy.prefix}`, "dev", copy.link.name]);
+  throw new AgentFailure(
+    OcfRc.degraded,
+    `${copy.address} is also on ${copy.link.name}, where no lease protects it: once the cluster runs the address, remove it from the network configuration, and run '${command}'`,
+  );
 }

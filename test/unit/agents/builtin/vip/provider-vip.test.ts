@@ -28,6 +28,10 @@ const CASES: Readonly<Record<string, Case>> = {
   "monitor accepts a leased address": { present: [`${ON_LOOPBACK} 3s`] },
   "monitor ignores a copy on another interface": { present: [`${IP}/32 q-front`], outcome: /^notRunning/ },
   "monitor misses one of two addresses": { params: { ip: `${IP} 198.18.0.8` }, outcome: /^error: 198.18.0.8 is not/ },
+  "ready warns of a copy on another interface": {
+    present: [`${IP}/32 q-front`],
+    outcome: /^degraded: .* is also on q-front.*ip address del/,
+  },
   "stop needs no valid parameter but ip": {
     params: { provider: "", switch_time: "soon", CRM_meta_clone_max: "2" },
     changes: [`remove ${ON_LOOPBACK}`],
