@@ -1,5 +1,6 @@
 /** Set-ups whose address a provider moves: the token, the trial of the driver, and who may name one. */
 import assert from "node:assert/strict";
+import { chmodSync } from "node:fs";
 import { test } from "node:test";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
 import { AS_ROOT, IP, openCloud, TOKEN } from "./support/provider-cluster.js";
@@ -39,7 +40,9 @@ test("a new token, driver or endpoint restarts nothing, but another address does
   await cluster.crm(setUp);
   const earlier = startsAndStops(cluster);
   const replacement = `setup address --token-file ${write("new", NEW_TOKEN)}`;
-  assert.match(await cluster.crm(replacement, ExitCode.unsafe), /the token is not valid/);
+  const refusal = await cluster.crm(replacement, ExitCode.unsafe);
+  assert.match(refusal, /the test of its provider fails on lb1, lb2, lb3: .*the token is not valid/);
+  assert.doesNotMatch(refusal, /will stop/);
   cluster.step(`provider token ${NEW_TOKEN}`);
   assert.match(await cluster.crm(replacement), /token of web-vip will be replaced/);
   await cluster.crm(
@@ -88,9 +91,18 @@ test("a file is refused with a wrong token, and a changed token file can be appl
 
   write("token", NEW_TOKEN);
   cluster.step(`provider token ${NEW_TOKEN}`);
-  assert.match(await cluster.crm(`${apply} --dry-run`, ExitCode.changed), /token of web-vip will be replaced/);
+  const preview = await cluster.crm(`${apply} --dry-run`, ExitCode.changed);
+  assert.match(preview, /token of web-vip will be replaced/);
+  assert.ok(preview.includes(`the content of ${tokenFile} will be sent`));
   await cluster.crm(apply, ExitCode.changed);
   assert.deepEqual(cluster.state.revision.secrets, { "web-vip": { token: NEW_TOKEN } });
+});
+
+test("a token file that another user can change is refused", AS_ROOT, async (context) => {
+  const { cluster, setUp, tokenFile } = await openCloud(context);
+  chmodSync(tokenFile, 0o666);
+  assert.match(await cluster.crm(setUp, ExitCode.notPermitted), /another user can change \S+token/);
+  assert.deepEqual(cluster.provider.calls, []);
 });
 
 test("a driver that fails on one node is refused with the cure", AS_ROOT, async (context) => {

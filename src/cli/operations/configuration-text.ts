@@ -49,15 +49,20 @@ export async function readInput(session: WarningOutput, file: string): Promise<s
 
 /** Warns root if another user can change one of the files. The administrator who has called sudo may own them. */
 export async function warnOfUntrustedInput(session: WarningOutput, files: readonly string[]): Promise<void> {
-  if (process.geteuid?.() !== 0) return;
+  for (const path of await findUntrustedPaths(files))
+    session.warn(`another user can change ${path}, and so what root runs: use a checked copy in a directory of root`);
+}
+
+/** Returns the paths through which another user can change one of the files. Empty unless root runs the command. */
+export async function findUntrustedPaths(files: readonly string[]): Promise<string[]> {
+  if (process.geteuid?.() !== 0) return [];
   const paths = new Set<string>();
   for (const file of files.filter((each) => !isDescriptor(each))) {
     const entry = await findExposure(file);
     const isAdministrators = entry?.stats.uid !== 0 && String(entry?.stats.uid) === process.env.SUDO_UID;
     if (entry && !isAdministrators) paths.add(entry.path);
   }
-  for (const path of paths)
-    session.warn(`another user can change ${path}, and so what root runs: use a checked copy in a directory of root`);
+  return [...paths];
 }
 
 /** Returns whether the name stands for a file that the caller has opened. */

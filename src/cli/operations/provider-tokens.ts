@@ -7,7 +7,7 @@ import { formatProblem } from "../../formats/common/problem.js";
 import { parseToken, TOKEN_SYNTAX, type TokenFile, tokenSecrets } from "../../formats/common/token-file.js";
 import { asCommandError, CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { readInput } from "./configuration-text.js";
+import { findUntrustedPaths, readText } from "./configuration-text.js";
 import type { Session } from "./session.js";
 
 /** Returns the token in the file. `-` is standard input, or a prompt without an echo. Throws CommandError. */
@@ -15,11 +15,21 @@ export async function readToken(session: Session, file: string): Promise<string>
   const { isTty, promptSecret } = session.terminal;
   const isPrompt = file === "-" && isTty;
   if (isPrompt && !promptSecret) throw usageError("this shell cannot hide what you type: add --token-file FILE");
-  const text = isPrompt ? await promptSecret?.("API token of the provider: ") : await readInput(session, file);
+  const text = isPrompt ? await promptSecret?.("API token of the provider: ") : await readTokenFile(file);
   const token = parseToken(text ?? "");
   if (token !== undefined) return token;
   const source = file === "-" ? "the input" : file;
   throw new CommandError(ExitCode.data, `${source} must contain only the token, as ${TOKEN_SYNTAX}`);
+}
+
+/** The content is sent to the endpoint, so another user must not be able to point the name at one of root's files. */
+async function readTokenFile(file: string): Promise<string> {
+  const [untrusted] = await findUntrustedPaths([file]);
+  if (untrusted === undefined) return readText(file);
+  throw new CommandError(
+    ExitCode.notPermitted,
+    `another user can change ${untrusted}, and so what is sent as the token: keep the token in a directory of root`,
+  );
 }
 
 /**
@@ -52,7 +62,11 @@ export async function readTokenFiles(
     try {
       if (!session.isLive)
         throw usageError("only the live cluster can store a token: leave the shadow CIB or CIB_file");
-      secrets = { ...secrets, ...newTokenSecrets(revision, resources, await readToken(session, path)) };
+      const added = newTokenSecrets(revision, resources, await readToken(session, path));
+      // Somebody else may have written the configuration, and root must see which file leaves the machine.
+      if (Object.keys(added).length > 0)
+        session.info(`the content of ${path} will be sent to the provider of ${resources.join(", ")} as its token`);
+      secrets = { ...secrets, ...added };
     } catch (error) {
       const { exitCode, message } = asCommandError(error);
       throw new CommandError(exitCode, formatProblem({ file, ...position, message }));

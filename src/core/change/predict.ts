@@ -7,6 +7,7 @@
 
 import { findCheck } from "../cib/health/checks.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
+import { at, groupBy } from "../model/collections.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { type ResourceId, sortedKeys } from "../model/names.js";
 import { mapValues } from "../model/records.js";
@@ -87,6 +88,7 @@ export function predictImpact(
       ? [{ kind: "lose-quorum", remaining, severity: interrupted.length > 0 ? "dangerous" : "harmful" } as const]
       : []),
     ...failedChecks,
+    ...failedDrivers(failures),
     ...failingChecks(state, current, future, unhealthy),
     ...withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view).map(rate),
     ...movesToWorseNodes(current, services).map(rate),
@@ -107,6 +109,21 @@ export function predictImpact(
       .map(rate),
     ...[...lostProtection(future, baseline), ...lostService(future, baseline, checks)].map(rate),
   ];
+}
+
+/** Returns one consequence for each way in which a driver has failed. The address would start, but get no packets. */
+function failedDrivers(failures: readonly TrialFailure[]): Impact {
+  const failed = failures.filter(({ kind }) => kind === "driver");
+  return [...groupBy(failed, ({ resource, reason }) => `${resource} ${reason}`).values()].map((alike) => {
+    const { resource: setup, reason } = at(alike, 0);
+    const nodes = alike.map(({ node }) => node).join(", ");
+    return {
+      kind: "broken-setup",
+      setup,
+      reason: `the test of its provider fails on ${nodes}: ${reason}`,
+      severity: "dangerous",
+    };
+  });
 }
 
 export function applyChanges(state: ClusterState, changes: readonly Change[], now: number): ClusterState {

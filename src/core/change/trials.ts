@@ -28,7 +28,7 @@ import { type DriverTrial, planDriverTrial } from "./driver-trials.js";
 
 export interface Trial {
   /** `readiness` tests whether the resource could start. `check` makes one attempt of a health check. */
-  readonly kind: TrialFailure["kind"];
+  readonly kind: "readiness" | "check";
   readonly resource: ResourceId;
   readonly node: NodeName;
   /** The `ready` operation, without the parameters of the proposal. */
@@ -56,7 +56,8 @@ export interface TrialVerdict {
   readonly reason: string;
 }
 
-export type TrialResult = Trial & TrialVerdict;
+/** `isOfDriver`: the agent's trial has passed, and the verdict is that of `driverTrial`. */
+export type TrialResult = Trial & TrialVerdict & { readonly isOfDriver?: true };
 
 const CHECK_AGENT = { class: "ocf", provider: "quorate", type: "check" } as const;
 
@@ -112,7 +113,12 @@ export function judgeTrial(
 export function failuresOf(results: readonly TrialResult[]): TrialFailure[] {
   return results
     .filter(({ outcome }) => outcome === "failed")
-    .map(({ kind, resource, node, reason }) => ({ kind, resource, node, reason }));
+    .map(({ kind, resource, node, reason, isOfDriver }) => ({
+      kind: isOfDriver ? "driver" : kind,
+      resource,
+      node,
+      reason,
+    }));
 }
 
 /** Returns the checks of `after` that are new, or have other settings. */

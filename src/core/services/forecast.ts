@@ -22,8 +22,11 @@ import { applyNodeEvents } from "./node-events.js";
 
 /** The prediction that a primitive would not work on a node. */
 export interface TrialFailure {
-  /** `readiness`: it cannot start. `check`: it can start, but its health check would fail. */
-  readonly kind: "readiness" | "check";
+  /**
+   * `readiness`: it cannot start. `check`: it can start, but its health check would fail. `driver`: it can start, but
+   * a provider would not deliver its address.
+   */
+  readonly kind: "readiness" | "check" | "driver";
   readonly resource: ResourceId;
   readonly node: NodeName;
   readonly reason: string;

@@ -150,7 +150,7 @@ function refuseCopies({ kind, name, resources, vips, checks, server }: StoredSet
   const copy = resources.find((resource) => resource.kind === "primitive" && !parts.includes(resource));
   if (copy)
     throw new SetupConflict(
-      `${copy.id} is marked as a part of ${name}, which has no such part: delete its meta-attribute ${SETUP_META}`,
+      `${copy.id} is marked as a part of ${name}, which has no such part: delete it, or keep it outside the set-up by deleting its meta-attribute ${SETUP_META}`,
     );
 }
 

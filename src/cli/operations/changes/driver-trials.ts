@@ -28,7 +28,8 @@ export async function withDriverTrials(
         continue;
       }
       const verdict = judgeDriver(trial, answers, all);
-      if (verdict.outcome === "failed" || result.outcome === "passed") completed.set(result, { ...result, ...verdict });
+      if (verdict.outcome === "failed" || result.outcome === "passed")
+        completed.set(result, { ...result, ...verdict, isOfDriver: true });
     }
   }
   return results.map((result) => completed.get(result) ?? result);
