@@ -42,6 +42,7 @@ import {
   needsFencingByDefault,
   type Selector,
   stopsHomeInMaintenance,
+  textMatches,
 } from "./selectors.js";
 
 export interface Mutant {
@@ -62,6 +63,7 @@ const LOST_LEASE = allOf(hasMajority, hasFault("power-cut"), hasLease);
 /** A gated claim has ended by the time that the loss is noticed. Only the longer claim without a gate has not. */
 const LOST_WITHOUT_GATE = allOf(hasMajority, losesHomeWithBrokenGate, hasLease);
 const INTERRUPTED_WRITE = allOf(hasMajority, hasStep("write"), hasFault("power-cut", "daemon-killed", "partition"));
+const PROVIDER_TRIAL = allOf(hasStep("provider driver assign owner ready"), textMatches(/check provider\n/));
 
 export const MUTANTS: readonly Mutant[] = [
   mutant("recover-before-fencing", "S1", "treats a lost node as fenced", {
@@ -217,12 +219,12 @@ export const MUTANTS: readonly Mutant[] = [
     select: hasStep("check standbys"),
     before: forgetsDepartures,
   }),
-  mutant("hide-refusals", "S11", "takes a refused token for a working one", {
-    select: hasStep("check provider"),
-    input: withoutRefusals,
+  mutant("hide-api-errors", "S11", "takes a failed call of the provider for a working one", {
+    select: PROVIDER_TRIAL,
+    input: withoutDriverErrors,
   }),
   mutant("take-from-outside", "S13", "takes an address from a server outside the cluster", {
-    select: hasStep("check provider"),
+    select: PROVIDER_TRIAL,
     input: withoutOutsideServers,
   }),
   siteMutant("skip-ticket-wait", "uses a ticket as soon as its tenure begins", {
@@ -676,8 +678,8 @@ function forgetsDepartures(state: NodeState): NodeState {
 
 // --- Providers
 
-function withoutRefusals(input: NodeInput, { settings }: NodeState): NodeInput {
-  if (input.kind !== "driver-finished" || input.result.kind !== "refused") return input;
+function withoutDriverErrors(input: NodeInput, { settings }: NodeState): NodeInput {
+  if (input.kind !== "driver-finished" || !("reason" in input.result)) return input;
   return { ...input, result: { kind: "ready", server: serverOf(settings.self) } };
 }
 
