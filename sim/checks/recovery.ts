@@ -8,11 +8,13 @@ import type { Configuration, Constraint, Options } from "../../src/core/cib/conf
 import { mapResources } from "../../src/core/cib/editing/map-resources.js";
 import { confirmedOffNodes } from "../../src/core/cib/membership/membership-config.js";
 import { changeOptions } from "../../src/core/cib/options/changes.js";
+import { inputWithoutSecrets } from "../../src/core/client/scheduler-input.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { ResourceId } from "../../src/core/model/names.js";
 import { mapValues } from "../../src/core/model/records.js";
 import { INFINITY } from "../../src/core/model/score.js";
+import { currentView, instanceViews } from "../../src/core/scheduler/current.js";
 import type { FaultInjector } from "../faults/injector.js";
 import type { World } from "../world/world.js";
 import { assessmentProblems } from "./assessment.js";
@@ -108,12 +110,23 @@ function converge<State>(
   if (problems.length > 0) throw new Violation(rule, { problems });
 }
 
-/** Returns one problem for each running address that its provider delivers elsewhere, except to an outside server. */
+/**
+ * Returns one problem for each running address that its provider delivers elsewhere. The cluster leaves it with an outside
+ * server, and does not act for a blocked address (providers/blocked-address.scn).
+ */
 function misdeliveries<State>(world: World<State>): string[] {
   const { segment } = world;
   return [...new Set(segment.providerAddresses.values())]
     .filter((resource) => world.holders(resource).length > 0 && !segment.isDeliveredOutside(resource))
-    .flatMap((resource) => (segment.server(resource) ? [] : `the provider does not deliver ${resource} to its holder`));
+    .filter((resource) => !segment.server(resource) && !isBlocked(world, resource))
+    .map((resource) => `the provider does not deliver ${resource} to its holder`);
+}
+
+function isBlocked<State>(world: World<State>, resource: ResourceId): boolean {
+  return dcStates(world)
+    .flatMap((state) => currentView(inputWithoutSecrets(state, world.machine(state.self).wall)).resources)
+    .flatMap(instanceViews)
+    .some(({ historyId, blocked }) => historyId === resource && blocked);
 }
 
 /**
