@@ -15,8 +15,10 @@ import { checkCalls, ProviderWatch } from "./provider-watch.js";
 
 /** Enough for a node to join, and for the address probe to learn the ports. */
 const SETTLE_MS: Millis = 20_000;
-/** Every node calls the API in this time, even after errors, and the call has timed out. */
-const POLL_MS: Millis = 80_000;
+/** A standby tests its access once in this time for each address of the cluster. */
+const TEST_INTERVAL_MS: Millis = 60_000;
+/** A node remembers a refused `assign` for this long, unless another call disproves it. */
+const REFUSAL_MS: Millis = 300_000;
 /** The time that a fault takes to repair without the address probe, or after errors of the API. */
 const SLOW_REPAIR_MS: Millis = 120_000;
 /** The cluster slows down after three repairs within this time. */
@@ -181,9 +183,9 @@ class Trial<State> {
   private giveAway(): void {
     const { world, random, watch } = this;
     // Every node has then read its id.
-    watch.run(POLL_MS);
+    watch.run(this.testMs);
     this.assignAtConsole("outside");
-    watch.run(POLL_MS);
+    watch.run(this.testMs);
     if (random.chance(0.5)) this.step(random.pick([`crash ${this.holder}`, `upgrade ${this.holder} down=2s`]));
     watch.run(SLOW_REPAIR_MS);
     if (!world.segment.isDeliveredOutside(this.subject.address))
@@ -212,7 +214,7 @@ class Trial<State> {
     const condition = random.pick(["fails", "hangs", "refuses", "locked"]);
     const nodes = random.pick([world.options.nodes, world.options.nodes, this.standbys, [this.holder]]);
     this.step(`provider ${condition} ${nodes.join(" ")}`);
-    const durationMs = random.pick([0, 0, POLL_MS, POLL_MS, CONTEST_MS]);
+    const durationMs = random.pick([0, 0, this.testMs, this.testMs, CONTEST_MS]);
     this.requireNoHarm(durationMs);
     const isTested = condition !== "locked" && world.provider.operations.some((each) => each !== "assign");
     const isFailoverBroken = this.standbys.every((node) => nodes.includes(node));
@@ -222,7 +224,7 @@ class Trial<State> {
     if (isFailoverBroken) random.pick(reactions).call(this);
     this.step("provider works");
     watch.requireServed(SLOW_REPAIR_MS, "after an outage of the API");
-    watch.run(POLL_MS);
+    watch.run(condition === "refuses" && !isTested ? REFUSAL_MS : this.testMs);
     this.settle();
     if (this.forecast() === "fails") watch.violate("S11: a failover is still denied after an outage of the API");
   }
@@ -346,6 +348,11 @@ class Trial<State> {
   private get repairMs(): Millis {
     const recent = this.misdeliveries.filter((at) => at > this.world.now - CONTEST_MS);
     return recent.length >= 3 ? CONTEST_MS : this.watch.repairMs;
+  }
+
+  /** Returns the time within which every node has tested its access, even if the test hangs and is repeated. */
+  private get testMs(): Millis {
+    return this.addresses.length * TEST_INTERVAL_MS + 20_000;
   }
 
   private get addresses(): string[] {
