@@ -9,6 +9,9 @@ if [ "${1:-}" = scheduler ]; then
 elif [[ ${1:-} =~ ^(etcd|routed|sites)$ ]]; then
   scripts/setup.sh --test
   bench=main.js
+elif [ "${1:-}" = provider ]; then
+  scripts/setup.sh --cloud
+  bench=main.js
 elif [ "${1:-}" = unit ]; then
   scripts/setup.sh --systemd
   bench=main.js

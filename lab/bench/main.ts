@@ -20,6 +20,7 @@ import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
 import { leaks } from "./leaks.js";
 import { type BenchOptions, parseOptions } from "./options.js";
+import { provider } from "./provider.js";
 import { describeMachine, publishSection } from "./publishing.js";
 import { resources } from "./resources.js";
 import { restart } from "./restart.js";
@@ -39,6 +40,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   unit,
   resources,
   routed,
+  provider,
   heartbeat,
   etcd,
 };

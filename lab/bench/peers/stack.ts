@@ -70,7 +70,10 @@ export function isRunning(machine: Machine, program: string): boolean {
 }
 
 /** Starts HAProxy for a stack that does not manage it. */
-export async function startMissingProxy(machine: Machine, { haproxyFile }: StackSettings): Promise<void> {
+export async function startMissingProxy(
+  machine: Machine,
+  { haproxyFile }: Pick<StackSettings, "haproxyFile">,
+): Promise<void> {
   if (!isRunning(machine, "haproxy"))
     await machine.runOrFail(["haproxy", "-W", "-D", "-f", haproxyFile, "-p", "/run/haproxy.pid"]);
 }
