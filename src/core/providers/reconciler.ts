@@ -426,9 +426,11 @@ function isOverdue(state: Reconciler, facts: Facts): boolean {
   return facts.now >= overdueAt(state, facts);
 }
 
-function deliveryOf({ waitingSince, isConfirmed }: Tenure): Delivery {
-  if (waitingSince !== undefined) return "waiting";
-  return isConfirmed ? "delivered" : "assumed";
+function deliveryOf(state: Reconciler, { waitingSince, isConfirmed }: Tenure, { role, probe }: Facts): Delivery {
+  if (waitingSince === undefined) return isConfirmed ? "delivered" : "assumed";
+  // One of the two ends of the move answers, so the source must not stop.
+  const isOutside = state.sighting?.owner.kind === "outside";
+  return role === "leaving" && isBlind(state) && probe === "passing" && !isOutside ? "assumed" : "waiting";
 }
 
 /** Returns what the node tells the cluster, or undefined while it is still finding out who has the address. */
@@ -442,7 +444,7 @@ export function reportOf(state: Reconciler, facts: Facts): ProviderReport | unde
     ...(server !== undefined && { server }),
     ...(sighting && { sighting }),
     ...(lacks.includes("owner") && { isBlind: true }),
-    ...(tenure && { delivery: deliveryOf(tenure) }),
+    ...(tenure && { delivery: deliveryOf(state, tenure, facts) }),
     ...((tenure ? isOverdue(state, facts) : abandoned !== undefined) && { isOverdue: true }),
     ...(tenure?.isCutOff && { isCutOff: true }),
     ...(tenure && isContested(state) && { isContested: true }),

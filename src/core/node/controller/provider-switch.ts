@@ -13,6 +13,8 @@ import { setControllerState } from "./writer.js";
 
 /** Packets that the provider has routed before the switch may still arrive. */
 const SETTLE_MS: Millis = 1000;
+/** A source that was waiting itself may have the clients by now. Its address probe shows that within this time. */
+const DOUBT_MS: Millis = 15_000;
 /** A machine that shuts down cannot wait for the end of an outage. */
 const SHUTDOWN_WAIT_MS: Millis = 30_000;
 
@@ -45,7 +47,7 @@ function waitLimitMs(context: StepContext, action: Action): Millis {
   const [source, target] = [node, successor].map((each) => providerReport(nodes[each], resource)?.delivery);
   if (source === undefined) return 0;
   const hasSwitched = target === "delivered" || namesNode(newestSighting(Object.values(nodes), resource), successor);
-  // The source may learn of the switch first, or may never have had the clients.
-  if (hasSwitched || source === "waiting") return SETTLE_MS;
+  if (hasSwitched) return SETTLE_MS;
+  if (source === "waiting") return DOUBT_MS;
   return nodes[node]?.attributes.shutdown === undefined ? Infinity : SHUTDOWN_WAIT_MS;
 }

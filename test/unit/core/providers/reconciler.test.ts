@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { combineResults } from "../../../../src/core/providers/driver.js";
-import { restrictedAddresses, withRequestedTest, beginCall, endCall, initialReconciler, nextCall, observe } from "../../../../src/core/providers/reconciler.js";
+import {
+  beginCall,
+  endCall,
+  initialReconciler,
+  nextCall,
+  observe,
+  restrictedAddresses,
+  withRequestedTest,
+} from "../../../../src/core/providers/reconciler.js";
 import type { Facts, Reconciler } from "../../../../src/core/providers/state.js";
 
 const SERVING: Facts = {
