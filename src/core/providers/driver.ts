@@ -46,7 +46,7 @@ export type DriverResult =
   | { readonly kind: "unsupported" }
   | DriverFailure;
 
-export type OtherOwner = { readonly kind: "nobody" } | { readonly kind: "server"; readonly server: Name };
+type OtherOwner = { readonly kind: "nobody" } | { readonly kind: "server"; readonly server: Name };
 
 /**
  * `refused`: a repetition would fail too, as with a wrong token, an unknown address or a missing tool. `unknown`: any
