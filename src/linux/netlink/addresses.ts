@@ -1,5 +1,6 @@
 /** The IP addresses of interfaces (rtnetlink(7), struct ifaddrmsg). */
 import { AF_INET6, addressBytes, addressText, familyOf, isFamily, isInNetwork } from "../inet.js";
+import { LOOPBACK_INDEX } from "./links.js";
 import {
   Attributes,
   attribute,
@@ -106,12 +107,14 @@ export function setAddress(target: InterfaceAddress, options: AddressOptions = {
   const isIpv6 = familyOf(target.address) === AF_INET6;
   const valid = Math.min(lifetimeSeconds, FOREVER);
   const scope = hasHostScope || target.address.startsWith("127.") ? RT_SCOPE_HOST : 0;
+  // The route of an IPv6 address with a lifetime outlives the address. On `lo`, it would hide the next holder.
+  const omitsRoute = target.isRouteShared || (isIpv6 && target.index === LOOPBACK_INDEX && target.prefix === 128);
   return message(
     RTM_NEWADDR,
     NLM_F_CREATE | NLM_F_REPLACE,
     identify(target, isIpv6 ? IFA_F_NODAD : 0, scope),
     attribute(IFA_CACHEINFO, Buffer.concat([uint32(isIpv6 ? 0 : valid), uint32(valid), Buffer.alloc(8)])),
-    ...(target.isRouteShared ? [attribute(IFA_FLAGS, uint32(IFA_F_NODAD | IFA_F_NOPREFIXROUTE))] : []),
+    ...(omitsRoute ? [attribute(IFA_FLAGS, uint32(IFA_F_NODAD | IFA_F_NOPREFIXROUTE))] : []),
     ...(label && !isIpv6 ? [attribute(IFA_LABEL, cString(label))] : []),
   );
 }

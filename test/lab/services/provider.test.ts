@@ -99,6 +99,14 @@ await inLab(import.meta.url, () => {
       assert.equal(await waitUntilServed(), holder);
     });
 
+    test("the former holder of an IPv6 address keeps no route that would hide the next one", async () => {
+      const address = "2001:2:0:9::5";
+      await cluster.crm("setup", "address", "--yes", "--name", "six", "--vip", address, ...cloud.setUpOptions);
+      const { machine } = cluster.node(await cluster.waitUntilActive("six-vip6"));
+      await cluster.crm("setup", "remove", "--yes", "six");
+      assert.doesNotMatch((await machine.run(["ip", "-6", "route", "show"])).stdout, new RegExp(address));
+    });
+
     test("an outage of the API moves nothing, and a planned move is refused", async () => {
       const holder = await waitUntilServed();
       await waitForStatus(/Verdict: healthy/);
