@@ -35,6 +35,7 @@ const POLL_MS = { min: 300, max: 30_000 };
 const REPEAT_READ_MS: Millis = 5000;
 /** The limits of the pause after a failed `assign`, and after an accepted one that has not taken effect. */
 const RETRY_MS = { min: 1000, max: 40_000 };
+const RETRY_GROWTH = 1.25;
 const REPEAT_MS = { min: 10_000, max: 60_000 };
 /** Without `owner` and without the address probe, only another `assign` repairs a fault. */
 const BLIND_REPEAT_MS: Millis = 90_000;
@@ -44,6 +45,8 @@ const PATIENCE_MS: Millis = 10_000;
 const MEMORY_MS: Millis = 300_000;
 /** Outlasts the time that the other nodes need to notice a general outage. */
 const CUT_OFF_MS: Millis = 30_000;
+/** A peer that cannot reach the address has taken it within this time after a split. */
+const DISPUTE_MS: Millis = 15_000;
 const MAX_REPAIRS = 3;
 const REPAIR_WINDOW_MS: Millis = 600_000;
 const CONTESTED_PAUSE_MS: Millis = 120_000;
@@ -124,11 +127,14 @@ export function observe(before: Reconciler, facts: Facts): Reconciler {
   const watched = withTenure(state, {
     probe: facts.probe,
     company: facts.company,
+    ...(facts.company !== tenure.company && { companySince: facts.now, isUndisputed: false }),
     outdoneSince: facts.worksElsewhere && isFailing(accessOf(state)) ? (tenure.outdoneSince ?? facts.now) : undefined,
     ...(isNews && { readAt: facts.now, watchedSince: facts.now }),
     // The API may have returned since that failure, and an outside server may have the address now.
     ...(hasFallenSilent && tenure.reading === "failed" && { reading: "none" }),
   });
+  const isDisplaced = isContradicted && state.lacks.includes("owner") && tenure.waitingSince === undefined;
+  if (isDisplaced) return withTenure(startWaiting(watched, facts.now), { acceptedAt: undefined });
   return withProbeEvidence(watched, facts);
 }
 
@@ -164,6 +170,8 @@ function beginTenure({ sighting }: Reconciler, { now, self, wasFound, probe, com
     isCutOff: false,
     probe,
     company,
+    companySince: now,
+    isUndisputed: company === "split",
   };
 }
 
@@ -175,7 +183,11 @@ function endTenure(state: Reconciler, facts: Facts): Reconciler {
   // The tests of a standby tell when an outage has ended, but not whether a token may write.
   const denial = state.denial?.access.kind === "refused" ? state.denial : undefined;
   const testAt = Math.min(state.testAt, now + (facts.company === "split" ? RETEST_MS : facts.testIntervalMs));
-  return { ...state, tenure: undefined, abandoned, denial, testAt };
+  // An accepted call usually takes effect, and no other node may be able to find that out.
+  const isExpected =
+    isAwaitingEffect(state) && isBlind(state) && facts.probe !== "silent" && abandoned === state.abandoned;
+  const sighting = isExpected ? sight({ kind: "node", node: facts.self }, state.sighting) : state.sighting;
+  return { ...state, tenure: undefined, sighting, abandoned, denial, testAt };
 }
 
 /** Lets the address probe decide while `owner` cannot. The source of a move and an outside server answer it too. */
@@ -185,7 +197,7 @@ function withProbeEvidence(state: Reconciler, facts: Facts): Reconciler {
   if (!tenure || role !== "holder" || !isBlind(state) || sighting?.owner.kind === "outside") return state;
   const { waitingSince, acceptedAt } = tenure;
   const lacksOwner = state.lacks.includes("owner");
-  if (probe === "silent") return lacksOwner ? startWaiting(state, now) : state;
+  if (probe === "silent") return lacksOwner || isFailing(state.access) ? startWaiting(state, now) : state;
   if (probe === "passing" && company === "none" && now >= (waitingSince ?? -Infinity) + STALE_PROBE_MS)
     return withDelivery(state, facts, true);
   const hasHadTime = lacksOwner && acceptedAt !== undefined && now >= acceptedAt + facts.switchMs;
@@ -327,7 +339,12 @@ function withOwner(state: Reconciler, result: OwnerResult, facts: Facts): Reconc
   const isNew = state.tenure?.waitingSince !== undefined;
   const denial = state.denial?.access.kind === "refused" ? state.denial : undefined;
   const delivered = withDelivery({ ...read, denial }, facts, true);
-  return withTenure(delivered, { assignFailures: 0, ...(isNew && { watchedSince: facts.now }) });
+  const isUndisputed = facts.company === "split" && facts.now >= (state.tenure?.companySince ?? Infinity) + DISPUTE_MS;
+  return withTenure(delivered, {
+    assignFailures: 0,
+    ...(isUndisputed && { isUndisputed }),
+    ...(isNew && { watchedSince: facts.now }),
+  });
 }
 
 function withFailedReading(state: Reconciler, facts: Facts): Reconciler {
@@ -368,7 +385,7 @@ function endAssign(state: Reconciler, result: DriverResult, facts: Facts): Recon
   if (result.kind !== "refused" && result.kind !== "unknown") {
     const pauseMs = within(REPEAT_MS.min * 2 ** (tenure.attempts - 1), REPEAT_MS);
     const assignAt = now + (state.lacks.includes("owner") ? Math.max(pauseMs, facts.switchMs) : pauseMs);
-    const isRepeat = isContested(state) || (tenure.acceptedAt ?? -Infinity) > (tenure.askingSince ?? Infinity);
+    const isRepeat = isContested(state) || isAwaitingEffect(state);
     return withTenure(
       { ...state, denial: undefined },
       {
@@ -380,7 +397,7 @@ function endAssign(state: Reconciler, result: DriverResult, facts: Facts): Recon
     );
   }
   const assignFailures = tenure.assignFailures + 1;
-  const assignAt = now + within((now - (tenure.askingSince ?? now)) / 4, RETRY_MS);
+  const assignAt = now + within(RETRY_MS.min * RETRY_GROWTH ** tenure.assignFailures, RETRY_MS);
   const isCertain = result.kind === "refused" || assignFailures > 1;
   const denial = isCertain
     ? { access: failingAccess(result, state.denial?.access), until: now + MEMORY_MS }
@@ -413,12 +430,21 @@ function accessOf({ denial, access, lacks }: Reconciler): ProviderAccess | undef
   return denial?.access ?? (lacks.includes("owner") && lacks.includes("ready") ? { kind: "untested" } : access);
 }
 
+/** Returns whether the provider has accepted one of the calls whose effect the node has not seen yet. */
+function isAwaitingEffect({ tenure }: Reconciler): boolean {
+  return (tenure?.acceptedAt ?? -Infinity) >= (tenure?.askingSince ?? Infinity);
+}
+
 /** Returns when the provider becomes overdue, or Infinity if the node is not waiting for a call of its own. */
-function overdueAt({ tenure, abandoned, failures, lacks }: Reconciler, { switchMs }: Facts): number {
+function overdueAt(state: Reconciler, { switchMs, probe }: Facts): number {
+  const { tenure, abandoned, failures, lacks } = state;
   if (tenure?.waitingSince === undefined || tenure.askingSince === undefined) return Infinity;
+  const isAccepted = isAwaitingEffect(state);
+  // Without a reading, the last sighting is older than the call, and only the probe can show that it still holds.
+  if (isAccepted && isBlind(state) && probe !== "silent") return Infinity;
   // After an abandoned tenure, a second error must not send the address back and forth.
   const isOutage = tenure.assignFailures > 0 && (failures > 0 || tenure.assignFailures > 1) && !abandoned;
-  if (isOutage) return tenure.askingSince;
+  if (isOutage && !isAccepted) return tenure.askingSince;
   return tenure.askingSince + PATIENCE_MS * 2 ** (abandoned?.count ?? 0) + (lacks.includes("owner") ? switchMs : 0);
 }
 

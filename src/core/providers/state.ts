@@ -66,6 +66,12 @@ export interface Tenure {
   /** The last values of the facts whose change is an event. */
   readonly probe: Facts["probe"];
   readonly company: Facts["company"];
+  readonly companySince: number;
+  /**
+   * In this split, the node has taken the address, or has kept it for a while. A switch to the peer may then be a late
+   * call or a mistake, and not a takeover.
+   */
+  readonly isUndisputed: boolean;
 }
 
 /** What the node knows without asking the provider. */

@@ -86,9 +86,11 @@ export const FAULT_TEXTS = {
   undelivered: {
     statement: (names, _where, { node, owner, failure }) => {
       if (owner?.kind === "outside") return `the provider delivers ${names} to ${describeOwner(owner)}`;
-      const present = owner
-        ? `, which still delivers ${names} to ${describeOwner(owner)}`
-        : ` to deliver ${names} to ${node}`;
+      const isOwn = owner?.kind === "node" && owner.node === node;
+      const present =
+        owner && !isOwn
+          ? `, which still delivers ${names} to ${describeOwner(owner)}`
+          : ` to deliver ${names} to ${node}`;
       return `waiting for the provider${present}${failure === undefined ? "" : `; the calls of ${node} fail: ${failure}`}`;
     },
     cure: (_where, fault, configuration) => adviseOnDelivery(configuration, fault),
@@ -190,8 +192,9 @@ function adviseOnDelivery(
     return `the cluster leaves it there; to take it back, run \`crm resource move ${shellQuote(name)} ${shellQuote(node)}\``;
   }
   const manual = `assign the address to ${node} by hand at the provider`;
-  if (failure !== undefined) return `the cluster keeps trying; to end the outage sooner, ${manual}`;
-  return `the cluster keeps asking; if this lasts, ${manual}${isBlind ? ", and check that node's firewall" : ""}`;
+  const other = owner?.kind === "node" && owner.node !== node ? `, or let ${owner.node} run the service again` : "";
+  if (failure !== undefined) return `the cluster keeps trying; to end the outage sooner, ${manual}${other}`;
+  return `the cluster keeps asking, except in maintenance; if this lasts, ${manual}${isBlind ? ", and check that node's firewall" : ""}`;
 }
 
 /** Returns a phrase such as `port 443: blocked by its firewall`. */

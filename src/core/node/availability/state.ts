@@ -97,4 +97,8 @@ export interface GatewayTracker extends ProbeTracker {
 
 export interface UseTracker extends ProbeTracker {
   readonly use: AddressUse;
+  /** When the node last yielded a provider's address with the right to take it back (provider-use.ts). */
+  readonly retakenAt?: number | undefined;
+  /** The node is yielding with that right. */
+  readonly mayRetake?: boolean;
 }

@@ -75,7 +75,7 @@ export function updatePeriods(context: StepContext): void {
     const wasRunning = before.running.includes(service.id);
     const isUp = states.every(({ kind }) => kind === "up" || (kind === "unknown" && wasRunning));
     if (isUp && service.parts.every(({ id }) => getOwn(providers, id)?.wantsProbe !== false)) running.push(service.id);
-    const paths = [...deliveryStates(context, service, records), ...probeStates(context, service, ownStatus)];
+    const paths = [...probeStates(context, service, ownStatus), ...deliveryStates(context, service, records)];
     updatePeriod(context, service, [...states, ...paths], ownStatus);
   }
   if (!deepEqual(running, before.running)) setServingState(context, { running });

@@ -2,7 +2,7 @@
  * Quorate rules for an address that a provider moves: it avoids the nodes that cannot have it delivered, and prefers the
  * node to which the provider delivers it while a switch is in doubt. See docs/internals/providers.md.
  *
- * Never: these rules stop an address, override a requested move, or choose a primary.
+ * Never: these rules stop an address that may get packets, override a requested move, or choose a primary.
  */
 
 import { isProviderAddress } from "../../cib/agent-traits.js";
@@ -38,7 +38,9 @@ export function withProviderRules(
     const isRequested = (node: number) =>
       tied.some(({ preferences }) => termsOn(preferences, node, false).some(isRequestedMove));
     const penalties = findPenalties(context, instance.observed).filter(({ node }) => !isRequested(node));
-    return withPenalties(instance, penalties);
+    const useless = uselessNodes(context, instance.observed, tied).filter((node) => !isRequested(node));
+    const bans = useless.length > 0 ? [ban({ kind: "no-provider" }, (node) => useless.includes(node))] : [];
+    return withPenalties({ ...instance, preferences: [...instance.preferences, ...bans] }, penalties);
   });
 }
 
@@ -63,6 +65,23 @@ function awaitsReports(context: CompileContext, address: ObservedInstance): bool
   return onlineNodes(context).some((node) => !providerReport(node, address.resource.id));
 }
 
+/**
+ * Returns the nodes whose calls fail, if failures ban the service from the node to which the provider delivers. It would
+ * serve nobody there, and would keep the cluster from trying the service again on that node (diff/retries.ts).
+ */
+function uselessNodes(context: CompileContext, address: ObservedInstance, tied: readonly CompiledInstance[]): number[] {
+  const owner = deliveringNode(context, address);
+  if (!owner || !at(context.observation.nodes, owner.index).available) return [];
+  // The search for a retry lifts `bans`, and must still find these nodes useless.
+  const failures = tied.flatMap(({ observed }) => [...observed.bans, ...observed.retryable]);
+  if (!failures.some(({ node }) => node === owner.index)) return [];
+  return onlineNodes(context).flatMap((node) => {
+    const { access, delivery, isOverdue } = providerReport(node, address.resource.id) ?? {};
+    const mayServe = delivery !== undefined && !(delivery === "waiting" && isOverdue);
+    return node !== owner && isFailing(access) && !mayServe ? node.index : [];
+  });
+}
+
 function findPenalties(context: CompileContext, address: ObservedInstance): Penalty[] {
   const online = onlineNodes(context);
   const owner = deliveringNode(context, address);
@@ -70,7 +89,8 @@ function findPenalties(context: CompileContext, address: ObservedInstance): Pena
   const holders = online.filter(({ index }) => isActiveOn(address, index));
   const isSettled = holders.length === 1 || address.migration !== undefined;
   // An earlier holder's flag only keeps the address in place. A move would cross the repair of the present holder.
-  const reporters = owner && holders.includes(owner) ? online : holders;
+  const waiting = holders.filter((node) => reportOn(node)?.delivery === "waiting");
+  const reporters = owner && holders.includes(owner) ? online : waiting;
   const prefersOwner = !isSettled || reporters.some((node) => reportOn(node)?.isOverdue);
   return online.flatMap((node): Penalty | [] => {
     const report = reportOn(node);

@@ -25,7 +25,7 @@ const BAN_REASONS: Readonly<Partial<Record<AddressUse, string>>> = {
 };
 
 const YIELDED_AT_PROVIDER =
-  "the provider delivers the address to the other node; if that node is off, assign the address to this one at the provider";
+  "the provider delivers the address to the other node; if that node is off, confirm that with `crm node clearstate`";
 
 export function withTwoNodeRules(
   context: CompileContext,
