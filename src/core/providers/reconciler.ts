@@ -47,6 +47,8 @@ const MEMORY_MS: Millis = 300_000;
 const CUT_OFF_MS: Millis = 30_000;
 /** A peer that cannot reach the address has taken it within this time after a split. */
 const DISPUTE_MS: Millis = 15_000;
+/** The DC stops a second holder far sooner, unless it cannot. */
+const RIVALRY_MS: Millis = 30_000;
 const MAX_REPAIRS = 3;
 const REPAIR_WINDOW_MS: Millis = 600_000;
 const CONTESTED_PAUSE_MS: Millis = 120_000;
@@ -251,7 +253,14 @@ function plannedAssign(state: Reconciler, facts: Facts): PlannedCall | undefined
 
 function mayAssign(state: Reconciler, facts: Facts): boolean {
   if (facts.role !== "holder" || !facts.mayAssign || mustYield(state, facts)) return false;
-  return restrictedAddresses(state)?.length !== 0;
+  return restrictedAddresses(state)?.length !== 0 && (facts.rivals.length === 0 || outranksRivals(state, facts));
+}
+
+/** Returns whether this node calls for several holders, because the DC has not stopped any of them. */
+function outranksRivals({ tenure, sighting }: Reconciler, { now, self, rivals }: Facts): boolean {
+  if (now < (tenure?.companySince ?? now) + RIVALRY_MS || rivals.some((node) => namesNode(sighting, node)))
+    return false;
+  return namesNode(sighting, self) || rivals.every((node) => self < node);
 }
 
 /** Returns the addresses that the holder may assign while an outside server has the others, or undefined for all. */

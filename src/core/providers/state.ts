@@ -93,8 +93,10 @@ export interface Facts {
   readonly role: "none" | "starting" | "holder" | "leaving";
   /** A probe has found the address here, so an earlier daemon may have had it delivered. */
   readonly wasFound: boolean;
-  /** The address is managed, the lease runs, and no other member is meant to have the address. */
+  /** The address is managed, and the lease runs. */
   readonly mayAssign: boolean;
+  /** The other members that have the address, except the source of a move. Only an unprotected address can have any. */
+  readonly rivals: readonly NodeName[];
   /**
    * - `source`: the source of a planned move still answers for the address.
    * - `split`: the other node of an unprotected pair is absent, and may have the address too.

@@ -26,8 +26,7 @@ export function gatherFacts(context: StepContext, target: ProviderTarget): Facts
   const { state, self, now } = context;
   const { resource, candidates, switchMs } = target;
   const peers = otherMembers(context).map(([, status]) => status);
-  const otherHolders = peers.filter((peer) => hasAddress(peer, resource));
-  const isSole = otherHolders.every((peer) => isLeaving(peer, resource));
+  const otherHolders = otherMembers(context).filter(([, status]) => hasAddress(status, resource));
   return {
     now: now.mono,
     self,
@@ -37,8 +36,8 @@ export function gatherFacts(context: StepContext, target: ProviderTarget): Facts
     role: findRole(context, resource),
     wasFound: getOwn(state.executor.execution.active, resource)?.operation === "monitor",
     // The quorum result arrives with the status of a new view, in which another member may have the address.
-    mayAssign:
-      isSole && currentQuorum(state) !== undefined && isManaged(context, resource) && answers(context, resource),
+    mayAssign: currentQuorum(state) !== undefined && isManaged(context, resource) && answers(context, resource),
+    rivals: otherHolders.flatMap(([node, status]) => (isLeaving(status, resource) ? [] : node)),
     company: isSplit(context)
       ? "split"
       : otherHolders.length > 0 || hasRestartingSource(context, resource)

@@ -21,6 +21,7 @@ const SERVING: Facts = {
   role: "holder",
   wasFound: false,
   mayAssign: true,
+  rivals: [],
   company: "none",
   probe: "passing",
   worksElsewhere: false,
