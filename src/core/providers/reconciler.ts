@@ -303,7 +303,12 @@ export function beginCall(state: Reconciler, operation: DriverOperation, now: nu
   const isRepair = tenure.isConfirmed && tenure.waitingSince !== undefined && tenure.attempts === 0;
   return withTenure(
     { ...calling, repairs: isRepair ? [...state.repairs, now] : state.repairs },
-    { attempts: tenure.attempts + 1, askingSince: tenure.askingSince ?? now, reading: "none" },
+    {
+      attempts: tenure.attempts + 1,
+      askingSince: tenure.askingSince ?? now,
+      reading: "none",
+      ...(tenure.reading === "answered" && { reachedAt: now }),
+    },
   );
 }
 
@@ -444,16 +449,21 @@ function isAwaitingEffect({ tenure }: Reconciler): boolean {
   return (tenure?.acceptedAt ?? -Infinity) >= (tenure?.askingSince ?? Infinity);
 }
 
+/** Returns whether a call may have made the last sighting obsolete, and the node cannot ask. */
+function mayHaveSwitched(state: Reconciler): boolean {
+  const { reachedAt = -Infinity, askingSince = Infinity } = state.tenure ?? {};
+  return isBlind(state) && (isAwaitingEffect(state) || reachedAt >= askingSince);
+}
+
 /** Returns when the provider becomes overdue, or Infinity if the node is not waiting for a call of its own. */
 function overdueAt(state: Reconciler, { switchMs, probe }: Facts): number {
   const { tenure, abandoned, failures, lacks } = state;
   if (tenure?.waitingSince === undefined || tenure.askingSince === undefined) return Infinity;
-  const isAccepted = isAwaitingEffect(state);
-  // Without a reading, the last sighting is older than the call, and only the probe can show that it still holds.
-  if (isAccepted && isBlind(state) && probe !== "silent") return Infinity;
+  const isInDoubt = mayHaveSwitched(state);
+  if (isInDoubt && probe !== "silent") return Infinity;
   // After an abandoned tenure, a second error must not send the address back and forth.
   const isOutage = tenure.assignFailures > 0 && (failures > 0 || tenure.assignFailures > 1) && !abandoned;
-  if (isOutage && !isAccepted) return tenure.askingSince;
+  if (isOutage && !isInDoubt && !isAwaitingEffect(state)) return tenure.askingSince;
   return tenure.askingSince + PATIENCE_MS * 2 ** (abandoned?.count ?? 0) + (lacks.includes("owner") ? switchMs : 0);
 }
 

@@ -56,6 +56,8 @@ export interface Tenure {
   /** When the first of those calls began. */
   readonly askingSince?: number | undefined;
   readonly acceptedAt?: number | undefined;
+  /** When an `assign` last began just after the provider had answered. It has probably arrived, whatever its result. */
+  readonly reachedAt?: number | undefined;
   /** See `Reading.assignable`. */
   readonly assignable: readonly Name[];
   /** The administrator lets the node take the address from a server outside the cluster. */

@@ -7,6 +7,7 @@ import {
   initialReconciler,
   nextCall,
   observe,
+  reportOf,
   restrictedAddresses,
   withRequestedTest,
 } from "../../../../src/core/providers/reconciler.js";
@@ -61,4 +62,17 @@ test("repeated requests for a test do not use up the provider's limit", () => {
     calls++;
   }
   assert.ok(calls > 60 && calls < 120, `${calls} calls`);
+});
+
+test("a holder stays if the API fails during its call, until no port answers", () => {
+  const waiting: Facts = { ...SERVING, probe: "unknown" };
+  const read = endCall(
+    beginCall(observe(initialReconciler(0), waiting), "owner", 0),
+    { kind: "server", server: "2" },
+    waiting,
+  );
+  const called = endCall(beginCall(read, "assign", 0), { kind: "unknown", reason: "down" }, waiting);
+  const state = failReading(called, waiting);
+  assert.equal(reportOf(state, { ...waiting, now: 20_000 })?.isOverdue, undefined);
+  assert.equal(reportOf(state, { ...waiting, now: 20_000, probe: "silent" })?.isOverdue, true);
 });
