@@ -17,6 +17,14 @@ function hasInstalled(report: FileReport | undefined, { path, rollout }: Managed
   return getOwn(report?.installed ?? {}, path) === rollout;
 }
 
+/**
+ * Returns whether the node had not passed the file's rollout when it last reported. It may be returning to the old version,
+ * which its report shows only afterwards.
+ */
+function mayBeUndoing(report: FileReport | undefined, { rollout }: ManagedFile): boolean {
+  return report?.rollout?.id === rollout && report.rollout.state !== "valid";
+}
+
 export interface FileState {
   /**
    * - `current`: the node has the cluster's version.
@@ -37,7 +45,8 @@ export function fileState(files: ManagedFiles, file: ManagedFile, status: Cluste
   const report = nodeStatus.conditions?.files;
   const candidate = findFile(files.rollout?.files ?? [], file.path);
   if (candidate && hasInstalled(report, candidate)) return { state: "candidate", detail: "" };
-  if (!hasInstalled(report, file)) return { state: "outdated", detail: report?.error ?? "" };
+  if (!hasInstalled(report, file) || mayBeUndoing(report, file))
+    return { state: "outdated", detail: report?.error ?? "" };
   const drift = getOwn(report?.drift ?? {}, file.path);
   return drift === undefined ? { state: "current", detail: "" } : { state: "drifted", detail: drift };
 }

@@ -62,10 +62,16 @@ export function advanceRollout(context: StepContext): void {
   journalResults(context, files.results);
   const { rollout } = files;
   if (rollout && context.dc.files.rolloutWait?.id !== rollout.id) adoptRollout(context, rollout);
+  // It is too late for a failure. The members would return to the old files just as the new ones become current.
+  if (isWritingCommit(context)) return;
   const ending = rollout && (findFailure(context, files, rollout) ?? advanceMembers(context, files, rollout));
   // The members roll back at once, even if no revision can be written now.
   if (!rollout || (ending && ending.outcome !== "committed")) withdrawInstructions(context);
   if (rollout && ending) proposeEnding(context, files, rollout, ending);
+}
+
+function isWritingCommit({ dc }: StepContext): boolean {
+  return dc.config.writing && dc.config.lastProposed === dc.files.rolloutWait?.commitNumber;
 }
 
 function adoptRollout(context: StepContext, { id, files }: Rollout): void {
@@ -228,6 +234,9 @@ function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollo
     files: endRollout(files, result),
   };
   proposeRevision(context, draft, (written) => ({ kind: "final-written", revision: written, message: "" }));
+  const { rolloutWait } = context.dc.files;
+  if (ending.outcome === "committed" && rolloutWait)
+    setFilesDcState(context, { rolloutWait: { ...rolloutWait, commitNumber: context.dc.config.lastProposed } });
 }
 
 /**

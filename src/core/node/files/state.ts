@@ -173,6 +173,8 @@ interface RolloutWait {
   readonly step: string;
   readonly since: number;
   readonly failure?: Pick<RolloutResult, "outcome" | "reason" | "skippedTests" | "report">;
+  /** The number of the revision that was proposed to commit the rollout. */
+  readonly commitNumber?: number;
 }
 
 export interface ReloadRequest {
