@@ -383,8 +383,9 @@ function scheduleReading(state: Reconciler, { now }: Facts): Reconciler {
 function readingPauseMs({ failures }: Reconciler, tenure: Tenure, now: number): Millis {
   const watchedMs = now - tenure.watchedSince;
   if (tenure.waitingSince === undefined) return failures === 1 ? RETEST_MS : within(watchedMs, WATCH_MS);
-  // Only a call of this node is expected to take effect soon.
-  if (tenure.attempts === 0) return within(watchedMs / 2, { min: WATCH_MS.min, max: POLL_MS.max });
+  // Only a call of this node is expected to take effect soon, and not if its calls keep failing.
+  if (tenure.attempts === 0 || tenure.assignFailures > 1)
+    return within(watchedMs / 2, { min: WATCH_MS.min, max: POLL_MS.max });
   return within(watchedMs / 4, tenure.reading === "failed" ? RETRY_MS : POLL_MS);
 }
 

@@ -76,3 +76,15 @@ test("a holder stays if the API fails during its call, until no port answers", (
   assert.equal(reportOf(state, { ...waiting, now: 20_000 })?.isOverdue, undefined);
   assert.equal(reportOf(state, { ...waiting, now: 20_000, probe: "silent" })?.isOverdue, true);
 });
+
+test("the source of a move does not poll quickly if its own calls have kept failing", () => {
+  const waiting: Facts = { ...SERVING, probe: "unknown" };
+  const read = (state: Reconciler, facts: Facts) =>
+    endCall(beginCall(state, "owner", facts.now), { kind: "server", server: "2" }, facts);
+  const failAssign = (state: Reconciler) =>
+    endCall(beginCall(read(state, waiting), "assign", 0), { kind: "unknown", reason: "locked" }, waiting);
+  const failed = failAssign(failAssign(observe(initialReconciler(0), waiting)));
+  const leaving: Facts = { ...waiting, now: 1000, role: "leaving" };
+  const state = { ...read(observe(failed, leaving), leaving), server: "1" };
+  assert.deepEqual(nextCall(state, leaving), { operation: "owner", at: 3000 });
+});
