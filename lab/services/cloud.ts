@@ -4,7 +4,7 @@
  * server that the API names, and drops the packets that any other machine sends from that address.
  */
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { copyFileSync, writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import { join } from "node:path";
 import { runOrFail } from "../common/command.js";
@@ -13,6 +13,7 @@ import type { Lab } from "../lab.js";
 import type { Window } from "../measure/outage.js";
 import { type Machine, macAddress } from "../namespaces/machine.js";
 import { switchName } from "../namespaces/network.js";
+import type { SystemdNode } from "../systemd/node.js";
 import { type ApiFault, type CloudServer, HetznerApi, TOKEN } from "./hetzner-api.js";
 
 export const FLOATING_IP = "198.18.9.100";
@@ -25,6 +26,7 @@ const METADATA_SERVER = "169.254.169.254";
 export const API_ENDPOINT = `http://${GATEWAY}/v1`;
 const FIRST_SERVER_ID = 4701;
 const BRIDGE = switchName(0);
+const IF_UP_HOOK = "/etc/network/if-up.d/cloud";
 
 const ROUTER_SCRIPT = `
 cd /proc/sys/net
@@ -42,17 +44,6 @@ table inet cloud {
   chain output { type filter hook output priority 0; icmpv6 type nd-redirect drop; }
 }
 EOF
-`;
-
-/** Its arguments are the machine's IPv4 and IPv6 address. */
-const SERVER_SCRIPT = `
-echo 0 >/proc/sys/net/ipv4/ip_forward
-ip address add "$0/32" dev eth0
-ip address delete "$0/24" dev eth0
-ip address add "$1/128" dev eth0 nodad
-ip route add ${GATEWAY} dev eth0
-ip route add default via ${GATEWAY}
-ip -6 route add default via ${GATEWAY_IPV6} dev eth0
 `;
 
 export class Cloud {
@@ -87,11 +78,26 @@ export class Cloud {
   /** Makes the machines servers of the cloud, now and at every boot. They must have only one link, in subnet 0. */
   async connect(machines: readonly Machine[]): Promise<void> {
     for (const machine of machines) {
-      const { name, address, boot } = machine;
-      this.api.servers.push({ id: FIRST_SERVER_ID + this.api.servers.length, name, address });
+      const { boot } = machine;
+      this.addServer(machine);
       machine.boot = () => configureServer(machine).then(boot);
     }
     await Promise.all(machines.filter(({ powered }) => powered).map(configureServer));
+  }
+
+  /** The same for running nodes with systemd, which set up their network themselves at a boot. Gives them `hcloud`. */
+  async connectSystemdNodes(nodes: readonly SystemdNode[]): Promise<void> {
+    const hcloud = (await runOrFail(["sh", "-c", "command -v hcloud"])).trim();
+    for (const node of nodes) {
+      const { machine } = node;
+      const { boot } = machine;
+      this.addServer(machine);
+      machine.boot = () => isolatePort(machine).then(boot);
+      await node.writeFile(IF_UP_HOOK, `#!/bin/sh -e\n[ "$IFACE" = eth0 ] || exit 0\n${serverScript(machine)}`);
+      await node.sh(`chmod 755 ${IF_UP_HOOK}`);
+      copyFileSync(hcloud, `/proc/${machine.initPid}/root/usr/bin/hcloud`);
+      await configureServer(machine);
+    }
   }
 
   /** Makes the API fail for the named servers, or by default for all. `undefined` repairs it. */
@@ -124,6 +130,10 @@ export class Cloud {
     return found;
   }
 
+  private addServer({ name, address }: Machine): void {
+    this.api.servers.push({ id: FIRST_SERVER_ID + this.api.servers.length, name, address });
+  }
+
   private async deliver(ip: string, server: CloudServer): Promise<void> {
     // Both servers may send while the route changes, so that the switch itself loses no packet.
     await this.allowSenders({ ip, server });
@@ -152,8 +162,24 @@ export class Cloud {
 }
 
 async function configureServer(machine: Machine): Promise<void> {
+  await isolatePort(machine);
+  await machine.runOrFail(["sh", "-ec", serverScript(machine)]);
+}
+
+async function isolatePort(machine: Machine): Promise<void> {
   await runOrFail(["ip", "link", "set", "dev", machine.port(0), "type", "bridge_slave", "isolated", "on"]);
-  await machine.runOrFail(["sh", "-ec", SERVER_SCRIPT, machine.address, ipv6Of(machine.address)]);
+}
+
+function serverScript({ address }: Machine): string {
+  return `
+echo 0 >/proc/sys/net/ipv4/ip_forward
+ip address add ${address}/32 dev eth0
+ip address delete ${address}/24 dev eth0
+ip address add ${ipv6Of(address)}/128 dev eth0 nodad
+ip route add ${GATEWAY} dev eth0
+ip route add default via ${GATEWAY}
+ip -6 route add default via ${GATEWAY_IPV6} dev eth0
+`;
 }
 
 /** Returns 2001:2::N for 198.18.0.N. */

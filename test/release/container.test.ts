@@ -106,7 +106,7 @@ await inLab(import.meta.url, () => {
     await servedBy("lb1");
     // KILL, SETGID, SETUID, NET_BIND_SERVICE, NET_ADMIN, NET_RAW, IPC_LOCK and SYS_NICE.
     for (const node of [lb1, lb2]) assert.match(await inContainer(node, "cat /proc/1/status"), /^CapEff:\s+0+8074e0$/m);
-    for (const user of ["quorate-check", "quorate-alert"]) {
+    for (const user of ["quorate-check", "quorate-alert", "quorate-driver"]) {
       const groups = await inContainer(lb1, `setpriv --reuid ${user} --regid ${user} --init-groups id -Gn`);
       assert.equal(groups.trim(), user);
     }

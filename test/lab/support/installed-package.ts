@@ -52,7 +52,8 @@ export async function testLifecycle(machine: Machine, manager: PackageManager): 
   await sh(manager.install);
   assert.match(await sh("crm --version"), /^crm \d+\.\d+\.\d+/);
   assert.equal(await runningDaemon(), "", "the daemon does not start without a configuration");
-  for (const user of ["quorate-check", "quorate-alert"]) assert.equal(await sh(`id -Gn ${user}`), `${user}\n`);
+  for (const user of ["quorate-check", "quorate-alert", "quorate-driver"])
+    assert.equal(await sh(`id -Gn ${user}`), `${user}\n`);
 
   await sh(
     "cat >/etc/quorate/quorate.yaml",
