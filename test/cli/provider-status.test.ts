@@ -11,8 +11,8 @@ clone proxies proxy
 colocation vip-with-proxy inf: vip proxies
 order vip-after-proxy Mandatory: proxies vip`;
 
-async function openServedCluster(context: TestContext) {
-  const { cluster, runner } = await openFixture(CONFIGURATION, { localNode: "lb3" }, context);
+async function openServedCluster(context: TestContext, configuration = CONFIGURATION) {
+  const { cluster, runner } = await openFixture(configuration, { localNode: "lb3" }, context);
   const after = (seconds: number, ...steps: string[]) => {
     for (const step of steps) cluster.step(step);
     cluster.runFor(1000 * seconds);
@@ -55,4 +55,11 @@ test("the status names an outside server, and the holder repairs a later assignm
   after(40, "provider console 198.19.0.1 lb3");
   assert.match(await crm("status"), /Verdict: healthy\n.*Up: 198\.19\.0\.1 on lb1/);
   assert.doesNotMatch(await crm("history"), /migrated/);
+});
+
+test("the lease counts as a protection only on condition if the driver is the user's own", async (context) => {
+  const shipped = await openServedCluster(context);
+  assert.match(await shipped.crm("status"), /vip: lease\n/);
+  const own = await openServedCluster(context, CONFIGURATION.replace("hetzner", "/opt/driver"));
+  assert.match(await own.crm("status"), /vip: lease, but nothing if the provider translates the address/);
 });

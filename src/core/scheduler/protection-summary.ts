@@ -1,4 +1,5 @@
 /** The protection of a resource on all nodes, in one line. */
+import { mayBeTranslated } from "../cib/addresses/provider-addresses.js";
 import { groupBy } from "../model/collections.js";
 import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
 import { describeProtection, type Protection, type ProtectionScope, protectionOf } from "./protection.js";
@@ -16,8 +17,13 @@ export function summarizeProtection(scope: ProtectionScope, resource: PrimitiveS
   const devices = new Set(
     answers.flatMap(({ protection: each }) => (each.kind === "fence-device" ? each.devices : [])),
   );
-  const describe = (protection: Protection) =>
-    describeProtection(protection.kind === "fence-device" ? { ...protection, devices: [...devices] } : protection);
+  const describe = (protection: Protection) => {
+    if (protection.kind === "lease" && mayBeTranslated(scope.input.configuration, resource.id))
+      return publicText`lease, but nothing if the provider translates the address (not tested)`;
+    return describeProtection(
+      protection.kind === "fence-device" ? { ...protection, devices: [...devices] } : protection,
+    );
+  };
   const groups = [...groupBy(answers, ({ protection }) => describe(protection))];
   const parts = groups.map(([text, group]) => {
     const nodes = group.map(({ name }) => name);

@@ -72,6 +72,7 @@ export function describeProvider({ driver }: ProviderSettings): string[] {
   const limits = [
     `If the driver lacks the operation owner, ${DRIVER_LIMITS.owner}.`,
     `If it lacks ready too, ${DRIVER_LIMITS.both}.`,
+    "NOT TESTED: no lease protects an address that the provider translates, such as an Elastic IP. A node that is cut off would keep answering.",
   ];
   return [
     "EXPERIMENTAL: drivers have not been tested with a real provider. Test a move with `crm cluster drill`.",

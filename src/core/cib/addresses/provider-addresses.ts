@@ -1,4 +1,5 @@
 /** The parameters of the addresses that a provider moves. See docs/internals/providers.md. */
+import type { ResourceId } from "../../model/names.js";
 import { isProviderAddress } from "../agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf } from "../configuration.js";
 
@@ -7,6 +8,15 @@ export const SHIPPED_DRIVERS: readonly string[] = ["hetzner"];
 
 export function providerAddresses({ resources }: Configuration): Primitive[] {
   return resources.flatMap(primitivesOf).filter(({ agent }) => isProviderAddress(agent));
+}
+
+/**
+ * Returns whether the packets for the resource's address may arrive with another destination, and so bypass the lease's gate.
+ * The cluster cannot see that, but the provider of a shipped driver is known not to translate.
+ */
+export function mayBeTranslated(configuration: Configuration, resource: ResourceId): boolean {
+  const address = providerAddresses(configuration).find(({ id }) => id === resource);
+  return address?.params.some(({ values: { provider } }) => provider && !SHIPPED_DRIVERS.includes(provider)) ?? false;
 }
 
 /** Returns the rest of a sentence about the parameter `provider`, or undefined if the value is valid. */
