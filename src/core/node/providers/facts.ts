@@ -4,7 +4,7 @@ import { isUnreachable } from "../../cib/health/probe-results.js";
 import { isFailing, newestSighting, providerReport } from "../../cib/health/provider-reports.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
-import { type NodeStatus, operationKey } from "../../cib/status.js";
+import { type ClusterStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import { primitivesInMaintenance, unmanagedPrimitives } from "../../cib/unmanaged.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { addressState, isLease } from "../../lease/state.js";
@@ -37,7 +37,7 @@ export function gatherFacts(context: StepContext, target: ProviderTarget): Facts
     wasFound: getOwn(state.executor.execution.active, resource)?.operation === "monitor",
     // The quorum result arrives with the status of a new view, in which another member may have the address.
     mayAssign: currentQuorum(state) !== undefined && isManaged(context, resource) && answers(context, resource),
-    rivals: otherHolders.flatMap(([node, status]) => (isLeaving(status, resource) ? [] : node)),
+    rivals: otherHolders.flatMap(([node]) => (isLeaving(state.status, node, resource) ? [] : node)),
     company: isSplit(context)
       ? "split"
       : otherHolders.length > 0 || hasRestartingSource(context, resource)
@@ -70,9 +70,22 @@ function hasAddress(status: NodeStatus, resource: ResourceId): boolean {
 }
 
 /** Returns whether the node is the source of a planned move, and only has to stop the address. */
-function isLeaving(status: NodeStatus | undefined, resource: ResourceId): boolean {
-  const callId = (operation: string) => status?.operations[operationKey(resource, operation, 0)]?.callId ?? 0;
-  return callId("migrate_to") > Math.max(callId("start"), callId("migrate_from"));
+function isLeaving({ nodes }: ClusterStatus, node: NodeName, resource: ResourceId): boolean {
+  const own = lastPlacement(nodes[node], resource);
+  if (own) return own.operation === "migrate_to";
+  // The node has lost its history. Like the scheduler, take what its probe has found for the old instance.
+  return Object.values(nodes).some((target) => {
+    const arrival = lastPlacement(target, resource);
+    const hasArrived = arrival?.operation === "migrate_from" && arrival.migrateSource === node;
+    return hasArrived && target.state === "member" && hasAddress(target, resource);
+  });
+}
+
+/** Returns the record of the latest operation that has brought the address to the node, or has sent it away. */
+function lastPlacement(status: NodeStatus | undefined, resource: ResourceId): OperationRecord | undefined {
+  return ["start", "migrate_from", "migrate_to"]
+    .flatMap((operation) => status?.operations[operationKey(resource, operation, 0)] ?? [])
+    .sort((a, b) => b.callId - a.callId)[0];
 }
 
 /** Returns whether the address has come from a node whose daemon is restarting, and which may therefore still answer. */
@@ -89,7 +102,7 @@ function findRole({ state, self }: StepContext, resource: ResourceId): Facts["ro
   if (resourcesBeingAdded(calls).has(resource)) return "starting";
   if (!getOwn(active, resource)) return "none";
   if (holder.leased.includes(resource) && !isLease(addressState(holder, resource))) return "none";
-  return isLeaving(state.status.nodes[self], resource) ? "leaving" : "holder";
+  return isLeaving(state.status, self, resource) ? "leaving" : "holder";
 }
 
 /** Returns whether the address answers here, and is not about to be stopped. */
