@@ -233,9 +233,11 @@ class Trial<State> {
     const { world } = this;
     const firstLine = world.trace.length;
     this.watch.requireUninterrupted(durationMs, "by an outage of the API");
+    // An earlier failure expires whatever the API does (test/scenario/providers/failure-expires-during-outage.scn).
     const actions = world.trace
       .slice(firstLine)
-      .flatMap(({ name, fields }) => (name === "transition.started" ? (fields.actions ?? []) : []));
+      .flatMap(({ name, fields }) => (name === "transition.started" ? (fields.actions ?? []) : []))
+      .filter((action) => !String(action).startsWith("clear-failures:"));
     const failCounts = dcStates(world)
       .flatMap(({ status }) => Object.values(status.nodes).flatMap(({ attributes }) => Object.keys(attributes)))
       .filter((name) => name.startsWith(`fail-count-${this.subject.address}`));
