@@ -87,14 +87,19 @@ const relatedByInstance = memoize(
 
 /**
  * Returns whether the steps would move an instance that could migrate if it waited. An instance cannot migrate again
- * before its old source has stopped.
+ * before its old source has stopped, or that node's lease has ended.
  */
 function movesTooEarly(model: Model, steps: readonly LifeCycleStep[]): boolean {
   const [first] = steps;
-  if (first?.cause.kind !== "migration-cleanup" || steps.some(({ blocked }) => blocked)) return false;
-  const { resource, active } = instanceAt(model, first.instance);
   const start = steps.find(({ operation }) => operation === "start");
-  if (!start || !resource.allowMigrate || active.length !== 1 || callsOffMove(model, first, start)) return false;
+  if (!first || !start) return false;
+  const awaitsCleanup =
+    first.cause.kind === "migration-cleanup" &&
+    !steps.some(({ blocked }) => blocked) &&
+    !callsOffMove(model, first, start);
+  if (!awaitsCleanup && start.blocked?.kind !== "lease") return false;
+  const { resource, active } = instanceAt(model, first.instance);
+  if (!resource.allowMigrate || active.length !== 1) return false;
   return active.every((activity) => activity.node !== start.node && isFitToMigrate(model, activity));
 }
 

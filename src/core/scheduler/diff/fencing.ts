@@ -2,6 +2,7 @@
  * Which nodes are fenced or unfenced, and what an unreachable node means for a step: it is implied, it waits for
  * fencing, or it is blocked. See `requires` in Pacemaker Explained, "Resource Meta-Attributes".
  */
+import { isRoutedAddress } from "../../cib/agent-traits.js";
 import { isDown } from "../../cib/status.js";
 import { at } from "../../model/collections.js";
 import { publicText } from "../../model/public-text.js";
@@ -141,9 +142,23 @@ export function safetyBlocker(model: Model, step: LifeCycleStep): Blocker | unde
     const node = at(model.observation.nodes, step.node);
     return node.fence || isAbandoned(model, step) ? undefined : fencingBlocker(model, step, node);
   }
+  const source = findSuspectNodes(model).find(({ node }) => mayBeEarlierSource(model, step, node));
+  if (source) return { kind: "lease", node: source.node.index };
   if (step.operation !== "start" && step.operation !== "promote") return undefined;
   const suspect = findSuspectNodes(model).find((each) => !each.node.fence && mayRunUnnoticed(model, step, each));
   return suspect && fencingBlocker(model, step, suspect.node);
+}
+
+/**
+ * Returns whether the step passes a routed address on while a lost node may still have it from the previous move. The
+ * source of a move keeps such an address until its stop, so an online holder does not rule that out.
+ */
+function mayBeEarlierSource(model: Model, step: LifeCycleStep, node: ObservedNode): boolean {
+  const instance = instanceAt(model, step.instance);
+  const { agent, clone } = instance.resource;
+  if (clone || !isRoutedAddress(agent) || !isHeldByPartition(model, instance, step)) return false;
+  const passesOn = step.operation === "migrate_to" || (step.operation === "start" && !activityOn(instance, step.node));
+  return passesOn && node.presence === "offline" && isLeased(model, instance, node) && model.input.leases === "running";
 }
 
 function fencingBlocker(model: Model, step: LifeCycleStep, node: ObservedNode): Blocker {

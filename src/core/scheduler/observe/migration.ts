@@ -9,6 +9,7 @@
  * to a daemon restart. So the records of one node must suffice to show that only the cleanup remains (`isCleaningUp`).
  */
 
+import { isRoutedAddress } from "../../cib/agent-traits.js";
 import { isProbe } from "../../cib/operations/operation-result.js";
 import type { OperationHistory } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
@@ -36,7 +37,7 @@ export function locateInstance(
   for (const source of statuses) {
     const { departure } = source.state;
     if (statuses.some((target) => isCleaningUp(resource, source, target, globalCallIds))) {
-      result = afterArrival(result, source);
+      result = afterArrival(result, resource, source);
       continue;
     }
     if (!departure) continue;
@@ -44,7 +45,7 @@ export function locateInstance(
     const progress = target ? migrationProgress(source, target, departure, globalCallIds) : "unknown";
     result =
       progress === "arrived"
-        ? afterArrival(result, source)
+        ? afterArrival(result, resource, source)
         : afterInterruption(result, resource, { source, target, departure, waiting: progress === "waiting" });
   }
   return result;
@@ -104,19 +105,28 @@ function happenedAfter(record: OperationHistory, departure: OperationHistory, gl
 /**
  * Returns the location after a migration has reached its target. The source only has to clean up. After a failure that
  * a stop cannot recover from, the resource still counts as active there, but not as a second instance.
+ *
+ * A routed address stays on the source until that stop, so the source is never forgotten. The move ends even if the
+ * source has since entered maintenance, and the address counts as active on a source that is not online.
  */
-function afterArrival(location: InstanceLocation, { activity, report }: LocalStatus): InstanceLocation {
+function afterArrival(
+  location: InstanceLocation,
+  resource: PrimitiveSettings,
+  { activity, report }: LocalStatus,
+): InstanceLocation {
   if (!activity) return location;
   const { failure } = activity;
-  if (failure && !(isProbe(failure.record) && failure.recovery === "restart")) {
+  const staysUntilStop = isRoutedAddress(resource.agent);
+  const canCleanUp = report.node.presence === "online" && (staysUntilStop || !report.node.maintenance);
+  const hasFailed = failure && !(isProbe(failure.record) && failure.recovery === "restart");
+  if (hasFailed || (staysUntilStop && !canCleanUp)) {
     const active = location.active.map((each) => (each === activity ? { ...each, departed: true as const } : each));
     return { ...location, active };
   }
-  const dangling = report.node.presence === "online" && !report.node.maintenance ? [activity.node] : [];
   return {
     ...location,
     active: location.active.filter(({ node }) => node !== activity.node),
-    danglingSources: [...location.danglingSources, ...dangling],
+    danglingSources: [...location.danglingSources, ...(canCleanUp ? [activity.node] : [])],
   };
 }
 

@@ -127,7 +127,7 @@ export interface Activity {
   readonly demoteFailed?: true;
   /** How to apply a definition that has changed since the start, if the instance stays on this node. */
   readonly drift: "restart" | "reload" | undefined;
-  /** The instance has migrated away, and the cleanup on this node has failed. */
+  /** The instance has migrated away, and the cleanup on this node has failed or cannot run. */
   readonly departed?: true;
   /** The agent it was started with, which must also stop it. */
   readonly agent: AgentName;

@@ -96,8 +96,8 @@ function successorOf(model: Model, plan: Plan, step: LifeCycleStep): Pick<Resour
   const arrival = steps.find((each) => each.operation === "migrate_from");
   const stays = cause.kind === "migration-cleanup" && !steps.some((each) => each.operation === "stop" && each !== step);
   const target = arrival?.node ?? (stays ? active[0]?.node : undefined);
-  // A target that must give the address up again waits for this stop.
-  if (target === undefined || !at(model.observation.nodes, target).available) return {};
+  // A target that shuts down waits for this stop, and a shutdown cannot wait for the provider.
+  if (target === undefined || at(model.observation.nodes, target).shutdown) return {};
   return { successor: at(model.settings.nodes, target).name };
 }
 

@@ -39,8 +39,10 @@ function lifeCycleProblem(
   { node, effect }: RoleChange,
   previous: RoleChange | undefined,
 ): string | undefined {
-  const { kind, resource, blocked, active } = timeline.instance;
-  const isUnmanaged = (!resource.managed && kind !== "orphan") || replay.model.observation.nodes[node]?.maintenance;
+  const { kind, resource, blocked, active, danglingSources } = timeline.instance;
+  const endsMove = effect === "stop" && danglingSources.includes(node);
+  const isPaused = replay.model.observation.nodes[node]?.maintenance && !endsMove;
+  const isUnmanaged = (!resource.managed && kind !== "orphan") || isPaused;
   if (blocked || (isUnmanaged && !isRestoration(replay, timeline)))
     return "changes a resource that is unmanaged, blocked or in maintenance";
   const isActive = previous ? previous.effect !== "stop" : active.some((activity) => activity.node === node);
