@@ -119,7 +119,7 @@ export class Resources {
   readonly #promoted = new Set<ResourceId>();
   /** The active instances that their agent reports as stopped. */
   readonly #recovering = new Set<ResourceId>();
-  /** The instances that a fault has ended or that an agent has made up, and whose stop has not begun. */
+  /** The missing instances that the node takes for active, and whose stop has not begun. */
   readonly #presumed = new Set<ResourceId>();
   readonly #jobs = new Map<ResourceId, Job[]>();
   readonly #preconditions = new Map<ResourceId, Precondition>();
@@ -162,7 +162,8 @@ export class Resources {
 
   /**
    * Returns whether the node may count on an address: its gate is open, and no stop has begun. An address that has
-   * vanished, or that a monitor has made up, counts until its stop (providers/lying-monitor.scn).
+   * vanished, or that a monitor has made up, counts until its stop (providers/lying-monitor.scn). So does one with a
+   * new lease that no agent restores (providers/lease-without-repair.scn).
    */
   isHeld(resource: ResourceId): boolean {
     const activity = this.#active.get(resource);
@@ -253,6 +254,7 @@ export class Resources {
   allowAdding(resource: ResourceId, until: Millis | undefined): void {
     if (until === undefined) this.#addDeadlines.delete(resource);
     else this.#addDeadlines.set(resource, until);
+    if (until !== undefined && !this.#active.has(resource)) this.#presumed.add(resource);
     if (this.#mayAdd(resource)) this.#limitStartingAddress(resource);
   }
 
