@@ -34,13 +34,16 @@ export interface DriverCall extends Driver {
 
 /** A `reason` is one short line without the token. It is the driver's text, so it is not public. */
 export type DriverResult =
-  /** Of `assign`. The call may take effect at any later time, or never. */
+  /** The provider has accepted `assign`. The call may take effect at any later time, or never. */
   | { readonly kind: "accepted" }
-  /** Of `ready`: this node may assign the addresses. `server` is its id at the provider. */
+  /** `ready` has passed: this node may assign the addresses. `server` is its id at the provider. */
   | { readonly kind: "ready"; readonly server: Name }
-  /** Of `owner`. `self` means all of the addresses. */
+  /** `owner` reports that this node has all of the addresses. */
   | { readonly kind: "self" }
-  /** Of `owner`, about the first address that this node lacks. With several addresses, `lacking` has all that it lacks. */
+  /**
+   * `owner` reports who has the first address that this node lacks. If the call has several addresses, `lacking` lists
+   * each missing address with its owner.
+   */
   | (OtherOwner & { readonly lacking?: readonly (OtherOwner & { readonly address: Name })[] })
   /** The driver does not implement this optional operation. */
   | { readonly kind: "unsupported" }
@@ -63,7 +66,7 @@ export function driverOf(params: Values): Driver {
   return { provider, addresses: addressesIn(params), endpoint, token };
 }
 
-/** Of the results for several addresses, the first of these kinds stands for all. */
+/** If any address has one of these results, the whole call has it. Earlier kinds take precedence. */
 const PRECEDENCE: readonly DriverResult["kind"][] = ["refused", "unknown", "unsupported"];
 
 /** Returns the result of a call, given that of the driver's run for each of its addresses. */

@@ -11,7 +11,7 @@ export type OwnerResult = Extract<DriverResult, { readonly kind: "self" | "nobod
 export interface Reading {
   /** If the addresses have several owners, a server outside the cluster stands for them. */
   readonly owner: Owner;
-  /** Of several addresses, those that this node lacks, and that no outside server has. */
+  /** The missing addresses that no outside server has. The list is empty if the resource has only one address. */
   readonly assignable: readonly Name[];
 }
 
