@@ -6,11 +6,15 @@ import { VmCluster } from "../../lab/vm/cluster.js";
 import { openLabForFile } from "../lab/support/in-lab.js";
 import { inVmLab, SLOW_OPERATIONS, waitUntil } from "./support/in-vm-lab.js";
 
-/** `leaky NAME` takes every thread that it can get while /run/NAME.leak exists. */
+/**
+ * `leaky NAME` takes every thread that it can get while /run/NAME.leak exists. It starts about when its first monitor
+ * runs, which must not find the pid file empty.
+ */
 const LEAKY = `#!/usr/bin/python3
 import _thread, os, sys, time
 _thread.stack_size(65536)
-with open(f"/run/{sys.argv[1]}.pid", "w") as file: file.write(str(os.getpid()))
+with open(f"/run/{sys.argv[1]}.new", "w") as file: file.write(str(os.getpid()))
+os.replace(file.name, f"/run/{sys.argv[1]}.pid")
 while True:
     try:
         while os.path.exists(f"/run/{sys.argv[1]}.leak"): _thread.start_new_thread(time.sleep, (3600,))
@@ -18,7 +22,10 @@ while True:
     time.sleep(0.5)
 `;
 
-/** Every action forks, so it fails where no task is left. The start leaves a second process beside the service. */
+/**
+ * Every action forks, so it fails where no task is left. The start leaves a second process beside the service. A monitor
+ * that passes adds its cgroup to /run/NAME.monitors.
+ */
 const AGENT = `#!/bin/sh
 name=$OCF_RESOURCE_INSTANCE
 case $1 in
@@ -29,7 +36,9 @@ case $1 in
     setsid sleep infinity >/dev/null 2>&1 &
     echo $! >/run/$name.helper ;;
   stop) kill $(cat /run/$name.pid /run/$name.helper); rm -f /run/$name.pid /run/$name.helper ;;
-  monitor) kill -0 $(cat /run/$name.pid) || exit 7 ;;
+  monitor)
+    kill -0 $(cat /run/$name.pid) || exit 7
+    cat /proc/self/cgroup >>/run/$name.monitors ;;
 esac
 `;
 
@@ -48,6 +57,11 @@ await inVmLab(import.meta.url, () => {
   /** In a starved guest, systemd may move a service only after its start. */
   const waitForScope = (resource: string) =>
     waitInGuest(`grep -qs /quorate-resource-${resource}- /proc/$(cat /run/${resource}.pid)/cgroup`);
+
+  async function fillScopes(): Promise<void> {
+    await sh("touch /run/shop.leak /run/db.leak");
+    await waitInGuest("[ -e /run/shop.full ] && [ -e /run/db.full ]");
+  }
 
   async function setRunning(resource: string, isRunning: boolean): Promise<void> {
     await cluster.admin.sh(`crm --force --wait resource ${isRunning ? "start" : "stop"} ${resource}`);
@@ -75,7 +89,7 @@ await inVmLab(import.meta.url, () => {
       ${SLOW_OPERATIONS}
       property stonith-enabled=false
       primitive shop ocf:quorate:process params command="/usr/local/bin/leaky shop" op monitor interval=60s
-      primitive db ocf:test:forking op monitor interval=1h
+      primitive db ocf:test:forking op monitor interval=10s
       location shop-on-lb1 shop resource-discovery=exclusive 100: lb1
       location db-on-lb1 db resource-discovery=exclusive 100: lb1`);
     await cluster.waitFor("both run", (model) => RESOURCES.every((each) => activeNode(model, each) === "lb1"));
@@ -86,10 +100,17 @@ await inVmLab(import.meta.url, () => {
     }
   });
 
+  test("a service at its task limit can still be monitored", async () => {
+    await fillScopes();
+    await sh("rm -f /run/db.monitors");
+    await waitInGuest("[ -s /run/db.monitors ]");
+    assert.match(await sh("cat /run/db.monitors"), /\/quorate-monitor-db-\w+\.scope$/m);
+    assert.doesNotMatch(await cluster.status(), /failed/i);
+  });
+
   test("each leaks threads up to its own limit, and can be stopped and started while the other is at its limit", async () => {
     for (const resource of RESOURCES) {
-      await sh("touch /run/shop.leak /run/db.leak");
-      await waitInGuest("[ -e /run/shop.full ] && [ -e /run/db.full ]");
+      await fillScopes();
       const cgroup = `/sys/fs/cgroup$(cut -d: -f3 /proc/$(cat /run/${resource}.pid)/cgroup)`;
       assert.equal(await sh(`cat ${cgroup}/pids.current`), "200\n");
       await setRunning(resource, false);
@@ -103,6 +124,8 @@ await inVmLab(import.meta.url, () => {
 
   test("an OOM kill ends only its victim", async (context) => {
     await sh("rm /run/*.leak");
+    // A monitor would notice the victim, and the recovery would stop the helper.
+    await cluster.admin.sh("crm --force --wait resource maintenance db on");
     const helperPid = await sh("cat /run/db.helper");
     // The third victim stands for an agent that runs in the daemon's unit.
     await sh(`
