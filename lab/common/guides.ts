@@ -8,6 +8,11 @@ import { PROJECT } from "./project.js";
 export const DOCUMENTED_SUBNET = "192.0.2.";
 export const LAB_SUBNET = "198.18.0.";
 
+/** Returns the output with the guides' addresses. They are one character shorter, so a table gets one more space. */
+export function withDocumentedAddresses(output: string): string {
+  return output.replace(/198\.18\.0\.\d+(?: \+\d+)?(?= {2})/g, "$& ").replaceAll(LAB_SUBNET, DOCUMENTED_SUBNET);
+}
+
 /**
  * Returns the first `sh` block under the heading of a guide in docs/how-to, with the lab's addresses. `crm setup` asks
  * no question.

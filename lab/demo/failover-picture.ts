@@ -5,6 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { withDocumentedAddresses } from "../common/guides.js";
 import { PROJECT } from "../common/project.js";
 
 const PROMPT = "$ ";
@@ -40,7 +41,7 @@ const PADDING = 16;
 function recordSession(): string[] {
   const shell = join(PROJECT, "dist/lab/shell/main.js");
   const output = execFileSync(process.execPath, [shell, "-c", SESSION], { cwd: PROJECT, encoding: "utf8" });
-  const lines = output.trimEnd().split(/\r?\n/);
+  const lines = withDocumentedAddresses(output).trimEnd().split(/\r?\n/);
   return lines.slice(lines.findIndex((line) => line.startsWith(PROMPT)));
 }
 

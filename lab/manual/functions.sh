@@ -57,11 +57,15 @@ start_pebble() {
   everywhere sh -c 'printf "server = https://198.18.0.51:14000/dir\nno-verify-ssl = true\n" >>/etc/letsencrypt/cli.ini'
 }
 
-# answer TEXT COMMAND: runs the command on a terminal, and types the text when it asks its question.
+# answer TEXT COMMAND: runs the command on a terminal, and types the text when it asks its question. If it first
+# asks for a join token, it gets the one that an earlier command has printed on its terminal.
 answer() {
   local screen
-  screen=$(mktemp -p "$LAB")
+  screen=$(mktemp -p "$LAB" screen.XXXXXX)
   {
+    if eventually "grep -F -e 'Join token:' -e '(y/n)?' -e COMMAND_EXIT_CODE $screen" && grep -qF 'Join token:' "$screen"; then
+      grep -ohE 'crm cluster join [[:graph:]]{40,}' "$LAB"/screen.* | head -n 1 | cut -d ' ' -f 4
+    fi
     eventually "grep -F -e '(y/n)?' -e COMMAND_EXIT_CODE $screen" && echo "$1"
     # script uses a whole core once its input has ended.
     until grep -q COMMAND_EXIT_CODE "$screen"; do sleep 0.5; done

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isMap, parseDocument } from "yaml";
 import { LabError } from "../common/command.js";
-import { DOCUMENTED_SUBNET, LAB_SUBNET } from "../common/guides.js";
+import { DOCUMENTED_SUBNET, LAB_SUBNET, withDocumentedAddresses } from "../common/guides.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { LabShell, quote, type ShellResult } from "./lab-shell.js";
 import type { Action, Page, Step } from "./page.js";
@@ -82,11 +82,6 @@ function replaceKeys(file: string, excerpt: string): string {
   if (errors.length > 0 || !isMap(contents)) throw new LabError(`this is not a YAML mapping:\n${excerpt}`);
   for (const { key, value } of contents.items) document.set(String(key), value);
   return document.toString({ lineWidth: 0 });
-}
-
-/** Returns the output with the guides' addresses. They are one character shorter, so a table gets one more space. */
-function withDocumentedAddresses(output: string): string {
-  return output.replace(/198\.18\.0\.\d+(?: \+\d+)?(?= {2})/g, "$& ").replaceAll(LAB_SUBNET, DOCUMENTED_SUBNET);
 }
 
 function findErrors(step: Step, { exitCode, output }: ShellResult): string[] {

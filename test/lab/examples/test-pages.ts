@@ -3,15 +3,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readTestedPages } from "../../../lab/manual/page.js";
 import { runPage } from "../../../lab/manual/run-page.js";
+import { listVariants } from "../../../lab/manual/variants.js";
 import { whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
 import { whySystemdLabUnavailable } from "../../../lab/systemd/host.js";
 
 export function testPages(isSelected: (file: string) => boolean): void {
   const pages = readTestedPages().filter(({ file }) => isSelected(file));
   assert.notEqual(pages.length, 0, "no page is selected");
-  for (const page of pages) {
+  for (const { name, page } of pages.flatMap(listVariants)) {
     const skip = whyLabUnavailable() ?? (page.lab === "systemd" ? whySystemdLabUnavailable() : undefined);
-    test(`the examples in ${page.file} work, and print the documented output`, { skip }, async () => {
+    test(`the examples in ${name} work, and print the documented output`, { skip }, async () => {
       const transcript: string[] = [];
       const errors = await runPage(page, (text) => transcript.push(text));
       // The runner shortens a long message, so it has only the steps that failed.
