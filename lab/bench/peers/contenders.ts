@@ -34,7 +34,7 @@ export const QUORATE_FAST: Contender = { name: "Quorate, fast profile", stack: "
 export const QUORATE_PHASES: Contender = { ...QUORATE_FAST, name: "Quorate, 3 nodes, fast profile", logsPhases: true };
 export const QUORATE_MANY: Contender = { ...QUORATE, name: "Quorate, 250 addresses", hasManyAddresses: true };
 /** corosync's default for three nodes: `token` plus one `token_coefficient` (corosync.conf(5)). */
-export const COROSYNC_TOKEN_MS: Millis = 3650;
+const COROSYNC_TOKEN_MS: Millis = 3650;
 export const QUORATE_EQUAL_TOKEN = quorateWithToken(COROSYNC_TOKEN_MS);
 export const PACEMAKER: Contender = { name: "Pacemaker", stack: "pacemaker" };
 export const KEEPALIVED: Contender = { name: "keepalived", stack: "keepalived", advertSeconds: 1 };

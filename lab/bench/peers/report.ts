@@ -1,7 +1,6 @@
 /** Formats the outcomes as Markdown tables, and checks them against the project's goals. Pure. */
 import { formatMarkdownTable, type Summary, summarize } from "../series.js";
 import {
-  COROSYNC_TOKEN_MS,
   type Contender,
   KEEPALIVED,
   KEEPALIVED_HTTP,
@@ -12,7 +11,6 @@ import {
   KEEPALIVED_TWO_NETWORKS,
   PACEMAKER,
   QUORATE,
-  QUORATE_EQUAL_TOKEN,
   QUORATE_FAST,
   QUORATE_HTTP,
   QUORATE_HTTP_TWO_NETWORKS,
@@ -164,7 +162,7 @@ export function formatScale(outcomes: Outcomes, simulated: readonly SimulatedFai
   ].join("\n\n");
 }
 
-/** Returns the table of the project's README. */
+/** Returns the table of the project's README, which has only default settings. */
 export function formatOverview(outcomes: Outcomes): string {
   const cell = (figure: Figure, unit: string) => {
     const median = summarizeFigure(outcomes, figure)?.median;
@@ -174,34 +172,17 @@ export function formatOverview(outcomes: Outcomes): string {
     [QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell(outage(each, scenario), "ms"));
   const idle = (metric: keyof Metrics, unit: string) =>
     [QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell([each, "idle", metric], unit));
-  const checked = (each: Contender) => cell(outage(each, "crash-between-checks"), "ms");
-  const holderCpu = (each: Contender) => cell([each, "idle", "holderCpu"], "ms/s");
-  const tuned = (each: Contender) => cell(outage(each, "power-cut"), "ms");
   return formatMarkdownTable(
     ["", "Quorate", "Pacemaker and corosync", "keepalived"],
     [
       ["Outage after a power cut", ...outages("power-cut")],
-      [
-        "The same, tuned",
-        `${tuned(QUORATE_FAST)} (fast profile: ${holderCpu(QUORATE_FAST)} of CPU, and not always stable on a virtual machine)`,
-        "",
-        `${tuned(KEEPALIVED_TUNED)} (0.1 s adverts), ${tuned(KEEPALIVED_LIMIT)} (0.01 s)`,
-      ],
       ["Outage after HAProxy crashes", ...outages("proxy-crash")],
-      ["Outage after a service with an HTTP check crashes", checked(QUORATE_HTTP), "", checked(KEEPALIVED_HTTP)],
-      ["Longest delay in a planned move", ...outages("planned-move")],
       [
-        "Connections that the move breaks",
+        "Connections that a planned move breaks",
         ...[QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell([each, "planned-move", "brokenConnections"], "of 10")),
       ],
       ["Memory of a node", ...idle("memoryMiB", "MiB")],
       ["CPU of the idle holder", ...idle("holderCpu", "ms/s")],
-      [
-        `The same, with corosync's token timeout of ${COROSYNC_TOKEN_MS} ms`,
-        holderCpu(QUORATE_EQUAL_TOKEN),
-        holderCpu(PACEMAKER),
-        "",
-      ],
     ],
   );
 }

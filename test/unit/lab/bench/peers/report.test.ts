@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import {
   type Contender,
@@ -6,6 +7,7 @@ import {
   KEEPALIVED_PAIR,
   KEEPALIVED_TUNED,
   KEEPALIVED_TWO_NETWORKS,
+  QUORATE,
   QUORATE_FAST,
   QUORATE_HTTP,
   QUORATE_HTTP_TWO_NETWORKS,
@@ -18,6 +20,7 @@ import type { Metrics, Outcome } from "../../../../../lab/bench/peers/outcome.js
 import {
   formatCheckComparison,
   formatComparison,
+  formatOverview,
   formatPairComparison,
   isStable,
 } from "../../../../../lab/bench/peers/report.js";
@@ -45,6 +48,18 @@ test("one conflict of Quorate's misses the goal, and a failed run is reported", 
   ]);
   assert.match(report, /between 3 faults, ms \| 1 \| 0 \| \*\*missed\*\* \|/);
   assert.match(report, /A run failed.*Pacemaker; idle.*no DC/);
+});
+
+test("the overview has the rows of the README's table, and only default settings", () => {
+  const overview = formatOverview([
+    ...powerCuts(QUORATE, { outageMs: 1000 }),
+    ...powerCuts(QUORATE_FAST, { outageMs: 233 }),
+  ]);
+  const titles = (text = "") => text.match(/^\|[^|]*/gm);
+  const published = /<!-- overview -->.*<!-- \/overview -->/s.exec(readFileSync("README.md", "utf8"))?.[0];
+  assert.deepEqual(titles(overview), titles(published));
+  assert.match(overview, /^\| Outage after a power cut \| 1000 ms \|/m);
+  assert.doesNotMatch(overview, /233/);
 });
 
 test("a pair misses its goal with a longer outage, unless no request failed", () => {
