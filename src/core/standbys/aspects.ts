@@ -293,12 +293,15 @@ function compareSites(pair: Pair): Outcome {
     })),
     ...worse.map(({ later }) => ({ subject: urlOf(later), reason: WORSE_REPLIES[later.grade] })),
   ];
-  const isUnasked = served.replies.length > 0 && offered.listeners.length > 0 && offered.replies.length === 0;
+  // A standby may reach only some of its own listeners, for example a wildcard but not one that needs ip_nonlocal_bind.
+  const unasked = served.replies.find(
+    (each) => includesEndpoint(offered.listeners, each) && !includesEndpoint(offered.replies, each),
+  );
   const overflow = last === undefined ? undefined : publicText`${standby} has too many sites to compare them all`;
   return {
     kind: "compared",
     findings,
-    gap: isUnasked ? publicText`${standby} cannot request its own sites` : overflow,
+    gap: unasked ? publicText`${standby} cannot request its own sites on ${namePort(plan, unasked)}` : overflow,
   };
 }
 
@@ -318,15 +321,16 @@ function namesHolder({ seen, plan, holder }: Pair, name: Name): boolean {
 }
 
 function compareCertificates(pair: Pair): Outcome {
-  const { served, offered, standby } = pair;
+  const { plan, served, offered, standby } = pair;
   if (served.certificates.length === 0) return INAPPLICABLE;
   const findings = served.certificates.flatMap((expected): Finding | [] => {
     const shown = counterpartOf(pair, expected);
     const reason = shown && reasonToRefuse(pair, expected, shown);
     return reason ? { subject: urlOf({ ...expected, scheme: "https" }), reason } : [];
   });
-  const isUnseen = offered.certificates.length === 0;
-  return { kind: "compared", findings, gap: isUnseen ? publicText`${standby} shows no certificate` : undefined };
+  const unseen = served.certificates.find((each) => !includesEndpoint(offered.certificates, each));
+  const gap = unseen && publicText`${standby} shows no certificate on ${namePort(plan, unseen)}`;
+  return { kind: "compared", findings, gap };
 }
 
 /** Returns the certificate that the standby would show to the clients of one of the holder's, if that is known. */

@@ -46,7 +46,9 @@ function withConditions(before: Cluster, changes: Readonly<Record<string, Partia
 const ports = (...numbers: number[]) => numbers.map((port) => ({ address, port }));
 const backends = (...names: string[]) => names.map((backend) => ({ resource: "proxy", backend, state: "up" }) as const);
 const unused = (state: "up" | "empty") => [{ resource: "proxy", backend: "a", state, unused: "helper" } as const];
-const reply = (grade: "served" | "failed") => [{ address, port: 80, scheme: "http", grade, description: "" } as const];
+const reply = (grade: "served" | "failed", port = 80) => [
+  { address, port, scheme: "http", grade, description: "" } as const,
+];
 const certificate = (changes: Partial<SurveyedCertificate>) => [
   {
     address,
@@ -153,6 +155,18 @@ const PROXY_CASES: readonly (readonly [title: string, holder: Machine, standby: 
     { replies: reply("served") },
     { replies: reply("failed") },
     `http://${address}:80/: it answers with a 5xx status, or not in time`,
+  ],
+  [
+    "a port whose sites the standby cannot request, beside one that it can",
+    { listeners: ports(80, 443), replies: [...reply("served"), ...reply("served", 443)] },
+    { listeners: ports(80, 443), replies: reply("served") },
+    "sites?",
+  ],
+  [
+    "a port whose certificate the standby cannot request, beside one that it can",
+    { listeners: ports(80, 443), certificates: [...certificate({}), ...certificate({ port: 443 })] },
+    { listeners: ports(80, 443), certificates: certificate({}) },
+    "certificates?",
   ],
   ["an error on both", { replies: reply("failed") }, { replies: reply("failed") }, ""],
   [
