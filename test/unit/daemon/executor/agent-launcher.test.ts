@@ -27,8 +27,6 @@ test("agents are killed when the launcher dies, and the next agent gets a new la
     assert.ok(existsSync(file));
     assert.match(readFileSync(file, "utf8"), /\n$/);
   });
-  // An agent can run before the launcher has reported its start. That report precedes the result of a later agent.
-  assertSucceeded(await runAgent({ path: "/bin/true", args: [], ...defaults }));
   process.kill(launcher, "SIGKILL");
   const result = await hanging;
   assert.equal(result.kind === "signalled" && result.signal, "SIGKILL");
@@ -36,6 +34,18 @@ test("agents are killed when the launcher dies, and the next agent gets a new la
   await eventually("the agent is gone", () => assert.equal(processStartTime(agent), undefined));
   const next = assertSucceeded(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
   assert.notEqual(next.stdout, parent);
+});
+
+test("an agent that runs is known to the caller, although the launcher dies at once", async () => {
+  const { stdout } = assertSucceeded(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
+  const launcher = Number(stdout);
+  // The launcher reads all requests together, and is still busy with the others when the first agent kills it.
+  process.kill(launcher, "SIGSTOP");
+  const first = runAgent({ path: "/bin/sh", args: ["-c", "kill -KILL $PPID; exec sleep 20"], ...defaults });
+  const others = Array.from({ length: 40 }, () => runAgent({ path: "/bin/true", args: [], ...defaults }));
+  process.kill(launcher, "SIGCONT");
+  const [result] = await Promise.all([first, ...others]);
+  assert.equal(result?.kind === "signalled" && result.signal, "SIGKILL");
 });
 
 test("a caller with nothing else to wait for learns that the launcher has died", async () => {
