@@ -48,6 +48,19 @@ test("an expired certificate replaces a valid one only with --force or in a roll
   assert.match(await push(expired + key), /^107 .*expired on 2020-01-31/, "a secret file");
 });
 
+test("adding an expired certificate names the expiry if another node's is valid", AS_ROOT, async (context) => {
+  const { cluster, runner, directory } = await openCluster(context, WEB);
+  const authority = await CertificateAuthority.create(directory);
+  const valid = await authority.issue("valid");
+  const expired = await authority.issue("expired", { expired: true });
+  await runner.run("crm", ["file", "add", "/site.pem", "--from", valid.certFile]);
+  await runner.run("crm", ["file", "remove", "/site.pem"]);
+  cluster.step("file lb1 /site.pem none");
+  const { exitCode, stderr } = await runner.run("crm", ["file", "add", "/site.pem", "--from", expired.certFile]);
+  assert.equal(exitCode, 107);
+  assert.match(stderr, /expired on 2020-01-31/);
+});
+
 test("a push names the tests that it has skipped, and no others", AS_ROOT, async (context) => {
   const { push } = await openCluster(context, WEB);
   const unvalidated = await push("exposed");

@@ -151,20 +151,21 @@ export async function overwrittenFiles(
  */
 export async function expiredCertificate(
   session: SessionServices,
-  { revision, self }: ClusterState,
+  state: ClusterState,
   { path, data }: FileUpdate,
 ): Promise<Impact> {
   const now = Date.now();
   if (data?.expires === undefined || data.expires >= now) return [];
-  const replaced = findFile(revision.files?.current ?? [], path) ?? (await readFileData(session, self, path));
-  if (replaced?.expires === undefined || replaced.expires < now) return [];
+  const managed = findFile(state.revision.files?.current ?? [], path);
+  const replaced = managed ? [managed] : await readFileData(session, state, path);
+  if (!replaced.some(({ expires }) => expires !== undefined && expires >= now)) return [];
   return [{ kind: "expired-certificate", path, expiredOn: formatExpiry(data.expires), severity: "dangerous" }];
 }
 
-/** Returns the hash, size and expiry of a node's copy, or undefined if the node does not send its content. */
-async function readFileData(session: SessionServices, node: NodeName, path: string): Promise<FileData | undefined> {
-  const file = await session.nodeFile(node, path).catch(ignoring());
-  return file?.content === undefined ? undefined : toFileData(Buffer.from(file.content, "base64"));
+/** Returns the hash, size and expiry of the copies of all nodes that send their content. */
+async function readFileData(session: SessionServices, state: ClusterState, path: string): Promise<FileData[]> {
+  const copies = await readCopies(session, state, path);
+  return copies.flatMap((copy) => (copy.kind === "read" && copy.content ? toFileData(copy.content) : []));
 }
 
 /**
