@@ -17,7 +17,8 @@ const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
   "record-refused-renewal": "change managed files",
   "store-contents": "change managed files",
   "read-contents": "read managed files",
-  "read-node-file": "read managed files",
+  // A push begins with this request, to compare the copies.
+  "read-node-file": "read or change managed files",
   "inspect-host": "inspect the programs of a node",
   "change-host": "change the programs of a node, or take an address from another server",
 };

@@ -32,6 +32,7 @@ test("only root may read or change managed files, even without ACLs", () => {
     assert.equal(authorize(request), "allowed");
     for (const caller of others) assert.match(authorize(request, caller), /^only root may/);
   }
+  assert.match(authorize({ kind: "read-node-file", node: "lb1", path }, others[0]), /change/, "the start of a push");
 });
 
 test("other users get no hashes or values, and the public view has the states but no validator output", () => {
