@@ -79,9 +79,11 @@ function planMerge(reports: Readonly<Record<NodeName, MemberReport>>): MergePlan
   };
 }
 
-/** Keeps a fetched revision in memory if the merge is waiting for it, and then returns true. */
+/** Returns true if a fetched revision must not be stored, because the merge is not written yet. Keeps it in memory. */
 export function collectForMerge(context: StepContext, revision: Revision): boolean {
   const { merge } = context.dc.join;
+  // A revision can have two roles in the plan. Its second copy then arrives after the job has started.
+  if (merge?.kind === "merging") return true;
   if (merge?.kind !== "fetching") return false;
   setJoinDcState(context, { merge: { ...merge, fetched: [...merge.fetched, revision] } });
   return true;
