@@ -88,3 +88,28 @@ ExecStart=/usr/sbin/haproxy -f /etc/$1.cfg
 WantedBy=multi-user.target
 END
 }
+
+# split_network NODE NODE: drops all frames between the two nodes, including ARP. Both still reach the other machines.
+split_network() {
+  nft "add element bridge lab blocked { \"$1\" . \"$2\", \"$2\" . \"$1\" }"
+}
+
+heal_network() {
+  nft flush set bridge lab blocked
+}
+
+# install_sendmail: installs a sendmail on each node that appends the mail to /lab/mailbox, which all nodes share.
+install_sendmail() {
+  install -m 666 /dev/null "$LAB/shared/mailbox"
+  printf '#!/bin/sh\ncat >>/lab/mailbox\n' | put /usr/sbin/sendmail 755
+}
+
+empty_mailbox() {
+  : >"$LAB/shared/mailbox"
+}
+
+# read_mail TEXT: waits for a mail with this text in its subject, and prints the mailbox.
+read_mail() {
+  eventually "grep '^Subject: .*$1' $LAB/shared/mailbox"
+  cat "$LAB/shared/mailbox"
+}
