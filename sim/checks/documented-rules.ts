@@ -137,7 +137,7 @@ export interface WrittenCluster {
 }
 
 /**
- * Returns whether the cluster is a pair in availability mode. See docs/concepts/two-node-availability.md, and
+ * Returns whether the cluster is a pair in availability mode. See docs/reference/availability-mode.md, and
  * `two-node-mode` in docs/reference/options.md.
  */
 export function isAvailabilityMode({ configuration, membership }: WrittenCluster): boolean {
