@@ -45,7 +45,6 @@ const SECTIONS: readonly Section[] = [
 /** The guides that need more than this cluster, or that have a test of their own. */
 const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "bgp-anycast.md": "needs a router",
-  "change-addresses.md": "addresses.test.ts",
   "cloud.md": "needs a cloud",
   "etcd.md": "needs etcd",
   "fence-devices.md": "needs a fence device",
