@@ -54,6 +54,11 @@ export async function findLeftRunning(graph: UnitGraph, { main, parts }: UnitPar
   });
 }
 
+/** Returns the units of the service whose `KillMode` lets child processes outlast a stop. */
+export function findSparingUnits({ main, parts }: UnitParts): Unit[] {
+  return [main, ...parts].filter(({ service }) => service.kind === "daemon" && service.leavesProcesses);
+}
+
 /** Returns an active unit outside the service that would undo its stop. */
 export async function findUpholder(graph: UnitGraph, { main, parts, followers }: UnitParts): Promise<Unit | undefined> {
   const own = [main, ...parts];

@@ -24,6 +24,7 @@ import {
   findBootUnit,
   findLeftRunning,
   findRequired,
+  findSparingUnits,
   findStartedWith,
   findUpholder,
   listUnits,
@@ -157,6 +158,8 @@ export class SystemdExecutor {
     if (separate) return exited(OcfRc.degraded, describeSeparateUnit(separate, service));
     const guardProblem = await this.describeGuards(graph, service, params);
     if (guardProblem) return exited(OcfRc.degraded, guardProblem);
+    const [sparing] = findSparingUnits(service);
+    if (sparing && params.CRM_meta_exclusive === "true") return exited(OcfRc.degraded, describeSparingUnit(sparing));
     return exited(OcfRc.ok, await describeService(graph, service, params));
   }
 
@@ -388,6 +391,10 @@ function describeSeparateUnit({ name }: Unit, { main }: UnitParts): string {
   return `${main.name} would start ${name}, which the cluster may run on another node: put both into one group, with ${name} first, or remove that dependency`;
 }
 
+function describeSparingUnit({ name }: Unit): string {
+  return `the KillMode of ${name} lets child processes outlast a stop, so they could run on two nodes: set KillMode=mixed with 'systemctl edit ${shellQuote(name)}'`;
+}
+
 /** Returns what can start the service although the cluster has stopped it, and the remedy. */
 async function describeActivator(graph: UnitGraph, service: UnitParts): Promise<string | undefined> {
   const { main, parts } = service;
@@ -415,7 +422,7 @@ async function describeService(graph: UnitGraph, service: UnitParts, params: Val
   const timeouts = longestTimeouts([main, ...others].flatMap((unit) => unit.service.timeouts ?? []));
   const limits = describeTimeouts(subject, timeouts, params);
   const left = await findLeftRunning(graph, service, main);
-  const sparing = [main, ...parts].filter((unit) => unit.service.kind === "daemon" && unit.service.leavesProcesses);
+  const sparing = findSparingUnits(service);
   const clauses = [limits];
   if (left.length > 0) clauses.push(`its stop leaves ${listUnits(left)} running`);
   if (sparing.length > 0) clauses.push(`the KillMode of ${listUnits(sparing)} lets child processes outlast a stop`);

@@ -9,6 +9,7 @@ import { isAddressAgent, mayBeUnit, traitsOf } from "../../cib/agent-traits.js";
 import type { Values } from "../../cib/configuration.js";
 import { preventsStart, type ReadinessProblem, WHOLE_NODE } from "../../cib/health/readiness.js";
 import { listPrivilegedPaths } from "../../cib/privileged-paths.js";
+import { exclusivePrimitives } from "../../cib/separate-primitives.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
@@ -145,7 +146,13 @@ export function startTest(context: StepContext, resource: ResourceId, extraParam
   const correlationId = context.allocateCorrelationId();
   const spec = resource === WHOLE_NODE ? undefined : context.state.readiness.plan?.targets[resource]?.spec;
   const isStandby = spec && isUnit(context, resource) && isKnownStopped(context, resource);
-  const params = { ...spec?.params, ...extraParams, ...(isStandby && { CRM_meta_standby: "true" }) };
+  const isExclusive = spec && isUnit(context, resource) && mustRunOnOneNode(context, resource);
+  const params = {
+    ...spec?.params,
+    ...extraParams,
+    ...(isStandby && { CRM_meta_standby: "true" }),
+    ...(isExclusive && { CRM_meta_exclusive: "true" }),
+  };
   const operation = spec && { ...spec, params };
   updateTest(context, resource, { running: correlationId, due: Infinity });
   const subject = operation
@@ -157,6 +164,10 @@ export function startTest(context: StepContext, resource: ResourceId, extraParam
 function isUnit({ state }: StepContext, resource: ResourceId): boolean {
   const target = getOwn(state.readiness.plan?.targets, resource);
   return target !== undefined && mayBeUnit(target.spec.agent);
+}
+
+function mustRunOnOneNode({ state }: StepContext, resource: ResourceId): boolean {
+  return [...exclusivePrimitives(newestRevision(state).configuration)].some(({ id }) => id === resource);
 }
 
 /**

@@ -134,6 +134,12 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
   ["ready with a unit that upholds it", { "a.service": { UpheldBy: ["b.service"] } }, /^190 b.service would start a/],
   ["ready with a stopped upholder", { "a.service": { UpheldBy: ["b.service"] }, "b.service": DOWN }, /^0 /],
   ["ready with KillMode=process", { "a.service": { KillMode: "process" } }, /^0 .*child processes outlast a stop/],
+  [
+    "ready with KillMode=process in a part of a service that must not run twice",
+    database({ KillMode: "process" }),
+    /^190 the KillMode of db@a.service .* could run on two nodes/,
+    { CRM_meta_exclusive: "true" },
+  ],
   ["ready with an enabled socket", activated(DOWN, ENABLED), /^190 app.socket is enabled/],
   [
     "ready with an instance on a standby",

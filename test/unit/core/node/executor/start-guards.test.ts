@@ -107,3 +107,17 @@ test("the readiness test does not take the holder of a failed unit for a standby
   worldAfter([`${DB} on-fail=block`, ...BASE], steps, { ...productionCore, step });
   assert.deepEqual([...standbys].sort(), ["beta", "gamma"]);
 });
+
+test("the readiness test learns which units must not run twice", () => {
+  const exclusive = new Set<string>();
+  const step: typeof productionCore.step = (state, input, now) => {
+    const result = productionCore.step(state, input, now);
+    for (const effect of result.effects)
+      if (effect.kind === "check-readiness" && effect.operation?.params.CRM_meta_exclusive)
+        exclusive.add(effect.operation.resource);
+    return result;
+  };
+  const harmless = "primitive cache systemd:cache meta requires=quorum";
+  worldAfter([DB, harmless, ...BASE], ["run for=30s"], { ...productionCore, step });
+  assert.deepEqual([...exclusive], ["db"]);
+});
