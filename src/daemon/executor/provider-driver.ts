@@ -5,7 +5,7 @@
  * Never: a process in the driver's group outlives the call. It could reach the provider after a later call.
  */
 import { constants } from "node:fs";
-import { access, readdir, stat } from "node:fs/promises";
+import { access, open, readdir, stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { PACKAGE_ROOT, SEARCH_PATH } from "../../agents/agent-files.js";
@@ -18,6 +18,7 @@ import { parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
 import { combineResults, DRIVER_TIMEOUTS_MS, type DriverCall, type DriverResult } from "../../core/providers/driver.js";
+import { ignoreCodes } from "../../linux/errors.js";
 import { quoteLine } from "../diagnosis/quoting.js";
 import { lookUpUser } from "../system/accounts.js";
 
@@ -27,6 +28,9 @@ const OWN_DRIVERS = join(PACKAGE_ROOT, "provider-drivers");
 /** Of both streams together. All of it is kept, because the part of a token that a cut leaves could not be masked. */
 const MAX_OUTPUT_BYTES = 64 * 1024;
 const SERVER_ID = /^[A-Za-z0-9][\w.:/-]{0,127}$/;
+/** The limits of "Interpreter scripts" in execve(2): the length of the line, and four scripts before the last interpreter. */
+const MAX_INTERPRETER_LINE_BYTES = 256;
+const MAX_INTERPRETERS = 5;
 const EXIT_REFUSED = 2;
 const EXIT_UNSUPPORTED = 3;
 /** The exit codes of env(1) and of the shell for a program that cannot be executed, or is missing. */
@@ -69,9 +73,32 @@ async function findUnusableDriver(provider: string): Promise<string | undefined>
   const stats = await stat(provider).catch(() => undefined);
   if (!stats?.isFile()) return `the driver ${provider} is not a file on this node: install it on every node`;
   return access(provider, constants.X_OK).then(
-    () => undefined,
+    () => findUntrustedInterpreter(provider),
     () => `the driver ${provider} is not executable: run 'chmod 755 ${shellQuote(provider)}'`,
   );
+}
+
+/** Returns why an interpreter of the script may not get the token, with the cure. An interpreter can be a script too. */
+async function findUntrustedInterpreter(script: string, depth = 0): Promise<string | undefined> {
+  const interpreter = await readInterpreter(script);
+  if (interpreter === undefined) return undefined;
+  if (!interpreter.startsWith("/")) return `the #! line of ${script} must name its interpreter by an absolute path`;
+  if (depth === MAX_INTERPRETERS) return `the #! line of ${script} leads through too many interpreters: name a binary`;
+  const { untrusted } = await examinePath(interpreter);
+  return untrusted ? describeUntrusted(untrusted) : findUntrustedInterpreter(interpreter, depth + 1);
+}
+
+/** Returns the path in the file's `#!` line, or undefined if it has none, or is no file that this process can read. */
+async function readInterpreter(path: string): Promise<string | undefined> {
+  const stats = await stat(path).catch(() => undefined);
+  const file = stats?.isFile() ? await open(path).catch(ignoreCodes("EACCES")) : undefined;
+  if (!file) return undefined;
+  try {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(MAX_INTERPRETER_LINE_BYTES));
+    return /^#![ \t]*([^ \t\n\0]+)/.exec(buffer.toString("utf8", 0, bytesRead))?.[1];
+  } finally {
+    await file.close();
+  }
 }
 
 function execute(call: DriverCall, address: string, node: NodeName, user: User | undefined): Promise<AgentResult> {

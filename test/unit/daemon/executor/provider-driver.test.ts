@@ -113,6 +113,26 @@ test("a driver that cannot be used is refused with the cure, and does not run", 
   assert.equal(read("ran"), "");
 });
 
+test("a driver does not run if another user can change its interpreter", async (context) => {
+  const { call, read } = installDriver(context, 'echo ran >"$out/ran"');
+  const outer = join(dirname(call.provider), "outer");
+  const outermost = join(dirname(call.provider), "outermost");
+  writeFileSync(outer, `#! ${call.provider} -e\n`, { mode: 0o755 });
+  writeFileSync(outermost, `#!${outer}`, { mode: 0o755 });
+  chmodSync(call.provider, 0o777);
+  for (const provider of [outer, outermost])
+    assert.match(summarize(await runDriver({ ...call, provider })), /^refused: users other .* write to \S+driver:/);
+  assert.equal(read("ran"), "");
+  chmodSync(call.provider, 0o755);
+  await runDriver({ ...call, provider: outermost });
+  assert.equal(read("ran"), "ran");
+
+  writeFileSync(outer, "#!bin/sh\n");
+  assert.match(summarize(await runDriver({ ...call, provider: outer })), /^refused: .*absolute path/);
+  writeFileSync(outer, `#!${outer}\n`);
+  assert.match(summarize(await runDriver({ ...call, provider: outer })), /^refused: .*too many interpreters/);
+});
+
 test("a driver that hangs is killed with its processes", async (context) => {
   const { call, read } = installDriver(context, `${LEAVE_PROCESS}; wait`);
   const expire = holdTimeout(context, DRIVER_TIMEOUTS_MS.owner);
