@@ -246,6 +246,29 @@ test("a new resource waits for the maintenance of its group or node, unless it a
   await load("property maintenance-mode=true\nprimitive fourth ocf:quorate:Dummy", 0);
 });
 
+test("a repeated apply fails for as long as maintenance delays what the file declares", async (context) => {
+  const { crm, runner } = await openFixture("primitive power stonith:fence_sim", {}, context);
+  const applyTwice = async (text: string, exitCode: number) => {
+    writeFileSync(join(runner.folder, "app.crm"), `${text}\n`);
+    await crm("--wait configure apply app.crm", exitCode);
+    return crm("--wait configure apply app.crm", exitCode);
+  };
+  const app = (version: number) => `primitive app ocf:quorate:Dummy params state=/run/app${version}`;
+  await crm("maintenance on");
+  assert.match(await applyTwice(app(1), 1), /ERROR: .*but app is not running; the cluster is in maintenance/);
+  await crm("configure apply app.crm");
+  await crm("--wait maintenance off");
+
+  // This resource would not run without the maintenance either.
+  const banned = "primitive banned ocf:quorate:Dummy\nlocation nowhere banned rule -inf: defined #uname";
+  await applyTwice(`${app(1)}\n${banned}`, 0);
+  await crm("maintenance on");
+  await applyTwice(`${app(1)}\n${banned}`, 0);
+  assert.match(await applyTwice(`${app(2)}\n${banned}`, 1), /but app still has its previous definition/);
+  await crm("--wait maintenance off");
+  await applyTwice(`${app(2)}\n${banned}\nprimitive new ocf:quorate:Dummy\nproperty maintenance-mode=true`, 0);
+});
+
 const LOAD_BALANCER = "--yes setup load-balancer --vip 198.18.0.100 --proxy haproxy";
 
 async function openLoadBalancer(context: TestContext) {

@@ -64,7 +64,7 @@ export function findShortfalls({ changes, impact = [] }: Intent, view: ClusterVi
   });
 }
 
-function adviseWhy({ input }: ClusterView, resource: ResourceId): string {
+export function adviseWhy({ input }: ClusterView, resource: ResourceId): string {
   return `for the reason, run: ${whyCommand(input.configuration, resource)}`;
 }
 
@@ -102,7 +102,7 @@ export function deferredStarts(current: ClusterView, future: ClusterView): Conse
 }
 
 /** Returns whether the cluster, a node or a resource is in maintenance, or a resource is unmanaged. */
-function hasSuspension({ settings, observation: { instances, nodes } }: ClusterView): boolean {
+export function hasSuspension({ settings, observation: { instances, nodes } }: ClusterView): boolean {
   return (
     settings.options["maintenance-mode"] ||
     instances.some(({ resource }) => !resource.managed) ||

@@ -20,6 +20,8 @@ const STATE_OPTIONS = {
   params: [SERVER_STATES],
 } as const;
 
+const MAINTENANCE_OPTIONS = ["maintenance-mode", "maintenance", "is-managed"];
+
 /** One piece of operating state. `owner` is a node, a resource or "the cluster". */
 type Setting = { readonly owner: string; readonly name: string; readonly value: string } & (
   | { readonly kind: keyof typeof STATE_OPTIONS }
@@ -104,6 +106,26 @@ export function isOperatingStateKey(key: string): boolean {
 
 function keyOf({ kind, owner, name, value }: Setting): string {
   return `state/${kind}/${kind === "property" ? "" : owner}/${name}=${value}`;
+}
+
+/** Returns the configuration without the maintenance and unmanaged states, except those that `file` has too. */
+export function withoutMaintenance(configuration: Configuration, file: Configuration): Configuration {
+  const declared = operatingStateKeys(file);
+  const ended = settingsOf(configuration).filter(
+    (each) => MAINTENANCE_OPTIONS.includes(each.name) && !declared.includes(keyOf(each)),
+  );
+  const strip = (kind: Setting["kind"], owner: string, options: Options) => {
+    const remove = ended.flatMap((each) => (each.kind === kind && each.owner === owner ? each.name : []));
+    return changeUnconditionalSets(options, { set: {}, remove });
+  };
+  return {
+    ...mapResources(configuration, (resource) => ({ ...resource, meta: strip("meta", resource.id, resource.meta) })),
+    properties: strip("property", CLUSTER, configuration.properties),
+    nodes: mapValues(configuration.nodes, (node, name) => ({
+      ...node,
+      attributes: strip("node", name, node.attributes),
+    })),
+  };
 }
 
 export function withoutOperatingState(configuration: Configuration): Configuration {

@@ -1,5 +1,6 @@
 /** `crm configure apply`: merges a file into the configuration, and undoes that if a service goes down. */
 
+import { deferredOfFile } from "../../../core/change/deferred-file.js";
 import { deletedServices } from "../../../core/change/deleted-services.js";
 import { pruneToFile } from "../../../core/cib/applied-file/merge.js";
 import { findOverlaps, type Overlap } from "../../../core/cib/applied-file/overlap.js";
@@ -15,6 +16,7 @@ import { formatVersion } from "../../../core/cib/revisions/revision.js";
 import { restoreSecrets } from "../../../core/cib/secrets/passwords.js";
 import { addressesOf, listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { currentView } from "../../../core/scheduler/current.js";
@@ -23,6 +25,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { findNewAlerts, testNewAlerts } from "../../operations/alert-tests.js";
 import { makeChange } from "../../operations/changes/change.js";
 import { describeChanges, listChanges } from "../../operations/changes/plan-text.js";
+import { requireCarriedOut } from "../../operations/changes/result.js";
 import { readInput } from "../../operations/configuration-text.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { describeNewTokens, readTokenFiles } from "../../operations/provider-tokens.js";
@@ -66,8 +69,20 @@ export async function apply(call: Invocation): Promise<number> {
       if (!hasChanges) session.pendingChanges.stage(before, staged, call.line, true);
       session.pendingChanges.stageAppliedFile(applied);
     }
+    if (session.options.wait && session.isLive && !call.isStaged) await requireInEffect(session, before, parsed);
   }
   return hasChanges && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
+}
+
+/** Throws CommandError (exit code 1) if maintenance still delays a file that changes nothing, as it did the first time. */
+async function requireInEffect(
+  session: Session,
+  state: ClusterState,
+  { declared }: ParsedConfiguration,
+): Promise<void> {
+  await session.pendingChanges.commit();
+  const impact = unlessThrown(() => deferredOfFile(state, declared.configuration, Date.now())) ?? [];
+  requireCarriedOut({ changes: [], impact }, state, "the cluster has this file, but");
 }
 
 /** Returns the options with which `apply` and `plan` read their file. */
