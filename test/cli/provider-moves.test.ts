@@ -97,3 +97,13 @@ test("the drill fails a standby to which the provider does not switch", AS_ROOT,
   assert.match(output, /on lb2: FAILED: the provider has not switched web-vip to lb2.*on lb3: passed/s);
   assert.equal(destination(), "lb1");
 });
+
+test("--wait does not wait for an address that an outside server had before the command", AS_ROOT, async (context) => {
+  const { cluster } = await openServingCloud(context, "load-balancer --proxy haproxy --force");
+  cluster.step(`provider console ${IP} outside`);
+  cluster.runFor(90_000);
+  const startedAt = cluster.now;
+  assert.match(await cluster.crm("node standby lb2 --wait"), /WARNING: .*outside the cluster/);
+  assert.ok(cluster.now - startedAt < 30_000);
+  assert.match(await cluster.crm("node standby lb1 --wait", ExitCode.error), /has not switched web-vip to lb3/);
+});

@@ -45,12 +45,18 @@ export class SwitchTimer {
     return this.judge(state, ids)[0];
   }
 
-  /** Returns the judgements, in which a pending switch replaces any verdict but `failed`. */
-  amend(state: ClusterState, judgements: readonly Judgement[]): Judgement[] {
-    return judgements.map(({ service, verdict }) => ({
-      service,
-      verdict: verdict.kind === "failed" ? verdict : (this.judgeService(state, service) ?? verdict),
-    }));
+  /**
+   * Returns the judgements, in which a pending switch replaces any verdict but `failed`. Ignores an address that an outside
+   * server has had since `before`, because the cluster leaves it there.
+   */
+  amend(before: ClusterState, state: ClusterState, judgements: readonly Judgement[]): Judgement[] {
+    const staysOutside = ({ resource }: TimedSwitch) =>
+      [state, before].every((each) => outsideOwner(each, resource) !== undefined);
+    return judgements.map(({ service, verdict }) => {
+      if (verdict.kind === "failed") return { service, verdict };
+      const ids = service.parts.map(({ id }) => id);
+      return { service, verdict: this.judge(state, ids).find((each) => !staysOutside(each)) ?? verdict };
+    });
   }
 }
 

@@ -101,7 +101,9 @@ export async function requireServed(
   const switches = new SwitchTimer(session);
   let judgements: readonly Judgement[] = [];
   const judge = (state: ClusterState) => {
-    judgements = switches.amend(state, judgeEachService(watch, state, Date.now())).map(withoutWaitForQuorum);
+    judgements = switches
+      .amend(watch.before, state, judgeEachService(watch, state, Date.now()))
+      .map(withoutWaitForQuorum);
     const verdict = firstVerdict(judgements, ["failed", "pending", "down", "inconclusive", "unserved"]);
     // The recoveries of a service that keeps failing would never end.
     const work = verdict.kind === "failed" ? undefined : describeWork(state);
@@ -154,7 +156,10 @@ export async function findOutage(
     return problems[0]?.reason;
   };
   const describeWork = (state: ClusterState) => {
-    const verdict = worstVerdict(state, switches.amend(state, judgeEachService(watch, state, Date.now())));
+    const verdict = worstVerdict(
+      state,
+      switches.amend(watch.before, state, judgeEachService(watch, state, Date.now())),
+    );
     if (verdict.kind !== "up") failingSince.clear();
     const doubt = describeDoubt(verdict);
     if (doubt) return doubt;
