@@ -1,7 +1,10 @@
 /** Shows and changes the cluster's token, the failure detection timeout. */
 
 import { clusterProperty } from "../../core/cib/options/registry.js";
+import { isAvailabilityMode } from "../../core/fencing/availability-mode.js";
 import { formatDuration, type Millis } from "../../core/model/duration.js";
+import { type NodeName, sortedKeys } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { parseTiming, steadyTiming, TIMING_PROFILES, TIMING_SYNTAX, type Timing } from "../../core/model/timing.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
@@ -33,14 +36,27 @@ export async function setTiming({ session, line }: CommandContext, setting: stri
 
 /** Waits until the change of the token is complete. Throws CommandError (exit code 124) after five minutes. */
 async function waitForTiming(session: Session): Promise<void> {
-  if (describeTimingChange(await session.liveState())) await waitUntilQuiet(session, describeTimingChange);
+  const state = await session.liveState();
+  const work = describeTimingChange(state);
+  if (!work) return;
+  if (findUnconfirmedPeer(state) !== undefined) session.info(`waiting: ${work}`);
+  await waitUntilQuiet(session, describeTimingChange);
+}
+
+/** Returns the absent node of a pair in availability mode. Nothing fences it, and the timing cannot change without it. */
+function findUnconfirmedPeer({ revision, membership, status: { nodes } }: ClusterState): NodeName | undefined {
+  if (!isAvailabilityMode(revision.configuration, membership)) return undefined;
+  return sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
 }
 
 /** Describes the change in progress. Undefined if there is none. */
 export function describeTimingChange(state: ClusterState): string | undefined {
   const { minMs, tokenMs, maxMs } = currentTiming(state);
   const targetMs = clusterProperty(state.revision.configuration, "timing") ?? tokenMs;
-  return minMs === targetMs && maxMs === targetMs
-    ? undefined
-    : `the token timeout is changing to ${formatDuration(targetMs)}`;
+  if (minMs === targetMs && maxMs === targetMs) return undefined;
+  const target = formatDuration(targetMs);
+  const absent = findUnconfirmedPeer(state);
+  return absent === undefined
+    ? `the token timeout is changing to ${target}`
+    : `the token timeout cannot change to ${target} until ${absent} returns; if that node is off and will stay off, run \`crm node clearstate ${shellQuote(absent)}\``;
 }
