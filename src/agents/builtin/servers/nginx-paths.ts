@@ -38,6 +38,32 @@ export function withoutComment(line: string): string {
   return line;
 }
 
+/** A directive with one argument. `start` and `end` are its offsets in the line, and `end` is that after the semicolon. */
+interface LineDirective {
+  readonly value: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Returns the line's first directive of this name that has one argument, and is in no block that the line opens. */
+export function findInLine(name: string, line: string): LineDirective | undefined {
+  if (!line.includes(name)) return undefined;
+  let words: { readonly text: string; readonly index: number }[] = [];
+  let depth = 0;
+  for (const { 1: double, 2: single, 3: delimiter, 4: bare, index } of line.matchAll(TOKEN)) {
+    const text = double ?? single ?? bare;
+    if (text !== undefined) words.push({ text, index });
+    if (!delimiter) continue;
+    const [first, argument, ...rest] = words;
+    if (delimiter === ";" && depth === 0 && first?.text === name && argument && rest.length === 0)
+      return { value: argument.text, start: first.index, end: index + 1 };
+    if (delimiter === "{") depth++;
+    if (delimiter === "}" && depth > 0) depth--;
+    words = [];
+  }
+  return undefined;
+}
+
 function listConfiguredPaths(text: string): string[] {
   const paths: string[] = [];
   let words: string[] = [];

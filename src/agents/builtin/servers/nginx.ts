@@ -18,7 +18,7 @@ import { readCopy } from "./configuration.js";
 import { listWorkers, preparePidFile, replaceWorkers, startDaemon } from "./control.js";
 import { NGINX_DESCRIPTION } from "./descriptions.js";
 import { advisory, fromPath, onDisk, readText, stampOf, statFile, toPath } from "./files.js";
-import { listWrittenPaths, withoutComment } from "./nginx-paths.js";
+import { findInLine, listWrittenPaths, withoutComment } from "./nginx-paths.js";
 import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
 import {
@@ -91,7 +91,7 @@ export const NGINX: ServerKind = {
   render({ settings: { conf } }, reader) {
     const directory = dirname(conf);
     const relocate = (text: string) =>
-      `${text.replace(/^[ \t]*(pid[ \t][^;]+;)/, `${DISABLED_PID}$1\n`).replace(RELATIVE_PATH, (start) => `${start}${fromPath(directory)}/`)}\n`;
+      `${disablePid(text).replace(RELATIVE_PATH, (start) => `${start}${fromPath(directory)}/`)}\n`;
     const convert = async (line: string): Promise<string> => {
       const [all, before = "", argument = ""] = (line.includes("include") && INCLUDE.exec(withoutComment(line))) || [];
       if (!all) return relocate(line);
@@ -249,10 +249,21 @@ async function readPidDirective(call: AgentCall, conf: string): Promise<string |
   return toPath(mainDirective("pid", await readText(call, conf)) ?? "") || undefined;
 }
 
-/** Returns the value of the first line that begins with the directive. */
+/** Returns the line with its `pid` directive as a comment, which has a line of its own. */
+function disablePid(line: string): string {
+  const found = findInLine("pid", line);
+  if (!found) return line;
+  const before = line.slice(0, found.start).trimEnd();
+  return `${before && `${before}\n`}${DISABLED_PID}${line.slice(found.start, found.end)}\n${line.slice(found.end)}`;
+}
+
+/** Returns the argument of the first such directive. It must end on the line on which it begins. */
 function mainDirective(name: string, text = ""): string | undefined {
-  const value = new RegExp(`^[ \\t]*${name}[ \\t]([^;\\n]*);`, "m").exec(text)?.[1];
-  return value?.trim().replaceAll('"', "");
+  for (const line of text.split("\n")) {
+    const found = findInLine(name, line);
+    if (found) return found.value;
+  }
+  return undefined;
 }
 
 /** Returns the arguments of each directive whose name matches the pattern. */

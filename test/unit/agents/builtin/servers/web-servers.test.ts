@@ -1,11 +1,14 @@
-// Tags: computation
 /** What the nginx and httpd agents read from a configuration and from the server's output. */
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
+import { SourceReader } from "../../../../../src/agents/builtin/servers/files.js";
 import { Haproxy } from "../../../../../src/agents/builtin/servers/haproxy.js";
 import { HTTPD } from "../../../../../src/agents/builtin/servers/httpd.js";
 import { NGINX } from "../../../../../src/agents/builtin/servers/nginx.js";
 import { describeServer, errorIn, type ServerKind } from "../../../../../src/agents/builtin/servers/server.js";
+import { temporaryDirectory } from "../../../daemon/temporary-directory.js";
 import { agentCall } from "../agent-call.js";
 
 function serverOf(kind: ServerKind) {
@@ -49,6 +52,27 @@ test("an include or module that the agent cannot resolve may load any file", () 
     [HTTPD, "IncludeOptional /empty/*.conf\n# Include $\u007bSITES}", false],
   ] as const;
   for (const [kind, text, expected] of cases) assert.equal(kind.loadsUnknownFiles?.(text), expected, text);
+});
+
+test("nginx's pid directive is found anywhere in a line, and disabled in a copy", async (context) => {
+  const conf = join(temporaryDirectory(context), "nginx.conf");
+  const cases = [
+    ["  pid /run/a.pid; user web;", true],
+    ['user web; pid "/run/a.pid"; worker_processes 2;', true],
+    ["events {} pid /run/a.pid;", true],
+    ["user web; # ; pid /run/a.pid;", false],
+    ["log_format own 'a; pid /run/a.pid;';", false],
+    ["map $a $b { default 1; pid /run/a.pid; }", false],
+  ] as const;
+  for (const [line, isDirective] of cases) {
+    writeFileSync(conf, `${line}\n`);
+    const call = agentCall("start", { binary: "/bin/web", conf });
+    const server = await describeServer(NGINX, call);
+    assert.equal(server.settings.pidfile === "/run/a.pid", isDirective, line);
+    const words = (text: string) => text.replace(/#.*/g, "").trim().split(/\s+/);
+    const expected = isDirective ? line.replace(/pid \S+;/, "") : line;
+    assert.deepEqual(words(await NGINX.render(server, new SourceReader(call))), words(expected));
+  }
 });
 
 test("certificates are listed without their keys", async () => {
