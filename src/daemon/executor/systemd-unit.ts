@@ -126,7 +126,7 @@ export class SystemdExecutor {
    * warning on a standby, and an error if it is proposed.
    */
   private async ready(unit: string, deadline: number, params: Values): Promise<UnitResult> {
-    const isProposed = readProposal((name) => params[name]).isStrict;
+    const { isStrict: isProposed, replaces } = readProposal((name) => params[name]);
     const objection = isProposed ? OcfRc.error : OcfRc.degraded;
     const graph = this.graph(params, deadline);
     const service = await graph.findParts(unit);
@@ -147,6 +147,12 @@ export class SystemdExecutor {
     const bootUnit = await findBootUnit(graph, service);
     const running = RUNNING.includes(active) ? service.main : findActivePart(graph, service);
     if (running && (isProposed || params.CRM_meta_standby === "true")) {
+      const predecessor = await findRunningOwner(graph, running, replaces);
+      if (predecessor)
+        return exited(
+          objection,
+          `${running.name} is running for the resource with ${predecessor.name}: stop that with 'crm resource stop', make the change, and start it again`,
+        );
       const verb = running === bootUnit ? ["disable", "--now"] : ["stop"];
       const command = shellLine(["systemctl", ...verb, running.name]);
       return exited(objection, `${running.name} is running outside the cluster's control: run '${command}'`);
@@ -385,6 +391,14 @@ function separateUnits(params: Values): string[] {
 
 function parseUnits(types = ""): string[] {
   return types.split(" ").flatMap((type) => unitName(type) ?? []);
+}
+
+/** Returns the unit of the agent type `type` if it is running, and `unit` is that unit or one of its parts. */
+async function findRunningOwner(graph: UnitGraph, unit: Unit, type: string | undefined): Promise<Unit | undefined> {
+  const [name] = parseUnits(type);
+  if (name === undefined) return undefined;
+  const { main, parts } = await graph.findParts(name);
+  return RUNNING.includes(main.state.active) && [main, ...parts].includes(unit) ? main : undefined;
 }
 
 function describeSeparateUnit({ name }: Unit, { main }: UnitParts): string {

@@ -35,6 +35,7 @@ const activated = (service = {}, socket = {}): Units => ({
 });
 const managing = (unit: string) => ({ CRM_meta_other_units: unit });
 const separate = (unit: string) => ({ ...managing(unit), CRM_meta_separate_units: unit });
+const replacing = (unit: string) => ({ CRM_meta_proposed: "true", CRM_meta_replaces: unit });
 const wanting = (database: object): Units => ({
   "app.service": { ...DOWN, Wants: ["helper.service"] },
   "helper.service": { Requires: ["db.service"] },
@@ -152,6 +153,20 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
     { "db@a.service": {}, ...database(DOWN, ENABLED) },
     /^190 db.service is/,
   ],
+  [
+    "ready for an instance that replaces its umbrella",
+    { "db@a.service": {}, ...database() },
+    /^1 db@a.service is running for the resource with db.service: .*crm resource stop/,
+    replacing("db"),
+  ],
+  ["ready for an umbrella that replaces its instance", database({}, DOWN), /^1 .*crm resource stop/, replacing("db@a")],
+  [
+    "ready for a running instance of a stopped umbrella that it replaces",
+    { "db@a.service": {}, ...database({}, DOWN) },
+    /^1 .*systemctl stop/,
+    replacing("db"),
+  ],
+  ["ready for a running unit that replaces another", { "a.service": {} }, /^1 .*systemctl stop/, replacing("b")],
   ["ready for an umbrella that starts nothing", database({}, { Wants: [] }), /^1 .*manage db@a.service instead/],
   [
     "ready with a slow part that is enabled for its umbrella",
