@@ -27,7 +27,7 @@ import { runTool } from "./support/run-tool.js";
 
 const SILENCER = /--port |client-ports|backend expect|conflict_wait|--no-undo|--accept-loss|passes_on/;
 /** An imperative that removes the cause. To check or to read something repairs nothing. */
-const REPAIR = /(^|[;:.*] |\n *)(repair|correct|open|make|remove|install|restart|raise) /i;
+const REPAIR = /(^|[;:.*] |\n *)(repair|correct|open|make|start|remove|install|restart|raise) /i;
 
 /** Returns whether the text has a silencer. */
 function assertRepairsFirst(text: string): boolean {
@@ -45,6 +45,11 @@ test("the advice on every failure of the address probe, and on every difference 
     ),
   ];
   assert.ok(texts.filter(assertRepairsFirst).length > 0);
+});
+
+test("the advice on a port without a listener covers a server that was stopped by hand", () => {
+  const failure = { resource: "vip", reason: publicText``, since: 0, cause: "no-listener", port: 80 } as const;
+  assert.match(adviseOnProbe(CONFIGURATION, failure, "lb1"), /^start the server on lb1 if it is stopped, or make it/);
 });
 
 function withServers(up: number, backup: number, servers: string): NodeStatus {

@@ -175,7 +175,7 @@ export function adviseOnProbe(
     case "server-errors":
       return `repair its servers, which still pass their checks, with the help of their logs; if the errors are intended, run \`crm backend expect ${shellQuote(backendName ?? "BACKEND")} optional --resource ${shellQuote(nameInCommand(configuration, resource, "server"))}\``;
     case "no-listener":
-      return `make the server on ${holder} listen on that address; if clients use other ports, run ${command("PORT")}`;
+      return `start the server on ${holder} if it is stopped, or make it listen on that address; if clients use other ports, run ${command("PORT")}`;
     case "blocked":
       return `open ${port === undefined ? "the port" : `port ${port}`} in the firewall of ${holder}, and check its routes; if the firewall is meant to admit only clients, turn the probe off with ${command("none")}`;
     case "check":
