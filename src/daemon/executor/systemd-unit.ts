@@ -147,11 +147,10 @@ export class SystemdExecutor {
     const bootUnit = await findBootUnit(graph, service);
     const running = RUNNING.includes(active) ? service.main : findActivePart(graph, service);
     if (running && (isProposed || params.CRM_meta_standby === "true")) {
-      const predecessor = await findRunningOwner(graph, running, replaces);
-      if (predecessor)
+      if (await isRunBy(graph, running, replaces))
         return exited(
           objection,
-          `${running.name} is running for the resource with ${predecessor.name}: stop that with 'crm resource stop', make the change, and start it again`,
+          `${running.name} is running as a part of the service that this one replaces: stop that with 'crm resource stop', make the change, and start it again`,
         );
       const verb = running === bootUnit ? ["disable", "--now"] : ["stop"];
       const command = shellLine(["systemctl", ...verb, running.name]);
@@ -393,12 +392,12 @@ function parseUnits(types = ""): string[] {
   return types.split(" ").flatMap((type) => unitName(type) ?? []);
 }
 
-/** Returns the unit of the agent type `type` if it is running, and `unit` is that unit or one of its parts. */
-async function findRunningOwner(graph: UnitGraph, unit: Unit, type: string | undefined): Promise<Unit | undefined> {
+/** Returns whether the unit of the agent type `type` is running, and `unit` is that unit or one of its parts. */
+async function isRunBy(graph: UnitGraph, unit: Unit, type: string | undefined): Promise<boolean> {
   const [name] = parseUnits(type);
-  if (name === undefined) return undefined;
+  if (name === undefined) return false;
   const { main, parts } = await graph.findParts(name);
-  return RUNNING.includes(main.state.active) && [main, ...parts].includes(unit) ? main : undefined;
+  return RUNNING.includes(main.state.active) && [main, ...parts].includes(unit);
 }
 
 function describeSeparateUnit({ name }: Unit, { main }: UnitParts): string {

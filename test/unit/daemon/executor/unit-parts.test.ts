@@ -156,7 +156,7 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
   [
     "ready for an instance that replaces its umbrella",
     { "db@a.service": {}, ...database() },
-    /^1 db@a.service is running for the resource with db.service: .*crm resource stop/,
+    /^1 db@a.service is running as a part of the service that this one replaces: .*crm resource stop/,
     replacing("db"),
   ],
   ["ready for an umbrella that replaces its instance", database({}, DOWN), /^1 .*crm resource stop/, replacing("db@a")],
