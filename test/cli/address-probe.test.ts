@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { publicText } from "../../src/core/model/public-text.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
+import { EMPTY_SURVEY, type Survey, type SurveyedPort } from "../../src/core/survey/survey.js";
 import { checkHealth } from "../../src/status/health/problems.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { openFixture } from "./support/cluster-fixture.js";
@@ -101,6 +102,42 @@ test("crm why probes at once, and also asks a proxy for a page", AS_ROOT, async 
   assert.match(await crm("why web"), /is up.*port 80 of 198.18.0.80 cannot be reached: no answer.*firewall/);
   cluster.step("foreign-host add 198.18.0.80");
   assert.match(await crm("why web"), /another host .* also answers for 198.18.0.80/);
+});
+
+test("crm why does not blame a proxy for a request that it is not meant to serve", AS_ROOT, async (context) => {
+  const endpoint = { address: "198.18.0.80", port: 80 };
+  let status = 503;
+  let survey = EMPTY_SURVEY;
+  const { cluster, crm, healthAfter } = await open(context, WEB, (input) => {
+    if (input.kind !== "host-task-finished") return input;
+    const answer = (value: unknown): NodeInput => ({
+      ...input,
+      result: { kind: "done", message: JSON.stringify(value) },
+    });
+    const { task, subject } = input.task;
+    if (task === "survey-servers") return answer(survey);
+    if (!subject.includes("http://")) return input;
+    const outcome = subject.includes(`[${status},${status}]`) ? "passed" : "failed";
+    return answer([{ outcome, reason: `HTTP status ${status}` }]);
+  });
+  const explain = (rules: Partial<SurveyedPort>, others: Partial<Survey> = {}) => {
+    const port: SurveyedPort = { ...endpoint, protocol: "http", paths: [], hostPatterns: [], ...rules };
+    survey = { ...EMPTY_SURVEY, listeners: [endpoint], ports: [port], ...others };
+    return crm("why web");
+  };
+  healthAfter("listen 80");
+  cluster.stopClock();
+  const notTested = /^(?!.*FAILS).*rules for other names or paths, which were not tested/;
+  const byPath = { paths: [{ path: "/api" }] };
+  const rejected = { ...endpoint, scheme: "http", host: "api.test", grade: "rejected", description: "" } as const;
+  assert.match(await explain({ expectsProxyProtocol: true }), /^(?!.*FAILS).*not tested, because .* PROXY protocol/);
+  assert.match(await explain(byPath), notTested);
+  assert.match(await explain({ hostPatterns: ["^shop"] }), notTested);
+  assert.match(await explain({}, { replies: [rejected] }), notTested);
+  assert.match(await explain({}), /FAILS/);
+  assert.match(await explain(byPath, { backends: [{ resource: "proxy", backend: "app", state: "empty" }] }), /FAILS/);
+  status = 502;
+  assert.match(await explain(byPath), /FAILS/);
 });
 
 test("an outage goes on while no other node can try its port, and ends with evidence", async (context) => {

@@ -139,6 +139,8 @@ export interface SurveyedPort extends SurveyedListener {
   readonly hostPatterns: readonly string[];
   /** A rule that may apply to it compares the address of the client. */
   readonly filtersClients?: boolean;
+  /** A client may have to begin with a header of the PROXY protocol. */
+  readonly expectsProxyProtocol?: boolean;
 }
 
 /** A server to which a proxy passes clients. */

@@ -25,7 +25,7 @@ const HOST_SAMPLE = String.raw`(?:(?:req\.)?f?hdr(?:_dom|_end)?\(host\)|ssl_fc_s
 const HOST_MAP = new RegExp(String.raw`[ []${HOST_SAMPLE},map(?:_str|_dom|_end)?(?:_int|_ip)?\(([^,)]+)`, "gi");
 const HOST_ACL = new RegExp(String.raw` ${HOST_SAMPLE}((?: -[inM]| -m (?:str|dom|end)| -f \S+)+)`, "gi");
 
-type Routing = Pick<SurveyedPort, "paths" | "hostPatterns" | "filtersClients">;
+type Routing = Pick<SurveyedPort, "paths" | "hostPatterns" | "filtersClients" | "expectsProxyProtocol">;
 
 export interface ConfiguredPort extends Listener, Routing {
   readonly protocol: Exclude<PortProtocol, "udp">;
@@ -53,6 +53,7 @@ export function haproxyPorts(text: string, httpFrontends: readonly string[]): Co
       paths: listPatterns(rules, PATH_CRITERION).map((path) => ({ path })),
       hostPatterns: listPatterns(rules, HOST_CRITERION).filter((word) => !HOST_NAME.test(word.replace(/:\d+$/, ""))),
       filtersClients: isFilteredElsewhere || comparesSource(rules),
+      expectsProxyProtocol: rules.some((words) => words.includes("expect-proxy")),
     });
   });
 }
@@ -152,7 +153,12 @@ function toPorts(endpoint: string, options: readonly string[], frontend: Fronten
     paths: frontend.paths.filter(({ path }) => path !== "/"),
     hostPatterns: frontend.hostPatterns,
     filtersClients: frontend.filtersClients,
+    expectsProxyProtocol: frontend.expectsProxyProtocol === true || hasProxyProtocol(options),
   }));
+}
+
+function hasProxyProtocol(options: readonly string[]): boolean {
+  return options.includes("accept-proxy") || options.includes("proxy_protocol");
 }
 
 function protocolOfLine(
@@ -160,7 +166,7 @@ function protocolOfLine(
   options: readonly string[],
   { isHttp, readsHello }: Frontend,
 ): ConfiguredPort["protocol"] {
-  if (options.includes("accept-proxy") || options.includes("proxy_protocol")) return "tcp";
+  if (hasProxyProtocol(options)) return "tcp";
   if (options.includes("ssl")) return isHttp ? "https" : "tls";
   if (isHttp) return "http";
   return readsHello || ports.every((port) => HTTPS_PORTS.includes(port)) ? "passthrough" : "tcp";
@@ -197,5 +203,6 @@ export function routingOf(endpoint: Endpoint, configured: readonly ConfiguredPor
     paths: lines.flatMap(({ paths }) => paths).slice(0, MAX_PATTERNS),
     hostPatterns: lines.flatMap(({ hostPatterns }) => hostPatterns).slice(0, MAX_PATTERNS),
     filtersClients: lines.some(({ filtersClients }) => filtersClients),
+    expectsProxyProtocol: lines.some(({ expectsProxyProtocol }) => expectsProxyProtocol),
   };
 }

@@ -7,7 +7,7 @@ import { isSamePort } from "../../../core/cib/health/probe-results.js";
 import { at } from "../../../core/model/collections.js";
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { adviseOnProbe, portCommand } from "../../../core/services/fault-texts.js";
-import { urlOf } from "../../../core/survey/survey.js";
+import { EMPTY_SURVEY, type Endpoint, type Survey, urlOf } from "../../../core/survey/survey.js";
 import type { Finding } from "../../../status/health/findings.js";
 import type { StatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
@@ -25,6 +25,8 @@ import type { Session } from "../../operations/session.js";
 const MAX_SERVICES = 2;
 const MAX_PROBLEMS = 2;
 const HTTP_PORT = 80;
+/** HAProxy answers with this status if no rule selects a backend. */
+const NO_ROUTE_STATUS = 503;
 
 /** `suspect` is the primitive whose logs may explain the problem. */
 export type Observation =
@@ -86,18 +88,37 @@ async function requestPage(session: Session, round: ProbeRound): Promise<Observa
   const port = passed.find((each) => each.port === HTTP_PORT);
   if (!proxy || !port || !prober) return [];
   const url = new URL(`http://${formatClientPort(port)}/`).href;
-  const check: PortRequest["check"] = {
-    target: { kind: "http", url, statuses: [[200, 499]], verify: true },
-    timeoutMs: ATTEMPT_TIMEOUT_MS,
+  const request = async (statuses: [number, number]) => {
+    const check: PortRequest["check"] = {
+      target: { kind: "http", url, statuses: [statuses], verify: true },
+      timeoutMs: ATTEMPT_TIMEOUT_MS,
+    };
+    const [attempt] = await tryFrom(session, prober, [{ ...port, service: plan.service, method: "check", check }]);
+    return attempt;
   };
-  const [attempt] = await tryFrom(session, prober, [{ ...port, service: plan.service, method: "check", check }]);
+  const attempt = await request([200, 499]);
   if (attempt?.outcome !== "failed") return [];
+  const note = (text: string): Observation[] => [{ kind: "note", text }];
+  const survey = (await surveyHolder(session, round, "loaded")) ?? EMPTY_SURVEY;
+  if (survey.ports.some((each) => isSamePort(each, port) && each.expectsProxyProtocol))
+    return note(`The replies of ${url} were not tested, because that port expects the PROXY protocol.`);
   // A proxy that routes by host name may have no site for its bare address.
-  const { replies = [] } = (await surveyHolder(session, round, "loaded")) ?? {};
-  const served = replies.filter((each) => isSamePort(each, port) && each.grade === "served");
+  const served = survey.replies.filter((each) => isSamePort(each, port) && each.grade === "served");
   const [site] = served;
   if (site && served.every(({ host }) => host !== undefined))
-    return [{ kind: "note", text: `${url} fails (${attempt.reason}), but ${holder} serves ${urlOf(site)}.` }];
+    return note(`${url} fails (${attempt.reason}), but ${holder} serves ${urlOf(site)}.`);
+  if (mayLackRoute(survey, port) && (await request([NO_ROUTE_STATUS, NO_ROUTE_STATUS]))?.outcome === "passed")
+    return note(
+      `${url} fails (${attempt.reason}), but ${proxy} has rules for other names or paths, which were not tested.`,
+    );
   const text = `${prober} connects, but its request for ${url} fails (${attempt.reason}); unless ${proxy} serves only certain names or paths, check its servers and rules`;
   return [{ kind: "problem", text, suspect: { resource: proxy, nodes: [holder] } }];
+}
+
+/** Returns whether the port has rules that a request for `/` at the bare address misses, and the survey shows no other cause. */
+function mayLackRoute({ ports, replies, backends }: Survey, port: Endpoint): boolean {
+  const named = replies.filter((each) => isSamePort(each, port) && each.host !== undefined);
+  const hasPatterns = ports.some((each) => isSamePort(each, port) && each.paths.length + each.hostPatterns.length > 0);
+  const hasServers = backends.every(({ state, unused }) => unused || state !== "empty");
+  return hasServers && (hasPatterns || named.some(({ grade }) => grade === "rejected"));
 }

@@ -37,6 +37,19 @@ stream { # http {
   assert.deepEqual(schemes(nginxPorts(text)), EXPECTED);
 });
 
+test("a port expects the PROXY protocol because of its line, or of a rule", () => {
+  const expects = (configured: readonly ConfiguredPort[]) =>
+    [80, 81, 82].filter((port) => routingOf({ address: "198.18.0.100", port }, configured).expectsProxyProtocol);
+  const haproxy = `frontend a
+  bind :80 accept-proxy
+  bind :81
+frontend b
+  bind :82
+  tcp-request connection expect-proxy layer4 if { src 198.18.0.0/24 }`;
+  assert.deepEqual(expects(haproxyPorts(haproxy, ["a", "b"])), [80, 82]);
+  assert.deepEqual(expects(nginxPorts("http { server { listen 80 proxy_protocol; listen 81; } }")), [80]);
+});
+
 test("complete host names are sites, and patterns are not", () => {
   const text = `acl www hdr(host) -i www.example.com .example.org
 acl script path_end index.php
