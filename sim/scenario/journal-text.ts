@@ -70,7 +70,10 @@ function eventFields(event: JournalEvent): TraceFields {
     case "check":
       return { check: event.check, node: event.node, passing: event.isPassing };
     case "serving":
-      return { services: event.periods.map(({ service, end }) => (end ? `${service}:${end.reason}` : service)) };
+      return {
+        services: event.periods.map(({ service, end }) => (end ? `${service}:${end.reason}` : service)),
+        ...(event.doubts && { doubts: event.doubts.map(({ service, reason }) => `${service}:${reason}`) }),
+      };
     case "address-probe":
       return { service: event.service, node: event.node, causes: event.failures.map(({ cause }) => cause) };
     case "probed-ports":

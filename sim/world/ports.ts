@@ -132,10 +132,12 @@ export class Ports {
       ),
     });
     const ownAddress = OWN_ADDRESS_PREFIX + node;
+    const answering = watched.filter(({ address }) => this.busy.has(node) && !this.#goesElsewhere(address, node));
     return {
       groups: groups.map((group) => ({ services: group.services, offer: offerOf(group) })),
       interfaces: [{ addresses: addresses.map(({ address }) => address), ownAddress, ownPorts, hasDefaultRoute: true }],
-      idle: watched.filter(({ address }) => !this.busy.has(node) || this.#goesElsewhere(address, node)),
+      idle: watched.filter((port) => !answering.includes(port)),
+      answering,
     };
   }
 

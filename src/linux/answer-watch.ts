@@ -50,11 +50,18 @@ const XOR_INDEX = 0xac;
 /** BPF_JMP | BPF_JA: skips k instructions. */
 const JUMP = 0x05;
 
-/**
- * Resolves with the endpoints from which no SYN-ACK and no UDP datagram has left through an interface other than `lo`
- * during `waitMs`. It resolves with none if a packet may have been missed. Needs CAP_NET_RAW; rejects with a SystemError.
- */
-export async function findSilentEndpoints<T extends Endpoint>(endpoints: readonly T[], waitMs: number): Promise<T[]> {
+/** An answer is a SYN-ACK or a UDP datagram that leaves through an interface other than `lo`. */
+export interface WatchedEndpoints<T> {
+  readonly answering: readonly T[];
+  /** Empty if a packet may have been missed. */
+  readonly silent: readonly T[];
+}
+
+/** Resolves with the endpoints that answer during `waitMs`, and those that do not. Needs CAP_NET_RAW; rejects with a SystemError. */
+export async function watchAnswers<T extends Endpoint>(
+  endpoints: readonly T[],
+  waitMs: number,
+): Promise<WatchedEndpoints<T>> {
   const watched = endpoints.slice(0, MAX_ENDPOINTS);
   // With the protocol 0, nothing arrives before the filter is attached.
   const fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -67,10 +74,11 @@ export async function findSilentEndpoints<T extends Endpoint>(endpoints: readonl
     bind(fd, name, name.length);
     await delay(waitMs);
     const sources = receiveSources(fd);
-    if (sources.length === MAX_PACKETS || countDrops(fd) > 0) return [];
-    return watched.filter(
-      ({ address, port }) => !sources.some((each) => each.address === address && each.port === port),
+    const answering = watched.filter(({ address, port }) =>
+      sources.some((each) => each.address === address && each.port === port),
     );
+    const isComplete = sources.length < MAX_PACKETS && countDrops(fd) === 0;
+    return { answering, silent: isComplete ? watched.filter((each) => !answering.includes(each)) : [] };
   } finally {
     // Closing a packet socket takes many milliseconds.
     await close.inThread(fd);

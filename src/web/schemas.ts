@@ -74,7 +74,11 @@ export const AVAILABILITY = z.array(
     since: z.number().describe("The start of the time that the journal accounts for, in milliseconds since 1970."),
     spanMs: z.number(),
     outageMs: z.number(),
-    isExact: z.boolean().describe("False if `outageMs` is an upper bound, because all nodes were down for some time."),
+    isExact: z
+      .boolean()
+      .describe(
+        "False if `outageMs` is an upper bound, because all nodes were down, or could not tell whether clients were served.",
+      ),
   }),
 );
 

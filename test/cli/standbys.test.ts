@@ -50,7 +50,9 @@ test("the warning outlasts a failover to the worse standby, until a cleanup", AS
   cluster.runFor(30_000);
   cluster.step("crash lb2 lb3");
   cluster.runFor(60_000);
-  assert.match(await run("crm_mon -s", 1), /address has probably lost port 53 on lb1: blocked by its firewall/);
+  const health = await run("crm_mon -s", 2);
+  assert.match(health, /service unknown: address \(lb1 has taken over, but probably does not serve port 53/);
+  assert.match(health, /address has probably lost port 53 on lb1: blocked by its firewall/);
   assert.match(await crm("why address"), /lb1 has taken over, and probably does not serve port 53/);
   await crm("resource cleanup address-vip");
   assert.doesNotMatch(await run("crm_mon -s", 1), /port 53/);

@@ -209,7 +209,8 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
     reason: output(problem.reason),
   });
   return {
-    ...pick(conditions, "addresses", "installing", "backends", "probes", "comparisons", "certificates", "slowness"),
+    ...pick(conditions, "addresses", "installing", "backends", "comparisons", "certificates", "slowness"),
+    ...pick(conditions, "probes", "probeDoubts"),
     checks: mapValues(conditions.checks, (result) => {
       const shown = output(result.output ?? "", EMPTY);
       return {
@@ -382,6 +383,6 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
     case "stopping":
       return pick(event, "kind");
     case "serving":
-      return pick(event, "kind", "periods");
+      return pick(event, "kind", "periods", "doubts");
   }
 }

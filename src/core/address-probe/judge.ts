@@ -4,7 +4,7 @@ import type { Configuration } from "../cib/configuration.js";
 import { obstacleToStart } from "../cib/health/node-faults.js";
 import { isSamePort, type ProbedPort, type ProbeFailure } from "../cib/health/probe-results.js";
 import type { ClusterStatus } from "../cib/status.js";
-import { type Name, type NodeName, sortedKeys } from "../model/names.js";
+import { type Name, type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
 import type { ProbePlan } from "./plan.js";
@@ -14,7 +14,7 @@ import type { Inspection, PortAttempt } from "./tasks.js";
 export function possibleProbers(
   configuration: Configuration,
   { nodes }: ClusterStatus,
-  plan: ProbePlan,
+  plan: { readonly addresses: readonly { readonly resource: ResourceId }[] },
   holder: NodeName,
 ): NodeName[] {
   return sortedKeys(nodes).filter((name) => {

@@ -17,7 +17,7 @@ import type { ObservedNode } from "../scheduler/observe/observation.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
 import type { Service } from "../scheduler/services.js";
 import { describeSuspension } from "../scheduler/suspension.js";
-import { assessServices, type ServiceAssessment } from "../services/assessment.js";
+import { assessServices, type ServiceAssessment, seemsDown } from "../services/assessment.js";
 import { describeFaults } from "../services/fault-texts.js";
 import { checksOf, type Fault, faultsOn, isAbsence } from "../services/faults.js";
 import type { Forecast } from "../services/forecast.js";
@@ -168,7 +168,7 @@ function countRestarts(view: ClusterView, homes: Placement, futures: readonly Fo
 function obstacleToDrill(view: ClusterView, service: ServiceAssessment): Obstacle | undefined {
   const suspension = service.parts.map(({ id }) => describeSuspension(view, id)).find(Boolean);
   if (suspension) return { outcome: "untested", reason: suspension };
-  if (service.nodes.length === 0 || service.state === "down")
+  if (service.nodes.length === 0 || seemsDown(service))
     return { outcome: "failed", reason: `it is ${service.state} before the drill: ${service.cause}` };
   const primary = checksOf(view, service.parts).find(({ passesOn }) => passesOn === "one");
   const reason = `it follows the primary check ${primary?.id}, so only a switchover of the primary moves it`;

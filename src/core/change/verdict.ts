@@ -14,7 +14,7 @@ import type { ClusterState } from "../protocol/client-api.js";
 import { currentView, observedView } from "../scheduler/current.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
 import type { Service } from "../scheduler/services.js";
-import { assessServices, type ServiceAssessment } from "../services/assessment.js";
+import { assessServices, type ServiceAssessment, seemsDown } from "../services/assessment.js";
 import { describeFaults, subjectOf } from "../services/fault-texts.js";
 import { checksOf, type Fault, isAbsence } from "../services/faults.js";
 import { locations } from "../services/forecast.js";
@@ -93,7 +93,7 @@ function judgeService(
   if (work) return { kind: "pending", reason: work };
 
   const reason = `${service.id} is down: ${service.cause}${advice}`;
-  if (service.state === "unknown" && !isDown) return { kind: "pending", reason };
+  if (service.state === "unknown" && service.nodes.length === 0 && !isDown) return { kind: "pending", reason };
   if (!isDown) return judgeBackends(service, before, run) ?? judgeRunning(service, run);
   if (mayRecover(service, state, run)) return { kind: "pending", reason };
   const lost = lostNodes(before, state).find((node) => isExplainedByLoss(service, node, before, run.input.now));
@@ -104,7 +104,7 @@ function judgeService(
 function judgeRunning(service: JudgedService, run: SchedulerRun): ServiceVerdict {
   const { id, state, cause, faults, previous } = service;
   const reason = `${id} is ${state}: ${cause}`;
-  if (state === "down") return { kind: "unserved", reason };
+  if (seemsDown(service)) return { kind: "unserved", reason };
   const isOld = (fault: Fault) => previous?.faults.some((old) => isNoWorse(fault, old)) ?? true;
   if (state !== "degraded" || faults.every(isOld)) return { kind: "up" };
   return { kind: awaitsConfirmation(service, run) ? "pending" : "unserved", reason };

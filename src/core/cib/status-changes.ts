@@ -174,6 +174,7 @@ export function conditionsChange(
     retried = {},
     comparisons = {},
     certificates = {},
+    probeDoubts = {},
     restarts = {},
     providers = {},
     ...others
@@ -187,6 +188,7 @@ export function conditionsChange(
     ...(Object.keys(retried).length > 0 && { retried }),
     ...(Object.keys(comparisons).length > 0 && { comparisons }),
     ...(Object.keys(certificates).length > 0 && { certificates }),
+    ...(Object.keys(probeDoubts).length > 0 && { probeDoubts }),
     ...(Object.keys(restarts).length > 0 && { restarts }),
     ...(Object.keys(providers).length > 0 && { providers }),
   };

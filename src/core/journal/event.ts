@@ -200,8 +200,24 @@ export type JournalEvent =
   | ({ readonly kind: "verdict-delivered" } & Receipt)
   /** The entry's node has requested to shut down. */
   | { readonly kind: "stopping" }
-  /** Every service that the entry's node provides, and those that it has ceased to provide since its last entry. */
-  | { readonly kind: "serving"; readonly periods: readonly ServingPeriod[] };
+  /**
+   * Every service that the entry's node provides, and those that it has ceased to provide since its last entry. The
+   * `doubts` last until the node's next entry, and are absent if there are none.
+   */
+  | { readonly kind: "serving"; readonly periods: readonly ServingPeriod[]; readonly doubts?: readonly ServingDoubt[] };
+
+/**
+ * - `unconfirmed-failure`: the address probe fails on this node, but the prober may be at fault.
+ * - `untested-holder`: the node has taken over, would have served nobody as a standby, and has not been probed since.
+ * - `answered-elsewhere`: the node is cut off from its peer, and another host answers for the address.
+ */
+export const DOUBT_REASONS = ["unconfirmed-failure", "untested-holder", "answered-elsewhere"] as const;
+
+/** A service that a node has no period for, although clients may be served. */
+export interface ServingDoubt {
+  readonly service: ResourceId;
+  readonly reason: (typeof DOUBT_REASONS)[number];
+}
 
 /** A time in which one node provides a service (scheduler/services.ts). Times are in milliseconds since 1970. */
 export interface ServingPeriod {

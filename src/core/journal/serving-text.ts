@@ -1,6 +1,6 @@
 /** Why a node has ceased to provide a service, in the words that the log and the history share. */
 import { describeOwner } from "../cib/health/provider-reports.js";
-import type { EventOf, ServingEnd } from "./event.js";
+import type { EventOf, ServingDoubt, ServingEnd } from "./event.js";
 
 export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reason" | "resource">): string {
   const texts = {
@@ -13,6 +13,15 @@ export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reaso
     unreachable: `${resource} does not answer through its address`,
     undelivered: `the provider delivers ${resource} elsewhere`,
     disabled: `${resource} was disabled or deleted`,
+  };
+  return texts[reason];
+}
+
+export function describeServingDoubt({ service, reason }: ServingDoubt): string {
+  const texts = {
+    "unconfirmed-failure": `the outage of ${service} is not confirmed`,
+    "untested-holder": `${service} runs, but probably serves no client`,
+    "answered-elsewhere": `the other node, or another host, answers for ${service}`,
   };
   return texts[reason];
 }

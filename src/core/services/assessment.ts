@@ -6,8 +6,10 @@
  * The simulator checks both (sim/checks/assessment.ts).
  */
 
+import { untestedDifferences } from "../address-probe/untested-holder.js";
 import { findCheck } from "../cib/health/checks.js";
 import { probeFaultsOf } from "../cib/health/node-faults.js";
+import { cleanupCommand } from "../cib/setups/resource-names.js";
 import { isAvailabilityMode } from "../fencing/availability-mode.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
@@ -22,11 +24,13 @@ import { harmlessLoss, lossMayMatter, lossPredictor, type NodeLoss } from "./nod
 import { passiveResources } from "./passive-resources.js";
 import { locateByProvider } from "./providers.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
+import { shortfallOf } from "./standbys.js";
 
 /** Plain data, so that a thread can send it. */
 export interface ServiceAssessment extends Service, ServiceLocation {
   /**
-   * `degraded`: some clients are not served. `unknown`: the service may run where this partition cannot see it.
+   * `degraded`: some clients are not served. `unknown`: the service may run where this partition cannot see it. If it
+   * has `nodes`, it runs there, but may serve nobody, and too few nodes are left to find out.
    * `passive`: it only lacks a ticket, so it belongs to another site. `starting`: a part has not passed its check yet.
    * `not monitored`: it has started, but the cluster does not watch one of its parts.
    */
@@ -109,6 +113,18 @@ export function isImpaired({ state }: Pick<ServiceAssessment, "state">): boolean
   return state !== "up" && state !== "not monitored" && state !== "passive";
 }
 
+/**
+ * Returns whether the service is down, or would be if a failure of the address probe were confirmed. A command must not
+ * take such a service for one that works.
+ */
+export function seemsDown({ state, faults }: Pick<ServiceAssessment, "state" | "faults">): boolean {
+  return state === "down" || (state === "unknown" && faults.some(isDoubted));
+}
+
+function isDoubted(fault: Fault): boolean {
+  return fault.kind === "address-probe" && fault.doubt !== undefined;
+}
+
 function isServed({ nodes }: ServiceLocation): boolean {
   return nodes.length > 0;
 }
@@ -119,13 +135,17 @@ function assessState(service: Service, state: ClusterState, view: ClusterView): 
   const faults = [...probed, ...local];
   const located = { ...service, nodes, faults, losses: [] };
   const [firstFault] = faults;
-  if (!firstFault) return { ...located, ...stateWithoutFaults(located, view) };
+  if (!firstFault)
+    return { ...located, ...(stateOfUntestedHolder(located, view) ?? stateWithoutFaults(located, view)) };
   const explained = {
     ...located,
     cause: describeFaults(faults),
     nextStep: adviseOnFaults(view.input.configuration, [firstFault]),
   };
-  if (isServed(located)) return { ...explained, state: isUnreachable(nodes, probed) ? "down" : "degraded" };
+  if (isServed(located)) {
+    if (!isUnreachable(nodes, probed)) return { ...explained, state: "degraded" };
+    return { ...explained, state: probed.some(isDoubted) ? "unknown" : "down" };
+  }
   if (faults.every(({ kind }) => kind === "starting")) return { ...explained, state: "starting" };
   if (lacksTicket(service, state, view)) return { ...located, faults: [], state: "passive" };
   const doubt = whyItMayRunElsewhere(faults, state);
@@ -152,10 +172,27 @@ function isUnreachable(nodes: readonly NodeName[], faults: readonly LocatedFault
   return nodes.every((node) => faults.some((fault) => fault.node === node && isFatal(fault)));
 }
 
-function stateWithoutFaults(
-  { parts, nodes }: Service & ServiceLocation,
+type ExplainedState = Pick<ServiceAssessment, "state" | "cause" | "nextStep">;
+
+/** Returns the state `unknown` if the only holder probably serves nobody, and otherwise undefined. */
+function stateOfUntestedHolder(
+  { id, nodes }: Service & ServiceLocation,
   view: ClusterView,
-): Pick<ServiceAssessment, "state" | "cause" | "nextStep"> {
+): ExplainedState | undefined {
+  const { configuration, status } = view.input;
+  const [holder] = nodes;
+  if (holder === undefined || nodes.length > 1) return undefined;
+  const differences = untestedDifferences(configuration, status, id, holder);
+  if (differences.length === 0) return undefined;
+  const { lacks, reason } = shortfallOf(differences);
+  return {
+    state: "unknown",
+    cause: `${holder} has taken over, but probably does not serve ${lacks}: ${reason}; no other node has tested it since`,
+    nextStep: `try the address from a client; if that works, run \`${cleanupCommand(configuration, id)}\``,
+  };
+}
+
+function stateWithoutFaults({ parts, nodes }: Service & ServiceLocation, view: ClusterView): ExplainedState {
   const unwatched = parts.flatMap(({ id }) => (nodes.some((node) => isWatched(id, node, view)) ? [] : id));
   if (unwatched.length === 0) return { state: "up" };
   return {
@@ -188,8 +225,8 @@ function whyItMayRunElsewhere(faults: readonly Fault[], state: ClusterState): st
   if (absent.length === 0) return undefined;
   if (!state.quorate && !isAvailabilityMode(state.revision.configuration, state.membership))
     return `${state.self} has no quorum`;
-  // The absent node of a pair may still serve the clients.
+  // The absent node of a pair may still serve the clients. If it has the address, it may have the other parts too.
   const findings = getOwn(state.status.nodes, state.self)?.conditions?.addresses;
-  const areInUse = absent.every((id) => getOwn(findings, id)?.use === "in-use");
-  return areInUse ? `the other node, or another host, answers for ${absent.join(", ")}` : undefined;
+  const inUse = absent.filter((id) => getOwn(findings, id)?.use === "in-use");
+  return inUse.length > 0 ? `the other node, or another host, answers for ${inUse.join(", ")}` : undefined;
 }

@@ -3,7 +3,7 @@
 import { allResources, type Configuration } from "../cib/configuration.js";
 import { CLIENT_PORTS } from "../cib/health/client-ports.js";
 import type { Difference } from "../cib/health/comparisons.js";
-import type { ProbeFailure } from "../cib/health/probe-results.js";
+import type { ProbeDoubt, ProbeFailure } from "../cib/health/probe-results.js";
 import { describeOwner } from "../cib/health/provider-reports.js";
 import { WHOLE_NODE } from "../cib/health/readiness.js";
 import { cleanupCommand, nameInCommand, whyCommand } from "../cib/setups/resource-names.js";
@@ -29,6 +29,19 @@ interface FaultText<F> {
 const NOT_RUNNING = { statement: (names: string, where: string) => `${names} not running${where}` };
 const repairServers = (where: string) =>
   `repair or enable the servers${where && ", or the network between the nodes and them"}`;
+
+/** `cure` is what to do if the holder is at fault. */
+const PROBE_DOUBT_TEXTS = {
+  "holder-answers": {
+    evidence: (holder) => `${holder} still answers connections`,
+    advice: (cure) =>
+      `try the address from a client; if that works, check the firewall of the other node; if not, ${cure}`,
+  },
+  "both-isolated": {
+    evidence: () => "neither node reaches any host in that network",
+    advice: () => "try the address from a client, and check the switch ports and the VLANs of both nodes",
+  },
+} satisfies Record<ProbeDoubt, { evidence(holder: NodeName): string; advice(cure: string): string }>;
 
 export const FAULT_TEXTS = {
   failed: NOT_RUNNING,
@@ -114,7 +127,10 @@ export const FAULT_TEXTS = {
   },
   "address-probe": {
     statement: (_names, where) => `the address probe fails${where}`,
-    cure: (_where, fault, configuration) => adviseOnProbe(configuration, fault, fault.node),
+    cure: (_where, fault, configuration) => {
+      const cure = adviseOnProbe(configuration, fault, fault.node);
+      return fault.doubt ? PROBE_DOUBT_TEXTS[fault.doubt].advice(cure) : cure;
+    },
   },
 } satisfies { readonly [Kind in AnyFault["kind"]]: FaultText<AnyFault & { readonly kind: Kind }> };
 
@@ -134,7 +150,10 @@ export function describeFaults(faults: readonly Fault[], label?: (id: ResourceId
   const [first] = faults;
   if (!first) return "";
   // This reason is a whole clause, which names the address.
-  if (first.kind === "address-probe") return first.reason;
+  if (first.kind === "address-probe") {
+    const evidence = first.doubt && PROBE_DOUBT_TEXTS[first.doubt].evidence(first.node);
+    return evidence ? `${first.reason}; but ${evidence}, and no third node can confirm an outage` : first.reason;
+  }
   const text = textOf(first);
   const alike = faults.filter(
     (each) => textOf(each) === text && (each.kind !== "check" || each.resource === first.resource),

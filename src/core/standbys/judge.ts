@@ -8,6 +8,7 @@ import {
   type HolderRecord,
   type UntestedAspect,
 } from "../cib/health/comparisons.js";
+import { awaitsFirstResult } from "../cib/health/probe-results.js";
 import { at } from "../model/collections.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
@@ -75,12 +76,15 @@ function explainDeparture(
 function inheritedComparison(seen: Observations, plan: StandbyPlan, holder: NodeName): Comparison | undefined {
   const earlier = earlierComparison(seen, plan, holder);
   if (!earlier) return undefined;
-  const isAlone = probersOf(seen, plan, holder, holder).length === 0;
+  const probe = probeOn(seen, holder, plan.service);
+  // The return of another node disproves nothing until that node has tried the ports.
+  const awaitsProbe = earlier.isInherited === true && probe !== undefined && awaitsFirstResult(probe);
+  const isUntested = awaitsProbe || probersOf(seen, plan, holder, holder).length === 0;
   const differences = earlier.differences.filter(
-    (each) => each.isConfirmed && (isAlone || outlastsTakeover(seen, plan, holder, earlier.holder, each)),
+    (each) => each.isConfirmed && (isUntested || outlastsTakeover(seen, plan, holder, earlier.holder, each)),
   );
   if (differences.length === 0) return undefined;
-  const servesNobody = isAlone && earlier.servesNobody;
+  const servesNobody = isUntested && earlier.servesNobody;
   return { ...uncompared(earlier.holder), differences, servesNobody, isInherited: true };
 }
 

@@ -42,6 +42,8 @@ export interface NodeSurvey {
   readonly cloud?: Name;
   /** Those of `watched` that have certainly accepted no connection from another host during the survey. */
   readonly idle: readonly Endpoint[];
+  /** Those of `watched` that have certainly answered another host during the survey. That may be the node that probes them. */
+  readonly answering: readonly Endpoint[];
 }
 
 /** Asks for a SYN to each of these ports of another node's own address. Without ports, only the route is looked up. */

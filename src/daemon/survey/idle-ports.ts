@@ -5,8 +5,9 @@ import { Network } from "../../agents/builtin/vip/network.js";
 import { formatClientPort } from "../../core/cib/health/client-ports.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
 import type { Millis } from "../../core/model/duration.js";
+import type { NodeSurvey } from "../../core/survey/node-survey.js";
 import type { Endpoint } from "../../core/survey/survey.js";
-import { findSilentEndpoints } from "../../linux/answer-watch.js";
+import { watchAnswers } from "../../linux/answer-watch.js";
 import { AF_INET, AF_INET6, hostPrefix } from "../../linux/inet.js";
 import { dumpInBackground, NETLINK_SOCK_DIAG } from "../../linux/netlink/socket.js";
 import { OPEN_STATES, type TcpSocket, tcpSockets } from "../../linux/netlink/tcp-sockets.js";
@@ -17,20 +18,24 @@ const RECENT_MS: Millis = 10_000;
 /** For each family. With more, no port is idle. */
 const MAX_CONNECTIONS = 20_000;
 
+type Activity = Pick<NodeSurvey, "idle" | "answering">;
+
+const UNKNOWN: Activity = { idle: [], answering: [] };
+
 export class IdlePorts {
   /** When each connection was first listed. The kernel cannot tell the age of one that is busy. */
   private firstSeen: ReadonlyMap<string, number> = new Map();
 
-  /** Resolves with the idle ones of `watched`, after 2 s unless there is none to watch. Never rejects. */
-  async find(watched: readonly Endpoint[]): Promise<Endpoint[]> {
-    if (watched.length > 0) return this.watch(watched).catch(() => []);
+  /** Resolves with the idle and the answering ones of `watched`, after 2 s unless there is none to watch. Never rejects. */
+  async find(watched: readonly Endpoint[]): Promise<Activity> {
+    if (watched.length > 0) return this.watch(watched).catch(() => UNKNOWN);
     this.firstSeen = new Map();
-    return [];
+    return UNKNOWN;
   }
 
-  private async watch(watched: readonly Endpoint[]): Promise<Endpoint[]> {
-    const silent = await findSilentEndpoints(await withoutIpvs(watched), WATCH_MS);
-    if (silent.length === 0) return [];
+  private async watch(watched: readonly Endpoint[]): Promise<Activity> {
+    const { answering, silent } = await watchAnswers(await withoutIpvs(watched), WATCH_MS);
+    if (silent.length === 0) return { idle: [], answering };
     const connections = await listConnections(silent);
     const now = performance.now();
     const keyOf = ({ local, peer }: TcpSocket) => `${formatClientPort(local)} ${formatClientPort(peer)}`;
@@ -39,7 +44,7 @@ export class IdlePorts {
     const recent = connections.filter(
       (each) => Math.max(each.minAgeMs, now - (firstSeen.get(keyOf(each)) ?? now)) < RECENT_MS,
     );
-    return silent.filter((endpoint) => !recent.some(({ local }) => isSamePort(local, endpoint)));
+    return { idle: silent.filter((endpoint) => !recent.some(({ local }) => isSamePort(local, endpoint))), answering };
   }
 }
 

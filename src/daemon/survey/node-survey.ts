@@ -61,9 +61,12 @@ export class NodeSurveyor {
       });
       return offer ? [{ services: group.services, offer }] : [];
     };
-    const [surveyed, idle] = await Promise.all([Promise.all(groups.map(surveyGroup)), this.idlePorts.find(watched)]);
+    const [surveyed, activity] = await Promise.all([
+      Promise.all(groups.map(surveyGroup)),
+      this.idlePorts.find(watched),
+    ]);
     this.machine ??= describeMachine();
-    return { groups: surveyed.flat(), interfaces, idle, ...this.machine };
+    return { groups: surveyed.flat(), interfaces, ...activity, ...this.machine };
   }
 
   /** Resolves with undefined if it is unknown what a server does. An empty offer would claim that it serves nothing. */

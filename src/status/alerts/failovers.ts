@@ -8,6 +8,7 @@ import { groupEntries } from "../incidents/grouping.js";
 import type { EntryGroup, Incident, IncidentKind } from "../incidents/incident.js";
 import { findIncidents } from "../incidents/incidents.js";
 import { isUnexplainedChange } from "../incidents/outages.js";
+import { withUnknownTime } from "../incidents/outcome-text.js";
 import type { NamedService } from "./services.js";
 import type { Work } from "./work.js";
 
@@ -73,5 +74,6 @@ function describeMove(name: string, from: NodeName | undefined, to: NodeName, le
 }
 
 function describeOutage({ outage }: Incident): string {
-  return outage?.totalMs === undefined ? "" : ` (no service for ${formatElapsed(outage.totalMs)})`;
+  if (outage?.totalMs === undefined) return "";
+  return ` (${withUnknownTime(`no service for ${formatElapsed(outage.totalMs)}`, outage)})`;
 }

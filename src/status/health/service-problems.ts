@@ -69,9 +69,8 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
     ...stoppedResources(model, isCritical, explain),
     ...backendProblems(model, faults),
   ];
-  const unexplained = impaired.filter(
-    ({ state, faults: [first] }) =>
-      state !== "unknown" && first && !hasOwnProblem(first) && !reported.has(first.resource),
+  const unexplained = impaired.filter(({ state, nodes, faults: [first] }) =>
+    state === "unknown" ? nodes.length > 0 : first && !hasOwnProblem(first) && !reported.has(first.resource),
   );
   const checks = checkProblems(model);
   const checkBehind = ({ faults: [first] }: Assessment[number]) =>

@@ -10,14 +10,20 @@ import { MAX_MIGRATION_PAUSE_MS, type ServingEnd, type ServingPeriod } from "../
 import { append } from "../../core/model/collections.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { isolatedSince } from "../cluster/isolation.js";
+import { type DoubtSpan, findDoubtSpans, subtractSpans, type TimeSpan } from "./doubts.js";
+
+/** The nodes need up to this long to find the evidence for a doubt, which then also applies to the time before. */
+const DOUBT_DELAY_MS = 20_000;
 
 export interface Outage {
   readonly service: ResourceId;
   readonly start: number;
   /** Omitted while no node is known to provide the service. */
   readonly end?: number;
-  /** Set if the outage has no end: this node has been cut off since then, so the service may be up elsewhere. */
+  /** Set if the outage has no end: since then, this node has been cut off or in doubt, so the service may be up. */
   readonly unknownSince?: number;
+  /** The parts of the outage in which clients may have been served. Absent if there are none. */
+  readonly doubts?: readonly TimeSpan[];
   /** The node that provided the service until `start`. */
   readonly node: NodeName;
   readonly cause: OutageCause;
@@ -57,14 +63,39 @@ export function findOutages(entries: readonly JournalEntry[]): ServiceRecord {
   const absences = sorted.filter((entry): entry is Absence => ["view", "awaited"].includes(entry.event.kind));
   const journalStart = sorted[0]?.time ?? 0;
   const unknownSince = isolatedSince(entries);
+  const doubts = findDoubtSpans(sorted);
   const outages: Outage[] = [];
   const since = new Map<ResourceId, number>();
   for (const [service, reports] of reportsByService(sorted)) {
     since.set(service, Math.max(journalStart, reports[0]?.since ?? 0));
     for (const gap of findGaps(reports, absences).flatMap((each) => splitAtLostTarget(each, sorted)))
-      outages.push(gap.end === undefined && unknownSince !== undefined ? { ...gap, unknownSince } : gap);
+      outages.push(
+        withDoubts(gap.end === undefined && unknownSince !== undefined ? { ...gap, unknownSince } : gap, doubts),
+      );
   }
   return { outages: outages.sort((a, b) => a.start - b.start), since };
+}
+
+/** Returns the outage with those of the doubts that concern it. */
+function withDoubts(outage: Outage, all: readonly DoubtSpan[]): Outage {
+  const { service, start, end = Infinity, cause } = outage;
+  const doubts = all
+    .filter((each) => each.service === service && each.start < end && each.end > start)
+    // The report of the holder outweighs an answer for its address.
+    .filter(({ reason }) => reason !== "answered-elsewhere" || cause.kind !== "reported")
+    .map((each) => {
+      const isFromStart = questionsCause(each, cause) && each.start - start <= DOUBT_DELAY_MS;
+      return { start: isFromStart ? start : Math.max(start, each.start), end: Math.min(end, each.end) };
+    });
+  if (doubts.length === 0) return outage;
+  const lasting = doubts.find((each) => each.end === Infinity);
+  return { ...(lasting && { unknownSince: lasting.start }), ...outage, doubts };
+}
+
+/** Returns whether the doubt is about the event with which the outage began, and not only about its end. */
+function questionsCause({ reason }: DoubtSpan, cause: OutageCause): boolean {
+  if (reason === "unconfirmed-failure") return cause.kind === "reported" && cause.reason === "unreachable";
+  return reason === "answered-elsewhere";
 }
 
 /** Returns the reports of each service, sorted by the start of their periods. */
@@ -180,11 +211,27 @@ function faultTime(viewTime: number, silentMs = 0): number {
   return viewTime - 0.9 * silentMs;
 }
 
+type OutageTimes = Pick<Outage, "start" | "end" | "unknownSince" | "doubts">;
+
 /** Returns the time for which any outage is known to have lasted, in milliseconds. Overlapping time counts once. */
-export function totalOutageMs(outages: readonly Pick<Outage, "start" | "end" | "unknownSince">[], now: number): number {
+export function totalOutageMs(outages: readonly OutageTimes[], now: number): number {
+  return coveredMs(
+    outages.flatMap(({ start, unknownSince, end = unknownSince ?? now, doubts = [] }) =>
+      subtractSpans({ start, end }, doubts),
+    ),
+  );
+}
+
+/** Returns the further time up to `now` for which the outages have lasted if every doubt was unfounded, in milliseconds. */
+export function totalDoubtMs(outages: readonly OutageTimes[], now: number): number {
+  if (outages.every(({ doubts }) => !doubts)) return 0;
+  return coveredMs(outages.map(({ start, end = now }) => ({ start, end }))) - totalOutageMs(outages, now);
+}
+
+function coveredMs(spans: readonly TimeSpan[]): number {
   let total = 0;
   let coveredUntil = Number.NEGATIVE_INFINITY;
-  for (const { start, unknownSince, end = unknownSince ?? now } of outages.toSorted((a, b) => a.start - b.start)) {
+  for (const { start, end } of spans.toSorted((a, b) => a.start - b.start)) {
     total += Math.max(0, end - Math.max(start, coveredUntil));
     coveredUntil = Math.max(coveredUntil, end);
   }
@@ -197,7 +244,10 @@ export interface Availability {
   readonly since: number;
   readonly spanMs: number;
   readonly outageMs: number;
-  /** False if an outage began at an unknown time. It then counts from the last entry that shows the service running. */
+  /**
+   * False if `outageMs` is an upper bound. An outage that began at an unknown time counts from the last entry that shows
+   * the service running, and one that is in doubt counts in full.
+   */
   readonly isExact: boolean;
 }
 
@@ -208,7 +258,8 @@ export function findAvailability(entries: readonly JournalEntry[], now: number):
     const longest = own.map((each) =>
       each.cause.kind === "unwitnessed" ? { ...each, start: each.cause.after } : each,
     );
-    const isExact = own.every(({ cause }) => cause.kind !== "unwitnessed");
-    return { service, since: start, spanMs: now - start, outageMs: totalOutageMs(longest, now), isExact };
+    const isExact = own.every(({ cause, doubts }) => cause.kind !== "unwitnessed" && !doubts);
+    const outageMs = totalOutageMs(longest, now) + totalDoubtMs(longest, now);
+    return { service, since: start, spanMs: now - start, outageMs, isExact };
   });
 }

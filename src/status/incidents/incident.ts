@@ -26,8 +26,14 @@ const OUTAGE = z.object({
   start: TIME,
   state: z
     .enum(["ongoing", "ended", "unknown"])
-    .describe("`unknown`: this node has no quorum, and an unreachable node may provide the service."),
-  totalMs: z.number().optional().describe("Omitted until the outage has ended."),
+    .describe("`unknown`: an unreachable node may provide the service, or too few nodes are left to test its holder."),
+  totalMs: z.number().optional().describe("Omitted until the outage has ended. It does not include `unknownMs`."),
+  unknownMs: z
+    .number()
+    .optional()
+    .describe(
+      "The past time in which the cluster could not tell whether clients were served. Omitted if there was none.",
+    ),
   errorMs: z
     .number()
     .describe("The uncertainty of `start` in either direction, if a recurring monitor found the fault."),

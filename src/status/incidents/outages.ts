@@ -5,7 +5,7 @@ import type { DispatchedAction } from "../../core/journal/event.js";
 import { describeServingEnd } from "../../core/journal/serving-text.js";
 import { append } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
-import { type Outage, totalOutageMs } from "./availability.js";
+import { type Outage, totalDoubtMs, totalOutageMs } from "./availability.js";
 import { STABLE_MS } from "./grouping.js";
 import type { EntryGroup, Incident } from "./incident.js";
 import { listResources } from "./phases.js";
@@ -102,7 +102,9 @@ export function withOutages(incident: Incident, outages: readonly Outage[]): Inc
   const time = Math.min(incident.time, first.start);
   const services = [...new Set(outages.map(({ service }) => service))];
   const errorMs = (first.cause.kind === "reported" && first.cause.errorMs) || 0;
-  const outage = { services, start: first.start, errorMs, isLowerBound: first.cause.kind === "unwitnessed" };
+  const unknownMs = totalDoubtMs(outages, Math.max(...outages.flatMap(knownTimes)));
+  const isLowerBound = first.cause.kind === "unwitnessed";
+  const outage = { services, start: first.start, errorMs, isLowerBound, ...(unknownMs > 0 && { unknownMs }) };
   const open = outages.filter(({ end }) => end === undefined);
   if (open.length > 0) {
     const mayRunElsewhere = open.every(({ unknownSince }) => unknownSince !== undefined);
@@ -112,11 +114,16 @@ export function withOutages(incident: Incident, outages: readonly Outage[]): Inc
   }
   const end = Math.max(...outages.map((each) => each.end ?? 0));
   const totalMs = totalOutageMs(outages, end);
-  const severity = incident.severity === "info" && totalMs > NOTICEABLE_MS ? "warning" : incident.severity;
+  const severity = incident.severity === "info" && totalMs + unknownMs > NOTICEABLE_MS ? "warning" : incident.severity;
   const ended = { ...rest, time, severity, outage: { ...outage, state: "ended", totalMs } } as const;
   if (incident.outcome === "ongoing") return ended;
   const outcome = incident.severity === "info" ? incident.outcome : "recovered";
   return { ...ended, outcome, durationMs: Math.max(incident.time + durationMs, end) - time };
+}
+
+/** Returns the times at which the outage and its doubts have begun or ended. */
+function knownTimes({ start, end = Infinity, doubts = [] }: Outage): number[] {
+  return [start, end, ...doubts.flatMap((each) => [each.start, each.end])].filter(Number.isFinite);
 }
 
 /**

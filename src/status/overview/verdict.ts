@@ -50,8 +50,10 @@ function serviceVerdict(
   if (essential.length === 0) return { state: "none", tone: "quiet", text: "No service is enabled" };
   const impaired = essential.filter(isImpaired);
   const known = impaired.filter((each) => each.state !== "unknown");
-  if (impaired[0] && known.length === 0)
-    return { state: "unknown", tone: "bad", text: `Not serving here: ${impaired[0].cause}` };
+  if (impaired[0] && known.length === 0) {
+    const { nodes, cause } = impaired[0];
+    return { state: "unknown", tone: "bad", text: `${nodes.length > 0 ? "Unknown" : "Not serving here"}: ${cause}` };
+  }
   if (known.length > 0) {
     const addresses = new Map(rows.map(({ id, address }) => [id, address]));
     const label = (id: string) => (addresses.get(id) ? `${id} (${addresses.get(id)})` : id);

@@ -6,7 +6,12 @@ import { describeSchedulerError, type FencingRecord } from "../../core/cib/statu
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
 import type { CommandSummary, DispatchedAction, EventOf } from "../../core/journal/event.js";
 import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
-import { describeOwnerEvent, describeProbeEvent, describeServingEnd } from "../../core/journal/serving-text.js";
+import {
+  describeOwnerEvent,
+  describeProbeEvent,
+  describeServingDoubt,
+  describeServingEnd,
+} from "../../core/journal/serving-text.js";
 import { formatElapsed } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
@@ -229,11 +234,13 @@ function restartGraceText({ peer, forMs: graceMs, announced }: EventOf<"awaited"
   return `${peer} closed its connections, as after a daemon crash or a reboot; waiting ${formatElapsed(graceMs)} for it to rejoin`;
 }
 
-function servingText(node: string, { periods }: EventOf<"serving">): string {
+function servingText(node: string, { periods, doubts = [] }: EventOf<"serving">): string {
   const serving = periods.flatMap(({ service, end }) => (end ? [] : service));
   const ends = periods.flatMap(({ end }) => (end ? describeServingEnd(end) : []));
   const reasons = ends.length > 0 ? ` (${abbreviateList([...new Set(ends)])})` : "";
-  return `${node} serves ${abbreviateList(serving) || "nothing"}${reasons}`;
+  const unknown = abbreviateList(doubts.map(describeServingDoubt));
+  if (unknown && serving.length + ends.length === 0) return `${node}: ${unknown}`;
+  return `${node} serves ${abbreviateList(serving) || "nothing"}${reasons}${unknown && `; ${unknown}`}`;
 }
 
 function abbreviateList(items: readonly string[]): string {

@@ -6,8 +6,10 @@ import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entr
 import {
   type CommandSummary,
   type DispatchedAction,
+  DOUBT_REASONS,
   END_REASONS,
   type JournalEvent,
+  type ServingDoubt,
   type ServingEnd,
   type ServingPeriod,
 } from "../../core/journal/event.js";
@@ -69,6 +71,11 @@ const servingPeriod = record<ServingPeriod>({
   wasFound: flag,
   wasMigrated: optional(flag),
   end: optional(servingEnd),
+});
+
+const servingDoubt = record<ServingDoubt>({
+  service: text,
+  reason: enumeration(enums.ServingDoubtReason, DOUBT_REASONS),
 });
 
 const messageLevel = enumeration(enums.MessageLevel, MESSAGE_LEVELS);
@@ -198,7 +205,7 @@ const event = union<JournalEvent>({
   "address-owner": { resource: text, addresses: list(text), owner: addressOwner },
   "provider-servers": { resource: text, provider: text, servers: stringMap },
   stopping: {},
-  serving: { periods: list(servingPeriod) },
+  serving: { periods: list(servingPeriod), doubts: optionalItems(list(servingDoubt)) },
 });
 
 const entryId = record<EntryId>({ view: viewId, number: count });

@@ -24,6 +24,7 @@ import {
 } from "../../core/cib/health/conditions.js";
 import {
   PROBE_CAUSES,
+  PROBE_DOUBTS,
   PROBE_METHODS,
   type ProbedPort,
   type ProbeFailure,
@@ -255,6 +256,7 @@ export const nodeConditions = record<NodeConditions>({
   machine: optional(machineFacts),
   alerts: alertFailures,
   probes: probeResults,
+  probeDoubts: optionalItems(dictionary(enumeration(enums.ProbeDoubt, PROBE_DOUBTS))),
   providers: providerReports,
   comparisons: optionalItems(dictionary(shared(comparison))),
   certificates: optionalItems(dictionary(servedCertificates)),

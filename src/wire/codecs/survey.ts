@@ -97,6 +97,7 @@ export const nodeSurvey = record<NodeSurvey>({
   ),
   cloud: optional(text),
   idle: endpoints,
+  answering: endpoints,
 });
 
 export const firewallTest = record<FirewallTest>({ address: text, ports });

@@ -397,10 +397,12 @@ http {
       ...[53, 80, 81, 82, 83].map((port) => ({ address: VIP, port })),
       ...[80, 83].map((port) => ({ address: VIP6, port })),
     ];
-    const findIdle = async () =>
-      (await host.surveyNode({ ...NOTHING, watched })).idle.map(({ address, port }) => `${address} ${port}`);
-    assert.deepEqual(await findIdle(), [`${VIP} 81`, `${VIP} 83`, `${VIP6} 80`]);
+    const watch = () => host.surveyNode({ ...NOTHING, watched });
+    const names = (endpoints: readonly Endpoint[]) => endpoints.map(({ address, port }) => `${address} ${port}`);
+    const { idle, answering } = await watch();
+    assert.deepEqual(names(idle), [`${VIP} 81`, `${VIP} 83`, `${VIP6} 80`]);
+    assert.deepEqual(names(answering), [`${VIP} 53`, `${VIP} 80`, `${VIP6} 83`]);
     await delay(8500);
-    assert.deepEqual(await findIdle(), [`${VIP} 81`, `${VIP} 82`, `${VIP} 83`, `${VIP6} 80`]);
+    assert.deepEqual(names((await watch()).idle), [`${VIP} 81`, `${VIP} 82`, `${VIP} 83`, `${VIP6} 80`]);
   });
 });

@@ -16,7 +16,7 @@ import type { Edit } from "../../../src/core/cib/editing/edits.js";
 import { SKIP_CAUSES } from "../../../src/core/cib/files/skipped-tests.js";
 import { ASPECTS, DIFFERENCE_KINDS } from "../../../src/core/cib/health/comparisons.js";
 import type { FileReport, NodeConditions } from "../../../src/core/cib/health/conditions.js";
-import { PROBE_CAUSES, PROBE_METHODS } from "../../../src/core/cib/health/probe-results.js";
+import { PROBE_CAUSES, PROBE_DOUBTS, PROBE_METHODS } from "../../../src/core/cib/health/probe-results.js";
 import { DELIVERIES, type Owner, type ProviderAccess } from "../../../src/core/cib/health/provider-reports.js";
 import type { ReadinessProblem } from "../../../src/core/cib/health/readiness.js";
 import type { AddressFindings } from "../../../src/core/cib/health/two-node.js";
@@ -36,7 +36,7 @@ import type {
 import type { StatusChange } from "../../../src/core/cib/status-changes.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../../src/core/fencing/agent-call.js";
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
-import type { JournalEvent } from "../../../src/core/journal/event.js";
+import { DOUBT_REASONS, type JournalEvent } from "../../../src/core/journal/event.js";
 import { MESSAGE_LEVELS } from "../../../src/core/journal/verdict-message.js";
 import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
 import { assumePublic } from "../../../src/core/model/public-text.js";
@@ -552,6 +552,7 @@ const nodeSurvey = withOptional(
       ),
     ),
     idle: endpoints,
+    answering: endpoints,
   },
   { cloud: text },
 );
@@ -583,6 +584,7 @@ const conditions: fc.Arbitrary<NodeConditions> = withOptional(
     machine: machineFacts,
     alerts,
     probes,
+    probeDoubts: dictionary(fc.constantFrom(...PROBE_DOUBTS)),
     comparisons: dictionary(comparison),
     slowness,
     providers,
@@ -919,22 +921,25 @@ const journalEvent = oneOf<JournalEvent>({
     { output: text, hasStopped: fc.boolean() },
   ),
   stopping: fc.record({}),
-  serving: fc.record({
-    periods: fc.array(
-      withOptional(
-        { service: text, since: number, isLeased: fc.boolean(), wasFound: fc.boolean() },
-        {
-          wasMigrated: fc.boolean(),
-          end: fc.record({
-            time: number,
-            reason: fc.constantFrom("lease-ended", "check-failed", "migrated"),
-            resource: text,
-          }),
-        },
+  serving: withOptional(
+    {
+      periods: fc.array(
+        withOptional(
+          { service: text, since: number, isLeased: fc.boolean(), wasFound: fc.boolean() },
+          {
+            wasMigrated: fc.boolean(),
+            end: fc.record({
+              time: number,
+              reason: fc.constantFrom("lease-ended", "check-failed", "migrated"),
+              resource: text,
+            }),
+          },
+        ),
+        few,
       ),
-      few,
-    ),
-  }),
+    },
+    { doubts: fc.array(fc.record({ service: text, reason: fc.constantFrom(...DOUBT_REASONS) }), few) },
+  ),
 });
 
 const entryId = fc.record({ view: viewId, number: count });

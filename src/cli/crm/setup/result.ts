@@ -52,7 +52,9 @@ export function reportResult(
   const standby = candidates.find((node) => node !== holder);
   const isMovable = standby && !setup.prefer && !setup.checks.some((check) => check.passes_on === "one");
   const movable = vips[0] && nameInCommand(configuration, vips[0].id, "leader");
-  const mayNotServe = services.some(({ state }) => state === "down") || unmonitored.some((node) => node === holder);
+  const mayNotServe =
+    services.some(({ state }) => state === "down" || state === "unknown") ||
+    unmonitored.some((node) => node === holder);
   const verb = mayNotServe ? "holds" : "serves";
   const runs = server && running.length > 0 ? `, and ${server.agent.type} runs on ${running.join(", ")}` : "";
   session.print([

@@ -12,6 +12,7 @@ import { unlessThrown } from "../../../core/model/invariant.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { tryView } from "../../../core/scheduler/checked-view.js";
 import type { ClusterView } from "../../../core/scheduler/current.js";
+import { seemsDown } from "../../../core/services/assessment.js";
 import { asCommandError, commandFailed, Interrupted } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity, describeActivityExceptDrains } from "../activity.js";
@@ -81,7 +82,7 @@ async function requireIdleResult(session: Session, after: ClusterState): Promise
   const placed = isRedefinition ? [] : subjectsOf(impact, "start", "move", "promote");
   // Any other command may be meant to degrade a backend, as a drain is, and does not claim to end an older outage.
   const mustServe = ({ previous, parts, state }: JudgedService) =>
-    placed.includes(at(parts, 0).id) || (state !== "degraded" && previous !== undefined && previous.state !== "down");
+    placed.includes(at(parts, 0).id) || (state !== "degraded" && previous !== undefined && !seemsDown(previous));
   // Without these options, the watch of the change has waited for late failures.
   const holdMs = isRedefinition && (options.force || options.noUndo) ? watch.holdMs : 0;
   await requireServed(session, { ...watch, holdMs }, PREFIX, { mustServe });

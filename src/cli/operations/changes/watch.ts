@@ -126,7 +126,8 @@ export async function requireServed(
 /** Gives up on a service that this partition cannot see. Only a command that may have to undo a change waits for that. */
 function withoutWaitForQuorum({ service, verdict }: Judgement): Judgement {
   const reason = `the state of ${service.id} is unknown: ${service.cause}`;
-  return { service, verdict: service.state === "unknown" ? { kind: "inconclusive", reason } : verdict };
+  const isUnseen = service.state === "unknown" && service.nodes.length === 0;
+  return { service, verdict: isUnseen ? { kind: "inconclusive", reason } : verdict };
 }
 
 /**

@@ -11,7 +11,7 @@ import type { OperationRecord } from "../operations/operation-record.js";
 import type { BackendTrend } from "./backend-attributes.js";
 import type { CheckResults } from "./check-results.js";
 import type { Comparisons } from "./comparisons.js";
-import type { ProbeResults } from "./probe-results.js";
+import type { ProbeDoubts, ProbeResults } from "./probe-results.js";
 import type { ProviderReports } from "./provider-reports.js";
 import type { ReadinessProblems } from "./readiness.js";
 import type { ServedCertificates } from "./served-certificates.js";
@@ -30,6 +30,8 @@ export interface NodeConditions {
   readonly backends?: Readonly<Record<string, BackendTrend>>;
   /** The results of the address probe for the services that the node holds. They move nothing by themselves. */
   readonly probes?: ProbeResults;
+  /** Set by the DC: why a failure in `probes` may not be an outage. They move nothing. */
+  readonly probeDoubts?: ProbeDoubts;
   /** What the node knows about each address that a provider moves. */
   readonly providers?: ProviderReports;
   /** Set by the DC: how the node compares with the holder of each service. */

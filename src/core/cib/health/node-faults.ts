@@ -15,7 +15,7 @@ import { type Backend, backendId, expectationOf, requiredBackends } from "./back
 import { checksAffecting, findCheck, isNeededBy, listChecks } from "./checks.js";
 import type { Difference } from "./comparisons.js";
 import type { NodeConditions } from "./conditions.js";
-import { isFoundByHolder, isUnreachable, type ProbeFailure } from "./probe-results.js";
+import { isBlockedOnly, isFoundByHolder, isUnreachable, type ProbeDoubt, type ProbeFailure } from "./probe-results.js";
 import { isFailing, type Owner } from "./provider-reports.js";
 import { type ReadinessProblem, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "./readiness.js";
 import { serversIn } from "./server-attributes.js";
@@ -44,7 +44,7 @@ export type NodeFault = FaultBase &
         readonly isUnresolved: boolean;
       }
     /** It moves nothing by itself, because a firewall may treat a node differently from a client. */
-    | ({ readonly kind: "address-probe"; readonly service: ResourceId } & ProbeFailure)
+    | ({ readonly kind: "address-probe"; readonly service: ResourceId; readonly doubt?: ProbeDoubt } & ProbeFailure)
     | { readonly kind: "readiness"; readonly reason: string; readonly state: ReadinessProblem["state"] }
     /** The node would serve less than the holder. */
     | { readonly kind: "difference"; readonly service: ResourceId; readonly difference: Difference }
@@ -281,6 +281,7 @@ function readinessFaults({ conditions }: NodeFacts): NodeFault[] {
 function probeFaults({ conditions }: NodeFacts): NodeFault[] {
   return Object.entries(conditions?.probes ?? {}).flatMap(([service, result]) => {
     const effect = isUnreachable(result) ? "serves-nobody" : "serves-some";
+    const doubt = isBlockedOnly(result) ? getOwn(conditions?.probeDoubts, service) : undefined;
     return result.failures.flatMap((failure) => {
       // That is the fault `undelivered`.
       if (getOwn(conditions?.providers, failure.resource)?.delivery === "waiting") return [];
@@ -288,7 +289,7 @@ function probeFaults({ conditions }: NodeFacts): NodeFault[] {
       const reason = isCurrent
         ? failure.reason
         : publicText`${failure.reason}; this is the last known result, because no other node can try the port`;
-      return { ...failure, kind: "address-probe", service, effect, reason };
+      return { ...failure, kind: "address-probe", service, effect, reason, ...(doubt && { doubt }) };
     });
   });
 }

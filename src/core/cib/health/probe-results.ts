@@ -58,6 +58,17 @@ export interface ProbeResult {
 /** By the id of the service. A service without ports and failures has no entry. */
 export type ProbeResults = Readonly<Record<ResourceId, ProbeResult>>;
 
+/**
+ * Why clients may be served although every port fails the probe of a single other node.
+ * - `holder-answers`: the holder answers connections to those ports.
+ * - `both-isolated`: neither node reaches any host in the network, so either may be the one that is cut off.
+ */
+export const PROBE_DOUBTS = ["holder-answers", "both-isolated"] as const;
+export type ProbeDoubt = (typeof PROBE_DOUBTS)[number];
+
+/** By the id of the service. */
+export type ProbeDoubts = Readonly<Record<ResourceId, ProbeDoubt>>;
+
 type Place = Pick<ProbeFailure, "address" | "port">;
 
 export function isSamePort(a: Place, b: Place): boolean {
@@ -73,7 +84,17 @@ export function isFoundByHolder({ cause }: ProbeFailure): boolean {
   return cause === "duplicate" || cause === "limit" || cause === "not-accepting" || cause === "server-errors";
 }
 
+/** Returns whether the probe has ports to try on this holder, and none has passed or failed yet. */
+export function awaitsFirstResult({ ports, answered, failures }: ProbeResult): boolean {
+  return ports.length > 0 && answered.length + failures.length === 0;
+}
+
 /** Returns whether no port serves a new client. */
 export function isUnreachable({ ports, failures }: ProbeResult): boolean {
   return ports.length > 0 && ports.every((port) => failures.some((failure) => isSamePort(failure, port)));
+}
+
+/** Returns whether every port fails, and the holder has found no cause by itself. The fault may then lie with the prober. */
+export function isBlockedOnly(result: ProbeResult): boolean {
+  return isUnreachable(result) && result.failures.every(({ cause }) => cause === "blocked");
 }

@@ -1,6 +1,7 @@
 /** Begins and ends the periods in which this node provides each service, from its own operations, leases and checks. */
 
 import { PROBE_INTERVAL_MS } from "../../address-probe/tasks.js";
+import { untestedDifferences } from "../../address-probe/untested-holder.js";
 import { constraintReferences } from "../../cib/editing/references.js";
 import type { EstimatedTime } from "../../cib/health/backend-attributes.js";
 import {
@@ -13,7 +14,7 @@ import {
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
-import { MAX_MIGRATION_PAUSE_MS, type ServingEnd, type ServingPeriod } from "../../journal/event.js";
+import { MAX_MIGRATION_PAUSE_MS, type ServingDoubt, type ServingEnd, type ServingPeriod } from "../../journal/event.js";
 import { describeServingEnd } from "../../journal/serving-text.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
@@ -33,7 +34,7 @@ import { setServingState } from "./writer.js";
 const SIGNAL_WINDOW_MS: Millis = 1000;
 const STARTS = ["start", "migrate_from"];
 
-/** `unknown`: the resource's history has been cleaned up, or it has not been probed or checked yet. */
+/** `unknown`: the resource's history has been cleaned up, or it has not been probed, checked or tested yet. */
 type PartState =
   | { readonly kind: "up"; readonly since?: number }
   | { readonly kind: "down"; readonly end: ServingEnd }
@@ -62,6 +63,7 @@ export function updatePeriods(context: StepContext): void {
   const records = latestRecords(ownStatus);
   const earlierStatus = before.ownStatus ?? ownStatus;
   const running: ResourceId[] = [];
+  const doubts: ServingDoubt[] = [];
   for (const service of services) {
     const parts = service.parts.map((part) => {
       const found = partState(context, part, records.get(part.id), ownStatus);
@@ -76,9 +78,31 @@ export function updatePeriods(context: StepContext): void {
     const isUp = states.every(({ kind }) => kind === "up" || (kind === "unknown" && wasRunning));
     if (isUp && service.parts.every(({ id }) => getOwn(providers, id)?.wantsProbe !== false)) running.push(service.id);
     const paths = [...probeStates(context, service, ownStatus), ...deliveryStates(context, service, records)];
+    const reason = isUp ? doubtAsHolder(context, service, ownStatus) : doubtAsStandby(service, ownStatus);
+    if (reason) doubts.push({ service: service.id, reason });
+    if (reason === "untested-holder") paths.push({ kind: "unknown" });
     updatePeriod(context, service, [...states, ...paths], ownStatus);
   }
   if (!deepEqual(running, before.running)) setServingState(context, { running });
+  if (deepEqual(doubts, before.doubts)) return;
+  setServingState(context, { doubts });
+  scheduleReport(context);
+}
+
+/** Returns why it is unknown whether clients reach a service that runs here, or undefined. */
+function doubtAsHolder(
+  { state, self }: StepContext,
+  { id }: Service,
+  status: NodeStatus,
+): ServingDoubt["reason"] | undefined {
+  const { configuration } = newestRevision(state);
+  if (probeFaultsOf(configuration, status, id).some(({ doubt }) => doubt)) return "unconfirmed-failure";
+  return untestedDifferences(configuration, state.status, id, self).length > 0 ? "untested-holder" : undefined;
+}
+
+/** Returns why the absent node of a pair may provide the service, or undefined. */
+function doubtAsStandby({ parts }: Service, { conditions }: NodeStatus): ServingDoubt["reason"] | undefined {
+  return parts.some(({ id }) => getOwn(conditions?.addresses, id)?.use === "in-use") ? "answered-elsewhere" : undefined;
 }
 
 /** Returns a `down` state for each address that a provider does not deliver here. */

@@ -24,10 +24,10 @@ export function reportPeriods(context: StepContext): void {
     const isScheduled = serving.reportAt !== Number.POSITIVE_INFINITY;
     if (!isScheduled && isJournalOutdated(context, openPeriods(serving.periods))) scheduleReport(context);
   }
-  const { reportAt, periods } = context.state.serving;
+  const { reportAt, periods, doubts } = context.state.serving;
   // A daemon that is shutting down may exit before the delay is over.
   if (reportAt === Number.POSITIVE_INFINITY || (reportAt > context.now.mono && !stopping)) return;
-  recordLocalEvent(context, { kind: "serving", periods });
+  recordLocalEvent(context, { kind: "serving", periods, ...(doubts.length > 0 && { doubts }) });
   setServingState(context, { periods: openPeriods(periods), reportAt: Number.POSITIVE_INFINITY });
 }
 
@@ -39,8 +39,9 @@ function isJournalOutdated({ state, self }: StepContext, open: readonly ServingP
   const { entries } = state.journal;
   const index = entries.findLastIndex(({ node, event }) => node === self && event.kind === "serving");
   const last = entries[index]?.event;
-  if (!deepEqual(last?.kind === "serving" ? openPeriods(last.periods) : [], open)) return true;
-  if (open.length === 0) return false;
+  const { periods = [], doubts = [] } = last?.kind === "serving" ? last : {};
+  if (!deepEqual(openPeriods(periods), open) || !deepEqual(doubts, state.serving.doubts)) return true;
+  if (open.length + doubts.length === 0) return false;
   if (entries.length - index > KEPT_ENTRIES / 2) return true;
   return entries.slice(index).some(({ event }) => event.kind === "view" && !event.members.includes(self));
 }

@@ -3,7 +3,7 @@
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
 import type { JournalEntry } from "../../journal/entry.js";
-import type { ServingPeriod } from "../../journal/event.js";
+import type { ServingDoubt, ServingPeriod } from "../../journal/event.js";
 import type { ResourceId } from "../../model/names.js";
 import type { Service } from "../../scheduler/services.js";
 import type { Slice } from "../context/state.js";
@@ -18,6 +18,7 @@ export interface ServingSlice {
   readonly services: readonly Service[];
   /** The open periods, and those that have ended since the last report. */
   readonly periods: readonly ServingPeriod[];
+  readonly doubts: readonly ServingDoubt[];
   /** The services that are up as far as this node and a provider can tell, which leaves out the address probe. */
   readonly running: readonly ResourceId[];
   /** The inputs from which the lists were derived. */
@@ -38,6 +39,7 @@ export interface ServingSlice {
 export const INITIAL_SERVING_STATE: ServingSlice = {
   services: [],
   periods: [],
+  doubts: [],
   running: [],
   revision: undefined,
   ownStatus: undefined,

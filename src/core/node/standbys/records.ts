@@ -5,6 +5,7 @@
 
 import { allResources } from "../../cib/configuration.js";
 import type { Comparison, Comparisons, Difference, HolderRecord } from "../../cib/health/comparisons.js";
+import type { ProbeDoubts } from "../../cib/health/probe-results.js";
 import type { ServedCertificates } from "../../cib/health/served-certificates.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
@@ -72,6 +73,13 @@ export function storeCertificates(context: StepContext, node: NodeName, certific
   const { status } = context.state;
   if (deepEqual(status.nodes[node]?.conditions?.certificates ?? {}, certificates)) return;
   changeStatus(context, [conditionsChange(status, node, { certificates })], { kind: "nothing" });
+}
+
+/** Replaces the doubts about the address probes of a member. The scheduler does not read them. */
+export function storeProbeDoubts(context: StepContext, node: NodeName, probeDoubts: ProbeDoubts): void {
+  const { status } = context.state;
+  if (deepEqual(status.nodes[node]?.conditions?.probeDoubts ?? {}, probeDoubts)) return;
+  changeStatus(context, [conditionsChange(status, node, { probeDoubts })], { kind: "nothing" });
 }
 
 function steeringOf(comparison: Comparison | undefined) {

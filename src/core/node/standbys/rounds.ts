@@ -15,11 +15,12 @@ import { findClosedPorts, planFirewallTests } from "../../standbys/firewalls.js"
 import { unreachablePorts } from "../../standbys/holder-records.js";
 import { judgeService } from "../../standbys/judge.js";
 import type { Observations } from "../../standbys/observations.js";
+import { findProbeDoubts } from "../../standbys/probe-doubts.js";
 import type { Endpoint } from "../../survey/survey.js";
 import { newestRevision } from "../context/queries.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { currentPlan } from "./plan.js";
-import { holderRecords, saveRecords, storeCertificates, storeComparisons } from "./records.js";
+import { holderRecords, saveRecords, storeCertificates, storeComparisons, storeProbeDoubts } from "./records.js";
 import type { Round, StepContext } from "./state.js";
 import { setStandbysState } from "./writer.js";
 
@@ -124,6 +125,8 @@ export function advanceRound(context: StepContext): void {
   const { round, plan } = dc.standbys;
   if (!round) return;
   const seen = { ...round, configuration: newestRevision(state).configuration, status: state.status, now: now.wall };
+  // The surveys may be enough for a doubt, which should be known before an alert reports the outage.
+  for (const node of memberNames(dc.view)) storeProbeDoubts(context, node, findProbeDoubts(seen, plan.services, node));
   if (round.step === "testing-firewalls") {
     finishRound(context, round, seen);
     return;

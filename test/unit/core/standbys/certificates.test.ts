@@ -35,7 +35,7 @@ function expiringSites(shown: readonly Partial<SurveyedCertificate>[], reporting
     hasChain: true,
   };
   const offer = { ...EMPTY_SURVEY, reporting, certificates: shown.map((each) => ({ ...usual, ...each })) };
-  const surveys = { n1: { groups: [{ services: ["vip"], offer }], interfaces: [], idle: [] } };
+  const surveys = { n1: { groups: [{ services: ["vip"], offer }], interfaces: [], idle: [], answering: [] } };
   const seen = { configuration, status, initialStatus: status, surveys, firewalls: {}, closed: [], now: NOW };
   return findExpiringCertificates(seen, services, "n1").vip?.expiring.map(({ site }) => site) ?? [];
 }

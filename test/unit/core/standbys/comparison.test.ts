@@ -81,6 +81,7 @@ function judge(state: Cluster, holder: Machine, standby: Machine, now = NOW): Re
     groups: [{ services: ["vip"], offer: { ...EMPTY_SURVEY, listeners: ports(80), reporting: ["proxy"], ...machine } }],
     interfaces: [{ addresses: [address], ownAddress: node, ownPorts: [80], hasDefaultRoute: true, ...machine }],
     idle: [],
+    answering: [],
   }));
   const result = (
     node: string,

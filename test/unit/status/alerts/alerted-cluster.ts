@@ -67,6 +67,12 @@ export class AlertedCluster {
     return state ? checkHealth(buildStatusModel(state, world.machine(node).wall)).text : "";
   }
 
+  /** Returns the node's journal, and the time on its clock in milliseconds since 1970. */
+  history(node: string) {
+    const { world } = this.scenario;
+    return { journal: world.journalOf(node), now: world.machine(node).wall };
+  }
+
   /** Passes the inputs of the worker and of the alert agents to a node, before its next input from the simulator. */
   private watchingCore(): NodeCore<NodeState> {
     return {
