@@ -12,6 +12,7 @@ import { chmod, chown, lstat, mkdir, mkdtemp, readdir, readlink, rm, symlink, wr
 import { dirname, join, relative } from "node:path";
 import type { AgentRun } from "../../agents/agent-process.js";
 import { CANDIDATE_MOUNTS, type Mount } from "../../agents/candidate-mounts.js";
+import { readLabel, writeLabel } from "../../linux/file-label.js";
 import { checkDestination } from "./destination.js";
 import { createDirectories, createFile, type LocalFile } from "./install.js";
 
@@ -65,6 +66,7 @@ async function prepareMounts(
     if (stats?.isFile() && !file.special) {
       const candidate = join(directory, `file-${index}`);
       await createFile(candidate, file);
+      await copyLabel(file.path, candidate);
       mounts.push([candidate, file.path]);
     } else {
       // A process does not see a mount on its own root.
@@ -82,6 +84,7 @@ async function prepareMounts(
 async function prepareMirror(original: string, mirror: string, added: readonly LocalFile[]): Promise<Mount[]> {
   const { uid, gid, mode } = await lstat(original);
   await mkdir(mirror);
+  await copyLabel(original, mirror);
   // In a user namespace the owner may have no mapping.
   await chown(mirror, uid, gid).catch(() => undefined);
   await chmod(mirror, mode);
@@ -101,8 +104,18 @@ async function prepareMirror(original: string, mirror: string, added: readonly L
     const path = join(mirror, relative(original, file.path));
     await createDirectories(mirror, dirname(path));
     await createFile(path, file);
+    await copyLabel(file.path, path);
   }
   return [...mounts, [mirror, original]];
+}
+
+/**
+ * Copies the SELinux label, if there is one and the file system accepts it. A validator that systemd starts may be
+ * confined like its server, and cannot read what has the label of /run.
+ */
+async function copyLabel(from: string, to: string): Promise<void> {
+  const label = await readLabel(from);
+  if (label !== undefined) await writeLabel(to, label).catch(() => undefined);
 }
 
 /** Returns the same view with each mount at its final path, for systemd, which mounts a directory before its entries. */

@@ -19,6 +19,7 @@ import {
   toNodeFile,
 } from "../../formats/managed-files/content.js";
 import { renderTemplate } from "../../formats/managed-files/template.js";
+import { readLabel } from "../../linux/file-label.js";
 import { oneLine } from "../executor/exit-reason.js";
 import { syncDirectory } from "../store/durable-file.js";
 import { groupId, userIds } from "../system/accounts.js";
@@ -64,6 +65,8 @@ export class FileTasks {
   private managed: readonly ManagedFile[] = [];
   /** By path, the hash of the cluster's version that was last seen or written there. */
   private readonly knownHashes = new Map<string, string>();
+  /** By path, the SELinux label of each file that a rollout has deleted. Its rollback creates the file again. */
+  private readonly deletedLabels = new Map<string, string>();
 
   constructor(private readonly host: FileTaskHost) {
     this.store = new FileStore(join(host.stateDirectory, "files"));
@@ -286,6 +289,7 @@ export class FileTasks {
     await this.store.keepOnly(paths);
     for (const path of dropped) {
       this.knownHashes.delete(path);
+      this.deletedLabels.delete(path);
       this.hashes.forget(path);
       // A path that is no longer safe is left alone.
       const destination = await checkDestination(path, this.reserved).catch(() => undefined);
@@ -294,7 +298,15 @@ export class FileTasks {
   }
 
   private async install(files: readonly LocalFile[]): Promise<void> {
-    await installFiles(files, this.reserved);
+    for (const { path, special } of files) {
+      const label = special?.kind === "deleted" && (await this.read(path))?.label;
+      if (label) this.deletedLabels.set(path, label);
+    }
+    const labeled = files.map((file) => {
+      const label = this.deletedLabels.get(file.path);
+      return label ? { ...file, label } : file;
+    });
+    await installFiles(labeled, this.reserved);
     for (const { path, content } of files) this.knownHashes.set(path, contentHash(content));
   }
 
@@ -318,12 +330,13 @@ export class FileTasks {
     this.host.warn(`replacing ${path}, which is not the cluster's version: saved a copy as ${copy}${until}`);
   }
 
-  /** Returns the file's content, owner and mode, or undefined if there is no file. Rejects if the path is unsafe. */
+  /** Returns the file's content, owner, mode and label, or undefined if there is no file. Rejects if the path is unsafe. */
   private async read(path: string): Promise<LocalFile | undefined> {
     const { stats } = await checkDestination(path, this.reserved);
     if (!stats) return undefined;
     if (stats.size > MAX_REPLACED_BYTES) throw new Error(`${path} has ${stats.size} bytes: move it away first`);
-    const file = { path, uid: stats.uid, gid: stats.gid, mode: stats.mode & 0o7777 };
+    const label = await readLabel(path);
+    const file = { path, uid: stats.uid, gid: stats.gid, mode: stats.mode & 0o7777, ...(label && { label }) };
     if (stats.isFile()) return { ...file, content: await readFile(path) };
     const target = await readlink(path);
     return { ...file, content: linkContent(path, target), special: { kind: "link", target } };

@@ -3,12 +3,16 @@
  *
  * All files are written and synced before the first one is renamed. They wait in a hidden subdirectory, because a
  * server that loads a whole directory, such as HAProxy's `crt`, would otherwise read a half-written file.
+ *
+ * A rename would replace a file's SELinux label, and a confined server might then be unable to read it. So the staged
+ * file gets the label of the one that it replaces. A new file inherits that of its directory through the subdirectory.
  */
 
 import { chmod, mkdir, open, rename, rm, symlink } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import type { SpecialFile } from "../../core/cib/files/managed-files.js";
 import { errorSummary } from "../../core/model/invariant.js";
+import { readLabel, writeLabel } from "../../linux/file-label.js";
 import { syncDirectory } from "../store/durable-file.js";
 import { checkDestination } from "./destination.js";
 
@@ -21,6 +25,8 @@ export interface LocalFile {
   readonly gid: number;
   readonly mode: number;
   readonly special?: SpecialFile;
+  /** The SELinux label that the file had on this node. It applies only if nothing is at the path any more. */
+  readonly label?: string;
 }
 
 /**
@@ -58,10 +64,18 @@ export async function removeLeftovers(directory: string): Promise<void> {
 }
 
 /** Creates `path`, which must not exist. It is unreadable for others until it has its final owner. */
-export async function createFile(path: string, { content, uid, gid, mode, special }: LocalFile): Promise<void> {
-  if (special?.kind === "link") return symlink(special.target, path);
+export async function createFile(
+  path: string,
+  { content, uid, gid, mode, special }: LocalFile,
+  label?: string,
+): Promise<void> {
+  if (special?.kind === "link") {
+    await symlink(special.target, path);
+    return applyLabel(path, label);
+  }
   const file = await open(path, "wx", 0o600);
   try {
+    await applyLabel(path, label);
     await file.writeFile(content);
     await file.chown(uid, gid);
     await file.chmod(mode);
@@ -69,6 +83,26 @@ export async function createFile(path: string, { content, uid, gid, mode, specia
   } finally {
     await file.close();
   }
+}
+
+/**
+ * Gives a new file the label, if there is one. A confined daemon or a file system may refuse that, which is an error only
+ * if the file would have another type. The other fields of a label do not decide whether a server may read the file.
+ */
+async function applyLabel(path: string, label: string | undefined): Promise<void> {
+  if (label === undefined) return;
+  try {
+    await writeLabel(path, label);
+  } catch (error) {
+    const inherited = await readLabel(path);
+    // With SELinux, every file has a label.
+    if (inherited === undefined || typeOf(inherited) === typeOf(label)) return;
+    throw new Error(`cannot keep its SELinux label: ${errorSummary(error)}; run restorecon on the file`);
+  }
+}
+
+function typeOf(label: string): string | undefined {
+  return label.split(/[:\0]/)[2];
 }
 
 /** Creates the directories from `existing` down to `directory`, with mode 755 whatever the umask. */
@@ -87,7 +121,7 @@ async function stage(file: LocalFile, reserved: readonly string[]): Promise<void
   const { existingDirectory } = await checkDestination(file.path, reserved);
   await createDirectories(existingDirectory, dirname(file.path));
   await mkdir(dirname(stagedPath(file.path)), { recursive: true, mode: 0o700 });
-  await createFile(stagedPath(file.path), file);
+  await createFile(stagedPath(file.path), file, (await readLabel(file.path)) ?? file.label);
 }
 
 function stagedPath(path: string): string {

@@ -69,6 +69,15 @@ await inLab(import.meta.url, () => {
     assert.match((await crm("lb1", "copy", "/root/a file")).stdout, /^Secret files .* \(on lb3\) differ\n$/);
   });
 
+  test("copy keeps the SELinux label of the file that it replaces", { skip }, async () => {
+    const label = "system_u:object_r:cert_t:s0";
+    await getMachine("lb1").runOrFail(["sh", "-c", "echo new >/root/labeled"]);
+    await getMachine("lb2").runOrFail(["sh", "-ec", `echo old >/root/labeled; chcon ${label} /root/labeled`]);
+    assert.equal((await crm("lb1", "copy", "/root/labeled")).code, 0);
+    const describe = ["sh", "-ec", "cat /root/labeled; stat -c %C /root/labeled"];
+    assert.equal(await getMachine("lb2").runOrFail(describe), `new\n${label}\n`);
+  });
+
   test("maintenance action runs an agent on every node", { skip }, async () => {
     await getMachine("lb1").runOrFail(["crm", "configure", "primitive", "d", "ocf:quorate:Dummy"]);
     const { code, stdout } = await getMachine("lb1").run(["crm", "maintenance", "action", "d", "monitor", "ssh"], HOME);

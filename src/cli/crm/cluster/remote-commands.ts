@@ -63,7 +63,10 @@ async function runOnNodes({ args, session }: Invocation): Promise<number> {
   return exitCode;
 }
 
-/** Copies the file atomically and keeps its mode. A file that fails its resource agent's validation is not copied. */
+/**
+ * Copies the file atomically, with its mode. A file that it replaces keeps its SELinux label. A file that fails its
+ * resource agent's validation is not copied.
+ */
 async function copy({ args, session }: Invocation): Promise<number> {
   const [name = "", ...nodeNames] = args;
   const file = resolve(name);
@@ -73,8 +76,10 @@ async function copy({ args, session }: Invocation): Promise<number> {
     if (state) await checkCopy(file, state, session);
   }
   const mode = (statSync(file).mode & 0o7777).toString(8);
+  // chcon fails for a file that is missing or has no label. It would follow a link.
+  const keepLabel = `{ [ -L ${shellQuote(file)} ] || chcon --reference ${shellQuote(file)} new 2>/dev/null || true; }`;
   // Staged in a new private directory, where no other user can plant a link.
-  const installCommand = `cat >new && chmod ${shellQuote(mode)} new && mv -fT new ${shellQuote(file)}`;
+  const installCommand = `cat >new && ${keepLabel} && chmod ${shellQuote(mode)} new && mv -fT new ${shellQuote(file)}`;
   const shellCommand = `d=$(mktemp -d ${shellQuote(`${file}.XXXXXX`)}) && trap 'rm -rf "$d"' EXIT && cd "$d" && ${installCommand}`;
   const { self, others } = await resolveTargetNodes(session, nodeNames);
   const reference = {
