@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { clusterState, member } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
@@ -116,6 +117,18 @@ test("crm report collects all diagnostic files and masks secrets", async () => {
   assert.match(await runCrm(`report -M ${folder}2`), /^! INFO: saved the report to .*failover2\.tar\.gz\n/);
   assert.equal(statSync(`${folder}2.tar.gz`).mode & 0o777, 0o600);
   rmSync(directory, { recursive: true });
+});
+
+test("a report lists the packages with rpm on a system without dpkg", async (context) => {
+  const directory = temporaryDirectory(context);
+  writeFileSync(join(directory, "rpm"), '#!/bin/sh\necho "rpm $*"\n', { mode: 0o755 });
+  const { PATH } = process.env;
+  context.after(() => Object.assign(process.env, { PATH }));
+  process.env.PATH = directory;
+  await runCrm(`report -d -M ${directory}/report`);
+  const versions = readFileSync(join(directory, "report/versions.txt"), "utf8");
+  assert.match(versions, /^rpm --query --all .*haproxy/m);
+  assert.doesNotMatch(versions, /dpkg/);
 });
 
 test("crm options saves preferences, and -o overrides them", async () => {

@@ -423,7 +423,7 @@ $ crm cluster init -s /dev/sdb
 ! ERROR: cluster.init: -s/--sbd-device is not supported: run the command without it, let the other nodes join, and then set up SBD:
 ! ERROR: cluster.init: 1. on every node, install sbd and the agent fence_sbd, and do not set \`watchdog\` in quorate.yaml
 ! ERROR: cluster.init: 2. on one node, overwrite the start of the disk: sbd -d /dev/sdb -1 10 -4 20 create
-! ERROR: cluster.init: 3. on every node, set SBD_DEVICE=/dev/sdb in /etc/default/sbd
+! ERROR: cluster.init: 3. on every node, set SBD_DEVICE=/dev/sdb in /etc/default/sbd (on RHEL, /etc/sysconfig/sbd)
 ! ERROR: cluster.init: 4. on one node at a time: crm cluster restart
 ! ERROR: cluster.init: 5. crm configure primitive fence-sbd stonith:fence_sbd params devices=/dev/sdb
 ! ERROR: cluster.init: 6. crm configure property stonith-timeout=60s

@@ -70,7 +70,7 @@ function hcloud(token: string, ...args: readonly string[]): string {
   const env = { ...process.env, HCLOUD_TOKEN: token, ...(endpoint && { HCLOUD_ENDPOINT: endpoint }) };
   const { status, stdout, stderr, error } = spawnSync("hcloud", args, { env, encoding: "utf8" });
   if (error && "code" in error && error.code === "ENOENT")
-    throw new Refusal("hcloud is not installed: on Debian, run 'apt install hcloud-cli' on every node");
+    throw new Refusal("hcloud is not installed: install it on every node (on Debian, the package hcloud-cli)");
   if (error) throw new Error(`cannot run hcloud: ${error.message}`);
   if (status === 0) return stdout.trim();
   const message = stderr.trim().split("\n").at(-1) || "hcloud has failed without a message";

@@ -1,5 +1,6 @@
 /** Runs the host task `diagnose` (core/protocol/diagnosis.ts). Everything that it reads is another user's input. */
 
+import { existsSync } from "node:fs";
 import { isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { SAFE_FILE } from "../../agents/builtin/programs.js";
 import { unitName } from "../../agents/systemd/unit-name.js";
@@ -15,8 +16,12 @@ import { ERROR_WORDS, excerptOf, MAX_LINES, quoteLine, readOutput } from "./quot
 import { unitExcerpts } from "./units.js";
 
 const LOG_TAIL_BYTES = 8192;
-/** Where Debian's packages put them. */
-const ERROR_LOGS = { nginx: "/var/log/nginx/error.log", httpd: "/var/log/apache2/error.log" };
+const NGINX_LOG = "/var/log/nginx/error.log";
+/** The files of Apache's package on Debian, and on Red Hat's systems. */
+const APACHE_LAYOUTS = [
+  { configuration: "/etc/apache2/apache2.conf", log: "/var/log/apache2/error.log" },
+  { configuration: "/etc/httpd/conf/httpd.conf", log: "/var/log/httpd/error_log" },
+] as const;
 
 /**
  * Returns excerpts of the logs and other sources that may explain a resource's failure. `agentDirectory` has the state
@@ -60,14 +65,22 @@ async function agentExcerpts(subject: DiagnosisSubject, directory: string): Prom
     case "process":
       return [await processExcerpt(resource, params.logfile)];
     case "nginx":
-      return [await logExcerpt(ERROR_LOGS.nginx), ...(await journal())];
+      return [await logExcerpt(NGINX_LOG), ...(await journal())];
     case "httpd":
-      return [await logExcerpt(ERROR_LOGS.httpd), ...(await journal())];
+      return [await logExcerpt(findApacheLog()), ...(await journal())];
     case "haproxy":
       return haproxyExcerpts(subject, directory, unit);
     default:
       return [];
   }
+}
+
+/**
+ * Returns the error log of the installed Apache package. It looks for the configuration, below `root`, because the file
+ * system of the logs may not answer.
+ */
+export function findApacheLog(root = ""): string {
+  return (APACHE_LAYOUTS.find(({ configuration }) => existsSync(root + configuration)) ?? APACHE_LAYOUTS[0]).log;
 }
 
 async function processExcerpt(resource: string, logfile: string | undefined): Promise<Excerpt> {

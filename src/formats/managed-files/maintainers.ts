@@ -10,7 +10,8 @@ export interface Maintainer {
 const MAINTAINERS: readonly Maintainer[] = [
   { paths: /\/(letsencrypt|certbot)\//, reason: "maintained by certbot" },
   {
-    paths: /\/\.?(acme|acme\.sh|acmed|acmetool|uacme|dehydrated|lego|getssl|caddy)\/|^\/etc\/apache2\/md\//,
+    paths:
+      /\/\.?(acme|acme\.sh|acmed|acmetool|uacme|dehydrated|lego|getssl|caddy)\/|^\/(etc\/apache2|etc\/httpd\/state|var\/lib\/httpd)\/md\//,
     reason: "maintained by an ACME client",
   },
   { paths: /\.ocsp$/, reason: "an OCSP response, which another program renews" },

@@ -153,7 +153,8 @@ export class Bird {
         lastLine = "";
         if (!isComplete) return;
         if (isGreeted) return resolve(text.replace(/^(\d{4}[ -]| )/gm, ""));
-        if (text.includes("BIRD 1.")) return reject(notInstalled("BIRD 1 is not supported: install the package bird2"));
+        if (text.includes("BIRD 1."))
+          return reject(notInstalled("BIRD 1 is not supported: install BIRD 2 (on Debian, the package bird2)"));
         const { pid, uid } = peerCredentials(descriptorOf(socket) as number);
         if (!isSystemUser(uid))
           return reject(failure(`uid ${uid} listens on ${path}, but BIRD must run as root or a system account`));

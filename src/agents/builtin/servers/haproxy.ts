@@ -118,7 +118,7 @@ exec "$@"
 
 export class Haproxy implements ServerKind {
   readonly description = HAPROXY_DESCRIPTION;
-  readonly debianPackage = "haproxy";
+  readonly packages = ["haproxy"];
   readonly stopSignal = "SIGUSR1";
   readonly units = {
     names: ["haproxy.service"],

@@ -56,7 +56,7 @@ shift`;
 
 export const HTTPD: ServerKind = {
   description: HTTPD_DESCRIPTION,
-  debianPackage: "apache2",
+  packages: ["apache2", "httpd"],
   stopSignal: "SIGWINCH",
   units: {
     names: ["apache2.service", "httpd.service"],

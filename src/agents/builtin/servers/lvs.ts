@@ -41,7 +41,7 @@ const HARMLESS =
 
 export class Lvs implements ServerKind {
   readonly description = LVS_DESCRIPTION;
-  readonly debianPackage = "keepalived";
+  readonly packages = ["keepalived"];
   readonly stopSignal = "SIGTERM";
   /** A checker that has lost its main process empties the kernel's table, and then exits. */
   readonly orphanGraceMs = 2000;

@@ -60,7 +60,7 @@ const buildOptions = new Map<string, string>();
 
 export const NGINX: ServerKind = {
   description: NGINX_DESCRIPTION,
-  debianPackage: "nginx",
+  packages: ["nginx"],
   stopSignal: "SIGQUIT",
   units: {
     names: ["nginx.service"],

@@ -20,7 +20,7 @@ const MAX_SOCKETS_PER_USER = 64;
 /** With more listeners, `socketsOf` may not find all that belong to the server. */
 const MAX_OWN_LISTENERS = 4000;
 /** Processes in these units were started by hand or by the cluster, so disabling the unit would be wrong. */
-const PARENT_UNITS = ["quorated.service", "ssh.service", "cron.service"];
+const PARENT_UNITS = ["quorated.service", "ssh.service", "sshd.service", "cron.service", "crond.service"];
 
 export const SHARED_SERVER_ADVICE =
   "add the address to that service, use a configuration file with other ports, or see docs/how-to/two-active-nodes.md";

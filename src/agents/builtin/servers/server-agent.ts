@@ -342,7 +342,7 @@ async function validate(server: Server): Promise<void> {
   if (!seesFiles(server, false)) return;
   if (!(await hasProgram(call, settings.binary)))
     throw notInstalled(
-      `${settings.binary} was not found on this node: install the package ${kind.debianPackage} or set the parameter binary to its path`,
+      `${settings.binary} was not found on this node: install the package ${kind.packages.join(" or ")}, or set the parameter binary to its path`,
     );
   if (!(await canAccess(call, settings.conf, constants.R_OK)) && !(await readLastGood(server)).text)
     throw notInstalled(`parameter conf: cannot read ${settings.conf} on this node`);

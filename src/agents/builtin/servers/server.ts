@@ -128,7 +128,8 @@ export interface ThreadGroup {
 /** One kind of server. An instance belongs to one resource. A method reports a problem by throwing an AgentFailure. */
 export interface ServerKind {
   readonly description: AgentDescription;
-  readonly debianPackage: string;
+  /** The names of its package, which are also names of its program. They may differ between distributions. */
+  readonly packages: readonly string[];
   /** Makes the server close its listeners, and exit when its connections have ended. */
   readonly stopSignal: NodeJS.Signals;
   readonly traffic?: TrafficLog;
@@ -219,7 +220,7 @@ export async function describeServer(kind: ServerKind, call: AgentCall): Promise
 
 /** Returns the names that the server's program may have. `binary` may be a script that executes it under its usual one. */
 export function programNames({ name, kind }: Server): string[] {
-  return [name, kind.debianPackage, kind.description.type];
+  return [name, ...kind.packages, kind.description.type];
 }
 
 /** Returns whether the action only tests if the server could start. */

@@ -91,7 +91,9 @@ async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): P
   for (const pid of pids) process.kill(pid, "SIGKILL");
   session.info(`killed sbd on ${self}`);
   for (const startMs = performance.now(); performance.now() - startMs < TIMEOUT_MS; ) await delay(POLL_MS);
-  throw timeoutError(`the watchdog (SBD_WATCHDOG_DEV in /etc/default/sbd) did not reboot ${self}`);
+  throw timeoutError(
+    `the watchdog (SBD_WATCHDOG_DEV in /etc/default/sbd or /etc/sysconfig/sbd) did not reboot ${self}`,
+  );
 }
 
 async function testSplitBrain({ session }: Invocation, state: ClusterState): Promise<number> {

@@ -157,7 +157,7 @@ function describeSbdSetup(device: string): string {
     "run the command without it, let the other nodes join, and then set up SBD:",
     "1. on every node, install sbd and the agent fence_sbd, and do not set `watchdog` in quorate.yaml",
     `2. on one node, overwrite the start of the disk: sbd -d ${shellQuote(device)} -1 10 -4 20 create`,
-    `3. on every node, set SBD_DEVICE=${device} in /etc/default/sbd`,
+    `3. on every node, set SBD_DEVICE=${device} in /etc/default/sbd (on RHEL, /etc/sysconfig/sbd)`,
     "4. on one node at a time: crm cluster restart",
     `5. crm configure primitive fence-sbd stonith:fence_sbd params devices=${shellQuote(device)}`,
     "6. crm configure property stonith-timeout=60s",

@@ -10,7 +10,6 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Readable } from "node:stream";
 import type { NodeName } from "../../../core/model/names.js";
-import { shellQuote } from "../../../core/model/shell.js";
 import { CommandError, errorLines, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
@@ -92,12 +91,19 @@ export async function runOverSsh(
     : { ...result, stderr: `${result.stderr.trimEnd()}\n${advice} ${destination.join(" ")}\n` };
 }
 
+/** By program, the package that provides it. */
+const PACKAGES: Readonly<Record<string, string>> = {
+  diff: "diffutils",
+  nft: "nftables",
+  ssh: "openssh-client (on RHEL, openssh-clients)",
+};
+
 /** Runs a local program and collects its output. Rejects with CommandError if it cannot start, or prints too much. */
 export async function runProcess(program: string, args: readonly string[], input?: Buffer): Promise<ProcessResult> {
   const child = spawn(program, args);
   child.stdin.on("error", () => undefined).end(input);
   const closed = once(child, "close").catch((error: NodeJS.ErrnoException) => {
-    const advice = `; to install it, run: apt-get install ${shellQuote(program === "ssh" ? "openssh-client" : program)}`;
+    const advice = `; install the package ${PACKAGES[program] ?? "that provides it"}`;
     throw new CommandError(
       ExitCode.noInput,
       `cannot run ${program}${error.code === "ENOENT" ? advice : `: ${error.message}`}`,

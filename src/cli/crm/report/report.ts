@@ -192,8 +192,21 @@ async function collectVersions(): Promise<string> {
     `node ${process.version}`,
     `kernel ${release()} ${arch()}`,
     readFileOrError("/etc/os-release"),
-    runProgram("dpkg-query", ["-W", "resource-agents*", "fence-agents*", "haproxy", "nginx*", "keepalived"]),
+    listPackages(),
   ].join("\n");
+}
+
+const PACKAGES = ["resource-agents*", "fence-agents*", "haproxy", "nginx*", "apache2", "httpd", "keepalived"];
+const PACKAGE_QUERIES = [
+  { program: "dpkg-query", options: ["--show"] },
+  { program: "rpm", options: ["--query", "--all"] },
+];
+
+/** Returns the versions of the related packages, from the first package manager that is installed. */
+function listPackages(): string {
+  const query = PACKAGE_QUERIES.find(({ program }) => !spawnSync(program, ["--version"]).error);
+  if (!query) return "cannot list the packages: neither dpkg-query nor rpm is installed\n";
+  return runProgram(query.program, [...query.options, ...PACKAGES]);
 }
 
 function daemonLog({ from, to }: TimeRange): string {

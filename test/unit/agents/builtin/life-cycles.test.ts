@@ -98,7 +98,7 @@ function serverOf(context: TestContext, runner: "direct start" | "unit" = "direc
   };
   const kind: ServerKind = {
     description: NGINX.description,
-    debianPackage: "dash",
+    packages: ["dash"],
     stopSignal: "SIGUSR1",
     listeners: NGINX.listeners,
     findError: () => undefined,

@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { chmodSync, linkSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, linkSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { CheckedPrograms } from "../../../../src/daemon/diagnosis/checked-programs.js";
-import { diagnose } from "../../../../src/daemon/diagnosis/diagnose.js";
+import { diagnose, findApacheLog } from "../../../../src/daemon/diagnosis/diagnose.js";
 import { describeFullFileSystems } from "../../../../src/daemon/diagnosis/file-systems.js";
 import { senderMatches } from "../../../../src/daemon/diagnosis/haproxy.js";
 import { findMissingPrerequisites, parseUnitProperties } from "../../../../src/daemon/diagnosis/unit-properties.js";
@@ -50,6 +50,14 @@ test("links and FIFOs that another user can have planted are not read", async (c
   assert.match((await readLog(directory, "symbolic")).join(), /^cannot be read: .*symbolic link/);
   assert.match((await readLog(directory, "hard")).join(), /^cannot be read: .*hard links/);
   assert.match((await readLog(directory, "fifo")).join(), /^cannot be read: .*not a regular file/);
+});
+
+test("Apache's log is that of the distribution's package", (context) => {
+  const root = temporaryDirectory(context);
+  assert.equal(findApacheLog(root), "/var/log/apache2/error.log");
+  mkdirSync(join(root, "etc/httpd/conf"), { recursive: true });
+  writeFileSync(join(root, "etc/httpd/conf/httpd.conf"), "");
+  assert.equal(findApacheLog(root), "/var/log/httpd/error_log");
 });
 
 const fromProgram = (MESSAGE: unknown, run = "b") => ({ MESSAGE, _PID: "99", _SYSTEMD_INVOCATION_ID: run });
