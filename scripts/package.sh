@@ -1,14 +1,15 @@
 #!/bin/bash
-# package.sh [--deb] [--compat] [--rpm] [--sbom] [--arch x64|arm64 | --bundle | --pinned] [--fast] [DIRECTORY]: packages
-# the last build into DIRECTORY (default: dist), and prints the path of each file. Does not need root. `npm run package`
-# builds first.
+# package.sh [--deb] [--compat] [--rpm] [--sbom] [--system-node | --bundle | --pinned] [--arch x64|arm64] [--fast]
+# [DIRECTORY]: packages the last build into DIRECTORY (default: dist), and prints the path of each file. Does not need
+# root. `npm run package` builds first.
 #
-# The default is --deb. --compat makes quorate-pacemaker-compat.deb; a plain --rpm includes its counterpart.
+# The default is --deb. --compat makes quorate-pacemaker-compat.deb; --rpm includes its counterpart.
 # --fast compresses less.
 #
-# By default, the package depends on the distribution's Node.js, and is for this host's architecture or for --arch.
+# With --system-node, the package depends on the distribution's Node.js, and is for this host's architecture or for --arch.
 # --pinned fetches and includes the Node.js of releases. --bundle includes the one in PATH, and $QUORATE_NODE any other,
 # for either architecture. With another major version than the pinned one, the result is a development build.
+# The default is --system-node. With --rpm it is --pinned, because the default Node.js of RHEL 9 is too old.
 #
 # The same sources, Node.js and packaging tools give the same bytes. Files get the time $SOURCE_DATE_EPOCH, by default
 # that of the last commit.
@@ -22,9 +23,9 @@ fail() {
   exit 1
 }
 
-USAGE='usage: package.sh [--deb] [--compat] [--rpm] [--sbom] [--arch x64|arm64 | --bundle | --pinned] [--fast] [DIRECTORY]'
+USAGE='usage: package.sh [--deb] [--compat] [--rpm] [--sbom] [--system-node | --bundle | --pinned] [--arch x64|arm64] [--fast] [DIRECTORY]'
 
-formats=() fast='' pinned='' architecture='' node=${QUORATE_NODE:-} output=dist
+formats=() fast='' pinned='' system_node='' architecture='' node=${QUORATE_NODE:-} output=dist
 while [ $# -gt 0 ]; do
   case $1 in
     --deb | --compat | --rpm | --sbom) formats+=("${1#--}") ;;
@@ -35,12 +36,18 @@ while [ $# -gt 0 ]; do
       ;;
     --bundle) node=${node:-node} ;;
     --pinned) pinned=yes ;;
+    --system-node) system_node=yes ;;
     --fast) fast=yes ;;
     -*) fail "unknown option $1; $USAGE" ;;
     *) output=$1 ;;
   esac
   shift
 done
+[ -z "$system_node" ] || [ -z "$pinned$node" ] || fail "--system-node excludes --bundle, --pinned and \$QUORATE_NODE"
+if [[ " ${formats[*]} " == *' rpm '* ]]; then
+  command -v rpmbuild >/dev/null || fail "rpmbuild not found (as root: apt-get install rpm, or dnf install rpm-build)"
+  [ -n "$system_node$node" ] || pinned=yes
+fi
 [ -d "$output" ] || fail "$output is not a directory"
 output=$(realpath "$output")
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
@@ -55,7 +62,9 @@ choose_runtime() {
   local archive found
   if [ -n "$pinned" ]; then
     echo "package.sh: fetching and compressing the pinned Node.js, which takes a few minutes" >&2
-    archive=$(scripts/release/runtimes.sh "${architecture:-$(node -p process.arch)}")
+    archive=$(scripts/release/runtimes.sh "${architecture:-$(node -p process.arch)}") ||
+      fail "to include another Node.js, unpack a release from nodejs.org and set QUORATE_NODE=DIRECTORY/bin/node;" \
+        "to depend on the distribution's, use --system-node"
     mkdir "$work/nodejs"
     tar -xf "$archive" -C "$work/nodejs" --strip-components=1 --no-same-owner
     node=$work/nodejs/bin/node
@@ -199,8 +208,9 @@ rpm_file_list() {
 }
 
 build_rpm() {
-  command -v rpmbuild >/dev/null || fail "rpmbuild not found (as root: apt-get install rpm, or dnf install rpm-build)"
-  local payload=w6.xzdio script
+  local payload=w6.xzdio release=1 script
+  # The RPM with a runtime has the plain name. The other one sorts before it, so dnf prefers the former.
+  [ -n "$node" ] || release=0.system_node
   [ -z "$fast" ] || payload=w1.zstdio
   (rpm_file_list) | sort >"$work/files"
   # deb-systemd-invoke is systemctl with Debian's policy for starting services. In a spec file, % begins a macro.
@@ -211,12 +221,11 @@ build_rpm() {
   set_times "$work/compat"
   rpmbuild -bb --quiet --target "$rpm_architecture-linux" \
     --define "_topdir $work/rpm" --define "_rpmdir $work/rpm" --define "_dbpath $work/rpm/db" \
-    --define "work $work" --define "quorate_version $version" ${node:+--define "node_version $node_version"} \
+    --define "work $work" --define "quorate_version ${version%+bundled}" --define "quorate_release $release" \
+    ${node:+--define "node_version $node_version"} \
     --define "runtime_note $runtime_note" --define "libraries $(rpm_dependencies)" \
     --define "_binary_payload $payload" deploy/rpm/quorate.spec >"$work/rpmbuild.log" 2>&1 ||
     fail "rpmbuild failed: $(cat "$work/rpmbuild.log")"
-  # quorate-pacemaker-compat does not depend on the runtime, so one version of it is enough.
-  [ -z "$node" ] || rm "$work"/rpm/noarch/*
   for file in "$work"/rpm/*/*.rpm; do
     mv "$file" "$output"
     echo "$output/${file##*/}"

@@ -92,7 +92,7 @@ build_sources
 package() { "$work/source/scripts/package.sh" ${fast:+--fast} "$@" "$files" >/dev/null; }
 package --compat
 for architecture in x64 arm64; do
-  package --deb --rpm --sbom --arch "$architecture"
+  package --deb --rpm --sbom --system-node --arch "$architecture"
   node=$work/nodejs/$architecture/bin/node
   if [ -e "$node" ]; then
     QUORATE_NODE=$node package --deb --rpm --sbom

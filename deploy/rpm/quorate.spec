@@ -3,23 +3,27 @@
 # Package the files as they are.
 %global debug_package %{nil}
 %global __os_install_post %{nil}
+%global __arch_install_post %{nil}
 %global _build_id_links none
 # Record neither the host nor the time of the build.
 %global _buildhost reproducible
 %global use_source_date_epoch_as_buildtime 1
 %global source_date_epoch_from_changelog 0
+# SHA-256, whatever the default of the host that builds.
+%global _binary_filedigest_algorithm 8
 
 Name: quorate
 Version: %{quorate_version}
-Release: 1
+Release: %{quorate_release}
 Summary: High-availability cluster manager
 License: Apache-2.0 AND MIT AND BSD-3-Clause AND ISC
 AutoReqProv: no
 Requires: %{libraries}
-Requires: gawk, iproute, nftables, util-linux
+# Only what RHEL 9 has in BaseOS and AppStream may be required. Its minimal installation lacks tar, for example.
+Requires: coreutils, diffutils, findutils, gawk, grep, gzip, iproute, nftables, sed, tar, util-linux
 Requires: perl-interpreter, perl(constant), perl(Cwd), perl(Errno), perl(Fcntl), perl(POSIX), perl(Socket)
 Requires(posttrans): coreutils, findutils, shadow-utils
-Recommends: curl
+Recommends: ca-certificates, curl
 Suggests: hcloud, procps-ng, resource-agents
 %{?node_version:Provides: bundled(nodejs) = %{node_version}}
 
@@ -36,6 +40,8 @@ configured with "quorate cluster init".
 
 %package pacemaker-compat
 Summary: Quorate in place of the packages of Pacemaker and corosync
+# It is the same with either runtime.
+Release: 1
 BuildArch: noarch
 AutoReqProv: no
 Requires: quorate

@@ -10,6 +10,9 @@ import { commit, KEY, pin, preparedReleases, run, WITHOUT_KEYS } from "./support
 const { source, runtimes, first, second } = preparedReleases();
 const deb = (architecture: string, suffix = "+bundled") => `quorate_${first.version}${suffix}_${architecture}.deb`;
 const compatDeb = `quorate-pacemaker-compat_${first.version}_all.deb`;
+const rpms = ["1", "0.system_node"].flatMap((release) =>
+  ["aarch64", "x86_64"].map((architecture) => `quorate-${first.version}-${release}.${architecture}.rpm`),
+);
 
 function cloneFirstRelease(context: TestContext): string {
   const clone = join(temporaryDirectory(context), "another-name");
@@ -20,11 +23,10 @@ function cloneFirstRelease(context: TestContext): string {
 test("the checksums cover both formats and an SBOM for each architecture, and are signed", () => {
   const { version, files, repository } = first;
   const expected = [version, `${version}+bundled`]
-    .flatMap((each) => [
-      ...["aarch64", "x86_64"].map((architecture) => `quorate-${each}-1.${architecture}.rpm`),
-      ...["amd64.cdx.json", "amd64.deb", "arm64.cdx.json", "arm64.deb"].map((ending) => `quorate_${each}_${ending}`),
-    ])
-    .concat(compatDeb, `quorate-pacemaker-compat-${version}-1.noarch.rpm`)
+    .flatMap((each) =>
+      ["amd64.cdx.json", "amd64.deb", "arm64.cdx.json", "arm64.deb"].map((ending) => `quorate_${each}_${ending}`),
+    )
+    .concat(rpms, compatDeb, `quorate-pacemaker-compat-${version}-1.noarch.rpm`)
     .sort();
   assert.deepEqual(readdirSync(files).sort(), ["SHA256SUMS", "SHA256SUMS.asc", ...expected]);
   assert.equal(run(files, "sha256sum", "--check", "SHA256SUMS"), expected.map((file) => `${file}: OK`).join("\n"));
@@ -64,6 +66,30 @@ test("the package with a runtime takes at most 130 MB, and the other one depends
   assert.doesNotMatch(field(deb("amd64"), "Depends"), /nodejs/);
   assert.ok(megabytes(deb("amd64", "")) <= 30, `${megabytes(deb("amd64", ""))} MB`);
   assert.match(field(deb("amd64", ""), "Depends"), /^nodejs \(>= 20\), /);
+});
+
+test("the RPM with the plain name has its own runtime, and the other one depends on the distribution's", () => {
+  const requirements = (release: string) =>
+    run(first.files, "rpm", "--query", "--package", "--requires", `quorate-${first.version}-${release}.x86_64.rpm`);
+  assert.doesNotMatch(requirements("1"), /node/);
+  assert.match(requirements("0.system_node"), /^nodejs\(engine\) >= 20$/m);
+});
+
+test("no RPM needs newer libraries than those of RHEL 9", (context) => {
+  const newest = { GLIBC: "2.34", GLIBCXX: "3.4.29", CXXABI: "1.3.13" };
+  for (const rpm of rpms) {
+    const root = temporaryDirectory(context);
+    run(root, "sh", "-c", 'rpm2archive - <"$0" | tar -xz', join(first.files, rpm));
+    const binaries = run(root, "find", ".", "-type", "f", "-regex", ".*\\([/.]node\\|\\.so\\..*\\)").split("\n");
+    const versions = run(root, "readelf", "--version-info", ...binaries);
+    const hasOwnCxxLibrary = binaries.some((file) => file.endsWith("/libstdc++.so.6"));
+    for (const [prefix, limit] of Object.entries(hasOwnCxxLibrary ? { GLIBC: newest.GLIBC } : newest)) {
+      const needed = versions.match(new RegExp(`(?<=Name: ${prefix}_)[\\d.]+`, "g")) ?? [];
+      assert.notDeepEqual(needed, [], `${rpm} names no version of ${prefix}`);
+      const tooNew = needed.filter((version) => version.localeCompare(limit, "en", { numeric: true }) > 0);
+      assert.deepEqual(tooNew, [], `${rpm} needs a newer ${prefix}`);
+    }
+  }
 });
 
 test("`npm run package` works on a system with only Node.js and npm, even without dpkg-deb", () => {
