@@ -79,10 +79,12 @@ test_packages=(
 )
 systemd_packages=("debootstrap debootstrap" "binutils readelf")
 release_packages=(
+  "ansible-core ansible-playbook"
   "apt-utils apt-ftparchive"
   "catatonit catatonit"
   "crun crun"
   "curl curl"
+  "dnf dnf"
   "gnupg gpg"
   "lintian lintian"
   "openssl openssl"

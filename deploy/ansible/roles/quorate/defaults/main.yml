@@ -1,6 +1,6 @@
 ---
 # Required variables:
-#   quorate_package   the path of the Debian package on the controller (npm run package)
+#   quorate_package   the path of the .deb or .rpm on the controller (npm run package)
 #   quorate_id        per host: a node id that never changes
 
 quorate_cluster: web

@@ -2,7 +2,7 @@
 - name: Copy the package
   ansible.builtin.copy:
     src: "{{ quorate_package }}"
-    dest: /var/cache/quorate.deb
+    dest: "{{ quorate_package_copy }}"
     owner: root
     group: root
     mode: "0644"
@@ -11,14 +11,25 @@
 
 # The package restarts a running daemon without moving any service.
 - name: Install the package
-  ansible.builtin.apt:
-    deb: /var/cache/quorate.deb
-  register: quorate_install
   when: not (ansible_check_mode and quorate_package_file is changed)
+  block:
+    - name: Install the Debian package
+      ansible.builtin.apt:
+        deb: "{{ quorate_package_copy }}"
+      register: quorate_apt
+      when: not quorate_is_rpm
+
+    # The RPM is not signed. dnf itself does not check the signature of a local file either.
+    - name: Install the RPM
+      ansible.builtin.dnf:
+        name: "{{ quorate_package_copy }}"
+        disable_gpg_check: true
+      register: quorate_dnf
+      when: quorate_is_rpm
 
 - name: Wait for the upgraded daemon
   ansible.builtin.include_tasks: rejoin.yml
-  when: quorate_install is changed and not ansible_check_mode
+  when: (quorate_apt is changed or quorate_dnf is changed) and not ansible_check_mode
 
 # The cluster rotates its own key, so quorate_key may be outdated. It is used only if no node has a key yet.
 - name: Look for the key

@@ -2,6 +2,10 @@
 quorate_text: "{{ lookup('ansible.builtin.template', 'quorate.yaml.j2') }}"
 quorate_has_resources: "{{ quorate_setup | length > 0 or quorate_configuration | length > 0 }}"
 
+# The name of the package decides between apt and dnf, so the role needs no facts.
+quorate_is_rpm: "{{ quorate_package.endswith('.rpm') }}"
+quorate_package_copy: /var/cache/quorate.{{ 'rpm' if quorate_is_rpm else 'deb' }}
+
 # What status.yml has found last. The status is empty if the daemon does not run.
 quorate_status: "{{ quorate_status_result.stdout | default('{}', true) | from_json }}"
 quorate_has_quorum: "{{ quorate_status.summary.quorate | default(false) }}"
