@@ -2,6 +2,7 @@
  * `main.js ROOT VERSION ARCHITECTURE [NODEJS-VERSION NODEJS-PREFIX]`: writes the man pages, the bash completions, the
  * licenses of the npm packages and the SBOM below ROOT. scripts/package/stage.sh runs it from the repository root.
  */
+import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -31,6 +32,11 @@ for (const { name, section, text } of manPages(programs)) {
 for (const name of ["crm", "quorate"])
   writeCompletion(name, readFileSync("deploy/bash-completion/crm", "utf8").replaceAll("@NAME@", name));
 for (const [name, help] of programs) writeCompletion(name, toolCompletion(name, help));
+// Its man page is a page of the reference, so it is not among the programs.
+const certbotHelp = execFileSync("sh", [join(root, "usr/lib/quorate/bin/quorate-certbot"), "--help"], {
+  encoding: "utf8",
+});
+writeCompletion("quorate-certbot", toolCompletion("quorate-certbot", certbotHelp));
 const npmPackages = shippedNpmPackages(architecture);
 write("doc/quorate/licenses/npm-packages", npmLicenses(npmPackages));
 write("quorate/sbom.cdx.json", softwareBillOfMaterials({ version, nodejsVersion, nodejsPrefix, npmPackages }));
