@@ -3,7 +3,7 @@ import { promises as dns, type LookupAddress } from "node:dns";
 import { isIP } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
-import { unbracketedHost, urlPort } from "../../../core/cib/health/check-settings.js";
+import { passwordOrigin, unbracketedHost, urlPort } from "../../../core/cib/health/check-settings.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { publicText } from "../../../core/model/public-text.js";
 import { linkIndex } from "../../../linux/netlink/links.js";
@@ -11,7 +11,7 @@ import { ping } from "../../../linux/ping.js";
 import type { AttemptLimit } from "../attempt-limit.js";
 import { type HttpReply, httpGet, loadAuthorities, openConnection } from "../http-client.js";
 import { type Checker, type CheckerContext, CUT_OFF, failed, passed, refreshed, type Target } from "./checker.js";
-import { listenerGuard, WrongListener } from "./listeners.js";
+import { listenerGuard, passwordGuard, WrongListener } from "./listeners.js";
 
 const NOT_CONNECTED = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 const LOOKUP_AGE_MS: Millis = 10_000;
@@ -63,7 +63,10 @@ export function httpChecker(target: Target<"http">, context: CheckerContext): Ch
   const headers = { Host: target.host ?? url.host, "User-Agent": "quorate-check" };
   const loadTls = url.protocol === "https:" ? tlsOptions(target, headers.Host) : undefined;
   const lookUp = addressesOf(unbracketedHost(url));
-  const guard = listenerGuard(target.user, "tcp", context);
+  // A verified certificate identifies the server, whichever user runs it.
+  const isVerified = url.protocol === "https:" && target.verify;
+  const exposesPassword = passwordOrigin({ target: target.url }) !== undefined && !isVerified;
+  const guard = exposesPassword && !target.user ? passwordGuard : listenerGuard(target.user, "tcp", context);
   // The body counts even if no text is expected, because a server that cannot finish a reply is not sound.
   const needsBody = (status: number) => isPassingStatus(status, target);
   const ask = async (address: string, limit: AttemptLimit) => {

@@ -40,7 +40,7 @@ function warnOfExposedPassword(issues: Issues, path: Path, { id, owner, params }
   const name = userOptionOf(owner);
   issues.warning(
     path,
-    `${id} sends its password to any user who listens on port ${port}: set ${name} to the service's user`,
+    `${id} sends its password to any system account that listens on port ${port}, and fails for other users: set ${name} to the service's user`,
   );
 }
 

@@ -269,6 +269,43 @@ test("only the required user can answer for a port, and no other gets the passwo
   assert.equal(await attempt({ target, user: OWN_UID }), "failed: nothing listens on the port");
 });
 
+/** Makes a server listen on a socket of another user, and returns its port. A socket belongs to whoever has created it. */
+async function listenAs(context: TestContext, uid: number, server: Server): Promise<number> {
+  const script = `process.setuid(${uid});
+    const server = require("net").createServer().listen(0, "127.0.0.1", () => process.send("", server, () => process.exit()));`;
+  const child = spawn(process.execPath, ["-e", script], { stdio: ["ignore", "ignore", "inherit", "ipc"] });
+  const [[, socket]] = await Promise.all([once(child, "message"), once(child, "exit")]);
+  await once(server.listen(socket), "listening");
+  context.after(() => void server.close());
+  return (server.address() as AddressInfo).port;
+}
+
+test("without a user, a password goes only to a system account or a verified server", {
+  skip: OWN_UID !== "0" && "needs root",
+}, async (context) => {
+  const { attempt } = setUp(context);
+  let requests = 0;
+  const respond: RequestListener = (_, response) => response.end(String(++requests));
+  const pem = readFileSync(CERTIFICATE);
+  const [port, tlsPort, systemPort] = await Promise.all([
+    listenAs(context, Number(OTHER_UID), createServer(respond)),
+    listenAs(context, Number(OTHER_UID), createTlsServer({ key: pem, cert: pem }, respond)),
+    listenAs(context, 1, createServer(respond)),
+  ]);
+  const refusal = /^failed: password not sent: an ordinary user \(uid 54321\) listens .*user=/;
+  for (const host of ["127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]"])
+    assert.match(await attempt({ target: `http://a:b@${host}:${port}/` }), refusal, host);
+  const target = `https://a:b@127.0.0.1:${tlsPort}/`;
+  assert.match(await attempt({ target, verify: "false" }), refusal);
+  assert.match(await attempt({ target }), /^failed: TLS error/);
+  assert.equal(requests, 0);
+
+  assert.match(await attempt({ target, ca_file: CERTIFICATE }), /^passed/);
+  assert.match(await attempt({ target: `http://a:b@127.0.0.1:${port}/`, user: OTHER_UID }), /^passed/);
+  assert.match(await attempt({ target: `http://127.0.0.1:${port}/` }), /^passed/);
+  assert.match(await attempt({ target: `http://a:b@127.0.0.1:${systemPort}/` }), /^passed/);
+});
+
 test("no request is sent if the listener changes while the connection is made", async (context) => {
   const first = createServer();
   const url = new URL(`http://${await listen(context, first)}/`);
