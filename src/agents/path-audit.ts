@@ -54,6 +54,7 @@ export async function findRedirection(path: string, linksLeft = MAX_LINKS): Prom
 export async function describeExposures(paths: readonly PrivilegedPath[]): Promise<string[]> {
   const messages = new Map<string, string>();
   const sharedAccountMessages = new Map<string, string>();
+  const isPrivileged = new Map<string, boolean>();
   for (const { owner, path, userOption, user } of paths) {
     const entry = await findExposure(path);
     if (!entry || messages.has(entry.path)) continue;
@@ -66,8 +67,13 @@ export async function describeExposures(paths: readonly PrivilegedPath[]): Promi
       );
       continue;
     }
-    if (user !== undefined && (await isOrdinaryUser(user))) continue;
-    const alternative = userOption ? ` (set \`${userOption}\` if it does not need root)` : "";
+    if (user !== undefined) {
+      if (!isPrivileged.has(user)) isPrivileged.set(user, await mayBePrivileged(user));
+      if (!isPrivileged.get(user)) continue;
+    }
+    const choice =
+      user === undefined ? "if it does not need root" : "to an account that is not in the group root or haclient";
+    const alternative = userOption ? ` (set \`${userOption}\` ${choice})` : "";
     messages.set(
       entry.path,
       `${owner} gives root access to whoever can change ${path}${alternative}; ${describeUntrusted(entry)}`,
@@ -77,13 +83,17 @@ export async function describeExposures(paths: readonly PrivilegedPath[]): Promi
   return [...new Map([...sharedAccountMessages, ...messages]).values()];
 }
 
-/** Returns true if the account exists, and can neither act as root nor open the socket that changes the cluster. */
-async function isOrdinaryUser(user: string): Promise<boolean> {
+/**
+ * Returns whether the account can act as root or open the socket that changes the cluster, and true if the lookup does not
+ * finish. Returns false for a missing account, as which nothing runs.
+ */
+async function mayBePrivileged(user: string): Promise<boolean> {
   const environment = { PATH: SEARCH_PATH, LC_ALL: "C" };
   const { runAgent } = await import("./agent-process.js");
   const result = await runAgent({ path: "id", args: ["--", user], environment, input: "", timeoutMs: WAIT_MS / 2 });
+  if (result.kind !== "exited") return true;
   // POSIX specifies the output: uid=103(hacluster) gid=106(haclient) groups=106(haclient)
-  return result.kind === "exited" && result.rc === 0 && !/^uid=0\b|\((root|hacluster|haclient)\)/.test(result.stdout);
+  return /^uid=0\b|\((root|hacluster|haclient)\)/.test(result.stdout);
 }
 
 /** A file system that does not answer occupies only one thread, and the previous result stands meanwhile. */

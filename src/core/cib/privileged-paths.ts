@@ -30,7 +30,7 @@ const SERVER_FILES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Returns the absolute paths of the files whose author can act as root. Omits secrets, values that depend on a rule,
+ * Returns the absolute paths of the files whose author may be able to act as root. Omits secrets, values that depend on a rule,
  * and notify scripts, whose agent refuses an untrusted path itself.
  */
 export const listPrivilegedPaths = memoize((configuration: Configuration): readonly PrivilegedPath[] =>
@@ -41,25 +41,26 @@ export const listPrivilegedPaths = memoize((configuration: Configuration): reado
   ].filter(({ path }) => path.startsWith("/")),
 );
 
-/** Returns the programs and scripts that a check runs as root, or as the account that all checks share. */
+/** Returns the programs and scripts of a check's command, for each account that may run it. */
 export function pathsOfCheck({
   id,
   owner,
   params,
 }: Pick<ConfiguredCheck, "id" | "owner" | "params">): PrivilegedPath[] {
-  const isShared = !params.user || params.user === CHECK_USER;
-  if (!isShared && !equalsRoot(params.user)) return [];
   const userOption = userOptionOf(owner);
-  return programsOf(commandOf(params) ?? "").map((path) => ({
-    owner: id,
-    path,
-    userOption,
-    ...(isShared && { user: CHECK_USER }),
-  }));
+  const paths = programsOf(commandOf(params) ?? "").map((path) => ({ owner: id, path, userOption }));
+  return forEachAccount(paths, params.user || CHECK_USER);
+}
+
+/** Returns the paths with each account in `users`, or unchanged if the names alone show that they run with root's rights. */
+function forEachAccount(paths: PrivilegedPath[], users: string): PrivilegedPath[] {
+  if (equalsRoot(users)) return paths;
+  const accounts = (users.match(/\S+/g) ?? []).map((user) => user.replace(/:.*/, ""));
+  return accounts.flatMap((user) => paths.map((path) => ({ ...path, user })));
 }
 
 /** Returns whether `users` names root, or the user or group that may change the cluster and so can become root. */
-function equalsRoot(users = ""): boolean {
+function equalsRoot(users: string): boolean {
   return namesRoot(users) || users.split(/\s+/).some((user) => /^hacluster(:|$)|:haclient$/.test(user));
 }
 
@@ -83,10 +84,11 @@ function pathsOfAgent(primitive: Primitive, configuration: Configuration): Privi
     // A server writes its pid file as root, and follows links.
     return [...files, { owner, path: binary }, { owner, path: pidfile }];
   }
-  if (agent.type !== "process" || (user && !equalsRoot(user))) return [];
-  return [command, check]
+  if (agent.type !== "process") return [];
+  const paths = [command, check]
     .flatMap((each) => programsOf(each, directory))
     .map((path) => ({ owner, path, userOption: "user" }));
+  return forEachAccount(paths, user || "root");
 }
 
 /** The attributes that alert-agents/notify runs as commands. */

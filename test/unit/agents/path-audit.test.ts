@@ -73,12 +73,12 @@ test("a command's programs and scripts are told from its data", () => {
   for (const [command, paths] of Object.entries(cases)) assert.deepEqual(programsOf(command), paths, command);
 });
 
-test("only what runs as root or a shared account is listed", () => {
+test("a path is listed with its account, unless that is known to have the rights of root", () => {
   const text = `primitive a ocf:quorate:check params target=command:/a user=root
 primitive shared ocf:quorate:check params command=/shared
-primitive b ocf:quorate:check params command=/no user=app
+primitive b ocf:quorate:check params command=/b user="app other:staff"
 primitive c ocf:quorate:process params command=./run check=/c directory=/app
-primitive d ocf:quorate:process params command=/no user=app meta check=command:/d check-user="absent root" op monitor interval=5s
+primitive d ocf:quorate:process params command=/own user=app meta check=command:/d check-user="absent root" op monitor interval=5s
 primitive e ocf:quorate:nginx params binary=/e pidfile=/pid
 primitive g ocf:quorate:check params command=/g user=hacluster
 primitive h ocf:quorate:process params command=/h user=nobody:haclient
@@ -86,19 +86,22 @@ alert f /f`;
   const parsed = parseCrmText(text, "test", { nodeIds: {} });
   assert.equal(parsed.kind, "ok");
   assert.deepEqual(
-    listPrivilegedPaths(parsed.configuration).map(({ owner, path }) => `${owner} ${path}`),
+    listPrivilegedPaths(parsed.configuration).map(({ owner, path, user }) => [owner, path, user].join(" ").trim()),
     [
       "a /a",
-      "shared /shared",
+      "shared /shared quorate-check",
+      "b /b app",
+      "b /b other",
       "d /d",
       "g /g",
       "c /app/run",
       "c /c",
+      "d /own app",
       "e /etc/nginx/nginx.conf",
       "e /e",
       "e /pid",
       "h /h",
-      "f /f",
+      "f /f quorate-alert",
     ],
   );
 });

@@ -11,8 +11,11 @@ import { chmodSync, chownSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { type TestContext, test } from "node:test";
+import { describeExposures } from "../../../src/agents/path-audit.js";
+import { listPrivilegedPaths } from "../../../src/core/cib/privileged-paths.js";
 import { AlertRunner } from "../../../src/daemon/executor/alert-runner.js";
 import { CLUSTER_USER } from "../../../src/daemon/system/accounts.js";
+import { parseCrmText } from "../../../src/formats/crm/parser.js";
 import { initgroups } from "../../../src/linux/credentials.js";
 import { systemCall } from "../../../src/linux/libc.js";
 import { ROOT } from "../../cli/support/commands.js";
@@ -23,8 +26,8 @@ import { AgentUnderTest, type Params } from "../resource-agents/agent-under-test
 
 const UID = 4000;
 const DATABASES = {
-  passwd: `root:x:0:0::/root:/bin/sh\n${CLUSTER_USER}:x:${UID}:4001::/:/bin/sh\n`,
-  group: `root:x:0:\nprimary:x:4001:\nextra:x:4002:${CLUSTER_USER}\nadmins:x:4003:root\n`,
+  passwd: `root:x:0:0::/root:/bin/sh\n${CLUSTER_USER}:x:${UID}:4001::/:/bin/sh\nmember:x:4010:4001::/:/bin/sh\napp:x:4011:4001::/:/bin/sh\n`,
+  group: `root:x:0:\nprimary:x:4001:\nextra:x:4002:${CLUSTER_USER}\nadmins:x:4003:root\nhaclient:x:4004:member\n`,
 };
 const USER_GROUPS = "4001 4002\n";
 const CLONE_NEWNS = 0x20000;
@@ -111,6 +114,13 @@ async function statusOfWitness(context: TestContext): Promise<string> {
   throw new Error(`the witness did not start: ${log.join("\n")}`);
 }
 
+/** Returns what the audit says about a primitive whose definition ends with this text. */
+async function audit(definition: string): Promise<string> {
+  const parsed = parseCrmText(`primitive job ocf:quorate:${definition}`, "test", { nodeIds: {} });
+  assert.equal(parsed.kind, "ok");
+  return String(await describeExposures(listPrivilegedPaths(parsed.configuration)));
+}
+
 test("the groups after a change of user", { skip }, async (parent) => {
   process.umask(0o022);
   replaceAccounts(temporaryDirectory(parent));
@@ -127,6 +137,21 @@ test("the groups after a change of user", { skip }, async (parent) => {
   }
   await parent.test("an alert agent has the user's groups", async (context) => {
     assert.equal(await groupsOfAlert(context), USER_GROUPS);
+  });
+  await parent.test("a script is audited if its user is a member of haclient", async (context) => {
+    const { script } = createRecorder(context);
+    const warning = /^job gives root access to whoever can change .* not in the group root or haclient/;
+    for (const agent of ["check", "process"]) {
+      for (const name of ["member", "4010", "member:extra"])
+        assert.match(await audit(`${agent} params command=${script} user=${name}`), warning, `${agent} ${name}`);
+      for (const name of ["app", "app:extra", "absent"])
+        assert.equal(await audit(`${agent} params command=${script} user=${name}`), "", `${agent} ${name}`);
+    }
+    assert.match(await audit(`check params command=${script} user="absent member"`), warning);
+    assert.match(
+      await audit(`process params command=true meta check=command:${script} check-user=member op monitor interval=5s`),
+      warning,
+    );
   });
   await parent.test("a worker has only the primary group", () => assert.equal(groupsOfWorker(), "4001\n"));
   await parent.test("the witness has the user's groups", async (context) => {
