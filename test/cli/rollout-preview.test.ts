@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { AS_ROOT, openCluster, WEB } from "./support/proxy-file.js";
 
@@ -21,4 +21,19 @@ test("an expired certificate needs --force to become the first of a bundle", AS_
   const expired = readFileSync("test/fixtures/expired.crt", "utf8");
   assert.match(await push(valid + expired), /^0 /);
   assert.match(await push(expired + valid, "--dry-run"), /^107 .*expired on 2020-01-31.*--force/);
+});
+
+test("a source that another user can change is used, with one warning", AS_ROOT, async (context) => {
+  const { runner, directory, push } = await openCluster(context, WEB);
+  assert.doesNotMatch(await push("good too", "--dry-run"), /another user/);
+  const open = `${directory}/open`;
+  mkdirSync(open);
+  chmodSync(open, 0o777);
+  for (const name of ["a", "b"]) writeFileSync(`${open}/${name}`, "good");
+  for (const command of ["push /proxy.cfg", "add /a.map /b.map"]) {
+    const args = ["file", ...command.split(" "), "--from", `${open}/a`, "--from", `${open}/b`];
+    const { exitCode, stderr } = await runner.run("crm", args);
+    assert.equal(exitCode, 0, stderr);
+    assert.equal(stderr.match(/WARNING: another user can change \S+open,/g)?.length, 1, stderr);
+  }
 });

@@ -17,6 +17,7 @@ import { findMaintainer } from "../../../formats/managed-files/maintainers.js";
 import { fileProblems } from "../../../status/resources/files.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { warnOfUntrustedInput } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { confirmDeletions } from "./deletions.js";
@@ -39,9 +40,22 @@ export async function addFiles(call: Invocation): Promise<number> {
   }
   const paths = args.map((name) => resolve(name));
   const updates: FileUpdate[] = [];
-  for (const [index, sources] of assignSources(paths, options.from).entries())
+  for (const [index, sources] of (await chooseSources(call, paths)).entries())
     updates.push(await registration(session, state, paths[index] ?? "", sources, options));
   return rollOut(call, await addLinkTargets(call, state, updates));
+}
+
+/**
+ * Returns the sources of each path, and warns if another user can change one: a proxy's configuration can run code as root.
+ * That is no reason to refuse, because the account that renews certificates often owns them.
+ */
+async function chooseSources(
+  { options, session }: Invocation,
+  paths: readonly string[],
+): Promise<(readonly string[])[]> {
+  const sources = assignSources(paths, options.from);
+  await warnOfUntrustedInput(session, sources.flat());
+  return sources;
 }
 
 /** Returns the updates, and those that give the other nodes the targets of their links as they are on this node. */
@@ -91,9 +105,9 @@ export async function pushFiles(call: Invocation): Promise<number> {
 
 async function pushSelected(call: Invocation, state: ClusterState, files: readonly ManagedFile[]): Promise<number> {
   const { args, options, session } = call;
-  const sources = assignSources(
+  const sources = await chooseSources(
+    call,
     files.map(({ path }) => path),
-    options.from,
   );
   const unsettled = fileProblems(state, Date.now()).flatMap(({ kind, path }) =>
     (kind === "outdated" && args.length > 0) || (kind === "refused-renewal" && options.from !== undefined) ? path : [],
