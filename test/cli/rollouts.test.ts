@@ -48,6 +48,22 @@ test("an expired certificate replaces a valid one only with --force or in a roll
   assert.match(await push(expired + key), /^107 .*expired on 2020-01-31/, "a secret file");
 });
 
+test("a certificate that is not valid yet needs --force, unless clocks can explain it", AS_ROOT, async (context) => {
+  const { directory, push } = await openCluster(context, WEB);
+  const authority = await CertificateAuthority.create(directory);
+  const validIn = async (minutes: number) =>
+    readFileSync((await authority.issue("site", { days: { from: minutes / (24 * 60), to: 30 } })).certFile, "utf8");
+  const valid = await validIn(0);
+  const early = await validIn(60);
+
+  assert.match(await push(valid), /^0 /);
+  assert.match(await push(early, "--yes"), /^107 .*is not valid before \d{4}-\d\d-\d\d \d\d:\d\d UTC.*--force/);
+  assert.match(await push(valid + early), /^0 /, "only the first certificate counts");
+  assert.match(await push(await validIn(3)), /^0 /);
+  assert.match(await push(early, "--force"), /^0 /);
+  assert.match(await push(early + valid), /^0 /, "no valid certificate is replaced");
+});
+
 test("adding an expired certificate names the expiry if another node's is valid", AS_ROOT, async (context) => {
   const { cluster, runner, directory } = await openCluster(context, WEB);
   const authority = await CertificateAuthority.create(directory);

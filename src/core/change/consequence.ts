@@ -142,6 +142,8 @@ export type Consequence =
     }
   /** `expiredOn` is a date, such as 2026-01-31. */
   | { readonly kind: "expired-certificate"; readonly path: string; readonly expiredOn: string }
+  /** `validFrom` is a time, such as 2026-01-31 09:30 UTC. */
+  | { readonly kind: "future-certificate"; readonly path: string; readonly validFrom: string }
   /** `difference` completes "FILE on NODE ...". */
   | { readonly kind: "overwrite-file"; readonly path: string; readonly node: NodeName; readonly difference: string };
 
@@ -253,6 +255,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `the reload will end the drain of ${subject} on ${consequence.node} early: ${describeStopLimit(consequence.stopLimit)}`;
     case "expired-certificate":
       return `the valid certificate in ${consequence.path} will be replaced with one that expired on ${consequence.expiredOn}`;
+    case "future-certificate":
+      return `the valid certificate in ${consequence.path} will be replaced with one that is not valid before ${consequence.validFrom}`;
     case "overwrite-file":
       return `${consequence.path} on ${consequence.node} will be overwritten, but it ${consequence.difference}`;
   }

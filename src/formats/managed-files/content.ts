@@ -19,16 +19,23 @@ export function contentHash(content: Buffer): string {
   return createHash("sha256").update(content).digest("hex");
 }
 
-/** Returns when each certificate in the content expires, in milliseconds since 1970. */
-function certificateExpiries(content: Buffer): number[] {
-  return [...content.toString("latin1").matchAll(CERTIFICATE_BLOCK)].flatMap(([pem]) => expiryOf(pem));
+/** In milliseconds since 1970. */
+export interface Validity {
+  readonly validFrom: number;
+  readonly validTo: number;
+}
+
+/**
+ * Returns the validity of the first certificate in the content, or undefined if it has none. That is the server's
+ * certificate. A chain may include an expired cross-signed root that no client needs.
+ */
+export function certificateValidity(content: Buffer): Validity | undefined {
+  return [...content.toString("latin1").matchAll(CERTIFICATE_BLOCK)].flatMap(([pem]) => validityOf(pem) ?? [])[0];
 }
 
 export function toFileData(content: Buffer): FileData {
-  const expiries = certificateExpiries(content);
-  const data = { hash: contentHash(content), size: content.length };
-  // The server's certificate comes first. A chain may include an expired cross-signed root that no client needs.
-  return expiries[0] === undefined ? data : { ...data, expires: expiries[0] };
+  const validity = certificateValidity(content);
+  return { hash: contentHash(content), size: content.length, ...(validity && { expires: validity.validTo }) };
 }
 
 /**
@@ -66,7 +73,10 @@ function isDerKey(key: Buffer, type: "pkcs8" | "pkcs1" | "sec1"): boolean {
   return unlessThrown(() => createPrivateKey({ key, format: "der", type }).type === "private") ?? false;
 }
 
-function expiryOf(pem: string): number[] {
+function validityOf(pem: string): Validity | undefined {
   // The resource's validation reports a certificate that it cannot use.
-  return unlessThrown(() => [Date.parse(new X509Certificate(pem).validTo)].filter(Number.isFinite)) ?? [];
+  const certificate = unlessThrown(() => new X509Certificate(pem));
+  if (!certificate) return undefined;
+  const validTo = Date.parse(certificate.validTo);
+  return Number.isFinite(validTo) ? { validFrom: Date.parse(certificate.validFrom) || 0, validTo } : undefined;
 }

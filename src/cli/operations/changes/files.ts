@@ -10,15 +10,19 @@ import {
   NO_FILES,
   valuesOn,
 } from "../../../core/cib/files/managed-files.js";
+import type { Millis } from "../../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { formatExpiry } from "../../../core/services/certificates.js";
-import { contentHash, toFileData } from "../../../formats/managed-files/content.js";
+import { certificateValidity, contentHash, type Validity } from "../../../formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../../formats/managed-files/template.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { compareVersions } from "../file-differences.js";
 import type { SessionServices } from "../session-services.js";
+
+/** A renewal is pushed seconds after it was issued, and the issuer's clock may be ahead of this node's. */
+const CLOCK_TOLERANCE_MS: Millis = 5 * 60_000;
 
 /** A node's copy of a file. */
 export type NodeCopy = { readonly node: NodeName } & (
@@ -146,26 +150,52 @@ export async function overwrittenFiles(
 }
 
 /**
- * Returns a consequence if the update replaces a valid certificate with one that has expired. Only the first
- * certificate of a file counts. A rollback or a restore brings no new content, so it has no such consequence.
+ * Returns a consequence if the update replaces a valid certificate with one that has expired or is not valid yet. Only the
+ * first certificate of a file counts. A rollback or a restore brings no new content, so it has no such consequence.
  */
-export async function expiredCertificate(
+export async function invalidCertificate(
   session: SessionServices,
   state: ClusterState,
   { path, data }: FileUpdate,
 ): Promise<Impact> {
   const now = Date.now();
-  if (data?.expires === undefined || data.expires >= now) return [];
-  const managed = findFile(state.revision.files?.current ?? [], path);
-  const replaced = managed ? [managed] : await readFileData(session, state, path);
-  if (!replaced.some(({ expires }) => expires !== undefined && expires >= now)) return [];
-  return [{ kind: "expired-certificate", path, expiredOn: formatExpiry(data.expires), severity: "dangerous" }];
+  const next = data && (await readValidity(session, { ...data, path }));
+  if (!next || isValidAt(now, next)) return [];
+  const replaced = await readReplacedValidities(session, state, path);
+  if (!replaced.some((each) => isValidAt(now, each))) return [];
+  if (next.validTo < now)
+    return [{ kind: "expired-certificate", path, expiredOn: formatExpiry(next.validTo), severity: "dangerous" }];
+  const validFrom = `${new Date(next.validFrom).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  return [{ kind: "future-certificate", path, validFrom, severity: "dangerous" }];
 }
 
-/** Returns the hash, size and expiry of the copies of all nodes that send their content. */
-async function readFileData(session: SessionServices, state: ClusterState, path: string): Promise<FileData[]> {
+function isValidAt(now: number, { validFrom, validTo }: Validity): boolean {
+  return validFrom <= now + CLOCK_TOLERANCE_MS && now <= validTo;
+}
+
+/**
+ * Returns the validity of the first certificate in a content, if any. The cluster records only the expiry, so the
+ * certificate counts as started if this node lacks the content.
+ */
+async function readValidity(
+  session: SessionServices,
+  file: FileData & { readonly path: string },
+): Promise<Validity | undefined> {
+  if (file.expires === undefined) return undefined;
+  const content = await session.contents.read(file).catch(ignoring(ExitCode.temporary));
+  return (content && certificateValidity(content)) ?? { validFrom: 0, validTo: file.expires };
+}
+
+/** Returns the validity of the cluster's version of a file, or else of the copies of all nodes that send their content. */
+async function readReplacedValidities(
+  session: SessionServices,
+  state: ClusterState,
+  path: string,
+): Promise<Validity[]> {
+  const managed = findFile(state.revision.files?.current ?? [], path);
+  if (managed) return [await readValidity(session, managed)].filter((each) => each !== undefined);
   const copies = await readCopies(session, state, path);
-  return copies.flatMap((copy) => (copy.kind === "read" && copy.content ? toFileData(copy.content) : []));
+  return copies.flatMap((copy) => (copy.kind === "read" && copy.content && certificateValidity(copy.content)) || []);
 }
 
 /**

@@ -90,8 +90,8 @@ export async function predictChange(
   if (!state) return { impact: [] };
   const files: Impact[] = [];
   for (const update of changes.flatMap((change) => (change.kind === "roll-out-files" ? change.files : []))) {
-    const { expiredCertificate, overwrittenFiles } = await import("./files.js");
-    files.push(await overwrittenFiles(session, state, update), await expiredCertificate(session, state, update));
+    const { invalidCertificate, overwrittenFiles } = await import("./files.js");
+    files.push(await overwrittenFiles(session, state, update), await invalidCertificate(session, state, update));
   }
   for (const file of changes.flatMap((change) => (change.kind === "restore-backup" && change.files?.current) || []))
     files.push(await (await import("./files.js")).restoredFile(session, state, file));
