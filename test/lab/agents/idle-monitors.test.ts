@@ -1,4 +1,4 @@
-/** The recurring monitors of the servers, as the executor runs them: within its process, with memory between runs. */
+/** The recurring actions of the servers, as the executor runs them: within its process, with memory between runs. */
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -16,17 +16,30 @@ import { inLab } from "../support/in-lab.js";
 import { httpGet } from "./http-client.js";
 import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
 
+interface Outcome {
+  readonly rc: number;
+  /** Whether any child process has run meanwhile. */
+  readonly hasForked: boolean;
+}
+
 class MonitoredServer extends ServerUnderTest {
   private readonly agents = new BuiltInAgents();
   attributes: Values = {};
   unloaded: UnloadedReport | undefined;
   private log = "";
 
-  /** Resolves with the exit code, and with whether any child process has run meanwhile. */
-  async monitor(params: Params = {}): Promise<{ rc: number; hasForked: boolean }> {
-    const defaults = { url: this.url, CRM_meta_interval: "1000" };
+  monitor(params: Params = {}): Promise<Outcome> {
+    return this.runInProcess("monitor", { CRM_meta_interval: "1000", ...params });
+  }
+
+  /** Runs the readiness test that a node repeats while the server runs well. */
+  testReadiness(): Promise<Outcome> {
+    return this.runInProcess("ready", { CRM_meta_only_certificates: "true" });
+  }
+
+  private async runInProcess(action: string, params: Params): Promise<Outcome> {
     // The launcher starts the programs, so only the trace shows them.
-    const environment = { ...this.environment({ ...defaults, ...params }), OCF_TRACE_RA: "1" };
+    const environment = { ...this.environment({ url: this.url, ...params }), OCF_TRACE_RA: "1" };
     const host: AgentHost = {
       publishUnloaded: (report) => {
         this.unloaded = report;
@@ -36,7 +49,7 @@ class MonitoredServer extends ServerUnderTest {
       },
     };
     const before = childPageFaults();
-    const result = await this.agents.run({ type: this.agent, action: "monitor", environment, timeoutMs: 60_000, host });
+    const result = await this.agents.run({ type: this.agent, action, environment, timeoutMs: 60_000, host });
     if (result.kind !== "exited") throw new Error(JSON.stringify(result));
     this.log = result.stderr;
     return { rc: result.rc, hasForked: childPageFaults() !== before || this.log.includes(": running ") };
@@ -69,6 +82,14 @@ await inLab(import.meta.url, () => {
       for (const pid of pids) signalProcess(pid, "SIGKILL");
       await eventually("the server has exited", () => assert.ok(!pids.some(alive)));
       assert.deepEqual(await subject.monitor(), { rc: 7, hasForked: false });
+    });
+
+    // One program a minute would keep the launcher running on every idle node.
+    serverTest(kind, "the readiness test of a running server starts no process", async (subject) => {
+      assert.equal((await subject.run("start")).rc, 0);
+      // The first test may ask the program for its defaults.
+      await subject.testReadiness();
+      assert.deepEqual(await subject.testReadiness(), QUIET);
     });
 
     serverTest(kind, "a quiet monitor notices an edit", async (subject) => {

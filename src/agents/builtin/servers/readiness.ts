@@ -34,7 +34,7 @@ import { skipValidation } from "./validation.js";
 /** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Leaves the server alone. */
 export async function checkReadiness(server: Server, runner: ServerRunner): Promise<void> {
   const { call, settings, unit, warnings } = server;
-  if (call.parameter("CRM_meta_only_certificates") === "true") return checkRunningServer(server, runner);
+  if (isTestOfRunningServer(call)) return checkRunningServer(server, runner);
   const { isStrict, isAdded, isCandidate, replaces, servedAddresses } = call.proposal;
   // A new service must not depend on the last good configuration, or compete with a systemd unit after the next boot.
   const unitWarning = checkStartAtBoot(server);
@@ -71,6 +71,11 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   if (unitWarning) warnings.push(unitWarning);
   await warnAboutExposure(server, reader, usable, isNew);
   if (isNew || replaces) await explainStart(server, runner);
+}
+
+/** Returns whether the call is the short readiness test that a node repeats while the server runs well. */
+export function isTestOfRunningServer(call: AgentCall): boolean {
+  return call.action === "ready" && call.parameter("CRM_meta_only_certificates") === "true";
 }
 
 /** Warns of what can go wrong while the server runs well: a certificate expires, or a path gets another writer. */

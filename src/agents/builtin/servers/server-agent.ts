@@ -42,7 +42,7 @@ import { checkHealth, FULL_CHECK_LEVEL } from "./health.js";
 import { reportInputs } from "./input-report.js";
 import { type Comparison, LoadedFiles, readLoadState } from "./loaded-files.js";
 import { PortWatch } from "./ports.js";
-import { checkReadiness, checkStartAtBoot } from "./readiness.js";
+import { checkReadiness, checkStartAtBoot, isTestOfRunningServer } from "./readiness.js";
 import {
   describeServer,
   type Inspection,
@@ -71,7 +71,7 @@ export class ServerAgent implements BuiltInAgent {
 
   async run(call: AgentCall): Promise<void> {
     const server = await this.describe(call);
-    if (call.action !== "monitor" && call.action !== "stop") await validate(server);
+    if (needsValidation(call)) await validate(server);
     await this.dispatch(server);
     if (server.warnings.length > 0) throw new AgentFailure(OcfRc.degraded, server.warnings.join("; "));
   }
@@ -335,6 +335,14 @@ function mayAdopt({ call, unit }: Server): boolean {
 
 function isManaged(call: AgentCall): boolean {
   return call.parameter("CRM_meta_is_managed") !== "false";
+}
+
+/**
+ * Returns whether the action begins with `validate`. That runs a program, so a recurring action of a running server
+ * would keep the launcher alive on an idle node. The cluster discards the errors of such a readiness test anyway.
+ */
+function needsValidation(call: AgentCall): boolean {
+  return call.action !== "monitor" && call.action !== "stop" && !isTestOfRunningServer(call);
 }
 
 async function validate(server: Server): Promise<void> {
