@@ -101,7 +101,7 @@ const GOALS: readonly (readonly [string, Figure, Figure | undefined, number])[] 
     [PACEMAKER, "idle", "standbyCpu"],
     4,
   ],
-  ["Processes on the idle holder", [QUORATE, "idle", "processes"], undefined, 5],
+  ["Processes on the idle holder", [QUORATE, "idle", "processes"], undefined, 4],
 ];
 
 export function formatComparison(outcomes: Outcomes): string {
