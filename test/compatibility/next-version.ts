@@ -4,7 +4,8 @@
  *
  * - The cluster property `change-ticket`. An older version takes it for a custom property.
  * - The field `ticket` of a revision, which records that property in each later change. An older version cannot decode it.
- * - A field in every heartbeat, and the next minor version of the protocol. An older version must tolerate both.
+ * - A field in every heartbeat, in every request to the witness and in every answer, and the next minor version of the
+ *   protocol. An older version must tolerate them.
  */
 import { chmodSync, cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -28,8 +29,11 @@ const SOURCES = [
   "systemd",
 ];
 
-/** One change for each file. `$&` in a replacement stands for the text that was found. */
-const PATCH: Readonly<Record<string, readonly [find: RegExp, replacement: string]>> = {
+/** `$&` in a replacement stands for the text that was found. A pattern must match once, unless `places` says otherwise. */
+type Change = readonly [find: RegExp, replacement: string, places?: number];
+
+/** One change for each file. */
+const PATCH: Readonly<Record<string, Change>> = {
   "package.json": [/"version": ".*"/, `"version": "${NEXT_VERSION}"`],
   "tsconfig.json": [/"include": .*\]/, '"include": ["src"]'],
   "src/core/cib/revisions/feature-level.ts": [
@@ -55,17 +59,23 @@ const PATCH: Readonly<Record<string, readonly [find: RegExp, replacement: string
   "proto/heartbeat.proto": [/message PeerInfo \{/, "$& optional string edition = 1000;"],
   "src/wire/codecs/heartbeat.ts": [/record<PeerInfo>\(\{/, "$& edition: optional(text),"],
   "src/core/node/peers/peer-info.ts": [/version: state\.settings\.version,/, '$& edition: "next",'],
+  "src/core/witness/messages.ts": [/export interface Witness(Request|Response) \{/, "$& readonly edition?: string;", 2],
+  "proto/witness.proto": [/message Witness(Request|Response) \{/, "$& optional string edition = 1000;", 2],
+  "src/wire/codecs/witness.ts": [/ (request|response): \{/, "$& edition: optional(text),", 2],
+  "src/core/witness/client.ts": [/const request: WitnessRequest = \{/, '$& edition: "next",'],
+  "src/core/witness/arbiter.ts": [/const response = \{/, '$& edition: "next",'],
   "src/wire/frames.ts": [/(?<=const PROTOCOL = \{ major: \d+, minor: )\d+/, `${PROTOCOL.minor + 1}`],
 };
 
-/** Returns the new text of each changed file. Throws unless each change applies in exactly one place. */
+/** Returns the new text of each changed file. Throws unless each change applies in the expected number of places. */
 export function patchedFiles(): readonly { readonly file: string; readonly text: string }[] {
-  return Object.entries(PATCH).map(([file, [find, replacement]]) => {
+  return Object.entries(PATCH).map(([file, [find, replacement, places = 1]]) => {
     const original = readFileSync(join(PROJECT, file), "utf8");
-    const matches = original.match(new RegExp(find, "g"))?.length ?? 0;
-    if (matches !== 1)
+    const pattern = new RegExp(find, "g");
+    const matches = original.match(pattern)?.length ?? 0;
+    if (matches !== places)
       throw new Error(`${file} has ${matches} matches of ${find}; update PATCH in test/compatibility/next-version.ts`);
-    return { file, text: original.replace(find, replacement) };
+    return { file, text: original.replace(pattern, replacement) };
   });
 }
 
