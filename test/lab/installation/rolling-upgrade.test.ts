@@ -15,10 +15,9 @@ import { PROJECT } from "../../../lab/common/project.js";
 import type { Lab } from "../../../lab/lab.js";
 import type { AddressWatch } from "../../../lab/measure/address-watch.js";
 import { type LoadResult, startLoad } from "../../../lab/measure/load.js";
-import { HAPROXY_CONFIG } from "../../../lab/services/proxied-site.js";
 import { buildNextVersion, NEXT_LEVEL, NEXT_VERSION } from "../../compatibility/next-version.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
-import { type Layout, type Node, PROXY_FILE, UpgradedCluster } from "./upgraded-cluster.js";
+import { type Layout, type Node, PROXY_CONFIG, PROXY_FILE, UpgradedCluster } from "./upgraded-cluster.js";
 
 const LAYOUTS: readonly Layout[] = [
   { title: "three nodes", name: "trio", size: 3, hasWitness: false, mode: "leases" },
@@ -57,8 +56,10 @@ function testUpgrade(lab: () => Lab, layout: Layout, next: string): void {
   }
 
   async function install(node: Node, version: string): Promise<void> {
+    const proxies = node.listProxyPids();
     await node.install(version);
     await cluster.waitUntilHealthy(node);
+    assert.deepEqual(node.listProxyPids(), proxies, "HAProxy was neither restarted nor reloaded");
   }
 
   function testWitnessInstallation(title: string, version: string): void {
@@ -141,7 +142,7 @@ function testUpgrade(lab: () => Lab, layout: Layout, next: string): void {
 
   step("a file and a new key are rolled out to both versions", async () => {
     await first.crm("file", "add", PROXY_FILE, "--resource", "lb-proxy");
-    const content = `${HAPROXY_CONFIG}# edited\n`;
+    const content = `${PROXY_CONFIG}# edited\n`;
     writeFileSync(join(first.machine.disk, PROXY_FILE), content);
     await first.crm("file", "push", PROXY_FILE);
     for (const node of cluster.nodes) assert.equal(node.read(PROXY_FILE), content);

@@ -14,13 +14,18 @@ import type { Lab } from "../../../lab/lab.js";
 import { holdsAddress } from "../../../lab/measure/address-watch.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { mountPrivateDirectories } from "../../../lab/namespaces/private-mounts.js";
-import { signalProcess } from "../../../lab/namespaces/processes.js";
+import { isProgram, signalProcess } from "../../../lab/namespaces/processes.js";
 import { HAPROXY_CONFIG } from "../../../lab/services/proxied-site.js";
 import { formatDuration } from "../../../src/core/model/duration.js";
 import { witnessLeaseMs } from "../../../src/core/witness/client.js";
 import { eventually } from "../support/eventually.js";
 
 export const PROXY_FILE = "/etc/haproxy/haproxy.cfg";
+/**
+ * The rollout of a file reloads HAProxy. Without this option, the old worker then closes its idle connections, and a
+ * request that a client is just sending on one fails.
+ */
+export const PROXY_CONFIG = `${HAPROXY_CONFIG}  option idle-close-on-response\n`;
 
 export interface Layout {
   readonly title: string;
@@ -56,6 +61,10 @@ export class Node {
   async install(version: string): Promise<void> {
     this.installed = version;
     await this.crm("cluster", "restart");
+  }
+
+  listProxyPids(): number[] {
+    return this.machine.processes().flatMap((each) => (isProgram(each, "haproxy") ? each.pid : []));
   }
 
   read(path: string): string {
@@ -136,7 +145,7 @@ export class UpgradedCluster {
     for (const { machine } of nodes) {
       writeFileSync(join(machine.disk, "etc/quorate/key"), "ab".repeat(32), { mode: 0o600 });
       writeFileSync(join(machine.disk, "etc/quorate/quorate.yaml"), JSON.stringify(settings));
-      writeFileSync(join(machine.disk, PROXY_FILE), HAPROXY_CONFIG);
+      writeFileSync(join(machine.disk, PROXY_FILE), PROXY_CONFIG);
     }
     const [first] = nodes;
     await witness?.setUp(layout.name, first);
