@@ -14,12 +14,12 @@ export function withDocumentedAddresses(output: string): string {
 }
 
 /**
- * Returns the first `sh` block under the heading of a guide in docs/how-to, with the lab's addresses. `crm setup` asks
- * no question.
+ * Returns an `sh` block under the heading of a guide in docs/how-to, with the lab's addresses. `index` counts the blocks
+ * from 0. `crm setup` asks no question.
  */
-export function documentedCommands(guide: string, heading: string): string {
+export function documentedCommands(guide: string, heading: string, index = 0): string {
   const [, section = ""] = readFileSync(join(PROJECT, "docs/how-to", guide), "utf8").split(`# ${heading}\n`);
-  const commands = /```sh\b[^\n]*\n(.*?)```/s.exec(section)?.[1];
+  const commands = [...section.matchAll(/```sh\b[^\n]*\n(.*?)```/gs)][index]?.[1];
   if (commands === undefined) throw new LabError(`${guide} has no commands under "${heading}"`);
   return commands.replaceAll("crm setup ", "crm --yes setup ").replaceAll(DOCUMENTED_SUBNET, LAB_SUBNET);
 }
