@@ -133,10 +133,12 @@ test("resources can be moved, banned, cleared and cleaned up", async () => {
     { daemon },
     `
 $ crm_resource -M -r vip -N lb2
+! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
 ! INFO: add-location done
 ! INFO: Use \`crm resource clear vip\` to remove this constraint
 > {"kind":"edit","edit":{"kind":"add-location","resource":"vip","node":"lb2","score":1000000},"comment":"crm_resource -M -r vip -N lb2"}
 $ crm_resource -M -r vip
+! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
 ! WARNING: vip, haproxy will no longer fail over if lb2 is lost: constraints allow no other node
 ! INFO: add-location done
 ! INFO: Use \`crm resource clear vip\` to remove this constraint

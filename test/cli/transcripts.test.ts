@@ -126,6 +126,7 @@ $ crm node standby lb2
 ! INFO: standby node lb2
 > {"kind":"edit","edit":{"kind":"node-attribute","node":"lb2","set":{"standby":"on"},"remove":[]},"comment":"crm node standby lb2"}
 $ crm node standby reboot
+! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
 ! INFO: standby node lb1
 > {"kind":"set-status-attributes","node":"lb1","set":{"standby":"on"},"remove":[]}
 $ crm node standby lb9
@@ -150,6 +151,7 @@ $ crm resource stop vip
 ! WARNING: haproxy will stop on lb1, and no node will take over: haproxy is in group g-web after vip, which will stop
 > {"kind":"edit","edit":{"kind":"resource-meta","resource":"vip","set":{"target-role":"Stopped"},"remove":[]},"comment":"crm resource stop vip"}
 $ crm resource move g-web lb2
+! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
 ! INFO: g-web moves to lb2; no constraint was added
 > {"kind":"move","resource":"g-web","to":"lb2"}
 $ crm resource move g-web lb1
@@ -160,6 +162,7 @@ $ crm resource move g-web
 ! ERROR: resource.move: Move requires either a target node or 'force'
 exit 64
 $ crm resource move g-web lb2 --pin
+! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
 ! INFO: Move constraint created for g-web to lb2
 ! INFO: Use \`crm resource clear g-web\` to remove this constraint
 > {"kind":"edit","edit":{"kind":"add-location","resource":"g-web","node":"lb2","score":1000000},"comment":"crm resource move g-web lb2 --pin"}

@@ -148,12 +148,14 @@ export type Consequence =
   | { readonly kind: "overwrite-file"; readonly path: string; readonly node: NodeName; readonly difference: string };
 
 /**
- * - `harmless`: clients do not notice it, or it is the routine purpose of the command, such as the moves of a standby.
+ * - `harmless`: clients do not notice it.
+ * - `expected`: clients may notice it, but it is part of the routine work that the command does, such as the move of a
+ *   unit. It is always reported, and never the cause of a question.
  * - `requested`: an interruption that the command names.
  * - `harmful`: an interruption or a risk that the command does not name.
  * - `dangerous`: an outage, a loss of data or a way to root that hardly anyone wants, so it needs `--force`.
  */
-export type Severity = "harmless" | "requested" | "harmful" | "dangerous";
+export type Severity = "harmless" | "expected" | "requested" | "harmful" | "dangerous";
 
 export type Impact = readonly (Consequence & { readonly severity: Severity })[];
 

@@ -15,6 +15,7 @@ import type { ClusterState } from "../protocol/client-api.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import type { Settings } from "../scheduler/resolve/settings.js";
+import { isHelper } from "../scheduler/services.js";
 import { repairableFailures, resumedFailures } from "../scheduler/suspended-failures.js";
 import { type Forecast, forecast, type TrialFailure } from "../services/forecast.js";
 import { applyChange, type Change, isPartOf } from "./change.js";
@@ -71,7 +72,7 @@ export function predictImpact(
     (node) => future.state.status.nodes[node]?.state === "member",
   );
   const losesQuorum = !future.state.quorate && remaining.length > 0 && baseline().state.quorate;
-  const rate = (consequence: Consequence) => ({ ...consequence, severity: severityOf(consequence, changes, state) });
+  const rate = (consequence: Consequence) => ({ ...consequence, severity: severityOf(consequence, changes, state, current.settings) });
   const failedChecks = [...new Set([...future.failures, ...checks])].flatMap((check) => {
     const isNew = !current.settings.resourcesById.has(check.resource);
     const isToBlame = (id: ResourceId) => isNew || serviceOf(id, settings) === serviceOf(check.resource, settings);
@@ -166,17 +167,19 @@ function withoutProblems(state: ClusterState, resources: readonly ResourceId[]):
   return { ...state, status: { ...state.status, nodes } };
 }
 
-function severityOf(consequence: Consequence, changes: readonly Change[], state: ClusterState): Severity {
+function severityOf(consequence: Consequence, changes: readonly Change[], state: ClusterState, settings: Settings): Severity {
   switch (consequence.kind) {
     case "start":
     case "promote":
     case "reload":
     case "stop-instances":
       return "harmless";
-    case "move":
-      return consequence.keepsSessions || changes.some((change) => asksForMove(change, consequence, state))
-        ? "harmless"
-        : "harmful";
+    case "move": {
+      if (consequence.keepsSessions) return consequence.stopLimit ? "expected" : "harmless";
+      if (!changes.some((change) => asksForMove(change, consequence, state))) return "harmful";
+      const moved = settings.resourcesById.get(consequence.resource);
+      return moved?.kind === "primitive" && isHelper(moved) ? "harmless" : "expected";
+    }
     case "stop":
     case "demote":
     case "restart":

@@ -55,6 +55,8 @@ interface Review {
  * | `script` | No terminal | Warns | Refuses | Refuses |
  * | `consented` | `--yes` | Warns | Warns | Refuses |
  * | `forced`, `tool` | `--force`, or a tool of Pacemaker | Warns | Warns | Warns |
+ *
+ * Every mode warns of an expected consequence. If there is a question, the warning comes before it.
  */
 type Mode = "decline" | "ask" | "script" | "consented" | "forced" | "tool";
 
@@ -146,7 +148,7 @@ async function decide(
   const news = impact.filter((each) => !known.has(JSON.stringify(each)));
   const lines = (...severities: readonly Severity[]) =>
     describeImpact(news.filter(({ severity }) => severities.includes(severity)));
-  const harms = lines("dangerous", "harmful", "requested");
+  const harms = lines("dangerous", "harmful", "requested", "expected");
   // An invalid change must get its error, not a warning or a question about an impact that it cannot have.
   if (isLive && harms.length > 0) await validate(session, changes);
 
@@ -166,13 +168,14 @@ async function decide(
   if (unconfirmed.length > 0 && mode === "script")
     throw unsafe([...unconfirmed, "nothing was changed; to accept this, run the command again with --yes"].join("\n"));
 
-  const asksAboutImpact = asks(mode) && harms.length > 0;
-  if (confirmation || asksAboutImpact || awaitsConsent) {
+  const asksAboutImpact = asks(mode) && lines("dangerous", "harmful", "requested").length > 0;
+  const hasQuestion = confirmation !== undefined || asksAboutImpact || awaitsConsent;
+  if (hasQuestion) {
     const notice = [...(confirmation?.notice ?? []), ...harms.map((line) => `WARNING: ${line}`)];
     if (mode === "decline") for (const line of harms) session.warn(line);
     await ask(session, { question: confirmation?.question ?? "Do you want to make this change", notice });
   }
-  if (!asksAboutImpact) for (const line of lines("dangerous", "harmful")) session.warn(line);
+  if (!(hasQuestion && asks(mode))) for (const line of lines("dangerous", "harmful", "expected")) session.warn(line);
   return impact;
 }
 

@@ -38,6 +38,18 @@ test("a plan names the proxy's limit only if it is shorter than the drain", () =
   assert.deepEqual(limitsIn(3_600_000), [undefined]);
 });
 
+test("a move is reported if the limit ends its sessions", () => {
+  const severitiesWith = (limitMs: number) =>
+    predictImpact(
+      stateWith(limitMs, { runs: ["vip", "haproxy"] }),
+      [{ kind: "stop-nodes", nodes: ["lb1"] }],
+      [],
+      NOW,
+    ).flatMap((each) => (each.kind === "move" && each.resource === "vip" ? each.severity : []));
+  assert.deepEqual(severitiesWith(10_000), ["expected"]);
+  assert.deepEqual(severitiesWith(3_600_000), ["harmless"]);
+});
+
 test("the limit shortens a drain only while the proxy of that address stops", () => {
   const drains = ["other", "vip"].flatMap((id) => [
     [`held-connections.${id}`, "1"],
