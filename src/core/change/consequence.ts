@@ -11,7 +11,7 @@ export type ServiceChange = "start" | "promote" | "reload" | "restart" | "stop" 
 /** Where the first canary test of a reload runs. */
 const CANARY_TEXTS = {
   standby: "a standby tests them first, and they are rolled back if they lose a listener, a backend or a check",
-  holder: "no standby can test them first, so a mistake fails requests until it is rolled back",
+  holder: "they are rolled back if they lose a listener, a backend or a check",
   none: "they will stay even if they lose a listener, a backend or a check",
 };
 
@@ -133,6 +133,16 @@ export type Consequence =
       readonly nodes: readonly NodeName[];
       readonly canary: keyof typeof CANARY_TEXTS;
     }
+  /**
+   * The first node that loads the files of the service `resource` has clients. `absences` has a clause for each node that
+   * would otherwise run the server.
+   */
+  | {
+      readonly kind: "no-standby";
+      readonly resource: ResourceId;
+      readonly node: NodeName;
+      readonly absences: readonly string[];
+    }
   /** A reload closes the connections to the address `resource` that `node` is draining, before the drain's deadline. */
   | {
       readonly kind: "shorten-drain";
@@ -253,6 +263,11 @@ function describe(consequence: Consequence, subject: string): string {
       return `on ${consequence.node}, ${consequence.reason}`;
     case "load-files":
       return `the servers of ${subject} will be reloaded on ${nodes}. A dry run cannot know whether the files are valid and serve clients: ${CANARY_TEXTS[consequence.canary]}`;
+    case "no-standby": {
+      const { node, absences } = consequence;
+      const cause = absences.length > 0 ? `: ${absences.join(", ")}` : "";
+      return `no standby can test the files first, so a mistake will reach the clients of ${subject} on ${node}${cause}`;
+    }
     case "shorten-drain":
       return `the reload will end the drain of ${subject} on ${consequence.node} early: ${describeStopLimit(consequence.stopLimit)}`;
     case "expired-certificate":

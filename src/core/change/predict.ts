@@ -72,7 +72,10 @@ export function predictImpact(
     (node) => future.state.status.nodes[node]?.state === "member",
   );
   const losesQuorum = !future.state.quorate && remaining.length > 0 && baseline().state.quorate;
-  const rate = (consequence: Consequence) => ({ ...consequence, severity: severityOf(consequence, changes, state, current.settings) });
+  const rate = (consequence: Consequence) => ({
+    ...consequence,
+    severity: severityOf(consequence, changes, state, current.settings),
+  });
   const failedChecks = [...new Set([...future.failures, ...checks])].flatMap((check) => {
     const isNew = !current.settings.resourcesById.has(check.resource);
     const isToBlame = (id: ResourceId) => isNew || serviceOf(id, settings) === serviceOf(check.resource, settings);
@@ -167,7 +170,12 @@ function withoutProblems(state: ClusterState, resources: readonly ResourceId[]):
   return { ...state, status: { ...state.status, nodes } };
 }
 
-function severityOf(consequence: Consequence, changes: readonly Change[], state: ClusterState, settings: Settings): Severity {
+function severityOf(
+  consequence: Consequence,
+  changes: readonly Change[],
+  state: ClusterState,
+  settings: Settings,
+): Severity {
   switch (consequence.kind) {
     case "start":
     case "promote":

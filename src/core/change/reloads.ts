@@ -9,6 +9,7 @@ import { inputWithSecrets } from "../client/scheduler-input.js";
 import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../handover/settings.js";
 import { stopLimitOf } from "../handover/stop-limit.js";
 import { memberNames } from "../membership/view.js";
+import { at } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { shellLine } from "../model/shell.js";
 import type { ClusterState } from "../protocol/client-api.js";
@@ -18,35 +19,41 @@ import type { Service } from "../scheduler/services.js";
 import { assessServices } from "../services/assessment.js";
 import type { Change } from "./change.js";
 import type { Impact } from "./consequence.js";
+import { canWait, describeMissingStandbys } from "./missing-standbys.js";
 
 /**
- * Returns one consequence for each service that has a running server to reload, and one for each drain that the reload
- * shortens. `now` is in milliseconds since 1970.
+ * Returns one consequence for each service that has a running server to reload, one for each whose new files no standby
+ * can test, and one for each drain that the reload shortens. `now` is in milliseconds since 1970.
  */
 export function predictReloads(state: ClusterState, change: Change, now: number): Impact {
   const resources = reloadedResources(state, change);
   if (resources.length === 0) return [];
   const input = inputWithSecrets(state, now);
   const members = change.kind === "reload" && change.node ? [change.node] : memberNames(state.view);
-  const nodes = standbysFirst(input, resources, members).flatMap(({ node, isActive }) => (isActive ? node : []));
-  const [first] = nodes;
-  if (!first) return [];
+  const nodesRunning = (ids: readonly ResourceId[]) =>
+    standbysFirst(input, ids, members).flatMap(({ node, isActive }) => (isActive ? node : []));
+  const nodes = nodesRunning(resources);
+  if (nodes.length === 0) return [];
   const hasCanary = change.kind === "roll-out-files" && !change.skipsCanary;
   const view = currentView(input);
   const services = assessServices(state, view, { maxSize: 0 }).filter(({ parts }) =>
     parts.some(({ id }) => resources.includes(id)),
   );
-  // A node that holds any of the services is no standby.
-  const place = services.some((service) => service.nodes.includes(first)) ? "holder" : "standby";
-  const loads: Impact = services.map((service) => {
+  const runningOn = new Map(resources.map((id) => [id, nodesRunning([id])]));
+  const loads = services.flatMap((service): Impact => {
+    const servers = [...runningOn].filter(([id]) => service.parts.some((part) => part.id === id));
+    const firstNodes = servers.flatMap(([, running]) => nodes.find((node) => running.includes(node)) ?? []);
+    // A node that holds any of the services is no standby.
+    const holder = firstNodes.find((node) => services.some((each) => each.nodes.includes(node)));
+    const first = holder ?? firstNodes[0] ?? at(nodes, 0);
     const isTested = hasCanary && planCanary({ ...input, services: [service] }, first, resources);
-    return {
-      kind: "load-files",
-      resource: service.id,
-      nodes,
-      canary: isTested ? place : "none",
-      severity: "harmless",
-    };
+    const canary = isTested ? (holder ? "holder" : "standby") : "none";
+    const load = { kind: "load-files", resource: service.id, nodes, canary, severity: "harmless" } as const;
+    // A service that is down has no clients to lose, and the files may be its repair.
+    if (change.kind !== "roll-out-files" || !holder || service.state === "down") return [load];
+    const absences = [...new Set(servers.flatMap(([id, running]) => describeMissingStandbys(view, id, running)))];
+    const severity = absences.length > 0 && hasCanary && canWait(state, change) ? "harmful" : "expected";
+    return [load, { kind: "no-standby", resource: service.id, node: holder, absences, severity }];
   });
   const drains = services.flatMap((service) =>
     nodes.flatMap((node) => shortenedDrains(view, service, resources, node)),

@@ -84,7 +84,8 @@ export function planComparisons(input: ScheduleInput): ComparisonPlan {
   return { services, requests: Object.fromEntries(requests) };
 }
 
-function allowedByNode(model: Model): Map<NodeName, ReadonlySet<PrimitiveSettings>> {
+/** Returns the primitives that the constraints allow on each node, whatever the health checks say. */
+export function allowedByNode(model: Model): Map<NodeName, ReadonlySet<PrimitiveSettings>> {
   const checkRules = listChecks(model.input.configuration).flatMap(({ dependents }) => dependents);
   const isBan = (source: Source) =>
     LOCATION_BANS.includes(source.kind) &&
