@@ -156,7 +156,10 @@ await inLab(import.meta.url, () => {
       await neighbour.runOrFail(addConflictingAddress);
       const { code, reason } = await vip("start", { ip, conflict_wait: "1s" });
       assert.equal(code, 1);
-      assert.match(reason, new RegExp(`${ip} is in use by another host, 02:00:c6:12:00:33: `));
+      assert.match(
+        reason,
+        new RegExp(`${ip} is in use by another host, 02:00:c6:12:00:33: unless that is a node of this cluster, `),
+      );
       assert.equal(await usesAddress(ip, "eth0"), false);
       assert.equal((await vip("start", { ip, conflict_wait: "0" })).code, 0, "conflict detection is disabled");
       await vip("stop", { ip });

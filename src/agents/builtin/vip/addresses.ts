@@ -118,7 +118,7 @@ export async function requireNoConflict(wanted: readonly Assignment[], waitMs: M
   const [conflict] = await unlessAborted(probeTogether(wanted, waitMs), signal);
   if (!conflict) return;
   const { address, hardwareAddress } = conflict;
-  const reason = `${address} is in use by another host, ${hardwareAddress}: remove the address from that host, or set conflict_wait=0 if it is a router with proxy ARP`;
+  const reason = `${address} is in use by another host, ${hardwareAddress}: unless that is a node of this cluster, remove the address there, or set conflict_wait=0 if it is a router with proxy ARP`;
   throw new AgentFailure(OcfRc.error, reason, { isAddressConflict: true });
 }
 
