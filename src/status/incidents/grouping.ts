@@ -116,6 +116,7 @@ class Grouping {
         this.#members = event.members;
         this.#waiting.clear();
         this.#changes = [];
+        this.#forgetIncidentsOn(event.lost);
         // A DC that already has quorum records no change when a minority joins it.
         if (event.joined.length > 0 && !event.joined.includes(node) && !this.#open.has(`quorum ${node}`))
           this.#regainQuorum(entry);
@@ -167,6 +168,18 @@ class Grouping {
       default:
         return undefined;
     }
+  }
+
+  /**
+   * Keeps later transitions from continuing the incidents whose last failure was on a lost node. After a split, the
+   * journal also has what that node did on its own side, and this side has acted without knowing of it.
+   */
+  #forgetIncidentsOn(lost: readonly string[]): void {
+    const isFailure = ({ event }: JournalEntry) => event.kind === "operation" && isFailedOperation(event);
+    const isOnLostNode = ({ first, entries }: EntryGroup) => lost.includes((entries.findLast(isFailure) ?? first).node);
+    if (this.#active && isOnLostNode(this.#active)) this.#active = undefined;
+    for (const [subject, group] of this.#open)
+      if (subject.startsWith("resource ") && isOnLostNode(group)) this.#open.delete(subject);
   }
 
   #forView(entry: JournalEntry, { members, lost, left, joined }: EventOf<"view">): EntryGroup | undefined {

@@ -35,7 +35,10 @@ export function findLaterRecovery(
   );
   // If the cluster has acted on a failure, the actions tell what is left of it.
   const faults = group.entries.filter(({ event }) => actions.length === 0 || event.kind === "fencing");
-  const problems = [...unfinished.map(actionProblem), ...faults.flatMap(entryProblems)];
+  const problems = [
+    ...unfinished.map((action) => actionProblem(action, journal)),
+    ...faults.flatMap((entry) => entryProblems(entry, journal)),
+  ];
   const later = journal.slice(journal.indexOf(group.first) + 1);
   const ends: number[] = [];
   for (const { since, isEndedBy } of problems) {
@@ -46,7 +49,7 @@ export function findLaterRecovery(
   return ends.length > 0 ? Math.max(...ends) : undefined;
 }
 
-function actionProblem(action: TimedAction): Problem {
+function actionProblem(action: TimedAction, journal: readonly JournalEntry[]): Problem {
   const { resource, operation, node, state } = action;
   const isCloneInstance = resource !== primitiveId(resource);
   // Deleting a resource that cannot be stopped leaves it running.
@@ -56,8 +59,40 @@ function actionProblem(action: TimedAction): Problem {
     isEndedBy: ({ event }) =>
       (state === "failed" && repeatsSuccessfully(event, action)) ||
       (!isStuck && deletes(event, resource)) ||
-      (operation !== "promote" && endsResourceFailure(event, resource, isCloneInstance ? node : undefined)),
+      (operation !== "promote" && endsResourceFailure(event, resource, isCloneInstance ? node : undefined)) ||
+      (operation !== "promote" && !isStuck && !isCloneInstance && reunitesWithHolder(event, action, journal)),
   };
+}
+
+/**
+ * Returns whether the event is a view that ends a split between `node` and a node that runs the resource. That node may
+ * have started it before `node` gave it up, or have run it all along, so no later operation shows the recovery.
+ */
+function reunitesWithHolder(
+  view: JournalEvent,
+  { resource, node }: Pick<DispatchedAction, "resource" | "node">,
+  journal: readonly JournalEntry[],
+): boolean {
+  if (view.kind !== "view" || view.joined.length === 0 || !view.members.includes(node)) return false;
+  const earlier = journal.slice(
+    0,
+    journal.findIndex(({ event }) => event === view),
+  );
+  return view.members.some((other) => {
+    const side = earlier.findLast(({ event }) => event.kind === "view" && event.members.includes(other))?.event;
+    return side?.kind === "view" && !side.members.includes(node) && wasLastSeenRunning(earlier, resource, other);
+  });
+}
+
+/** Returns whether the node's last entry about the resource shows it running. A report of a service outlasts its start. */
+function wasLastSeenRunning(entries: readonly JournalEntry[], resource: string, node: NodeName): boolean {
+  for (const { event, node: origin } of entries.toReversed()) {
+    if (event.kind === "operation" && event.node === node && event.resource === resource)
+      return endsResourceFailure(event, resource);
+    if (event.kind !== "serving" || origin !== node) continue;
+    if (event.periods.some(({ service, end }) => service === resource && !end)) return true;
+  }
+  return false;
 }
 
 function deletes(event: JournalEvent, resource: string): boolean {
@@ -79,13 +114,18 @@ function endsResourceFailure(event: JournalEvent, resource: string, node?: NodeN
   return SHOWS_RUNNING.includes(event.operation) && !isAbsent && (node === undefined || event.node === node);
 }
 
-function entryProblems({ id, time, node, event: fault }: JournalEntry): Problem[] {
+function entryProblems({ id, time, node, event: fault }: JournalEntry, journal: readonly JournalEntry[]): Problem[] {
   const endedBy = (isEndedBy: Problem["isEndedBy"]) => [{ since: time, isEndedBy }];
   switch (fault.kind) {
     case "operation":
     case "repair":
       if (fault.kind === "operation" && !isFailedOperation(fault)) return [];
-      return endedBy(({ event }) => endsResourceFailure(event, fault.resource) || deletes(event, fault.resource));
+      return endedBy(
+        ({ event }) =>
+          endsResourceFailure(event, fault.resource) ||
+          deletes(event, fault.resource) ||
+          reunitesWithHolder(event, { resource: fault.resource, node }, journal),
+      );
     case "check":
       if (fault.isPassing) return [];
       return endedBy(
