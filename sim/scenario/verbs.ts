@@ -47,6 +47,7 @@
  *   address NODE ADDRESS                      add an address to the machine
  *   segment detach|attach NODE...             the clients' network, which is separate from the cluster's links
  *   replug NODE                               the node loses its carrier on that network briefly, and is detached
+ *   carrier lost|ok NODE...                   whether the node has a carrier on that network
  *   listen PORT...                            the ports of all servers, which enables the address probe
  *   ports blocked|filtered|deaf NODE...       its firewall drops packets to them, or only those to a virtual address; nothing listens
  *                                             (only=PORT,... spares the other ports)
@@ -456,6 +457,8 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   segment: ({ world }, { positional: [change = "", ...nodes] }) =>
     setMembers(world.segment.detached, nodes, oneOf(["detach", "attach"], change) === "detach"),
   replug: ({ world }, { positional }) => withoutOutput(() => world.segment.replug(requireArgument(positional, 0))),
+  carrier: ({ world }, { positional: [change = "", ...nodes] }) =>
+    forEachNode(nodes, (node) => world.segment.setCarrier(node, oneOf(["lost", "ok"], change) === "ok")),
   listen: ({ world }, { positional }) =>
     withoutOutput(() => {
       world.segment.ports.listening = positional.map(Number);

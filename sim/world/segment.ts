@@ -17,6 +17,7 @@ export class Segment {
   readonly detached = new Set<NodeName>();
   /** How often each node's interface has lost or gained its carrier. */
   readonly carrierChanges = new Map<NodeName, number>();
+  readonly #withoutCarrier = new Set<NodeName>();
   readonly withoutGateway = new Set<NodeName>();
   /** The share of each node's packets that the segment loses in each direction, from 0 to 1. It affects only probes. */
   readonly loss = new Map<NodeName, number>();
@@ -48,6 +49,14 @@ export class Segment {
   replug(node: NodeName): void {
     this.carrierChanges.set(node, (this.carrierChanges.get(node) ?? 0) + 2);
     this.detached.add(node);
+  }
+
+  /** Pulls the node's cable, or plugs it in. The simulated agents do not notice that. */
+  setCarrier(node: NodeName, hasCarrier: boolean): void {
+    this.carrierChanges.set(node, (this.carrierChanges.get(node) ?? 0) + 1);
+    for (const nodes of [this.#withoutCarrier, this.detached])
+      if (hasCarrier) nodes.delete(node);
+      else nodes.add(node);
   }
 
   reachesGateway(node: NodeName): boolean {
@@ -98,7 +107,11 @@ export class Segment {
       !this.detached.has(each) && !random.chance(1 - (1 - (this.loss.get(each) ?? 0)) ** 2);
     const carrierChanges = this.carrierChanges.get(node) ?? 0;
     if (kind === "gateway")
-      return { carrierChanges, ...(this.hasGateway && { responded: this.reachesGateway(node) && passes(node) }) };
+      return {
+        carrierChanges,
+        ...(this.#withoutCarrier.has(node) && { isLinkDown: true }),
+        ...(this.hasGateway && { responded: this.reachesGateway(node) && passes(node) }),
+      };
     const isHeard = (other: NodeName) => other !== node && passes(node) && passes(other);
     if (kind === "delivery") {
       if (this.machines.get(node)?.resources.active.has(resource)) return { carrierChanges };

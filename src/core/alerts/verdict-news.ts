@@ -7,6 +7,7 @@ import {
   type VerdictMessage,
 } from "../journal/verdict-message.js";
 import type { Millis } from "../model/duration.js";
+import type { NodeName } from "../model/names.js";
 import { printable } from "../model/printable.js";
 
 const MAX_HEADLINE_LENGTH = 200;
@@ -47,6 +48,8 @@ export interface Observation {
   readonly isHealthy: boolean;
   /** The verdict and the problems with their cures, as `crm status` prints them. */
   readonly lines: readonly string[];
+  /** See `VerdictMessage.cutOffFrom`. Empty if that is absent. */
+  readonly cutOffFrom: readonly NodeName[];
 }
 
 export interface News {
@@ -98,8 +101,34 @@ export function writeMessage(news: News, observation: Observation): AddressedMes
     text: truncate(lines.map((line) => toLine(line, MAX_LINE_LENGTH)).join("\n"), MAX_TEXT_LENGTH),
     problems,
     failovers: failovers.map(({ id }) => id),
+    ...(observation.cutOffFrom.length > 0 && { cutOffFrom: observation.cutOffFrom }),
     concerns: [...[...names].flatMap((name) => name ?? []), ...parts],
   };
+}
+
+/**
+ * Returns the message in the form in which a partition with quorum delivers it to a receiver. If `author` was cut off from
+ * some of these `members` when it wrote the message, it says first that the split has ended. An alarm remains one, because all
+ * nodes may have been cut off. A warning was critical only because of that alarm.
+ */
+export function markIfSplitHasEnded(
+  message: VerdictMessage,
+  author: NodeName,
+  members: readonly NodeName[],
+): VerdictMessage {
+  const reached = (message.cutOffFrom ?? []).filter((node) => members.includes(node)).join(", ");
+  if (!reached) return message;
+  const note = `${author} wrote this message while it could not reach ${reached}, so it did not know whether clients were served. The split has ended. If a service is down now, another message follows.`;
+  return {
+    ...message,
+    level: message.level === "critical" && !raisesOutage(message) ? "warning" : message.level,
+    headline: `from a split that has ended: ${message.headline}`,
+    text: `${note}\n\n${message.text}`,
+  };
+}
+
+export function raisesOutage({ problems }: VerdictMessage): boolean {
+  return problems.some(({ isNew, level }) => isNew && level === "critical");
 }
 
 /** Returns the message that tests an alert from this node. */

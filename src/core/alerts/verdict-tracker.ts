@@ -15,6 +15,7 @@ import {
   type News,
   type Observation,
   type ObservedProblem,
+  raisesOutage,
   worstLevel,
   writeMessage,
 } from "./verdict-news.js";
@@ -236,8 +237,4 @@ function mustPause(message: VerdictMessage, messages: readonly MessageEntry[], n
   const last = series.at(-1);
   if (!last) return false;
   return Math.abs(now - last.time) < Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (series.length - 1));
-}
-
-function raisesOutage({ problems }: VerdictMessage): boolean {
-  return problems.some(({ isNew, level }) => isNew && level === "critical");
 }

@@ -2,6 +2,7 @@
  * The messages that tell the administrator of the verdict (docs/internals/alerts.md). They are journal entries, so
  * every node knows what has been said, and can deliver what another node could not.
  */
+import type { NodeName } from "../model/names.js";
 
 /**
  * From the least to the most severe. `resolved`: a problem has ended, but others remain. `notice` is no alarm: it
@@ -35,6 +36,8 @@ export interface VerdictMessage {
   readonly problems: readonly ReportedProblem[];
   /** The ids of the failovers that this message reports. */
   readonly failovers: readonly string[];
+  /** The nodes that the author could not reach. Present only if it knew of no outage, but missed services that they may provide. */
+  readonly cutOffFrom?: readonly NodeName[];
 }
 
 /** `recipient` is an alert's id and a position, as in `mail/1`. The recipient itself can be a secret. */

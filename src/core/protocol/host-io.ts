@@ -355,6 +355,8 @@ export interface NetworkProbeResult {
   readonly peerResponded?: boolean;
   /** For a gateway probe: how often the address's interface has lost or gained its carrier. Absent if there is none. */
   readonly carrierChanges?: number | undefined;
+  /** For a gateway probe: the address's interface has no carrier, is down, or is missing. */
+  readonly isLinkDown?: boolean;
 }
 
 /** The round of another node's address probe for which this node tries ports. */

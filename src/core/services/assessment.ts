@@ -121,6 +121,11 @@ export function seemsDown({ state, faults }: Pick<ServiceAssessment, "state" | "
   return state === "down" || (state === "unknown" && faults.some(isDoubted));
 }
 
+/** Returns whether no node of this partition provides the service, and the partition cannot tell whether another does. */
+export function isOutOfSight({ state, nodes }: Pick<ServiceAssessment, "state" | "nodes">): boolean {
+  return state === "unknown" && nodes.length === 0;
+}
+
 function isDoubted(fault: Fault): boolean {
   return fault.kind === "address-probe" && fault.doubt !== undefined;
 }
@@ -148,7 +153,7 @@ function assessState(service: Service, state: ClusterState, view: ClusterView): 
   }
   if (faults.every(({ kind }) => kind === "starting")) return { ...explained, state: "starting" };
   if (lacksTicket(service, state, view)) return { ...located, faults: [], state: "passive" };
-  const doubt = whyItMayRunElsewhere(faults, state);
+  const doubt = whyPeerIsHidden(service, state, view) ?? whyItMayRunElsewhere(faults, state);
   if (doubt) return { ...explained, state: "unknown", cause: doubt };
   const isUnseen = firstFault.kind === "unobserved" || firstFault.kind === "unprobed";
   return { ...explained, state: isUnseen ? "unknown" : "down" };
@@ -217,6 +222,21 @@ function isWatched(id: ResourceId, node: NodeName, { input, settings, observatio
 function lacksTicket({ parts }: Service, state: ClusterState, view: ClusterView): boolean {
   const { stopped, unpromoted } = passiveResources(state, view.input.now);
   return parts.some(({ id, mustBePromoted }) => stopped.has(id) || (mustBePromoted && unpromoted.has(id)));
+}
+
+/**
+ * Returns why a node that has lost the other node of its pair cannot tell whether that one provides the service. Undefined
+ * unless this node is cut off from the clients' network. Its own faults then say nothing about the clients.
+ */
+function whyPeerIsHidden({ parts }: Service, { self, status }: ClusterState, view: ClusterView): string | undefined {
+  const peer = view.nodes.find(({ state }) => state === "lost" || state === "unseen")?.name;
+  if (peer === undefined) return undefined;
+  // Only a pair in availability mode has findings.
+  const addresses = getOwn(status.nodes, self)?.conditions?.addresses;
+  const findings = parts.flatMap(({ id }) => getOwn(addresses, id) ?? []);
+  const describe = (evidence: string) => `${self} ${evidence}, and cannot tell whether ${peer} serves the clients`;
+  if (findings.some(({ isLinkDown }) => isLinkDown)) return describe("has lost its network link");
+  return findings.some(({ gateway }) => gateway === "unreachable") ? describe("cannot ping its gateway") : undefined;
 }
 
 /** Returns why the parts that this partition lacks may run outside it. Undefined if nothing suggests that. */

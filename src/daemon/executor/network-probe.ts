@@ -23,13 +23,17 @@ export class NetworkProber {
     if (probe.kind === "delivery") return probeDelivery(addresses, probe.ports, probe.waitMs, network);
     const linkOf = (address: string) => findLink(address, probe, network);
     if (probe.kind === "gateway") {
-      const { index = 0, carrierChanges } = (addresses[0] && linkOf(addresses[0])) || {};
+      const { index = 0, carrierChanges, state } = (addresses[0] && linkOf(addresses[0])) || {};
       const gateways =
         probe.gateways.length > 0
           ? kernelSpelling(probe.gateways).map((address) => ({ address, index }))
           : addresses.flatMap((address) => this.gateways(network, address, linkOf(address), probe.nic));
       const answers = await Promise.all(gateways.map((each) => pingOnce(each, probe.waitMs)));
-      return { carrierChanges, ...(answers.length > 0 && { responded: answers.includes(true) }) };
+      return {
+        carrierChanges,
+        ...(state !== "up" && { isLinkDown: true }),
+        ...(answers.length > 0 && { responded: answers.includes(true) }),
+      };
     }
     const peer = kernelSpelling(probe.peer);
     const targets = addresses.flatMap((own) => {

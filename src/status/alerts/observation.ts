@@ -4,7 +4,8 @@ import type { Observation, ObservedProblem } from "../../core/alerts/verdict-new
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { truncate } from "../../core/journal/truncation.js";
 import type { Millis } from "../../core/model/duration.js";
-import { isImpaired } from "../../core/services/assessment.js";
+import { isImpaired, isOutOfSight } from "../../core/services/assessment.js";
+import { isUnreachable } from "../cluster/membership.js";
 import { assessmentOf } from "../health/assessment.js";
 import { foldRepetitions, type HealthProblem, splitAdvice } from "../health/problem.js";
 import { findProblems } from "../health/problems.js";
@@ -43,6 +44,7 @@ export function observeVerdict(model: StatusModel, journal: readonly JournalEntr
   const warnings = [...others, ...redundancy].map((each) =>
     isStarting && each.level === "warning" ? { ...each, delayMs: STARTING_MS } : each,
   );
+  const isCutOff = impaired.length > 0 && impaired.every(isOutOfSight);
   return {
     problems: [...outages, ...warnings, ...observeDisabled(overview)]
       .slice(0, MAX_PROBLEMS)
@@ -51,6 +53,7 @@ export function observeVerdict(model: StatusModel, journal: readonly JournalEntr
     services: services.map(({ name, resources, assessed }) => ({ name, resources, isUp: !assessed.some(isImpaired) })),
     isHealthy: overview.verdict.level === "ok",
     lines: describeVerdict(overview),
+    cutOffFrom: isCutOff ? model.view.nodes.filter(isUnreachable).map(({ name }) => name) : [],
   };
 }
 
@@ -59,9 +62,11 @@ function observeService({ name, assessed }: NamedService): ObservedProblem[] {
   if (!worst) return [];
   const state = assessed.every(isImpaired) ? worst.state : "degraded";
   const statement = state === "unknown" ? `the state of ${name} is unknown` : `${name} is ${state}`;
+  // An outage that shows when a split ends is news, because the message from the split then says that it has ended.
+  const condition = state === "degraded" ? "degraded" : isOutOfSight(worst) ? "out of sight" : "down";
   return [
     {
-      group: `service ${name} ${state === "degraded" ? "degraded" : "down"}`,
+      group: `service ${name} ${condition}`,
       level: worst.kind === "optional" ? "warning" : "critical",
       title: `${statement}: ${worst.cause}`,
       service: name,

@@ -4,11 +4,11 @@ import { nameInStatement } from "../../core/cib/setups/resource-names.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
-import { isImpaired } from "../../core/services/assessment.js";
+import { isImpaired, isOutOfSight } from "../../core/services/assessment.js";
 import { adviseOnFaults, describeFaults, FAULT_TEXTS } from "../../core/services/fault-texts.js";
 import { type ClusterFault, type Fault, listNames } from "../../core/services/faults.js";
 import { passiveResources } from "../../core/services/passive-resources.js";
-import { mayRunElsewhere } from "../cluster/membership.js";
+import { isUnreachable, mayRunElsewhere } from "../cluster/membership.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
 import type { StatusModel } from "../model.js";
 import { failureBans, retriedFailures } from "../resources/history.js";
@@ -66,7 +66,7 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
   const problems = [
     ...flagged("failed resource", (each) => each.on.some(({ failed }) => failed) || isBeingRetried(model, each)),
     ...flagged("blocked resource", ({ blocked }) => blocked),
-    ...stoppedResources(model, isCritical, explain),
+    ...stoppedResources(model, services, isCritical, explain),
     ...backendProblems(model, faults),
   ];
   const unexplained = impaired.filter(({ state, nodes, faults: [first] }) =>
@@ -117,6 +117,7 @@ function isBeingRetried(model: StatusModel, { on, historyId }: InstanceView): bo
 
 function stoppedResources(
   model: StatusModel,
+  services: Assessment,
   isCritical: (missing: readonly InstanceView[]) => boolean,
   explain: Explainer | undefined,
 ): HealthProblem[] {
@@ -126,7 +127,8 @@ function stoppedResources(
     const missing = missingInstances(resource, passive);
     return missing.length > 0 ? { id: resource.id, missing } : [];
   });
-  const label = mayRunElsewhere(model) ? "not running in this partition" : "stopped resource";
+  const isPartial = mayRunElsewhere(model) || (model.view.nodes.some(isUnreachable) && services.some(isOutOfSight));
+  const label = isPartial ? "not running in this partition" : "stopped resource";
   // The lack of quorum is their common cause, and has the advice.
   if (stopped[0] && !model.state.quorate && !usesAvailabilityMode(model)) {
     const text = `${label}: ${listNames(stopped.map(({ id }) => id))}`;

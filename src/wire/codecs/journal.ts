@@ -95,6 +95,7 @@ const verdictMessage = record<VerdictMessage>({
     }),
   ),
   failovers: list(text),
+  cutOffFrom: optionalItems(list(text)),
 });
 
 const event = union<JournalEvent>({

@@ -120,6 +120,7 @@ export const addressFindings = dictionary(
     use: optional(enumeration(enums.AddressUse, ["free", "in-use", "yielding"])),
     gateway: optional(enumeration(enums.GatewayState, ["reachable", "unreachable"])),
     isReconnected: optional(flag),
+    isLinkDown: optional(flag),
   }),
 );
 

@@ -192,6 +192,16 @@ await inLab(import.meta.url, () => {
       assert.deepEqual(await probe(), { carrierChanges });
     });
 
+    test("a gateway probe reports an interface without a carrier", async () => {
+      const target = { resource: "vip", addresses: ["198.19.2.2"], gateways: [], nic: "unplugged" };
+      const probe = () => new NetworkProber().probe({ kind: "gateway", ...target, waitMs: 100 });
+      ip("link add unplugged type veth peer name port", "link set unplugged up");
+      assert.equal((await probe()).isLinkDown, true);
+      ip("link set port up");
+      await eventually("the interface has a carrier", async () => assert.equal((await probe()).isLinkDown, undefined));
+      ip("link del unplugged");
+    });
+
     test("the kernel filters sockets by port and address", async (context) => {
       const endpoints = ["198.18.0.2 7001", "198.18.0.2 7003", "2001:2::2 7001", "::ffff:198.18.0.2 7005", ":: 7007"];
       const servers = endpoints.map((each) => createServer().listen(Number(each.split(" ")[1]), each.split(" ")[0]));

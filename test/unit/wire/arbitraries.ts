@@ -389,7 +389,12 @@ const readinessProblems = dictionary<ReadinessProblem>(
 const addressFindings = dictionary<AddressFindings>(
   withOptional(
     {},
-    { use: fc.constantFrom("free", "in-use", "yielding"), gateway: fc.constantFrom("reachable", "unreachable") },
+    {
+      use: fc.constantFrom("free", "in-use", "yielding"),
+      gateway: fc.constantFrom("reachable", "unreachable"),
+      isReconnected: fc.boolean(),
+      isLinkDown: fc.boolean(),
+    },
   ),
 );
 
@@ -891,18 +896,21 @@ const journalEvent = oneOf<JournalEvent>({
   "address-probe": fc.record({ service: text, node: text, failures: probeFailures, isProbed: fc.boolean() }),
   holders: fc.record({ records: some(holderRecord) }),
   verdict: fc.record({
-    message: fc.record({
-      level: fc.constantFrom(...MESSAGE_LEVELS),
-      headline: text,
-      text,
-      problems: some(
-        withOptional(
-          { id: text, group: text, level: fc.constantFrom(...MESSAGE_LEVELS), title: text, isNew: fc.boolean() },
-          { service: text },
+    message: withOptional(
+      {
+        level: fc.constantFrom(...MESSAGE_LEVELS),
+        headline: text,
+        text,
+        problems: some(
+          withOptional(
+            { id: text, group: text, level: fc.constantFrom(...MESSAGE_LEVELS), title: text, isNew: fc.boolean() },
+            { service: text },
+          ),
         ),
-      ),
-      failovers: some(text),
-    }),
+        failovers: some(text),
+      },
+      { cutOffFrom: some(text) },
+    ),
     recipients: some(text),
   }),
   "verdict-delivered": fc.record({ message: text, recipient: text }),

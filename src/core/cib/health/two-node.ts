@@ -25,6 +25,11 @@ export interface AddressFindings {
    * minute, so the node may have taken the address only because it heard nobody.
    */
   readonly isReconnected?: boolean;
+  /**
+   * The address's interface has no carrier, is down, or is missing, so no probe can hear the peer. Absent while the
+   * peer is present. It moves nothing.
+   */
+  readonly isLinkDown?: boolean;
 }
 
 /** One of two nodes that hold the same address. */

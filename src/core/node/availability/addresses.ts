@@ -225,6 +225,7 @@ export function handleProbeResult(context: StepContext, input: Extract<NodeInput
     if (watch.gateway.running?.correlationId === correlationId) {
       recordGateway(context, watch, result.responded, watch.gateway.running.since);
       recordLink(context, watch, result.carrierChanges);
+      if (result.isLinkDown !== watch.isLinkDown) updateWatch(context, resource, { isLinkDown: result.isLinkDown });
     }
     if (watch.usage?.running?.correlationId === correlationId)
       recordUse(context, resource, result.responded ?? false, result.peerResponded ?? false);
@@ -380,12 +381,13 @@ function setTwoNode(context: StepContext, twoNode: TwoNodeState | undefined): vo
 }
 
 function findingsOf(watch: AddressWatch, twoNode: TwoNodeState | undefined): AddressFindings {
-  const { gateway, usage, offer, reconnectedAt } = watch;
+  const { gateway, usage, offer, reconnectedAt, isLinkDown } = watch;
   const use = leavesAddressToPeer(offer) ? "yielding" : usage?.use;
   return {
     ...(gateway.state && { gateway: gateway.state }),
     ...(use && use !== "probing" && { use }),
     ...(reconnectedAt !== undefined && (usage || twoNode?.phase !== "single") && { isReconnected: true }),
+    ...(usage && isLinkDown && { isLinkDown }),
   };
 }
 

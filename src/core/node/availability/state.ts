@@ -45,6 +45,8 @@ export interface AddressWatch {
   readonly hadGateway: boolean;
   /** The count in the latest result of a gateway probe. */
   readonly carrierChanges?: number | undefined;
+  /** Whether that result has found the interface unusable. */
+  readonly isLinkDown?: boolean | undefined;
   /** When that count last changed. Present until the link is known to work (`AddressFindings.isReconnected`). */
   readonly reconnectedAt?: number | undefined;
   /** While this node is the only holder: the gateway's state, whose recovery is announced. */

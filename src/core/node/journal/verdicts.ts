@@ -11,7 +11,7 @@ import { credentialMask } from "../../access/secret-masking.js";
 import { TEST_TOPIC, VERDICT_TOPIC } from "../../alerts/alert-runs.js";
 import { type AlertResult, withoutTopic } from "../../alerts/failures.js";
 import { type MessageEntry, messagesOf, undeliveredMessages } from "../../alerts/verdict-log.js";
-import { testMessage } from "../../alerts/verdict-news.js";
+import { markIfSplitHasEnded, testMessage } from "../../alerts/verdict-news.js";
 import { isAddressedTo, type VerdictRecipient, verdictRecipients, verdictRuns } from "../../alerts/verdict-runs.js";
 import { NAMED_AGENTS } from "../../cib/alert-agents.js";
 import type { Configuration } from "../../cib/configuration.js";
@@ -21,7 +21,7 @@ import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import { getOwn, withEntry, withoutKey, withoutValues } from "../../model/records.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import { newestRevision } from "../context/queries.js";
+import { currentQuorum, newestRevision } from "../context/queries.js";
 import { alertContext, startRuns } from "./alerts.js";
 import { appendEntry, flushJournal, recordLocalEvent } from "./replication.js";
 import type { Delivery, NodeState, StepContext } from "./state.js";
@@ -110,9 +110,11 @@ function findRank(state: NodeState, { alert }: VerdictRecipient, delivery: Deliv
 function startDelivery(
   context: StepContext,
   recipient: VerdictRecipient,
-  { id, time, node: author, event: { message } }: MessageEntry,
+  { id, time, node: author, event }: MessageEntry,
   attempt: Pick<Delivery, "failures" | "newest">,
 ): void {
+  const view = currentQuorum(context.state)?.quorate ? actingView(context.state.membership) : undefined;
+  const message = markIfSplitHasEnded(event.message, author, view ? memberNames(view) : []);
   const content = { message, author, now: context.now.wall };
   const receipt = { message: entryKey(id), recipient: recipient.key };
   const runs = verdictRuns([recipient], content, VERDICT_TOPIC, alertContext(context, { time, once: true }));

@@ -31,7 +31,14 @@ class Watcher {
       const problems = problemsAt(second);
       const isUp = (name: string) => !problems.some(({ service }) => service === name);
       const services = ["lb", ...SERVICES].map((name) => ({ name, resources: [], isUp: isUp(name) }));
-      const observation = { problems, failovers, services, isHealthy: problems.length === 0, lines: [] };
+      const observation = {
+        problems,
+        failovers,
+        services,
+        isHealthy: problems.length === 0,
+        lines: [],
+        cutOffFrom: [],
+      };
       const { tracker, message } = trackVerdict(this.tracker, { observation, messages, now, elapsedMs: step * 1000 });
       this.tracker = tracker;
       if (!message) continue;
