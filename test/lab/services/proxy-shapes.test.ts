@@ -89,11 +89,11 @@ async function setUp(site: Site, { proxy = "haproxy", configuration, firewall, s
   assert.equal(code, 0, stdout + stderr);
   // If the checks are slow, the set-up refers to the status.
   const screen = stderr.includes("still testing") ? await site.cluster.status() : stderr;
-  const named = screen.match(/(?<=crm )(backend expect [^`]*|setup .* --check .*)/g) ?? [];
+  const named = screen.match(/(?<=crm )(backend expect [^`]*|setup .* --check \w+)/g) ?? [];
   assert.deepEqual([...named], setting ? [setting] : [], stdout + screen);
   if (!setting) return;
   const processes = await runOnNodes(site, ["pgrep", "-x", proxy]);
-  await site.cluster.crm(...setting.split(" "), "--yes");
+  await site.cluster.crm(...setting.replace("TARGET", "http://127.0.0.1/").split(" "), "--yes");
   await site.cluster.waitUntilSettled();
   assert.deepEqual(await runOnNodes(site, ["pgrep", "-x", proxy]), processes);
 }

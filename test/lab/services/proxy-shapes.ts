@@ -170,7 +170,7 @@ http {
   upstream app { server ${web1}:8080; server ${web2}:8080; }
   server { listen 80; location / { proxy_pass http://app; } }
 }`,
-    setting: "setup load-balancer --name lb --check http://127.0.0.1/",
+    setting: "setup load-balancer --name lb --check TARGET",
     alarm: /CRIT.*failing check/,
   },
 ];
