@@ -11,6 +11,7 @@ import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { currentView } from "../../src/core/scheduler/current.js";
 import { assessServices, type ServiceAssessment } from "../../src/core/services/assessment.js";
+import { faultsOn } from "../../src/core/services/faults.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
 import { servingNodes } from "./client-service.js";
@@ -65,6 +66,7 @@ export function checkAssessment<State>(world: World<State>, victim?: NodeName): 
   const random = new Random(world.options.seed, "assessment");
   const { nodes, losses } = random.pick(services);
   const lost = victim ?? (random.chance(0.7) ? random.pick(nodes) : random.pick(losses).node);
+  const failing = new Map(services.map((service) => [service, nodesServingDespiteFailure(world, state, service)]));
   world.crash(lost);
   settle(world);
   check([
@@ -75,11 +77,27 @@ export function checkAssessment<State>(world: World<State>, victim?: NodeName): 
       if (loss?.outcome === "survives" && serving.length === 0)
         return `${service.id} was to survive the loss of ${lost}, but is down`;
       // A fencing level with several devices turns the lost node on again.
-      return loss?.outcome === "fails" && serving.some((node) => node !== lost)
+      return loss?.outcome === "fails" && serving.some((node) => node !== lost && !failing.get(service)?.includes(node))
         ? `${service.id} has survived the loss of ${lost}, although ${loss.reason}`
         : [];
     }),
   ]);
+}
+
+/**
+ * Returns the nodes that serve although the cluster has found a part failed there, and has left it alone. The forecast
+ * must not count on them (readiness/ignored-failure-is-no-standby.scn).
+ */
+function nodesServingDespiteFailure<State>(
+  world: World<State>,
+  state: ClusterState,
+  { id, parts }: ServiceAssessment,
+): NodeName[] {
+  const view = currentView(inputWithoutSecrets(state, world.machine(state.self).wall));
+  const failed = view.observation.nodes
+    .filter(({ index }) => faultsOn(view, parts, index).some(({ kind }) => kind === "failed"))
+    .map(({ name }) => name);
+  return servingNodes(world, state.revision.configuration, id, parts).filter((node) => failed.includes(node));
 }
 
 function settle<State>(world: World<State>): void {
