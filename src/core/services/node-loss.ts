@@ -260,6 +260,7 @@ function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], 
   const condition = [
     ...(primary ? [`${primary.id} then passes on ${elected}`] : []),
     ...retryConditions(service, nodes, view),
+    ...ignoredFailureConditions(service, nodes, view),
     ...readinessConditions(service, targets, view),
     ...(candidates.some((node) => compare(node)?.arpDoubt) ? [ARP_WORKS] : []),
   ].join(", and ");
@@ -291,6 +292,26 @@ function retryConditions({ parts }: Service, nodes: readonly NodeName[], view: C
     .flatMap((node) => {
       const banned = parts.flatMap(({ id }) => (isBanned(id, node, view) ? id : []));
       return banned.length > 0 ? `a retry of ${listNames(banned)} succeeds on ${node.name}` : [];
+    });
+  return conditions.length === nodes.length ? conditions.slice(0, 1) : [];
+}
+
+/**
+ * Returns a condition if each of `nodes` runs a part whose monitor fails with `on-fail=ignore`. A simulated promotion
+ * replaces that monitor with one that passes, but nothing has repaired the part.
+ */
+function ignoredFailureConditions({ parts }: Service, nodes: readonly NodeName[], view: ClusterView): string[] {
+  const isIgnoredOn = (id: ResourceId, index: number) =>
+    (view.observation.instancesOf.get(id) ?? []).some(({ active }) =>
+      active.some(({ node, failureIgnored }) => node === index && failureIgnored),
+    );
+  const conditions = view.observation.nodes
+    .filter(({ name }) => nodes.includes(name))
+    .flatMap(({ name, index }) => {
+      const failed = faultsOn(view, parts, index).find(
+        ({ kind, resource }) => kind === "failed" && isIgnoredOn(resource, index),
+      );
+      return failed ? `${failed.resource} works on ${name}, where its monitor fails` : [];
     });
   return conditions.length === nodes.length ? conditions.slice(0, 1) : [];
 }
