@@ -176,11 +176,14 @@ test("the constraints of a drill that was killed expire, and the next drill remo
     abandoned = cluster.state.revision.configuration;
     process.emit("SIGINT");
   });
+  const start = cluster.now;
   await cluster.crm("cluster drill", ExitCode.error);
+  // The restore sets the nodes' clocks back to the real time, by up to the virtual time that the drill has taken.
+  const clockStepMs = cluster.now - start;
   cluster.restore(abandoned);
   assert.equal(nodeOf(cluster, "vip"), "lb2");
   assert.match(await cluster.crm("cluster drill", ExitCode.temporary), /another drill is running/);
-  cluster.runFor(62_000);
+  cluster.runFor(62_000 + clockStepMs);
   assert.equal(nodeOf(cluster, "vip"), "lb1");
   await cluster.crm("cluster drill");
   assert.deepEqual(cluster.state.revision.configuration, configuration);
