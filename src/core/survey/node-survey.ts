@@ -40,9 +40,9 @@ export interface NodeSurvey {
   readonly interfaces: readonly SurveyedInterface[];
   /** The public cloud that the firmware names, such as `Hetzner`. */
   readonly cloud?: Name;
-  /** Those of `watched` that have certainly accepted no connection from another host during the survey. */
+  /** The watched ports that are known to have accepted no connection from another host during the survey. */
   readonly idle: readonly Endpoint[];
-  /** Those of `watched` that have certainly answered another host during the survey. That may be the node that probes them. */
+  /** The watched ports that are known to have answered another host during the survey. The probing node counts as such a host. */
   readonly answering: readonly Endpoint[];
 }
 

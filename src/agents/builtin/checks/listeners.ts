@@ -152,7 +152,7 @@ function isLocal(address: string): boolean {
   if (address.startsWith("127.") || address === "::1") return true;
   if (Object.values(networkInterfaces()).some((entries) => entries?.some((each) => each.address === address)))
     return true;
-  // That list lacks the interfaces without a carrier, and the addresses of local routes.
+  // networkInterfaces() omits interfaces without a carrier, and addresses that only a local route declares.
   const [route] = unlessThrown(() => sharedSocket(NETLINK_ROUTE).dump(routeTo(address))) ?? [];
   return route?.nextHops[0]?.index === LOOPBACK_INDEX;
 }
