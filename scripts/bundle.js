@@ -13,12 +13,12 @@ import { build, transformSync } from "esbuild";
 import { BUNDLES, COMMANDS, currentBundle, ROOT } from "../bin/command.js";
 
 /**
- * The smaller tools share one bundle, which starts a little slower but keeps the build and the package small. Agents
- * reach those that they call often through the tool server.
+ * Pacemaker's smaller tools consist mostly of crm's modules, so they share its bundle. That keeps the build and the
+ * package small. Agents reach the tools that they call often through the tool server.
  */
-const SHARED_BUNDLE = "tools";
+const SHARED_BUNDLE = "crm";
 const SHARING = Object.keys(COMMANDS).filter((command) =>
-  /^(crm_(?!mon)|crmadmin|cib|attrd_updater|stonith_admin|iso8601|corosync-|pacemaker)/.test(command),
+  /^(crm(?!_mon)|cib|attrd_updater|stonith_admin|iso8601|corosync-|pacemaker)/.test(command),
 );
 
 /** Returns the name of the command's bundle. Programs with the same module share a bundle too. */
