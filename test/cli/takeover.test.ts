@@ -393,3 +393,13 @@ test("a takeover names the setting for a check that passes only on the holder", 
   const { report } = await (await FROM_PRIMARY.prepare(PAIR)).run(FROM_PRIMARY.command);
   assert.match(report, /passes only on lb2.*--primary-check.*crm resource param address-check set passes_on one/);
 });
+
+test("from-keepalived reports no success if the address has stopped after its last step", async () => {
+  const model = await FROM_PRIMARY.prepare(PAIR);
+  const inject = (call: string) => {
+    if (/^find-duplicates .* on lb2$/.test(call)) model.primary = "none";
+    return undefined;
+  };
+  const { error = "" } = await model.run(FROM_PRIMARY.command, { inject });
+  assert.match(error, /does not run; the takeover is complete, and the cluster is in charge$/);
+});

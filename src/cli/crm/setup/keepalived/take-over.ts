@@ -101,7 +101,11 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
       await giveBack(steps, placesIn(takeover.units));
       return "the takeover was rolled back, and keepalived is in charge";
     },
-    finish: async () => reportResult(session, await session.state(), takeover, mode.advice),
+    finish: async () => {
+      // A check may have failed since the last step.
+      const served = await steps.waitFor((each) => describeStopped(each, takeover.units));
+      reportResult(session, served, takeover, mode.advice);
+    },
     unfinished: "the takeover is complete, and the cluster is in charge",
     repair: FORCED_RETURN,
   });
