@@ -32,7 +32,7 @@ const sharedEntry = {
   setup({ onLoad, onResolve }) {
     // With a dynamic import, a tool initializes only its own modules.
     const exports = SHARING.map((each) => COMMANDS[each]).map(
-      ({ name, module }) => `export const ${name} = async (args) => (await import("./${module}")).${name}(args);`,
+      ({ name, module }) => `export const ${name} = async (...args) => (await import("./${module}")).${name}(...args);`,
     );
     onResolve({ filter: /^shared:/ }, () => ({ path: SHARED_BUNDLE, namespace: "shared" }));
     onLoad({ filter: /./, namespace: "shared" }, () => ({ contents: exports.join("\n"), resolveDir: ROOT }));
