@@ -2,8 +2,9 @@
 /** Starts each program as a user does. The other command tests run many commands in one process. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join, resolve } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { clusterState } from "../unit/status/cluster-states.js";
@@ -15,7 +16,7 @@ const LAUNCHERS: Record<string, string> = JSON.parse(readFileSync(join(ROOT, "pa
 function start(program: string, argv: readonly string[], socket = "/nonexistent.sock", input = "") {
   const PATH = `${dirname(process.execPath)}${delimiter}${process.env.PATH}`;
   const env = { ...process.env, PATH, QUORATE_SOCKET: socket };
-  const result = promisify(execFile)(join(ROOT, LAUNCHERS[program] ?? ""), argv, { env });
+  const result = promisify(execFile)(resolve(ROOT, LAUNCHERS[program] ?? program), argv, { env });
   result.child.stdin?.end(input);
   return result;
 }
@@ -25,6 +26,14 @@ for (const program of Object.keys(LAUNCHERS)) {
     assert.match((await start(program, ["--help"])).stdout, /usage:/i);
   });
 }
+
+test("a tool starts through links with other names", async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), "links-"));
+  context.after(() => rmSync(directory, { recursive: true }));
+  symlinkSync(join(ROOT, "bin/agent/crm_node"), join(directory, "absolute"));
+  symlinkSync("absolute", join(directory, "relative"));
+  assert.match((await start(join(directory, "relative"), ["--help"])).stdout, /Usage: crm_node/);
+});
 
 test("programs exit after they have talked to the daemon", async (context) => {
   const daemon = await cannedDaemon(clusterState());
