@@ -7,7 +7,7 @@ import { type TestContext, test } from "node:test";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
 import { openFixture } from "./support/cluster-fixture.js";
 import { AS_ROOT, openCluster as openClusterWithFile, WEB } from "./support/proxy-file.js";
-import { nodeOf, openCluster } from "./support/served-cluster.js";
+import { nodeOf, openCluster, setBackend } from "./support/served-cluster.js";
 
 const noQuestion = () => assert.fail("it asks");
 
@@ -47,7 +47,7 @@ test("the move of a check, or one that keeps the sessions, is not announced", as
   assert.doesNotMatch(await cluster.crm("node standby lb1", ExitCode.ok, noQuestion), /WARNING/);
 });
 
-const NO_STANDBY = /WARNING: no standby can test the files first, so a mistake will reach the clients of vip on lb1/;
+const NO_STANDBY = /WARNING: no standby can test the files first, so a mistake can reach the clients of vip on lb1/;
 const PAIR = `${WEB}\nlocation never proxies -inf: lb3`;
 
 /** Returns a cluster that manages /proxy.cfg, and a function that pushes that file on a terminal. */
@@ -82,6 +82,31 @@ for (const [step, cause] of Object.entries(ABSENCES))
     assert.deepEqual(cluster.state.revision.files, files);
     assert.match(await push("good again"), new RegExp(`^0 .*WARNING: ${warning.source}.*rolling out`));
   });
+
+test("a push asks if every standby lacks a backend that the holder has", AS_ROOT, async (context) => {
+  const { cluster, pushOnTerminal } = await openTerminal(context, WEB);
+  setBackend(cluster, "app", 1, "lb1", "lb2", "lb3");
+  setBackend(cluster, "api", 0, "lb1", "lb2", "lb3");
+  assert.doesNotMatch(await pushOnTerminal("good too", ExitCode.ok, noQuestion), /no standby/);
+  setBackend(cluster, "api", 1, "lb1", "lb3");
+  assert.doesNotMatch(await pushOnTerminal("good again", ExitCode.ok, noQuestion), /no standby/);
+  setBackend(cluster, "api", 0, "lb3");
+  const output = await pushOnTerminal("deaf", ExitCode.error, () => "n");
+  assert.match(output, new RegExp(`${NO_STANDBY.source}: .* backend api on lb2, .* backend api on lb3`));
+});
+
+test("a push asks if the standby lacks a listener, but not if only its firewall differs", AS_ROOT, async (context) => {
+  const { cluster, pushOnTerminal } = await openTerminal(context, PAIR);
+  cluster.step("ports blocked lb2");
+  cluster.runFor(180_000);
+  assert.match(await cluster.crm("status"), /lb2 would not serve port 80/);
+  assert.doesNotMatch(await pushOnTerminal("good too", ExitCode.ok, noQuestion), /no standby/);
+  cluster.step("ports open lb2");
+  cluster.step("ports deaf lb2");
+  cluster.runFor(180_000);
+  const output = await pushOnTerminal("deaf", ExitCode.error, () => "n");
+  assert.match(output, new RegExp(`${NO_STANDBY.source}: lb2 would not serve port 80`));
+});
 
 test("a renewal, a rollback and a restore warn of a missing standby, but do not ask", AS_ROOT, async (context) => {
   const { cluster, pushOnTerminal } = await openTerminal(context, PAIR);

@@ -134,14 +134,14 @@ export type Consequence =
       readonly canary: keyof typeof CANARY_TEXTS;
     }
   /**
-   * The first node that loads the files of the service `resource` has clients. `absences` has a clause for each node that
-   * would otherwise run the server.
+   * The first node that can test the files of the service `resource` has clients. `causes` has a clause for each node
+   * that would otherwise test them.
    */
   | {
       readonly kind: "no-standby";
       readonly resource: ResourceId;
       readonly node: NodeName;
-      readonly absences: readonly string[];
+      readonly causes: readonly string[];
     }
   /** A reload closes the connections to the address `resource` that `node` is draining, before the drain's deadline. */
   | {
@@ -264,9 +264,9 @@ function describe(consequence: Consequence, subject: string): string {
     case "load-files":
       return `the servers of ${subject} will be reloaded on ${nodes}. A dry run cannot know whether the files are valid and serve clients: ${CANARY_TEXTS[consequence.canary]}`;
     case "no-standby": {
-      const { node, absences } = consequence;
-      const cause = absences.length > 0 ? `: ${absences.join(", ")}` : "";
-      return `no standby can test the files first, so a mistake will reach the clients of ${subject} on ${node}${cause}`;
+      const { node, causes } = consequence;
+      const cause = causes.length > 0 ? `: ${causes.join(", ")}` : "";
+      return `no standby can test the files first, so a mistake can reach the clients of ${subject} on ${node}${cause}`;
     }
     case "shorten-drain":
       return `the reload will end the drain of ${subject} on ${consequence.node} early: ${describeStopLimit(consequence.stopLimit)}`;

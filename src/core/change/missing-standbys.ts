@@ -1,13 +1,22 @@
-/** Judges a rollout whose first reload is on a node that has clients. */
+/** Judges a rollout whose files no standby can test before clients get them. */
 
 import { findFile, NO_FILES } from "../cib/files/managed-files.js";
+import { backendId } from "../cib/health/backend-states.js";
+import type { Difference } from "../cib/health/comparisons.js";
 import { withoutOperatingState } from "../cib/operating-state.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterState, RequestOf } from "../protocol/client-api.js";
 import { compile } from "../scheduler/compile/compile.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import type { ObservedNode } from "../scheduler/observe/observation.js";
+import type { ServiceAssessment } from "../services/assessment.js";
+import { describeFaults } from "../services/fault-texts.js";
+import { type Fault, faultsOn } from "../services/faults.js";
+import { comparisonOf, confirmedDifferences, describeShortfall, shortfallOf } from "../services/standbys.js";
 import { allowedByNode } from "../standbys/plan.js";
+
+/** The differences that concern the canary test. It runs on the node itself, so the clients' way there does not matter. */
+const TESTED_ASPECTS: readonly Difference["kind"][] = ["listeners", "backends", "sites", "certificates"];
 
 /**
  * Returns a clause for each node that would run a cloned server, but for a passing state such as standby mode, an outage
@@ -29,6 +38,38 @@ export function describeMissingStandbys(view: ClusterView, server: ResourceId, r
 function describeAbsence({ name, presence, standby }: ObservedNode, server: ResourceId): string {
   if (presence !== "online") return `${name} is offline`;
   return standby ? `${name} is in standby` : `${server} does not run on ${name}`;
+}
+
+/**
+ * Returns a clause for each of `standbys` if all of them lack something that the holder serves, and otherwise none. The
+ * canary test looks for losses, and a node cannot lose what it lacks.
+ */
+export function describeBrokenStandbys(
+  view: ClusterView,
+  service: ServiceAssessment,
+  standbys: readonly NodeName[],
+): string[] {
+  const nodes = view.observation.nodes.filter(({ name }) => standbys.includes(name));
+  const clauses = nodes.flatMap((node) => describeLack(view, service, node) ?? []);
+  return clauses.length === nodes.length ? clauses : [];
+}
+
+function describeLack(view: ClusterView, service: ServiceAssessment, node: ObservedNode): string | undefined {
+  const holderFaults = service.faults.map(testedSubject);
+  const faults = faultsOn(view, service.parts, node.index).filter((fault) => {
+    const subject = testedSubject(fault);
+    return subject !== undefined && !holderFaults.includes(subject);
+  });
+  if (faults.length > 0) return describeFaults(faults);
+  const comparison = comparisonOf(view, service.id, node.name);
+  const differences = confirmedDifferences(comparison).filter(({ kind }) => TESTED_ASPECTS.includes(kind));
+  return differences.length > 0 ? describeShortfall([node.name], shortfallOf(differences)) : undefined;
+}
+
+/** Returns the id of the backend or the check that has this fault, or undefined for any other fault. */
+function testedSubject(fault: Fault): string | undefined {
+  if ("backend" in fault) return backendId(fault);
+  return fault.kind === "check" ? fault.resource : undefined;
 }
 
 /**

@@ -19,7 +19,7 @@ import type { Service } from "../scheduler/services.js";
 import { assessServices } from "../services/assessment.js";
 import type { Change } from "./change.js";
 import type { Impact } from "./consequence.js";
-import { canWait, describeMissingStandbys } from "./missing-standbys.js";
+import { canWait, describeBrokenStandbys, describeMissingStandbys } from "./missing-standbys.js";
 
 /**
  * Returns one consequence for each service that has a running server to reload, one for each whose new files no standby
@@ -40,20 +40,25 @@ export function predictReloads(state: ClusterState, change: Change, now: number)
     parts.some(({ id }) => resources.includes(id)),
   );
   const runningOn = new Map(resources.map((id) => [id, nodesRunning([id])]));
+  // A node that holds any of the services is no standby.
+  const isHolder = (node: NodeName) => services.some((each) => each.nodes.includes(node));
   const loads = services.flatMap((service): Impact => {
     const servers = [...runningOn].filter(([id]) => service.parts.some((part) => part.id === id));
     const firstNodes = servers.flatMap(([, running]) => nodes.find((node) => running.includes(node)) ?? []);
-    // A node that holds any of the services is no standby.
-    const holder = firstNodes.find((node) => services.some((each) => each.nodes.includes(node)));
+    const holder = firstNodes.find(isHolder);
     const first = holder ?? firstNodes[0] ?? at(nodes, 0);
     const isTested = hasCanary && planCanary({ ...input, services: [service] }, first, resources);
-    const canary = isTested ? (holder ? "holder" : "standby") : "none";
+    const standbys = servers.flatMap(([, running]) => running.filter((node) => !isHolder(node)));
+    const lacks = isTested ? describeBrokenStandbys(view, service, standbys) : [];
+    const exposed = holder ?? (lacks.length > 0 ? service.nodes[0] : undefined);
+    const canary = isTested ? (exposed ? "holder" : "standby") : "none";
     const load = { kind: "load-files", resource: service.id, nodes, canary, severity: "harmless" } as const;
     // A service that is down has no clients to lose, and the files may be its repair.
-    if (change.kind !== "roll-out-files" || !holder || service.state === "down") return [load];
-    const absences = [...new Set(servers.flatMap(([id, running]) => describeMissingStandbys(view, id, running)))];
-    const severity = absences.length > 0 && hasCanary && canWait(state, change) ? "harmful" : "expected";
-    return [load, { kind: "no-standby", resource: service.id, node: holder, absences, severity }];
+    if (change.kind !== "roll-out-files" || !exposed || service.state === "down") return [load];
+    const absences = servers.flatMap(([id, running]) => describeMissingStandbys(view, id, running));
+    const causes = [...new Set([...lacks, ...absences])];
+    const severity = causes.length > 0 && hasCanary && canWait(state, change) ? "harmful" : "expected";
+    return [load, { kind: "no-standby", resource: service.id, node: exposed, causes, severity }];
   });
   const drains = services.flatMap((service) =>
     nodes.flatMap((node) => shortenedDrains(view, service, resources, node)),
