@@ -20,11 +20,22 @@ const CREATE_CERTIFICATE = `openssl req -x509 -newkey ed25519 -nodes -subj /CN=e
 
 const [reviewDirectory] = process.argv.slice(2);
 
+/** Redraws the chart by changing its width. Otherwise it would keep the previous theme's colours until its next update. */
+async function redrawChart(page: Page): Promise<void> {
+  const size = page.viewportSize();
+  if (!size) return;
+  for (const width of [Math.round(size.width / 2), size.width]) {
+    await page.setViewportSize({ ...size, width });
+    await page.evaluate("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))");
+  }
+}
+
 async function capture(page: Page, state: string, publishedThemes: readonly ("light" | "dark")[]): Promise<void> {
   const directory = reviewDirectory ?? join(PROJECT, "docs/images");
   mkdirSync(directory, { recursive: true });
   for (const colorScheme of reviewDirectory ? (["light", "dark"] as const) : publishedThemes) {
     await page.emulateMedia({ colorScheme });
+    await redrawChart(page);
     const fullPage = (await page.getByRole("dialog").count()) === 0;
     await page.screenshot({ path: join(directory, `dashboard-${state}-${colorScheme}.png`), fullPage });
   }

@@ -39,10 +39,12 @@ async function takePictures(directory: string): Promise<void> {
   await save(
     "recovered",
     "crm_mon: after the failover",
-    /^(?!.*(Now|ongoing)).*AGENT.*proxy on lb1 lb2 lb3.*lb3 joined/s,
+    /^(?!.*(Now|ongoing|not tested yet)).*AGENT.*proxy on lb1 lb2 lb3.*lb3 joined/s,
     120,
   );
   terminal.resize(80, 24);
+  // tmux tells the program of a new size later. Until then it shows the wide layout, cut off before the clock and the last key.
+  await terminal.waitFor(/seen from lb1 +\d\d:\d\d:\d\d.*q quit/s);
   terminal.press("/", "lost", "Enter", "Enter");
   await save("incident", "crm_mon: the timeline of a failover", /INCIDENT .*━/s);
   terminal.press("Enter", "Escape");
