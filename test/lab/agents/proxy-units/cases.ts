@@ -7,6 +7,8 @@ import { type Cases, issueCertificate, type Pair, VIP } from "./pair.js";
 
 /** Longer than a stop waits for requests on a node that drains no address, and than nginx's TimeoutStopSec. */
 const BEYOND_GRACEFUL_STOP_MS = 7000;
+/** Two of the pair's readiness intervals, after which the status shows any warning about the unit. */
+const BEYOND_READINESS_TEST_MS = 6000;
 
 const SANDBOX = `ProtectSystem=full
 ProtectHome=yes
@@ -170,10 +172,11 @@ export const SETUP_CASES: Cases = {
 export const LAST_CASES: Cases = {
   async "a unit with User= runs without root"(pair, holder) {
     await holder.sh("chmod -R a+rX /etc/ssl/private");
-    await pair.withDropIn(holder, `${pair.proxy.withoutRoot}\nAmbientCapabilities=CAP_NET_BIND_SERVICE`, async () => {
-      await restartAndReloadByCluster(pair, holder);
-      assert.match(await readMainProcess(pair, holder, "status"), /^Uid:\s+[1-9]/m);
-    });
+    // The drop-in stays. Without it, root would write to the user's directories, and the status would rightly warn of that.
+    await pair.addDropIn(holder, `${pair.proxy.withoutRoot}\nAmbientCapabilities=CAP_NET_BIND_SERVICE`);
+    await restartAndReloadByCluster(pair, holder);
+    assert.match(await readMainProcess(pair, holder, "status"), /^Uid:\s+[1-9]/m);
+    await delay(BEYOND_READINESS_TEST_MS);
   },
 };
 

@@ -160,11 +160,17 @@ export class Pair {
     return this.expectOutput(node, "curl -sI 127.0.0.1", new RegExp(`edition-${this.edition}\\b`));
   }
 
-  /** Runs the action while the node's unit has further settings in its [Service] section. */
-  async withDropIn(node: SystemdNode, settings: string, action: () => Promise<void>): Promise<void> {
+  /** Returns the path of a new drop-in, which gives the node's unit further settings in its [Service] section. */
+  async addDropIn(node: SystemdNode, settings: string): Promise<string> {
     const file = `/etc/systemd/system/${this.unit}.service.d/test.conf`;
     await node.writeFile(file, `[Service]\n${settings}\n`);
     await node.sh("systemctl daemon-reload");
+    return file;
+  }
+
+  /** Runs the action while the node's unit has further settings in its [Service] section. */
+  async withDropIn(node: SystemdNode, settings: string, action: () => Promise<void>): Promise<void> {
+    const file = await this.addDropIn(node, settings);
     await action().finally(() => node.sh(`rm ${file}; systemctl daemon-reload`));
   }
 
