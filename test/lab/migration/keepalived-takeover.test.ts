@@ -187,11 +187,13 @@ await inSystemdLab(import.meta.url, () => {
       // The running HAProxy keeps a port that its file no longer has.
       const lb1 = cluster.node("lb1");
       await lb1.writeFile("/etc/haproxy/haproxy.cfg", HAPROXY_CONFIG.replace("bind :80", "bind :80,:81"));
-      await lb1.sh("systemctl restart haproxy");
+      // The start of a process is known only in clock ticks, so an edit that follows at once would count as loaded.
+      await lb1.sh("systemctl restart haproxy; sleep 0.2");
       await lb1.writeFile("/etc/haproxy/haproxy.cfg", HAPROXY_CONFIG);
       await expectKeepalived();
       await underLoad(context, WAY_BACK, async () => {
-        await expectCrm("setup from-keepalived --yes", 1, /no longer listens on 0.0.0.0:81.*was rolled back/s);
+        const output = /loads the newer \S+haproxy.cfg.*no longer listens on 0.0.0.0:81.*was rolled back/s;
+        await expectCrm("setup from-keepalived --yes", 1, output);
         await expectKeepalived();
       });
     });
