@@ -17,7 +17,8 @@ test("a server hangs if one of its threads is blocked outside its event loop, or
   const blocked = spawn("sleep", ["60"]);
   context.after(() => blocked.kill());
   const pid = Number(blocked.pid);
-  await eventually("it sleeps", () => assert.match(readProcessFile(pid, "stat"), /\(sleep\) S/));
+  // The state changes before the wait channel shows, and a thread that has only just gone to sleep counts as working.
+  await eventually("it sleeps", () => assert.match(readProcessFile(pid, "wchan"), /nanosleep/));
   assert.equal(await areRunning(process.pid), true);
   assert.equal(await areRunning(process.pid, pid), false);
   assert.equal(await areRunning(), false);
