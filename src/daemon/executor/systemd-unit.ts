@@ -142,6 +142,9 @@ export class SystemdExecutor {
       return exited(OcfRc.error, `${unit} cannot be loaded (${load}): see 'systemctl status ${shellQuote(unit)}'`);
     const refusal = await whyUnstoppable(graph, service);
     if (refusal) return exited(OcfRc.error, refusal);
+    // The start would fail, so no warning below may hide this from the forecast.
+    const [separate] = await findStartedWith(graph, service, separateUnits(params));
+    if (separate && !isProposed) return exited(OcfRc.error, describeSeparateUnit(separate, service));
     const activator = await describeActivator(graph, service);
     if (activator) return exited(objection, activator);
     const bootUnit = await findBootUnit(graph, service);
@@ -158,7 +161,6 @@ export class SystemdExecutor {
     }
     if (bootUnit)
       return exited(objection, describeBootUnit(bootUnit, service, this.guards?.installed.has(unit) === true));
-    const [separate] = await findStartedWith(graph, service, separateUnits(params));
     // A proposal only gets a warning, because it may add the group that the present configuration lacks.
     if (separate) return exited(OcfRc.degraded, describeSeparateUnit(separate, service));
     const guardProblem = await this.describeGuards(graph, service, params);

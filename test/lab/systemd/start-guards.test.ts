@@ -16,6 +16,7 @@ const UNITS = {
   app: `[Unit]\nRequires=db.service\nWants=worker.service\n${DAEMON}`,
   worker: `[Unit]\nWants=db.service\nAfter=db.service\n${DAEMON}[Install]\nWantedBy=multi-user.target\n`,
   keeper: `[Unit]\nUpholds=db.service\n${DAEMON}`,
+  report: DAEMON,
 };
 const CONFIGURATION = `
   primitive db systemd:db op monitor interval=2s
@@ -88,6 +89,20 @@ await inSystemdLab(import.meta.url, () => {
       await eventually("lb1 has its guards", async () =>
         assert.equal(await on("lb1", `${LIST_GUARDS} | wc -l`), "3\n"),
       );
+    });
+
+    test("a node cannot take over a separate resource whose unit wants the database there", async () => {
+      await cluster.node("lb1").writeFile("/etc/systemd/system/report.service", `[Unit]\nWants=db.service\n${DAEMON}`);
+      await on("lb1", "systemctl daemon-reload");
+      await cluster.configure("primitive report systemd:report\nlocation away report 100: lb2");
+      await eventually("the forecast says so", async () =>
+        assert.match(
+          await on("lb1", "crm status || true"),
+          /report would not survive losing lb2: lb1 is not ready: report.service would start db/,
+        ),
+      );
+      await on("lb1", "crm --yes --wait resource stop report; crm --force --wait configure delete report");
+      await expectStarts("");
     });
 
     test("a node that boots without its daemon refuses it too", async () => {
