@@ -2,7 +2,15 @@
 import type { ResourceId } from "../model/names.js";
 import { memoize } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
-import { type Configuration, type Constraint, type Primitive, primitivesOf } from "./configuration.js";
+import {
+  type Clone,
+  type Configuration,
+  type Constraint,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+  type Values,
+} from "./configuration.js";
 import { subjectsOf } from "./health/checks.js";
 import { effectiveValues, primitiveValues } from "./options/attribute-sets.js";
 import { readOption } from "./options/option.js";
@@ -17,17 +25,30 @@ export function separatePrimitives(configuration: Configuration, id: ResourceId)
   return own ? [...exclusivePrimitives(configuration)].filter((each) => !own.has(each.id)) : [];
 }
 
-/** Returns the primitives that must run on only one node. Rules are not evaluated. */
+/** Returns the primitives that must run on only one node, including those of a clone with `clone-max=1`. Rules are not evaluated. */
 export const exclusivePrimitives = memoize((configuration: Configuration): ReadonlySet<Primitive> => {
-  const byDefault = effectiveValues(configuration.rscDefaults).requires;
-  const primitives = configuration.resources
-    .flatMap((resource) => (resource.kind === "clone" ? [] : primitivesOf(resource)))
-    .filter((each) => {
-      const requires = (primitiveValues(each, configuration).meta.requires ?? byDefault)?.toLowerCase();
+  const primitives = configuration.resources.flatMap((resource) => {
+    if (hasSeveralInstances(resource, configuration)) return [];
+    const inherited = resource.kind === "clone" ? cloneMeta(resource, configuration) : defaultMeta(configuration);
+    return primitivesOf(resource).filter((each) => {
+      const requires = (primitiveValues(each, configuration).meta.requires ?? inherited.requires)?.toLowerCase();
       return requires !== "quorum" && requires !== "nothing";
     });
+  });
   return new Set(primitives);
 });
+
+function hasSeveralInstances(resource: Resource, configuration: Configuration): boolean {
+  return resource.kind === "clone" && readOption(CLONE_META, cloneMeta(resource, configuration), "clone-max") !== 1;
+}
+
+function cloneMeta({ meta }: Clone, configuration: Configuration): Values {
+  return { ...defaultMeta(configuration), ...effectiveValues(meta) };
+}
+
+function defaultMeta({ rscDefaults }: Configuration): Values {
+  return effectiveValues(rscDefaults);
+}
 
 /** Returns a map from each primitive to those that are tied to it, including itself. */
 const tiesOf = memoize((configuration: Configuration): ReadonlyMap<ResourceId, ReadonlySet<ResourceId>> => {
@@ -42,8 +63,8 @@ const tiesOf = memoize((configuration: Configuration): ReadonlyMap<ResourceId, R
   for (const resource of configuration.resources) {
     const ids = primitivesOf(resource).map(({ id }) => id);
     tie(ids);
-    if (resource.kind === "clone" && !readOption(CLONE_META, effectiveValues(resource.meta), "promotable"))
-      for (const id of ids) spread.add(id);
+    const isPromotable = readOption(CLONE_META, effectiveValues(resource.meta), "promotable");
+    if (hasSeveralInstances(resource, configuration) && !isPromotable) for (const id of ids) spread.add(id);
   }
   const expand = (id: ResourceId) => subjectsOf(configuration, { kind: "resource", id }).flatMap(primitivesOf);
   for (const constraint of configuration.constraints) {

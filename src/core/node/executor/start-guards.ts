@@ -84,7 +84,7 @@ function planDropIns(state: NodeState, running: readonly OperationSpec[]): Plann
     const isUnmanaged =
       isPaused || primitivesInMaintenance(configuration).has(id) || unmanagedPrimitives(configuration).has(id);
     // The cluster probes a new unit during the maintenance, and those results stay true only behind a guard.
-    const isReplacement = former.some(({ resource }) => resource === id);
+    const isReplacement = former.some(({ resource }) => primitiveId(resource) === id);
     return { agent, dropIn: isDiscovered(id) && (!isUnmanaged || isReplacement) ? "install" : unchanged };
   });
   const kept = [...unitsOf(former).values()].map((agent): PlannedDropIn => ({ agent, dropIn: unchanged }));

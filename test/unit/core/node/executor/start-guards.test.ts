@@ -7,6 +7,7 @@ const NODES = ["alpha", "beta", "gamma"];
 const EVERYWHERE = NODES.join(" ");
 const BASE = ["primitive power stonith:fence_sim", "location home db 100: alpha", "location second db 50: beta"];
 const DB = "primitive db systemd:db op monitor interval=1s";
+const SINGLE = "clone dbs db meta clone-max=1";
 const MAINTENANCE = "crm configure property maintenance-mode=true";
 const DELETION = ["home", "second", "db"].map((id) => `crm configure delete ${id}`);
 const STOP_BY_HAND = "kill-resource db on alpha";
@@ -22,7 +23,11 @@ const CASES: readonly (readonly [title: string, open: string, steps: string[], c
   ["a node without a daemon stays guarded", "beta", ["shutdown alpha"]],
   ["a deleted unit is released", EVERYWHERE, DELETION],
   ["a unit that may run twice is released", EVERYWHERE, ["crm resource meta db set requires quorum"]],
-  ["a clone has no guard", EVERYWHERE, [], [DB, "clone dbs db meta clone-max=1"]],
+  ["a clone has no guard", EVERYWHERE, [], [DB, "clone dbs db meta clone-max=2"]],
+  ["a clone of one instance has a guard", "alpha", [], [DB, SINGLE]],
+  ["its permit moves", "beta", ["crm node standby alpha"], [DB, SINGLE]],
+  ["it has none if it may run twice", EVERYWHERE, [], [DB, `${SINGLE} requires=quorum`]],
+  ["a second instance ends the guard", EVERYWHERE, ["crm resource meta dbs set clone-max 2"], [DB, SINGLE]],
   [
     "a node without probes has no guard",
     "alpha gamma",
