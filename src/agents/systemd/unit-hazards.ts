@@ -54,6 +54,30 @@ export async function findLeftRunning(graph: UnitGraph, { main, parts }: UnitPar
   });
 }
 
+/**
+ * Returns a daemon that runs only because the service starts it, but that does not stop with the service. A unit that the
+ * boot, a trigger or any other unit starts too belongs to the host.
+ */
+export async function findOutlastingDaemon(
+  graph: UnitGraph,
+  { main, parts, followers }: UnitParts,
+): Promise<Unit | undefined> {
+  const reached = new Set([main, ...parts]);
+  const isReached = (name: string) => [...reached].some(({ state }) => state.relations.names.includes(name));
+  for (const { state } of reached) {
+    for (const unit of await graph.readAll(
+      state.relations.starts.filter((name) => /\.(?:service|target)$/.test(name)),
+    )) {
+      const { startedBy, triggeredBy, isSpecial, hasDefaultDependencies, stopsWhenUnneeded } = unit.state.relations;
+      if (reached.has(unit) || unit.state.load !== "loaded" || graph.isOtherResource(unit)) continue;
+      if (isSpecial || !hasDefaultDependencies || ![...startedBy, ...triggeredBy].every(isReached)) continue;
+      if (unit.service.kind === "daemon" && !stopsWhenUnneeded && !followers.includes(unit)) return unit;
+      reached.add(unit);
+    }
+  }
+  return undefined;
+}
+
 /** Returns the units of the service whose `KillMode` lets child processes outlast a stop. */
 export function findSparingUnits({ main, parts }: UnitParts): Unit[] {
   return [main, ...parts].filter(({ service }) => service.kind === "daemon" && service.leavesProcesses);

@@ -23,6 +23,7 @@ import {
   findActivePart,
   findBootUnit,
   findLeftRunning,
+  findOutlastingDaemon,
   findRequired,
   findSparingUnits,
   findStartedWith,
@@ -165,8 +166,8 @@ export class SystemdExecutor {
     if (separate) return exited(OcfRc.degraded, describeSeparateUnit(separate, service));
     const guardProblem = await this.describeGuards(graph, service, params);
     if (guardProblem) return exited(OcfRc.degraded, guardProblem);
-    const [sparing] = findSparingUnits(service);
-    if (sparing && params.CRM_meta_exclusive === "true") return exited(OcfRc.degraded, describeSparingUnit(sparing));
+    const leftover = params.CRM_meta_exclusive === "true" && (await describeLeftover(graph, service));
+    if (leftover) return exited(OcfRc.degraded, leftover);
     return exited(OcfRc.ok, await describeService(graph, service, params));
   }
 
@@ -406,8 +407,15 @@ function describeSeparateUnit({ name }: Unit, { main }: UnitParts): string {
   return `${main.name} would start ${name}, which the cluster may run on another node: put both into one group, with ${name} first, or remove that dependency`;
 }
 
-function describeSparingUnit({ name }: Unit): string {
-  return `the KillMode of ${name} lets child processes outlast a stop, so they could run on two nodes: set KillMode=mixed with 'systemctl edit ${shellQuote(name)}'`;
+/** Returns what a stop of the service would leave running, and the remedy. */
+async function describeLeftover(graph: UnitGraph, service: UnitParts): Promise<string | undefined> {
+  const [sparing] = findSparingUnits(service);
+  if (sparing)
+    return `the KillMode of ${sparing.name} lets child processes outlast a stop, so they could run on two nodes: set KillMode=mixed with 'systemctl edit ${shellQuote(sparing.name)}'`;
+  const daemon = await findOutlastingDaemon(graph, service);
+  if (!daemon) return undefined;
+  const { name } = service.main;
+  return `${daemon.name} outlasts a stop of ${name}, so it could run on two nodes: add PartOf=${name} to it, or if it may run everywhere, run 'systemctl add-wants multi-user.target ${shellQuote(daemon.name)}'`;
 }
 
 /** Returns what can start the service although the cluster has stopped it, and the remedy. */

@@ -33,6 +33,11 @@ const activated = (service = {}, socket = {}): Units => ({
   "app.service": { TriggeredBy: ["app.socket"], ...service },
   "app.socket": { Triggers: ["app.service"], ...socket },
 });
+const wrapping = (server = {}, wrapper = {}): Units => ({
+  "app.service": { Wants: ["server.service"], ...wrapper },
+  "server.service": { WantedBy: ["app.service"], ...server },
+});
+const EXCLUSIVE = { CRM_meta_exclusive: "true" };
 const managing = (unit: string) => ({ CRM_meta_other_units: unit });
 const separate = (unit: string) => ({ ...managing(unit), CRM_meta_separate_units: unit });
 const replacing = (unit: string) => ({ CRM_meta_proposed: "true", CRM_meta_replaces: unit });
@@ -151,7 +156,21 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
     "ready with KillMode=process in a part of a service that must not run twice",
     database({ KillMode: "process" }),
     /^190 the KillMode of db@a.service .* could run on two nodes/,
-    { CRM_meta_exclusive: "true" },
+    EXCLUSIVE,
+  ],
+  ["ready with a wanted daemon", wrapping(), /^190 server.service outlasts a stop of app.service/, EXCLUSIVE],
+  ["ready with a wanted daemon of a service that may run twice", wrapping(), /^0 /],
+  ["ready with a wanted daemon that is a resource", wrapping(), /^0 /, { ...EXCLUSIVE, ...managing("server") }],
+  ["ready with a wanted daemon that is a part", wrapping({}, { ConsistsOf: ["server.service"] }), /^0 /, EXCLUSIVE],
+  ["ready with a wanted daemon of the boot", wrapping({ WantedBy: ["multi-user.target"] }), /^0 /, EXCLUSIVE],
+  ["ready with a wanted daemon of a socket", wrapping({ TriggeredBy: ["server.socket"] }), /^0 /, EXCLUSIVE],
+  ["ready with a wanted daemon that stops when unneeded", wrapping({ StopWhenUnneeded: true }), /^0 /, EXCLUSIVE],
+  ["ready with a wanted task", wrapping({ Type: "oneshot" }), /^0 /, EXCLUSIVE],
+  [
+    "ready with a daemon that a wanted task requires",
+    { ...wrapping({ Type: "oneshot", Requires: ["b.service"] }), "b.service": { RequiredBy: ["server.service"] } },
+    /^190 b.service outlasts a stop/,
+    EXCLUSIVE,
   ],
   ["ready with an enabled socket", activated(DOWN, ENABLED), /^190 app.socket is enabled/],
   [
