@@ -10,14 +10,20 @@ import {
   readdirSync,
   readFileSync,
   readSync,
+  type Stats,
 } from "node:fs";
-import { constants as osConstants } from "node:os";
+import { constants as osConstants, uptime } from "node:os";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { unlessCode } from "../../linux/errors.js";
-import { executableOf, listPids, runsProgram } from "../../linux/programs.js";
+import { executableOf, listPids, runsProgram, userOf } from "../../linux/programs.js";
 import { withPinnedPath } from "../safe-path.js";
 import { isTrusted } from "../trusted-path.js";
 import { isShortage } from "./agent.js";
+
+/** USER_HZ is 100 on all supported architectures (proc(5)). */
+const TICK_MS = 10;
+/** Some file systems store times in whole seconds. */
+const START_TOLERANCE_MS = 2000;
 
 export interface ServerProcess {
   readonly pid: number;
@@ -57,25 +63,51 @@ export function readProcessFile(pid: number, name: string): string {
  * fenced.
  */
 export function readPidFile(path: string): number | undefined {
+  const file = readAnyPidFile(path);
+  return file && isTrusted(file.stats) ? file.pid : undefined;
+}
+
+/**
+ * Returns the pid in a pid file if that process is no newer than the file, and its user or root has written the file. That may be
+ * any user, so this is good enough for a warning, but for no action. Throws only a shortage.
+ */
+export function findPidFileWriter(path: string): number | undefined {
+  const { pid, stats } = readAnyPidFile(path) ?? {};
+  const found = pid === undefined ? undefined : readProcess(pid);
+  if (!found || !stats || ![0, userOf(found.pid)].includes(stats.uid)) return undefined;
+  return startedAt(found) <= stats.mtimeMs + START_TOLERANCE_MS ? found.pid : undefined;
+}
+
+/** Returns when the process was started, in milliseconds since 1970. */
+export function startedAt({ startTicks }: ServerProcess): number {
+  return Date.now() - 1000 * uptime() + TICK_MS * startTicks;
+}
+
+interface PidFile {
+  readonly pid: number;
+  readonly stats: Stats;
+}
+
+function readAnyPidFile(path: string): PidFile | undefined {
   try {
     // EAGAIN is no shortage here: the file's owner holds a lease on it (fcntl(2)).
-    const text = unlessCode(["EAGAIN"], () => withPinnedPath(path, { follow: true }, readStartIfTrusted)) ?? "";
-    const pid = Number(/^[ \t]*(\d{1,9})[ \t]*(\n|$)/.exec(text)?.[1]);
-    return pid > 1 ? pid : undefined;
+    return unlessCode(["EAGAIN"], () => withPinnedPath(path, { follow: true }, readPinnedPidFile));
   } catch (error) {
     if (isShortage(error)) throw error;
     return undefined;
   }
 }
 
-function readStartIfTrusted(path: string): string {
-  if (!lstatSync(path, { throwIfNoEntry: false })?.isFile()) return "";
+function readPinnedPidFile(path: string): PidFile | undefined {
+  if (!lstatSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY | constants.O_NOFOLLOW);
   try {
     const stats = fstatSync(file);
-    if (!stats.isFile() || !isTrusted(stats) || stats.nlink > 1) return "";
+    if (!stats.isFile() || stats.nlink > 1) return undefined;
     const buffer = Buffer.alloc(64);
-    return buffer.toString("latin1", 0, readSync(file, buffer));
+    const text = buffer.toString("latin1", 0, readSync(file, buffer));
+    const pid = Number(/^[ \t]*(\d{1,9})[ \t]*(\n|$)/.exec(text)?.[1]);
+    return pid > 1 ? { pid, stats } : undefined;
   } finally {
     closeSync(file);
   }

@@ -84,6 +84,8 @@ export interface ServiceState {
   /** A stop is meant to leave other processes than the main one running (KillMode). */
   readonly leavesProcesses: boolean;
   readonly timeouts?: UnitTimeouts;
+  /** The path in PIDFile=. */
+  readonly pidFile?: string;
   /**
    * A `daemon` keeps running. A `task` has Type=oneshot, and a `script` also has RemainAfterExit. An `empty` service
    * remains active after it has run nothing but `true`.
@@ -190,6 +192,7 @@ export class SystemdUnits {
       leavesProcesses: properties.KillMode === "process" || properties.KillMode === "none",
       timeouts: { ...(declaresStart && { startMs }), stopMs: toMillis(properties.TimeoutStopUSec) },
       kind: parseServiceKind(properties),
+      ...(properties.PIDFile ? { pidFile: String(properties.PIDFile) } : {}),
     };
   }
 

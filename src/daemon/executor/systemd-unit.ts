@@ -13,6 +13,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
+import { findPidFileWriter } from "../../agents/builtin/processes.js";
 import { findBusActivation } from "../../agents/systemd/bus-activation.js";
 import { withReconnect } from "../../agents/systemd/reconnect.js";
 import { ServiceStop } from "../../agents/systemd/service-stop.js";
@@ -162,6 +163,8 @@ export class SystemdExecutor {
     }
     if (bootUnit)
       return exited(objection, describeBootUnit(bootUnit, service, this.guards?.installed.has(unit) === true));
+    const stray = describeStrayProcess(service);
+    if (stray) return exited(OcfRc.degraded, stray);
     // A proposal only gets a warning, because it may add the group that the present configuration lacks.
     if (separate) return exited(OcfRc.degraded, describeSeparateUnit(separate, service));
     const guardProblem = await this.describeGuards(graph, service, params);
@@ -405,6 +408,16 @@ async function isRunBy(graph: UnitGraph, unit: Unit, type: string | undefined): 
 
 function describeSeparateUnit({ name }: Unit, { main }: UnitParts): string {
   return `${main.name} would start ${name}, which the cluster may run on another node: put both into one group, with ${name} first, or remove that dependency`;
+}
+
+/** Returns a warning if the pid file of a stopped unit names a process, which someone has then started without systemd. */
+function describeStrayProcess({ main, parts }: UnitParts): string | undefined {
+  for (const { name, state, service } of [main, ...parts]) {
+    const pid = service.pidFile && isDown(state) && !state.hasJob ? findPidFileWriter(service.pidFile) : undefined;
+    if (pid)
+      return `${name} is stopped, but its program runs outside the cluster's control, as process ${pid} in ${service.pidFile}: stop that process`;
+  }
+  return undefined;
 }
 
 /** Returns what a stop of the service would leave running, and the remedy. */

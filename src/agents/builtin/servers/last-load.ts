@@ -1,12 +1,8 @@
 /** Determines when a running server last read its files, even if it was started or reloaded outside the cluster. */
-import { uptime } from "node:os";
 import { unlessThrown } from "../../../core/model/invariant.js";
-import { readProcessFile, type ServerProcess } from "../processes.js";
+import { readProcessFile, type ServerProcess, startedAt } from "../processes.js";
 import { listWorkers, servingMain } from "./control.js";
 import type { Load, Server } from "./server.js";
-
-/** USER_HZ is 100 on all supported architectures (proc(5)). */
-const TICK_MS = 10;
 
 /** Returns the latest start or successful reload. Both start new workers. */
 export async function findLastLoad(server: Server, main: ServerProcess): Promise<Load> {
@@ -15,12 +11,15 @@ export async function findLastLoad(server: Server, main: ServerProcess): Promise
   const parent = servingMain(server, main);
   const workers = listWorkers(parent);
   const old = server.kind.selectOldWorkers?.(workers) ?? [];
-  const { pid, startTicks } = workers.find((each) => !old.includes(each)) ?? main;
-  const time = Date.now() - 1000 * uptime() + TICK_MS * startTicks;
+  const first = workers.find((each) => !old.includes(each)) ?? main;
   // Unlike the file of the process, that of its thread does not include the children that have exited (proc(5)).
   const counters = unlessThrown(() => readProcessFile(parent.pid, `task/${parent.pid}/io`));
   const bytes = /^rchar: (\d+)/.exec(counters ?? "")?.[1];
-  return { id: `${pid} ${startTicks}`, time, ...(bytes && { reads: `${parent.pid} ${bytes}` }) };
+  return {
+    id: `${first.pid} ${first.startTicks}`,
+    time: startedAt(first),
+    ...(bytes && { reads: `${parent.pid} ${bytes}` }),
+  };
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Operations on a service of several units. The lab test of this name runs real systemd. */
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
+import { readdirSync, utimesSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
@@ -216,4 +217,19 @@ test("an umbrella's instance is watched, and gets both drop-ins", async (context
   const { pids, directory } = await run(context, "start", database({ MainPID: process.pid }));
   assert.deepEqual(pids, [process.pid]);
   assert.equal(readdirSync(`${directory}/db@a.service.d`).length, 2);
+});
+
+test("ready warns of a stopped unit whose pid file names a process, unless that process is newer", async (context) => {
+  const PIDFile = join(temporaryDirectory(context), "db.pid");
+  const ready = async (units: Units) => (await run(context, "ready", units)).outcome;
+  const stopped = database({ ...DOWN, PIDFile }, DOWN);
+  assert.match(await ready(stopped), /^0 /);
+  writeFileSync(PIDFile, `${process.pid}\n/var/lib/db\n`);
+  assert.match(
+    await ready(stopped),
+    /^190 db@a.service is stopped, but its program runs outside the cluster's control/,
+  );
+  assert.match(await ready(database({ PIDFile })), /^0 /);
+  utimesSync(PIDFile, 1, 1);
+  assert.match(await ready(stopped), /^0 /);
 });
