@@ -11,6 +11,7 @@ import { NEW_NODE_STATUS, type OperationRecord } from "../cib/status.js";
 import { fenceDevices } from "../fencing/device.js";
 import { findFailedTest } from "../fencing/summary.js";
 import { WATCHDOG } from "../fencing/watchdog.js";
+import { at } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import type { ClusterView } from "../scheduler/current.js";
@@ -34,6 +35,27 @@ export function whyFencingFails(view: ClusterView, target: NodeName, observed = 
   };
   const problems = usableDevices(view.input, target).levels.map((level) => level.map(problemOf).find(Boolean));
   return problems.includes(undefined) ? undefined : [...new Set(problems)].join(", and ");
+}
+
+/** Returns whether each way to fence the node needs a device that is not known to work, as after a boot or a cleanup. */
+export function isFencingUntested(view: ClusterView, target: NodeName): boolean {
+  if (view.input.status.imported || watchdogFencing(view.input, target).kind === "watchdog") return false;
+  const isProven = (id: ResourceId) => isRunningWell(view, id) && !hasFailed(view, id, target);
+  return !usableDevices(view.input, target).levels.some((level) => level.every(isProven));
+}
+
+/** Returns whether the device has started on an online node. A refresh erases that result, and only a monitor brings a new one. */
+function isRunningWell(view: ClusterView, id: ResourceId): boolean {
+  return (view.observation.instancesOf.get(id) ?? []).some((instance) =>
+    instance.active.some(({ node: index, pending }) => {
+      const node = at(view.observation.nodes, index);
+      const forecast = forecastOn(view, instance, node);
+      const isMonitored = instance.resource.recurring.length > 0;
+      return (
+        node.presence === "online" && (forecast === "works" || (forecast === "unknown" && !isMonitored && !pending))
+      );
+    }),
+  );
 }
 
 /**

@@ -19,7 +19,7 @@ import { isHelper, type Service } from "../scheduler/services.js";
 import { withAssumedResults } from "./assumed-results.js";
 import { describeFaults } from "./fault-texts.js";
 import { checksOf, type Fault, faultsOn, isAbsence, listNames } from "./faults.js";
-import { whyFencingFails } from "./fence-devices.js";
+import { isFencingUntested, whyFencingFails } from "./fence-devices.js";
 import { afterLoss, locations, type TrialFailure } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
 import { isProviderUntested, whyProviderWouldNotSwitch } from "./providers.js";
@@ -163,12 +163,17 @@ function evidentFailure(service: LocatedService, context: LossContext): LossOutc
     if (survivors.length === 0) return { outcome: "fails", reason: "no other node is available" };
     if (keepsQuorum && moving.some((primitive) => !allowsFailover(protectionOf(view, primitive, lost.name))))
       return { outcome: "fails", reason: `${lost.name} cannot be fenced` };
-    const needsDevice = moving.some((primitive) => protectionOf(view, primitive, lost.name).kind === "fence-device");
-    const problem = keepsQuorum && needsDevice && whyFencingFails(view, lost.name, context.observed);
+    const problem = needsFenceDevice(service, context) && whyFencingFails(view, lost.name, context.observed);
     if (problem) return { outcome: "fails", reason: problem };
   }
   // Whatever `no-quorum-policy` says, the watchdog resets a node that runs resources without quorum.
   return !keepsQuorum && usesWatchdogFencing(view.input.configuration) ? QUORUM_LOST : undefined;
+}
+
+function needsFenceDevice(service: LocatedService, { view, lost, keepsQuorum }: LossContext): boolean {
+  const needsDevice = (primitive: PrimitiveSettings) =>
+    protectionOf(view, primitive, lost.name).kind === "fence-device";
+  return keepsQuorum && isServedOnlyBy(service, lost) && movingPrimitives(service, lost, view).some(needsDevice);
 }
 
 /** Returns the parts that another node would have to start or promote. */
@@ -245,7 +250,7 @@ function outcomeOfRecovery(service: LocatedService, recovery: Recovery, context:
 
 /** Returns the outcome for a service that the scheduler would then run on `nodes`. */
 function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], context: LossContext): LossOutcome {
-  const { view, observed, survivors, primaryChecks } = context;
+  const { view, observed, lost, survivors, primaryChecks } = context;
   const compare = (node: NodeName) => comparisonOf(view, service.id, node);
   const isSound = (node: NodeName) => confirmedDifferences(compare(node)).length === 0;
   const primary = checksOf(view, service.parts).find((check) => primaryChecks.includes(check));
@@ -276,8 +281,11 @@ function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], 
     ...caveatsOf(compare(node)),
     ...(isProviderUntested(view, service, node) ? [{ kind: "provider-untested" } as const] : []),
   ];
-  // A forecast lacks the comparisons that would follow its moves and starts.
-  const caveat = view === observed && comparedServices(view).has(service.id) && mergeCaveats(sound.flatMap(caveatsOn));
+  const caveats = comparedServices(view).has(service.id) ? sound.flatMap(caveatsOn) : [];
+  if (needsFenceDevice(service, context) && isFencingUntested(view, lost.name))
+    caveats.push({ kind: "fencing-untested" });
+  // A forecast lacks the results that would follow its moves and starts.
+  const caveat = view === observed && mergeCaveats(caveats);
   if (condition) return { outcome: "conditional", reason: condition, ...(caveat && { caveat }) };
   return { outcome: "survives", nodes, ...(caveat && { caveat }) };
 }

@@ -15,6 +15,8 @@ export type Caveat =
   | { readonly kind: "not-compared" | "unconfirmed" }
   /** The driver cannot test the standby's access to the provider. */
   | { readonly kind: "provider-untested" }
+  /** The failover needs a fence device that has no result yet. */
+  | { readonly kind: "fencing-untested" }
   | { readonly kind: "untested"; readonly aspects: readonly Aspect[] };
 
 /** The parts of a service that a standby would not serve. */
@@ -52,7 +54,7 @@ export function caveatsOf(comparison: Comparison | undefined): Caveat[] {
 
 /** Returns the one caveat that stands for all of these, or undefined if there is none. */
 export function mergeCaveats(caveats: readonly Caveat[]): Caveat | undefined {
-  const [general] = ["unconfirmed", "not-compared", "provider-untested"].flatMap((wanted) =>
+  const [general] = ["fencing-untested", "unconfirmed", "not-compared", "provider-untested"].flatMap((wanted) =>
     caveats.filter(({ kind }) => kind === wanted),
   );
   if (general || caveats.length === 0) return general;
@@ -71,6 +73,8 @@ export function withCaveat(statement: string, caveat: Caveat | undefined): strin
       return `${statement} (checking a difference)`;
     case "provider-untested":
       return `${statement} (provider not tested)`;
+    case "fencing-untested":
+      return `${statement} (fence device not tested)`;
     case "untested":
       return `${statement} (${caveat.aspects.join(", ")} not tested)`;
   }

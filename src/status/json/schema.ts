@@ -55,11 +55,13 @@ const NODE_LOSS = z.object({
   condition: z.string().optional().describe("An impaired service would move only if this comes true."),
   caveat: z
     .object({
-      kind: z.enum(["not-compared", "unconfirmed", "provider-untested", "untested"]),
+      kind: z.enum(["not-compared", "unconfirmed", "provider-untested", "fencing-untested", "untested"]),
       aspects: STRINGS.optional().describe("What could not be tested, such as `firewall`."),
     })
     .optional()
-    .describe("The standby has no known fault, but its comparison with the holder is incomplete."),
+    .describe(
+      "No fault is known, but the comparison of the standby with the holder is incomplete, or a fence device has no result yet.",
+    ),
   unmanaged: z.boolean().optional().describe("The service would fail because it is in maintenance."),
 });
 

@@ -97,6 +97,21 @@ test("a device that only its target can reach does not count, unless all nodes h
   assert.match(after("15s"), SURVIVES);
 });
 
+test("after a cleanup, a device is untested until it has started, which is no alarm", () => {
+  const { after, repair } = start([...DB, device("bmc")]);
+  assert.match(after("20s", ...BMC_DIES), BMC_FAILED);
+  const cleaned = after("1s", "crm resource cleanup bmc");
+  assert.match(cleaned, /^Survives the loss of any one node \(fence device not tested\); /);
+  assert.doesNotMatch(cleaned, /cannot be fenced/);
+  repair();
+  assert.match(after("20s"), /^Survives the loss of any one node; /);
+});
+
+test("a device without a monitor stays tested after a refresh", () => {
+  const { after } = start([...DB, "primitive bmc stonith:fence_sim params pcmk_host_list=a,b,c"]);
+  assert.match(after("1s", "crm resource refresh"), /^Survives the loss of any one node; /);
+});
+
 test("a preview does not count on a device that is being retried", () => {
   const { after, state, now } = start([RETRIES, ...DB, device("bmc"), device("pdu")]);
   after("4s", ...BMC_DIES);
