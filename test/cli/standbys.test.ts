@@ -53,7 +53,36 @@ test("the warning outlasts a failover to the worse standby, until a cleanup", AS
   const health = await run("crm_mon -s", 2);
   assert.match(health, /service unknown: address \(lb1 has taken over, but probably does not serve port 53/);
   assert.match(health, /address has probably lost port 53 on lb1: blocked by its firewall/);
-  assert.match(await crm("why address"), /lb1 has taken over, and probably does not serve port 53/);
+  assert.match(await crm("why address"), /lb1 has the address, but probably does not serve port 53/);
   await crm("resource cleanup address-vip");
   assert.doesNotMatch(await run("crm_mon -s", 1), /port 53/);
+});
+
+test("a holder that loses its default route is reported until the repair or a cleanup", AS_ROOT, async (context) => {
+  let hasDefaultRoute = false;
+  const mapInput = (input: NodeInput): NodeInput => {
+    if (input.kind !== "node-surveyed" || !input.survey) return input;
+    const interfaces = input.survey.interfaces.map((each) => ({ ...each, hasDefaultRoute }));
+    return { ...input, survey: { ...input.survey, interfaces } };
+  };
+  const { cluster, crm, run } = await openFixture(EMPTY, { mapInput }, context);
+  const setRoute = (isPresent: boolean) => {
+    hasDefaultRoute = isPresent;
+    cluster.runFor(50_000);
+  };
+  const LOST = /address has probably lost IPv4 clients in other networks on lb1: it has no default route/;
+  cluster.step("listen 53");
+  await crm(SETUP);
+  setRoute(false);
+  await run("crm_mon -s");
+  setRoute(true);
+  setRoute(false);
+  assert.match(await run("crm_mon -s", 1), LOST);
+  setRoute(true);
+  await run("crm_mon -s");
+  setRoute(false);
+  assert.match(await run("crm_mon -s", 1), LOST);
+  await crm("resource cleanup address");
+  setRoute(false);
+  await run("crm_mon -s");
 });

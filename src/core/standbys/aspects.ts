@@ -40,6 +40,7 @@ import { firewallOf, includesEndpoint, isCutOff, isKnownClosed, tcpPortsOf } fro
 import { unreachablePorts } from "./holder-records.js";
 import { earlierComparison, interfaceOf, type Observations, probeOn, runsOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
+import { familyOfAddress, missingRoute } from "./routes.js";
 
 /** Two surveyed nodes. */
 export interface Pair {
@@ -231,12 +232,8 @@ function compareRoutes({ seen, plan, holder, standby }: Pair): Outcome {
   const lacking = interfaces.filter(({ found }) => !found?.hasDefaultRoute);
   if (lacking.length > 0 && plan.mayAddRoute)
     return { kind: "untestable", reason: publicText`a takeover may add the default route` };
-  const families = new Set(lacking.map(({ address }) => (address.includes(":") ? "IPv6" : "IPv4")));
-  const findings = [...families].map((family) => ({
-    subject: `${family} clients in other networks`,
-    reason: publicText`it has no default route`,
-  }));
-  return { kind: "compared", findings };
+  const families = new Set(lacking.map(({ address }) => familyOfAddress(address)));
+  return { kind: "compared", findings: [...families].map(missingRoute) };
 }
 
 function compareBackends(pair: Pair): Outcome {

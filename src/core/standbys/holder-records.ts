@@ -1,6 +1,6 @@
 /** Learns from the address probe which nodes have served clients, and which have held an address without doing so. */
 
-import type { HolderRecord } from "../cib/health/comparisons.js";
+import { ADDRESS_FAMILIES, type HolderRecord } from "../cib/health/comparisons.js";
 import { isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
 import { isFailing, providerReport } from "../cib/health/provider-reports.js";
 import { at } from "../model/collections.js";
@@ -9,6 +9,7 @@ import type { Endpoint } from "../survey/survey.js";
 import { includesEndpoint } from "./firewalls.js";
 import { type Observations, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
+import { defaultRoutesOf } from "./routes.js";
 
 /**
  * Returns the ports that no connection reaches. Returns none if overload, a second host or errors of the servers may
@@ -43,10 +44,23 @@ export function updateRecords(
     .map((record) => withoutSharedOutage(record, recovered))
     .map((record) => afterHandover(isMoving ? record : withoutRequest(record), reachable, seen.now));
   if (holder === undefined) return others;
-  const updated = probe ? whileHolding(own ?? newRecord(plan, holder), probe, seen.now) : own;
+  const routed = withRoutes(own, seen, plan, holder);
+  const updated = probe ? whileHolding(routed ?? newRecord(plan, holder), probe, seen.now) : routed;
   if (!updated) return others;
   const isExcused = !updated.outage?.isBlamed && mayBeUndelivered(seen, plan, holder);
   return [...others, isExcused ? withoutOutage(updated) : updated];
+}
+
+/** Adds the default routes that the holder has now. A lost one stays in the record. */
+function withRoutes(
+  record: HolderRecord | undefined,
+  seen: Observations,
+  plan: StandbyPlan,
+  holder: NodeName,
+): HolderRecord | undefined {
+  const routes = defaultRoutesOf(seen, plan, holder);
+  const routedFamilies = ADDRESS_FAMILIES.filter((each) => routes.get(each) || record?.routedFamilies?.includes(each));
+  return routedFamilies.length > 0 ? { ...(record ?? newRecord(plan, holder)), routedFamilies } : record;
 }
 
 /** Returns whether a provider, and not the holder, may be the reason why no client arrives. */
@@ -67,6 +81,11 @@ export function newRecord(plan: StandbyPlan, node: NodeName): HolderRecord {
 
 export function withoutOutage({ outage: _, ...record }: HolderRecord): HolderRecord {
   return record;
+}
+
+/** Returns the record without all that can count against its node. */
+export function afterCleanup({ routedFamilies: _, ...record }: HolderRecord): HolderRecord {
+  return withoutOutage(record);
 }
 
 function withoutRequest({ isRequested: _, ...record }: HolderRecord): HolderRecord {

@@ -1,9 +1,12 @@
 /** Turns the observations of a round into the comparisons of one service. See docs/internals/standbys.md. */
 
 import {
+  ADDRESS_FAMILIES,
+  type AddressFamily,
   ASPECTS,
   type Aspect,
   type Comparison,
+  DIFFERENCE_KINDS,
   type Difference,
   type HolderRecord,
   type UntestedAspect,
@@ -21,6 +24,7 @@ import { includesEndpoint, probersOf, resultOf, tcpPortsOf } from "./firewalls.j
 import { updateRecords, withoutOutage } from "./holder-records.js";
 import { earlierComparison, findHolder, type Observations, offerOf, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
+import { defaultRoutesOf, missingRoute } from "./routes.js";
 
 /** Tools update one node after another, so a difference is a warning only after this time. */
 const CONFIRMATION_MS: Millis = 15_000;
@@ -43,7 +47,7 @@ export function judgeService(seen: Observations, plan: StandbyPlan, before: read
   }
   if (!holder) return { comparisons, records };
   const departure = findDeparture(seen, plan, holder, records);
-  const own = departure ? explainDeparture(seen, plan, holder, departure) : inheritedComparison(seen, plan, holder);
+  const own = departure ? explainDeparture(seen, plan, holder, departure) : compareHolder(seen, plan, holder, records);
   if (own) comparisons.set(holder, own);
   const concluded = records.map((record) => {
     if (record.node === holder) return departure ? { ...record, wasLeft: true } : record;
@@ -70,6 +74,31 @@ function explainDeparture(
     isConfirmed: true,
   }));
   return { ...uncompared(holder), differences, servesNobody: true, leavesFor: targets };
+}
+
+/**
+ * Returns what the holder does not serve although the address probe may pass, or undefined if nothing is known. The
+ * probe comes from the holder's own network, so only the holder's record shows that it has lost a default route.
+ */
+function compareHolder(
+  seen: Observations,
+  plan: StandbyPlan,
+  holder: NodeName,
+  records: readonly HolderRecord[],
+): Comparison | undefined {
+  const earlier = earlierComparison(seen, plan, holder)?.differences ?? [];
+  const routes = defaultRoutesOf(seen, plan, holder);
+  const concerns = ({ subject }: Difference, family: AddressFamily) => subject === missingRoute(family).subject;
+  const lost = (records.find(({ node }) => node === holder)?.routedFamilies ?? []).filter((family) =>
+    routes.has(family) ? !routes.get(family) : earlier.some((each) => concerns(each, family)),
+  );
+  const decided = ADDRESS_FAMILIES.filter((family) => routes.get(family) || lost.includes(family));
+  const inherited = inheritedComparison(seen, plan, holder) ?? uncompared(holder);
+  const differences = [
+    ...inherited.differences.filter((each) => !decided.some((family) => concerns(each, family))),
+    ...lost.map((family) => toDifference(seen, plan, "route", missingRoute(family), earlier)),
+  ].sort((a, b) => DIFFERENCE_KINDS.indexOf(a.kind) - DIFFERENCE_KINDS.indexOf(b.kind));
+  return differences.length > 0 ? { ...inherited, differences, isInherited: true } : undefined;
 }
 
 /** Returns what a holder lacked as a standby, unless that is disproved. It may be the only evidence of an outage. */

@@ -1,7 +1,7 @@
 /** Codecs for journal entries, on the wire and on disk (proto/journal.proto). */
 
 import * as enums from "#enums";
-import type { HolderRecord } from "../../core/cib/health/comparisons.js";
+import { ADDRESS_FAMILIES, type HolderRecord } from "../../core/cib/health/comparisons.js";
 import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
 import {
   type CommandSummary,
@@ -189,6 +189,7 @@ const event = union<JournalEvent>({
         isServing: optional(flag),
         wasLeft: optional(flag),
         isRequested: optional(flag),
+        routedFamilies: optionalItems(list(enumeration(enums.AddressFamily, ADDRESS_FAMILIES))),
         outage: optional(
           record<NonNullable<HolderRecord["outage"]>>({
             ports: endpoints,

@@ -497,6 +497,7 @@ const holderRecord = withOptional(
     isServing: fc.boolean(),
     wasLeft: fc.boolean(),
     isRequested: fc.boolean(),
+    routedFamilies: some(fc.constantFrom("IPv4" as const, "IPv6" as const)),
     outage: fc.record({ ports: endpoints, since: count, isWhole: fc.boolean(), isBlamed: fc.boolean() }),
   },
 );

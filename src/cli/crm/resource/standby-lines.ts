@@ -77,7 +77,7 @@ function problemLines(
     ...[...byCure].map(([cure, group]) => {
       const { lacks, reason } = shortfallOf(group);
       const age = group.some(({ isConfirmed }) => isConfirmed) ? "" : " (just found)";
-      return `${node} ${isInherited ? "has taken over, and probably does" : "would"} not serve ${lacks}: ${reason}${age}; ${cure}.`;
+      return `${node} ${isInherited ? "has the address, but probably does" : "would"} not serve ${lacks}: ${reason}${age}; ${cure}.`;
     }),
     ...(arpDoubt ? [`${describeArpDoubt(arpDoubt)}.`] : []),
   ];

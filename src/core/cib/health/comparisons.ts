@@ -9,6 +9,9 @@ export type Aspect = (typeof ASPECTS)[number];
 /** `experience`: a port was unreachable while the node held the address, and reachable on the next holder. */
 export const DIFFERENCE_KINDS = [...ASPECTS, "experience"] as const;
 
+export const ADDRESS_FAMILIES = ["IPv4", "IPv6"] as const;
+export type AddressFamily = (typeof ADDRESS_FAMILIES)[number];
+
 /** Something that the holder serves, and that this node would not. */
 export interface Difference {
   readonly kind: (typeof DIFFERENCE_KINDS)[number];
@@ -47,7 +50,10 @@ export interface Comparison {
   readonly arpDoubt?: PublicText;
   /** When the node last held the service and passed the address probe, in milliseconds since 1970. */
   readonly servedAt?: number;
-  /** The node has taken over since. Only the confirmed differences that nothing has disproved are kept. */
+  /**
+   * The node holds the service. The differences are the confirmed ones that it had as a standby and that nothing has
+   * disproved, and the default routes that it has lost since.
+   */
   readonly isInherited?: boolean;
   /** Only on a holder that no client reaches: the standbys that would serve, for which the address should leave. */
   readonly leavesFor?: readonly NodeName[];
@@ -72,6 +78,8 @@ export interface HolderRecord {
   readonly wasLeft?: boolean;
   /** An administrator has moved the service to this node, and no probe has passed there since. */
   readonly isRequested?: boolean;
+  /** The families in which the node has had a default route while it held the service, since the last cleanup. */
+  readonly routedFamilies?: readonly AddressFamily[];
   /** `isWhole`: these were all ports. `isBlamed`: they have since answered on another holder. */
   readonly outage?: {
     readonly ports: readonly { readonly address: Name; readonly port: number }[];

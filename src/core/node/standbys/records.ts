@@ -16,7 +16,7 @@ import { getOwn, mapValues } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
 import type { OneShotMove } from "../../planner/scheduler-job.js";
 import { describeDifference } from "../../services/fault-texts.js";
-import { newRecord, withoutOutage } from "../../standbys/holder-records.js";
+import { afterCleanup, newRecord } from "../../standbys/holder-records.js";
 import { recalledComparison } from "../../standbys/judge.js";
 import { newestRevision } from "../context/queries.js";
 import { requestRevalidation } from "../controller/revalidation.js";
@@ -139,7 +139,7 @@ export function forgetOutages(
   const isNamed = (id: ResourceId) => !ids || ids.includes(id) || needing.some(({ service }) => service === id);
   saveRecords(
     context,
-    records.map((each) => (isNamed(each.service) && nodes.includes(each.node) ? withoutOutage(each) : each)),
+    records.map((each) => (isNamed(each.service) && nodes.includes(each.node) ? afterCleanup(each) : each)),
   );
   for (const node of memberNames(context.dc.view).filter((each) => nodes.includes(each))) {
     const comparisons = mapValues(comparisonsOn(node), (comparison, service) => {
