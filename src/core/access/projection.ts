@@ -263,7 +263,8 @@ const PUBLIC_CONFLICT = publicText`the address is in use by another host`;
 function projectOperation(record: OperationRecord, { output }: Projection): Public<OperationRecord> {
   return {
     ...pick(record, ...RESULT_FIELDS, "agent", "callId", "lastRcChange", "migrateSource", "migrateTarget", "notReady"),
-    ...pick(record, "isAddressConflict", "expiredStartPeriodMs", "neverStarted", "owesStop", "blocksOnFailure"),
+    ...pick(record, "isAddressConflict", "expiredStartPeriodMs", "owesStop", "blocksOnFailure"),
+    ...pick(record, "neverStarted", "isExcused"),
     exitReason: output(record.exitReason, record.isAddressConflict ? PUBLIC_CONFLICT : undefined),
     digest: EMPTY,
   };

@@ -112,6 +112,7 @@ function printOperation(node: NodeName, record: OperationHistory): XmlElement {
     "transition-magic": `${status}:${rc};${transitionKey}`,
     ...(exitReason === "" ? {} : { "exit-reason": exitReason }),
     ...(record.blocksOnFailure && { "blocks-on-failure": "true" }),
+    ...(record.isExcused && { excused: "true" }),
     ...(record.owesStop && { "owes-stop": "true" }),
     ...(record.neverStarted && { "never-started": "true" }),
     ...(record.isAddressConflict && { "address-conflict": "true" }),

@@ -174,6 +174,7 @@ function readOperation(resource: ResourceId, agent: AgentName, attributes: Value
     expectedRc: transitionKey ? Number(transitionKey[3]) : usualRc,
     exitReason: attributes["exit-reason"] ?? "",
     blocksOnFailure: attributes["blocks-on-failure"] === "true" || undefined,
+    isExcused: attributes.excused === "true" || undefined,
     owesStop: attributes["owes-stop"] === "true" || undefined,
     neverStarted: attributes["never-started"] === "true" || undefined,
     isAddressConflict: attributes["address-conflict"] === "true" || undefined,

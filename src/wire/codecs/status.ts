@@ -101,6 +101,7 @@ export const operationRecord: Codec<OperationRecord> = shared(
     isAddressConflict: optional(flag),
     expiredStartPeriodMs: optional(number),
     owesStop: optional(flag),
+    isExcused: optional(flag),
     neverStarted: optional(flag),
     blocksOnFailure: optional(flag),
   }),

@@ -376,6 +376,7 @@ const operationRecord: fc.Arbitrary<OperationRecord> = fc.record({
   digest: text,
   notReady: fc.boolean(),
   blocksOnFailure: fc.boolean(),
+  isExcused: fc.boolean(),
   owesStop: fc.boolean(),
   neverStarted: fc.boolean(),
   isAddressConflict: fc.boolean(),

@@ -404,8 +404,9 @@ function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
   if (withheld) return withheld;
   const stop = findFailedStop(model, resource);
   if (stop) {
+    const remedy = stop.isDeleted ? "create it again with the right one" : "correct it";
     const correction = stop.neverStarted
-      ? "If a parameter is wrong, correct it, and the cluster repeats the stop. "
+      ? `If a parameter is wrong, ${remedy}, and the cluster repeats the stop. `
       : "";
     // The cleanup of the whole service would also forget the failed stop of another part.
     const cleanup = `crm resource cleanup ${shellQuote(resource)}`;
@@ -416,10 +417,14 @@ function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
 }
 
 function findFailedStop({ view: { observation } }: StatusModel, resource: ResourceId) {
-  const activity = (observation.instancesOf.get(resource) ?? [])
+  const instances = observation.instances.filter((each) => primitiveId(each.resource.id) === resource);
+  const activity = instances
     .flatMap(({ active }) => active)
     .find(({ failure }) => failure?.record.operation === "stop");
-  return (
-    activity && { node: observation.nodes[activity.node]?.name, neverStarted: activity.failure?.record.neverStarted }
-  );
+  if (!activity) return undefined;
+  return {
+    node: observation.nodes[activity.node]?.name,
+    neverStarted: activity.failure?.record.neverStarted,
+    isDeleted: instances.every(({ kind }) => kind === "orphan"),
+  };
 }

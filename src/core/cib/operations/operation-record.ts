@@ -45,6 +45,8 @@ export interface OperationRecord {
    * mistyped (docs/internals/changes.md, "Failed stops").
    */
   readonly neverStarted?: boolean;
+  /** Set with `neverStarted` if the node has tried a start, which may have left a process behind. */
+  readonly isExcused?: boolean;
   /** Set on a probe that has failed because only a stop can show that the resource is gone (node/executor/owed-stops.ts). */
   readonly owesStop?: boolean;
   /** Set on a stop that ran with `on-fail=block`, which a deletion or an undo may remove from the configuration. */

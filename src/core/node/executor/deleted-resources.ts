@@ -8,11 +8,10 @@ import { clusterProperty } from "../../cib/options/registry.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
-import { OcfRc } from "../../model/ocf.js";
 import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
 import { setActive } from "./active-resources.js";
 import { setDefinition } from "./definitions.js";
-import { startCall } from "./operations.js";
+import { probeDeleted } from "./operations.js";
 import { owedStopOf } from "./owed-stops.js";
 import { findPrimitive } from "./revision-lookup.js";
 import type { NodeState, StepContext } from "./state.js";
@@ -26,14 +25,15 @@ export function probeDeletedResources(context: StepContext): void {
   // The quorum result arrives with the join's snapshot, which would overwrite the result of an earlier probe.
   if (revision === checkedRevision || !currentQuorum(state) || state.fenced) return;
   setExecutorState(context, { unreported: { specs, checkedRevision: revision } });
-  for (const [resource, spec] of Object.entries(specs)) {
+  const excused = Object.values(state.executor.owedStops).flatMap(({ cause, spec }) =>
+    cause === "excused" ? spec : [],
+  );
+  const suspects = new Map([...excused, ...Object.values(specs)].map((spec) => [spec.resource, spec]));
+  for (const [resource, spec] of suspects) {
     // A resource that no revision has ever had belongs to a cluster whose state is lost, and must keep running.
     if (isConfigured(revision, resource) || !state.revisions.some((each) => isConfigured(each, resource))) continue;
-    if (isStopExcused(state, resource)) continue;
     setActive(context, resource, spec);
-    if (reportedResources(context).has(resource)) continue;
-    const probe = { ...spec, operation: "monitor", interval: 0 };
-    startCall(context, { callId: 0, spec: probe, expectedRc: OcfRc.notRunning, digest: "", isRepeat: false });
+    if (!reportedResources(context).has(resource)) probeDeleted(context, spec);
   }
 }
 

@@ -198,6 +198,15 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
   );
 }
 
+/**
+ * Probes a resource that has left the configuration, which the DC does not do. `spec` has its definition. The result
+ * overrules the records with a lower `callId`.
+ */
+export function probeDeleted(context: StepContext, spec: OperationSpec, callId = 0): void {
+  const probe = { ...spec, operation: "monitor", interval: 0 };
+  startCall(context, { callId, spec: probe, expectedRc: OcfRc.notRunning, digest: "", isRepeat: false });
+}
+
 /** Passes an operation to the host. Every operation takes this path, so none can add a leased address for good. */
 export function runOperation(context: StepContext, correlationId: number, run: OperationRun): void {
   if (run.interval === 0) updateStartGuards(context);
@@ -245,7 +254,9 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   const { [correlationId]: call, ...calls } = context.state.executor.execution.calls;
   if (!call) return;
   setCalls(context, calls);
-  inheritOwedStop(context, call.spec);
+  const renamed = inheritOwedStop(context, call.spec);
+  // The status would otherwise keep the former name as blocked.
+  if (renamed && foundNothing(outcome)) probeDeleted(context, renamed, call.callId);
   const result = withOwedStop(context.state, call, outcome);
   if (call.configuredProbe && foundNothing(result)) {
     trackResult(context, call, result);
@@ -357,6 +368,7 @@ function buildRecord(
     ...restartDigestFields(spec, result),
     ...migrationEndpoints(spec),
     ...((call.isExcused || isRejectedAfterFailedProbe(context, spec)) && { neverStarted: true }),
+    ...(call.isExcused && { isExcused: true }),
     ...(isProbe(spec) && result.rc === OcfRc.error && owedStopOf(context.state, spec.resource) && { owesStop: true }),
     ...(spec.operation === "stop" && spec.params.CRM_meta_on_fail === "block" && { blocksOnFailure: true }),
     ...(result.notReady && { notReady: true }),

@@ -55,18 +55,19 @@ export function trackOwedStop(context: StepContext, { spec, isExcused }: Call, r
 
 /**
  * Passes the stop that a deleted resource owes on to one with the same definition, which is the same service under a new
- * name. Call it before `withOwedStop`.
+ * name. Returns the operation of the deleted resource, or undefined if there is none. Call it before `withOwedStop`.
  */
-export function inheritOwedStop(context: StepContext, spec: OperationSpec): void {
+export function inheritOwedStop(context: StepContext, spec: OperationSpec): OperationSpec | undefined {
   const { state } = context;
-  if (!isProbe(spec) || owedStopOf(state, spec.resource)) return;
+  if (!isProbe(spec) || owedStopOf(state, spec.resource)) return undefined;
   for (const [former, owed] of Object.entries(state.executor.owedStops)) {
     if (findPrimitive(newestRevision(state), former) || isChangingRole(state, former)) continue;
     if (!isSameDefinition(state, owed.spec, spec)) continue;
     setOwedStop(context, spec.resource, { ...owed, spec: { ...owed.spec, resource: spec.resource } });
     setOwedStop(context, former, undefined);
-    return;
+    return owed.spec;
   }
+  return undefined;
 }
 
 /**

@@ -122,12 +122,14 @@ function isOutdated({ resource, nodeSettings }: InstanceReport, record: Operatio
 
 /**
  * Returns whether the resource is blocked by parameters that its agent rejects, and has since been changed or deleted.
+ * A deletion ends no block after a failed start, because no later stop would follow.
  */
 export function isRejectionOutdated({ report: { resource, nodeSettings }, state }: LocalStatus): boolean {
   const stop = state.failure?.record;
   if (!stop?.neverStarted || state.pending) return false;
   if (resource.operation("stop", 0).meta["on-fail"] !== undefined) return false;
-  if (resource.orphan || isReplaced(resource, stop.agent)) return true;
+  if (resource.orphan) return !stop.isExcused;
+  if (isReplaced(resource, stop.agent)) return true;
   return (
     !hasHiddenValues(resource.parametersOn(nodeSettings)) && detectDrift(stop, resource, nodeSettings) !== undefined
   );
