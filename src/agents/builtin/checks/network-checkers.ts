@@ -28,11 +28,11 @@ export function addressesOf(host: string): () => Promise<LookupAddress[]> {
     : refreshed(LOOKUP_AGE_MS, () => dns.lookup(host, { all: true }));
 }
 
-/** Tries the addresses in turn, until one accepts the connection. */
-async function tryEach(
+/** Resolves with the answer from the first of the addresses that accepts the connection. */
+export async function tryEach<T>(
   addresses: readonly LookupAddress[],
-  ask: (address: string) => Promise<CheckAttempt>,
-): Promise<CheckAttempt> {
+  ask: (address: string) => Promise<T>,
+): Promise<T> {
   const errors: unknown[] = [];
   for (const { address } of addresses) {
     try {

@@ -1,10 +1,13 @@
 /** Requests to a server, over HTTP or a Unix socket. A server has one second to answer. */
 import { connect } from "node:net";
 import type { SecureContext } from "node:tls";
+import { passwordOrigin, unbracketedHost, urlPort } from "../../../core/cib/health/check-settings.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { isShortage } from "../agent.js";
 import { AttemptLimit } from "../attempt-limit.js";
-import { httpGet, loadAuthorities } from "../http-client.js";
+import { passwordGuard, WrongListener } from "../checks/listeners.js";
+import { addressesOf, tryEach } from "../checks/network-checkers.js";
+import { type HttpReply, type HttpRequest, httpGet, loadAuthorities } from "../http-client.js";
 
 const TIME_LIMIT_MS: Millis = 1000;
 /** HAProxy's statistics take some hundred bytes for each server. */
@@ -31,7 +34,9 @@ export async function requestUrl(
   const url = new URL(target);
   if (url.protocol === "https:") secureContext ??= await loadAuthorities();
   const request = { url, headers: { "User-Agent": "quorate", ...extraHeaders }, tls: { secureContext } };
-  const reply = await exchange(signal, (limit) => httpGet(request, limit));
+  // With https, the certificate identifies the server.
+  const exposesPassword = url.protocol === "http:" && passwordOrigin({ target: url.href }) !== undefined;
+  const reply = await exchange(signal, (limit) => (exposesPassword ? getGuarded : httpGet)(request, limit));
   switch (reply.kind) {
     case "complete":
     case "too-large":
@@ -42,6 +47,14 @@ export async function requestUrl(
     default:
       return reply.kind;
   }
+}
+
+/** Resolves like `httpGet`, but sends nothing to an ordinary user who has taken a port that the server does not use. */
+async function getGuarded(request: HttpRequest, limit: AttemptLimit): Promise<HttpReply> {
+  const { url } = request;
+  return tryEach(await addressesOf(unbracketedHost(url))(), async (address) =>
+    httpGet({ ...request, address, confirmServer: await passwordGuard(address, urlPort(url)) }, limit),
+  );
 }
 
 /** Sends one line, and resolves with all that the server sends before it closes the connection. */
@@ -75,6 +88,7 @@ async function exchange<T>(
 }
 
 function classifyError(error: Error): { readonly kind: NoReply } {
+  if (error instanceof WrongListener) return { kind: "refused" };
   // A host name with several addresses gives one error for each.
   const cause: NodeJS.ErrnoException = error instanceof AggregateError ? error.errors[0] : error;
   // The backlog of a Unix socket is full.

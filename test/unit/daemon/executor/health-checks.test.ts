@@ -16,6 +16,7 @@ import { AttemptLimit } from "../../../../src/agents/builtin/attempt-limit.js";
 import { runAttempt } from "../../../../src/agents/builtin/checks/checker.js";
 import { findListeners, listenerGuard } from "../../../../src/agents/builtin/checks/listeners.js";
 import { httpGet } from "../../../../src/agents/builtin/http-client.js";
+import { requestUrl } from "../../../../src/agents/builtin/servers/requests.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import type { CheckResult } from "../../../../src/core/cib/health/check-results.js";
 import { type CheckRun, parseCheck } from "../../../../src/core/cib/health/check-settings.js";
@@ -279,6 +280,22 @@ async function listenAs(context: TestContext, uid: number, server: Server): Prom
   context.after(() => void server.close());
   return (server.address() as AddressInfo).port;
 }
+
+test("the password in the url of a proxy goes only to a system account", {
+  skip: OWN_UID !== "0" && "needs root",
+}, async (context) => {
+  const { signal } = new AbortController();
+  const received: unknown[] = [];
+  const respond: RequestListener = ({ headers }, response) =>
+    response.end(String(received.push(headers.authorization)));
+  const [port, systemPort] = await Promise.all(
+    [Number(OTHER_UID), 1].map((uid) => listenAs(context, uid, createServer(respond))),
+  );
+  assert.equal(await requestUrl(`a:b@localhost:${port}/`, signal), "refused");
+  assert.deepEqual(received, []);
+  assert.equal(await requestUrl(`a:b@localhost:${systemPort}/`, signal), 200);
+  assert.deepEqual(received, ["Basic YTpi"]);
+});
 
 test("without a user, a password goes only to a system account or a verified server", {
   skip: OWN_UID !== "0" && "needs root",
