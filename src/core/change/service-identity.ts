@@ -17,11 +17,16 @@ export function servicesThatWereUp(
   const byAddress = new Map(
     parts.flatMap(([id, service]) => managedAddresses(current.settings, id).map((address) => [address, service])),
   );
+  // A new group may put a new resource in front of one that ran without it.
+  const findMember = ({ id }: Service) => {
+    const group = next.settings.resourcesById.get(id);
+    return group?.kind === "group" ? group.members.map((member) => byId.get(member.id)).find(Boolean) : undefined;
+  };
   return findServices(next).flatMap((service) => {
     // The later parts do not identify a service, because a new one may share a proxy with an old one.
     const entry = service.parts[0]?.id ?? service.id;
     const [sameAddress] = managedAddresses(next.settings, entry).flatMap((address) => byAddress.get(address) ?? []);
-    const previous = byId.get(service.id) ?? byId.get(entry) ?? sameAddress;
+    const previous = byId.get(service.id) ?? byId.get(entry) ?? sameAddress ?? findMember(service);
     return previous ? { ...service, previous } : [];
   });
 }

@@ -57,8 +57,9 @@ export function handleClearedHistory(context: StepContext, changes: readonly Sta
   const reported = reportedResources(context);
   forgetDefinitions(context);
   const cleared = Object.entries(context.state.executor.execution.active).filter(([id]) => !reported.has(id));
-  const { unreported } = context.state.executor;
-  if (cleared.length === 0) return;
+  const { unreported, owedStops } = context.state.executor;
+  // The cleanup of an undo waives no stop.
+  if (cleared.length === 0 && !Object.keys(owedStops).some((id) => isStopExcused(context.state, id))) return;
   setExecutorState(context, {
     unreported: { specs: { ...unreported.specs, ...Object.fromEntries(cleared) } },
   });
