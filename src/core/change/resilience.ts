@@ -82,13 +82,15 @@ function fatalLoss({ nodes, losses }: ServiceAssessment) {
 }
 
 /**
- * Returns the services that depend on one node: primitives outside clones, and the only promoted instance of a clone.
+ * Returns the services that depend on one node: primitives outside clones, a clone with `clone-max=1`, and the only
+ * promoted instance of a clone.
  */
 function holdings({ view }: Forecast): Holding[] {
   const placed = locations(view);
   return view.settings.primitives.flatMap((primitive) => {
     const [node, other] = placed.get(primitive.id)?.serving ?? [];
-    const isSingle = other === undefined && (!primitive.clone || primitive.clone.promotable);
+    const isSingle =
+      other === undefined && (!primitive.clone || primitive.clone.promotable || primitive.clone.cloneMax === 1);
     return node !== undefined && isSingle ? { primitive, node } : [];
   });
 }

@@ -15,6 +15,7 @@ import {
   isInitScriptPath,
   type OperationConfig,
   type Primitive,
+  primitivesOf,
   type Resource,
   type Rule,
   type Template,
@@ -23,7 +24,8 @@ import {
 import { BACKEND_EXPECT } from "../health/backend-expectations.js";
 import { effectiveValues } from "../options/attribute-sets.js";
 import { parseHosts } from "../options/host-map.js";
-import { FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";
+import { readOption } from "../options/option.js";
+import { CLONE_META, FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";
 import { TRACE, TRACE_DIRECTORY, traceError } from "../options/tracing.js";
 import { type Path, setPath } from "../path.js";
 import { isSecretName, OBSCURED } from "../secrets/passwords.js";
@@ -65,11 +67,19 @@ export function checkResource(issues: Issues, path: Path, resource: Resource, kn
 
 function checkClone(issues: Issues, path: Path, clone: Clone, known: KnownNames): void {
   checkParams(issues, path, clone);
-  const { "clone-node-max": perNode, "globally-unique": unique } = effectiveValues(clone.meta);
+  const meta = effectiveValues(clone.meta);
+  const { "clone-node-max": perNode, "globally-unique": unique } = meta;
   if (Number(perNode) > 1 && unique === undefined)
     issues.warning(
       [...path, "meta"],
       `clone-node-max=${perNode} of ${clone.id} needs globally-unique=true to have an effect`,
+    );
+  // The probe of each instance would find the unit of another, and the cluster would stop it.
+  const unit = primitivesOf(clone).find(({ agent }) => agent.class === "systemd");
+  if (unit && readOption(CLONE_META, meta, "globally-unique") && readOption(CLONE_META, meta, "clone-max") !== 1)
+    issues.error(
+      [...path, "meta"],
+      `the instances of ${unit.id} all have the same unit, so they cannot be distinct: remove globally-unique from ${clone.id}`,
     );
   checkResource(issues, [...path, clone.child.id], clone.child, known);
 }

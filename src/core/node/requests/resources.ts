@@ -7,7 +7,7 @@ import { dropRetriedFailures } from "../../cib/operations/retried-failures.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { memberNames } from "../../membership/view.js";
-import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js";
+import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
@@ -263,6 +263,6 @@ function historyIds(context: StepContext, id: ResourceId): readonly ResourceId[]
   const instances = (exactMatch ? [exactMatch] : views).flatMap(instanceViews);
   const selected = exactMatch
     ? instances
-    : instances.filter((instance) => instance.id === id || instance.historyId === id);
+    : instances.filter((instance) => [instance.id, instance.historyId, primitiveId(instance.historyId)].includes(id));
   return selected.map((instance) => instance.historyId);
 }
