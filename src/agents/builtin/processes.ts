@@ -11,8 +11,10 @@ import {
   readFileSync,
   readSync,
   type Stats,
+  statSync,
 } from "node:fs";
 import { constants as osConstants, uptime } from "node:os";
+import { dirname } from "node:path";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { unlessCode } from "../../linux/errors.js";
 import { executableOf, listPids, runsProgram, userOf } from "../../linux/programs.js";
@@ -23,7 +25,7 @@ import { isShortage } from "./agent.js";
 /** USER_HZ is 100 on all supported architectures (proc(5)). */
 const TICK_MS = 10;
 /** Some file systems store times in whole seconds. */
-const START_TOLERANCE_MS = 2000;
+const TOLERANCE_MS = 2000;
 
 export interface ServerProcess {
   readonly pid: number;
@@ -68,14 +70,17 @@ export function readPidFile(path: string): number | undefined {
 }
 
 /**
- * Returns the pid in a pid file if that process is no newer than the file, and its user or root has written the file. That may be
- * any user, so this is good enough for a warning, but for no action. Throws only a shortage.
+ * Returns the pid in a pid file if that process is no newer than the file, and its user or root has written the file. That
+ * may be the service's user, so the pid must never get a signal. Ignores a directory such as /tmp. Throws only a shortage.
  */
 export function findPidFileWriter(path: string): number | undefined {
-  const { pid, stats } = readAnyPidFile(path) ?? {};
-  const found = pid === undefined ? undefined : readProcess(pid);
-  if (!found || !stats || ![0, userOf(found.pid)].includes(stats.uid)) return undefined;
-  return startedAt(found) <= stats.mtimeMs + START_TOLERANCE_MS ? found.pid : undefined;
+  const file = readAnyPidFile(path);
+  const found = file && !file.isInPublicDirectory ? readProcess(file.pid) : undefined;
+  if (!file || !found || ![0, userOf(found.pid)].includes(file.stats.uid)) return undefined;
+  // A file from the future was written before the clock was set back, perhaps before the boot.
+  const isCurrent =
+    startedAt(found) <= file.stats.mtimeMs + TOLERANCE_MS && file.stats.mtimeMs <= Date.now() + TOLERANCE_MS;
+  return isCurrent ? found.pid : undefined;
 }
 
 /** Returns when the process was started, in milliseconds since 1970. */
@@ -86,6 +91,8 @@ export function startedAt({ startTicks }: ServerProcess): number {
 interface PidFile {
   readonly pid: number;
   readonly stats: Stats;
+  /** Any user can have created the file. */
+  readonly isInPublicDirectory: boolean;
 }
 
 function readAnyPidFile(path: string): PidFile | undefined {
@@ -107,7 +114,8 @@ function readPinnedPidFile(path: string): PidFile | undefined {
     const buffer = Buffer.alloc(64);
     const text = buffer.toString("latin1", 0, readSync(file, buffer));
     const pid = Number(/^[ \t]*(\d{1,9})[ \t]*(\n|$)/.exec(text)?.[1]);
-    return pid > 1 ? { pid, stats } : undefined;
+    const isInPublicDirectory = (statSync(dirname(path)).mode & constants.S_IWOTH) !== 0;
+    return pid > 1 ? { pid, stats, isInPublicDirectory } : undefined;
   } finally {
     closeSync(file);
   }

@@ -142,7 +142,7 @@ export class SystemdExecutor {
       return exited(OcfRc.notInstalled, `${unit} is masked: run 'systemctl unmask ${shellQuote(unit)}'`);
     if (load !== "loaded")
       return exited(OcfRc.error, `${unit} cannot be loaded (${load}): see 'systemctl status ${shellQuote(unit)}'`);
-    const refusal = await whyUnstoppable(graph, service);
+    const refusal = (await whyUnstoppable(graph, service)) ?? describeStrayProcess(service);
     if (refusal) return exited(OcfRc.error, refusal);
     // The start would fail, so no warning below may hide this from the forecast.
     const [separate] = await findStartedWith(graph, service, separateUnits(params));
@@ -163,8 +163,6 @@ export class SystemdExecutor {
     }
     if (bootUnit)
       return exited(objection, describeBootUnit(bootUnit, service, this.guards?.installed.has(unit) === true));
-    const stray = describeStrayProcess(service);
-    if (stray) return exited(OcfRc.degraded, stray);
     // A proposal only gets a warning, because it may add the group that the present configuration lacks.
     if (separate) return exited(OcfRc.degraded, describeSeparateUnit(separate, service));
     const guardProblem = await this.describeGuards(graph, service, params);
@@ -267,7 +265,7 @@ export class SystemdExecutor {
     const graph = this.graph(params, limit.deadline);
     const service = await graph.findParts(unit);
     if (service.main.state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
-    const refusal = await whyUnstoppable(graph, service);
+    const refusal = (await whyUnstoppable(graph, service)) ?? describeStrayProcess(service);
     if (refusal) return exited(OcfRc.error, refusal);
     // The other unit may run here now, but it can move away. systemd would then start it again, or fail its stop.
     const [separate] = await findStartedWith(graph, service, separateUnits(params));
@@ -410,7 +408,10 @@ function describeSeparateUnit({ name }: Unit, { main }: UnitParts): string {
   return `${main.name} would start ${name}, which the cluster may run on another node: put both into one group, with ${name} first, or remove that dependency`;
 }
 
-/** Returns a warning if the pid file of a stopped unit names a process, which someone has then started without systemd. */
+/**
+ * Returns the problem if the pid file of a stopped unit names a process, which someone has then started without systemd.
+ * A start would fail, and systemd would delete that file, which is the only evidence.
+ */
 function describeStrayProcess({ main, parts }: UnitParts): string | undefined {
   for (const { name, state, service } of [main, ...parts]) {
     const pid = service.pidFile && isDown(state) && !state.hasJob ? findPidFileWriter(service.pidFile) : undefined;

@@ -1,6 +1,6 @@
 /** Operations on a service of several units. The lab test of this name runs real systemd. */
 import assert from "node:assert/strict";
-import { readdirSync, utimesSync, writeFileSync } from "node:fs";
+import { chmodSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
@@ -219,17 +219,25 @@ test("an umbrella's instance is watched, and gets both drop-ins", async (context
   assert.equal(readdirSync(`${directory}/db@a.service.d`).length, 2);
 });
 
-test("ready warns of a stopped unit whose pid file names a process, unless that process is newer", async (context) => {
-  const PIDFile = join(temporaryDirectory(context), "db.pid");
+test("a stopped unit whose pid file names a process is not ready, and is not started", async (context) => {
+  const directory = temporaryDirectory(context);
+  const PIDFile = join(directory, "db.pid");
   const ready = async (units: Units) => (await run(context, "ready", units)).outcome;
   const stopped = database({ ...DOWN, PIDFile }, DOWN);
+  const STRAY = /^1 db@a.service is stopped, but its program runs outside the cluster's control/;
   assert.match(await ready(stopped), /^0 /);
   writeFileSync(PIDFile, `${process.pid}\n/var/lib/db\n`);
-  assert.match(
-    await ready(stopped),
-    /^190 db@a.service is stopped, but its program runs outside the cluster's control/,
-  );
+  assert.match(await ready(stopped), STRAY);
+  const start = await run(context, "start", stopped);
+  assert.match(start.outcome, STRAY);
+  assert.equal(start.jobs, "");
   assert.match(await ready(database({ PIDFile })), /^0 /);
-  utimesSync(PIDFile, 1, 1);
-  assert.match(await ready(stopped), /^0 /);
+
+  chmodSync(directory, 0o1777);
+  assert.match(await ready(stopped), /^0 /, "any user can write the file");
+  chmodSync(directory, 0o700);
+  for (const seconds of [1, Date.now() / 1000 + 3600]) {
+    utimesSync(PIDFile, seconds, seconds);
+    assert.match(await ready(stopped), /^0 /, "the pid may have been reused");
+  }
 });
