@@ -62,9 +62,12 @@ await inSystemdLab(import.meta.url, () => {
       await on("lb1", "systemctl start keeper; crm --wait resource move shop lb2 --pin");
       await on("lb1", "systemctl stop keeper; systemctl restart worker");
       await expectStarts("store-lb2 db-lb2");
-      await eventually("no warning remains", async () =>
-        assert.doesNotMatch(await on("lb1", "crm status full || true"), /\.service|Failed Resource Actions/),
-      );
+      await eventually("the only warning is that the worker runs on both nodes", async () => {
+        const status = await on("lb1", "crm status full || true");
+        const warning = /worker\.service outlasts a stop of app\.service.*/g;
+        assert.match(status, warning);
+        assert.doesNotMatch(status.replace(warning, ""), /\.service|Failed Resource Actions/);
+      });
     });
 
     test("in maintenance, only the holder can start it, until it is moved by hand", async () => {
