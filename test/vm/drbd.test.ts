@@ -22,7 +22,11 @@ await inVmLab(import.meta.url, () => {
 
   async function expectTakeover(): Promise<void> {
     primary = peerOf(primary);
-    await firstWrite(cluster, log, monotonicMs(), primary);
+    await firstWrite(cluster, log, monotonicMs(), primary).catch(async (error: Error) => {
+      // The agents report neither why a mount has failed nor what DRBD has done.
+      const kernel = await cluster.node(primary).sh("cat /proc/drbd; dmesg | tail -n 40");
+      throw new Error(`${primary} has not taken over:\n${kernel}\n${error.message}`);
+    });
     const synced = log.writes.map(({ record }) => record);
     const stored = new Set((await cluster.node(primary).sh(`cat ${WRITER_LOG}`)).split("\n"));
     assert.deepEqual(
