@@ -11,8 +11,6 @@ import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
 import { confirmedOffNodes } from "../../core/cib/membership/membership-config.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
 import { clearCommand, nameInCommand, whyCommand } from "../../core/cib/setups/resource-names.js";
-import { listSetups } from "../../core/cib/setups/setups.js";
-import { describeMissingStrict } from "../../core/cib/validation/strict-checks.js";
 import { describeMissingVotes, isKeptApart } from "../../core/client/missing-votes.js";
 import { currentFencing } from "../../core/fencing/summary.js";
 import { at, groupBy } from "../../core/model/collections.js";
@@ -228,7 +226,6 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
       ),
     ),
     ...readinessWarnings(model),
-    ...about("checks", incompleteChecks(model)),
     ...alertWarnings(model).map((problem) => concerning([], problem)),
     ...ticketProblems(model),
     ...about("files", managedFileProblems(model)),
@@ -247,20 +244,6 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
       keyRotationWarnings(state).map((text) => causedByWork(concerning([], clusterWarning(text)))),
     ),
   ];
-}
-
-/**
- * Returns a problem for each check of a set-up that lacks the parameter `strict`. Validation refuses these checks, but
- * a state directory of an earlier build can have them.
- */
-function incompleteChecks({ state }: StatusModel): HealthProblem[] {
-  const { configuration } = state.revision;
-  return listSetups(configuration)
-    .flatMap(({ checks }) => checks)
-    .flatMap((check) => {
-      const advice = describeMissingStrict(configuration, check);
-      return advice ? advise(resourceProblem(`incomplete check: ${check.id}`, check.id), advice) : [];
-    });
 }
 
 /** Returns whether this node has already reported that it waits for `name` before it loads its quorate.yaml. */

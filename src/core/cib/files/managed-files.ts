@@ -128,7 +128,6 @@ export function summarizeRollout({ files }: Rollout): RolloutSummary {
 export interface RolloutResult {
   readonly id: Name;
   readonly paths: readonly Name[];
-  /** Absent in the results of earlier builds. */
   readonly summary?: RolloutSummary;
   /** `rejected`: validation failed and nothing was installed. `rolled-back`: a later step failed. */
   readonly outcome: "committed" | "rejected" | "rolled-back";

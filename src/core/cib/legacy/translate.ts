@@ -165,14 +165,18 @@ class Translator {
 
   /**
    * Returns the values with legacy options translated or removed, and queues those that move to another section. An
-   * option under a rule stays in its section, because it would lose the rule. Validation then warns of it.
+   * option under a rule stays in its section, because it would lose the rule.
    */
   private values(scope: OptionScope, path: Path, values: Values, hasRule = false): Values {
     let result = values;
     for (const [name, value] of Object.entries(values)) {
       const translation = translateOption(scope, name, value);
-      if (!translation || (hasRule && "destination" in translation)) continue;
+      if (!translation) continue;
       const from = [...path, name];
+      if (hasRule && "destination" in translation) {
+        this.issues.warning(from, `${name} is obsolete and has no effect: set ${describe(translation)} instead`);
+        continue;
+      }
       const original = `${name}=${value}`;
       const set: Record<string, string> = {};
       if ("removedBecause" in translation)

@@ -7,7 +7,6 @@
 
 import { isPrintable } from "../../model/printable.js";
 import type { Values } from "../configuration.js";
-import { translateOption } from "../legacy/options.js";
 import {
   checkValue,
   findOption,
@@ -99,9 +98,7 @@ export function checkCustomOption(
   else if (checkName(issues, path, name) && checkText(issues, path, name, value)) {
     const hint = likelyName(issues, name, known);
     const message = `unknown ${CUSTOM_LABELS[scope]} ${quoteInput(name)}: it is kept, but the cluster does not use it`;
-    // A client that does not translate, such as an older `crm`, can still store a legacy name.
-    if (translateOption(scope, name, value)) issues.warning(path, `${name} is obsolete and has no effect`, hint);
-    else if (hint !== undefined && hint !== name) issues.warning(path, message, hint);
+    if (hint !== undefined && hint !== name) issues.warning(path, message, hint);
   }
 }
 

@@ -16,7 +16,7 @@ export function describeMissingStrict(configuration: Configuration, primitive: P
   const check = findCheck(configuration, primitive.id);
   if (check?.owner !== "check" || check.params.strict || !setupOf(primitive)) return undefined;
   return (
-    `${check.id} lacks the parameter strict, which the check of a set-up needs and earlier builds did not write: ` +
+    `${check.id} lacks the parameter strict, which the check of a set-up needs: ` +
     "set it to true to stop the address when the check fails on every node, or to false to keep the address up"
   );
 }

@@ -66,6 +66,12 @@ primitive a Dummy meta target_role=Stopped`),
   }
 });
 
+test("an obsolete option that cannot take its rule to another section stays, with a warning", () => {
+  const { configuration, warnings } = crm("op_defaults rule date gt 2020-01-01 prereq=quorum");
+  assert.equal(configuration.opDefaults[0]?.values.prereq, "quorum");
+  assert.deepEqual(warnings, ["prereq is obsolete and has no effect: set meta requires=quorum instead"]);
+});
+
 test("an obsolete name gains no effect in a CIB of Pacemaker 2, which ignored it", () => {
   const { configuration, warnings } = accepted(parseCibXml(cib("pacemaker-3.9"), "c.xml", CONTEXT));
   assert.deepEqual(options(configuration), {

@@ -12,9 +12,6 @@ import { crmStatements } from "../../../../src/formats/crm/printer.js";
 import { applySetup } from "../../../../src/formats/setups/configuration.js";
 import { parseSetup, type SetupValues } from "../../../../src/formats/setups/options.js";
 import { readSetup } from "../../../../src/formats/setups/stored.js";
-import { checkHealth } from "../../../../src/status/health/problems.js";
-import { buildStatusModel } from "../../../../src/status/model.js";
-import { clusterState, NOW } from "../../status/cluster-states.js";
 
 const nodeIds = { lb1: 1, lb2: 2 };
 const TARGET = "tcp://127.0.0.1:80";
@@ -94,14 +91,10 @@ test("an administrator's rule is not rewritten", () => {
 });
 
 test("a check without strict is refused until it gets a value", () => {
-  const earlier = setStrict(setStrict(lenient, "true"), undefined);
-  assert.match(issuesOf(earlier), /error: web-check lacks the parameter strict/);
-  assert.throws(() => setUp({ check: [TARGET] }, earlier), /lacks the parameter strict/);
-  assert.match(
-    checkHealth(buildStatusModel(clusterState({ configuration: earlier }), NOW)).text,
-    /incomplete check: web-check/,
-  );
-  assert.deepEqual(setStrict(earlier, "false"), lenient);
+  const incomplete = setStrict(setStrict(lenient, "true"), undefined);
+  assert.match(issuesOf(incomplete), /error: web-check lacks the parameter strict/);
+  assert.throws(() => setUp({ check: [TARGET] }, incomplete), /lacks the parameter strict/);
+  assert.deepEqual(setStrict(incomplete, "false"), lenient);
 });
 
 test("an export for Pacemaker has the strict rule", () => {

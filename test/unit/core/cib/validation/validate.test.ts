@@ -223,7 +223,6 @@ describe("options", () => {
       properties: optionsOf({
         "stonith-enabled": "false",
         "node-action-limit": "2",
-        "default-action-timeout": "5",
         "cluster-delay": "1min",
       }),
       rscDefaults: optionsOf({ "clone-max": "1", "restart-type": "restart" }),
@@ -236,7 +235,6 @@ describe("options", () => {
     assert.deepEqual(validate(configuration), []);
     assert.deepEqual(validate(configuration, "warning"), [
       "properties.node-action-limit: node-action-limit has no effect: only batch-limit limits concurrent actions",
-      "properties.default-action-timeout: default-action-timeout is obsolete and has no effect",
       "rsc_defaults.restart-type: restart-type has no effect: only a mandatory ordering restarts a resource",
       "op_defaults.record-pending: record-pending has no effect: pending operations are always recorded",
       "op_defaults.role: role has no effect in op_defaults: set it on the operation",
