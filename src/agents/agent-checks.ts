@@ -13,6 +13,7 @@ import {
   formatAgent,
   type Primitive,
 } from "../core/cib/configuration.js";
+import { findRemovedParameter } from "../core/cib/migrations/removed-parameters.js";
 import { definedNames, possibleValues } from "../core/cib/options/attribute-sets.js";
 import { FENCE_DEVICE_PARAMS } from "../core/cib/options/registry.js";
 import type { Path } from "../core/cib/path.js";
@@ -143,10 +144,11 @@ function checkParameters(
       (isFenceAgent && CLUSTER_SUPPLIED_PARAMS.includes(name))
     )
       continue;
-    reportUnknownName(issues, [...path, "params", name], "key", `parameter of ${formatAgent(agent)}`, name, [
-      ...declaredParams,
-      ...implicitParams,
-    ]);
+    const namePath = [...path, "params", name];
+    const label = `parameter of ${formatAgent(agent)}`;
+    const removed = findRemovedParameter(agent, name);
+    if (removed) issues.keyError(namePath, `${name} is no longer a ${label}: remove it; ${removed.successor}`);
+    else reportUnknownName(issues, namePath, "key", label, name, [...declaredParams, ...implicitParams]);
   }
   for (const name of missingParameters(agent, params, metadata))
     issues.keyError(path, `${primitive.id} lacks the required parameter ${name} of ${formatAgent(agent)}`);

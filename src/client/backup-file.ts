@@ -15,6 +15,7 @@ import { createCipheriv, createDecipheriv, createHash, randomBytes, scryptSync }
 import * as z from "zod/mini";
 import { allVersions, NO_FILES } from "../core/cib/files/managed-files.js";
 import type { MembershipConfig } from "../core/cib/membership/membership-config.js";
+import { withoutRemovedParameters } from "../core/cib/migrations/removed-parameters.js";
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../core/cib/revisions/feature-level.js";
 import type { Revision } from "../core/cib/revisions/revision.js";
 import { DecodeError } from "../wire/codec.js";
@@ -123,7 +124,8 @@ function parseContent(json: string): Backup {
           .digest("hex") !== hash
       )
         throw new InvalidBackup(`is damaged: the content of ${path} does not match its hash`);
-    return { ...content, revision: { ...revision, membership } };
+    const configuration = withoutRemovedParameters(revision.configuration);
+    return { ...content, revision: { ...revision, configuration, membership } };
   } catch (error) {
     throw error instanceof DecodeError ? tooNew(`${content.version}; ${error.message}`) : error;
   }

@@ -3,6 +3,7 @@
  * report. Each function throws an Error that names the first invalid field.
  */
 import * as z from "zod/mini";
+import { migrateSavedStatus } from "../core/cib/migrations/saved-status.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
 import { type Codec, DecodeError } from "../wire/codec.js";
@@ -27,7 +28,7 @@ function codecSchema<T>(codec: Codec<T>) {
   );
 }
 
-const statusSchema = codecSchema(clusterStatus);
+const statusSchema = z.pipe(z.transform(migrateSavedStatus), codecSchema(clusterStatus));
 
 /** `satisfies` makes a field that is missing here a compile error, even an optional one. */
 const schedulerInputSchema = z.strictObject({

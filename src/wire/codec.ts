@@ -172,6 +172,12 @@ export function record<T extends object>(fields: FieldCodecs<T>): Codec<T> {
   };
 }
 
+/** Like `record`, but also carries the `retired` fields, which must be scalars, without looking at them. */
+export function recordWithRetired<T extends object>(retired: readonly string[], fields: FieldCodecs<T>): Codec<T> {
+  const verbatim = optional<unknown>({ toWire: (value) => value, fromWire: (wire) => wire });
+  return record<T>({ ...fields, ...Object.fromEntries(retired.map((field) => [field, verbatim])) });
+}
+
 /** Returns a codec that converts each immutable value and each message only once. See shared-messages.ts. */
 export function shared<T extends object>(codec: Codec<T>): Codec<T> {
   const messages = new WeakMap<T, unknown>();

@@ -16,6 +16,7 @@ import { diffConfigurations } from "../cib/editing/diff.js";
 import { restoreIds } from "../cib/editing/restore-ids.js";
 import { describeMembershipChanges } from "../cib/membership/membership-changes.js";
 import { type MembershipConfig, nodesById } from "../cib/membership/membership-config.js";
+import { listRemovedParameters } from "../cib/migrations/removed-parameters.js";
 import { differingObjects } from "../cib/objects.js";
 import {
   isOperatingStateKey,
@@ -66,6 +67,8 @@ export function describeFileDrift(
     return publicText`differs from the cluster (${change}); ${remedy}`;
   }
   if (!file.content || isEmptyVersion(revision.version)) return undefined;
+  const [removed] = listRemovedParameters(file.content.configuration);
+  if (removed) return publicText`sets ${removed.name}, which no longer exists; remove it from ${file.path}`;
   const compared = comparedParts(file.content, revision);
   if (deepEqual(compared, lastMatches.get(file.content))) return undefined;
   const { configuration: current, applied } = revision;

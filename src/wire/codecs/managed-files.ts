@@ -16,6 +16,7 @@ import type {
   SpecialFile,
 } from "../../core/cib/files/managed-files.js";
 import { type NodeSkippedTest, SKIP_CAUSES, type SkippedTest } from "../../core/cib/files/skipped-tests.js";
+import { RETIRED_FIELDS } from "../../core/cib/migrations/retired-fields.js";
 import type { Chunk, ChunkRef } from "../../core/protocol/content-chunks.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import {
@@ -28,6 +29,7 @@ import {
   optional,
   optionalItems,
   record,
+  recordWithRetired,
   text,
   union,
 } from "../codec.js";
@@ -74,7 +76,7 @@ export const rolloutSummary = record<RolloutSummary>({
 const skippedTestFields = { resource: text, cause: enumeration(enums.SkipCause, SKIP_CAUSES) };
 export const skippedTest = record<SkippedTest>(skippedTestFields);
 
-const rolloutResult = record<RolloutResult>({
+const rolloutResult = recordWithRetired<RolloutResult>(RETIRED_FIELDS.rolloutResult, {
   id: text,
   summary: optional(rolloutSummary),
   paths: list(text),

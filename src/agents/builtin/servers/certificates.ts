@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { EXPIRY_WARNING_MS } from "../../../core/cib/health/served-certificates.js";
+import { migrateCertificateRecord } from "../../../core/cib/migrations/served-certificate.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import type { AgentCall } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
@@ -63,7 +64,8 @@ async function recallServed(
   const { call } = server;
   const load = await findLastLoad(server, main);
   const text = call.loadState("certificate");
-  const saved: { readonly load: Load; readonly first?: Certificate } | undefined = text ? JSON.parse(text) : undefined;
+  const saved =
+    text && migrateCertificateRecord<{ readonly load: Load; readonly first?: Certificate }>(JSON.parse(text));
   if (saved && isSameLoad(saved.load, load)) return saved.first;
   const first = stored.find(({ changedAt }) => changedAt <= load.time + CLOCK_ERROR_MS);
   trySaveState(call, "certificate", JSON.stringify({ load, first }));

@@ -1,7 +1,8 @@
 /** Maintains `Revision.applied`, which has a record for each applied file. See "Ownership" in docs/internals/changes.md. */
 import { deepEqual } from "../../model/deep-equal.js";
-import { isRecord } from "../../model/records.js";
+import { isRecord, memoize } from "../../model/records.js";
 import { sha256 } from "../../model/sha256.js";
+import { formerFileDigests } from "../migrations/applied-file-digest.js";
 import type { AppliedFile, FileRecord, Revision } from "../revisions/revision.js";
 import { type DeclaredFile, declarationKeys, resourceKey } from "./declarations.js";
 
@@ -42,25 +43,23 @@ export function listRecords(applied: AppliedFile | undefined): FileRecord[] {
 
 /**
  * Returns which record is the file's own. A file also replaces a record with exactly its content, if it was renamed from
- * that file, or if that was a draft of quorate.yaml. A record without a name belongs to nobody otherwise.
+ * that file, or if that was a draft of quorate.yaml.
  */
 export function identifyFile(applied: AppliedFile | undefined, source: FileSource, file: DeclaredFile): FileIdentity {
   const records = listRecords(applied);
-  const named = records.filter((record) => record.name !== undefined);
-  const name = isCopyOfNodeFile(named, source, file) ? NODE_FILE : source.name;
-  if (name === undefined) return { name, own: undefined, others: named };
-  const digest = digestOf(file);
+  const name = isCopyOfNodeFile(records, source, file) ? NODE_FILE : source.name;
+  if (name === undefined) return { name, own: undefined, others: records };
   const replaced = records
-    .filter(({ digests }) => digests[0] === digest)
-    .filter((record) => name === NODE_FILE || record.name === undefined || source.vacatedNames?.includes(record.name));
-  const own = named.find((record) => record.name === name) ?? replaced[0];
-  return { name, own, others: named.filter((record) => record !== own && !replaced.includes(record)) };
+    .filter((record) => isLatestVersion(record, file))
+    .filter((record) => name === NODE_FILE || source.vacatedNames?.some((vacated) => vacated === record.name));
+  const own = records.find((record) => record.name === name) ?? replaced[0];
+  return { name, own, others: records.filter((record) => record !== own && !replaced.includes(record)) };
 }
 
 function isCopyOfNodeFile(records: readonly FileRecord[], source: FileSource, file: DeclaredFile): boolean {
   const nodeFile = records.find(({ name }) => name === NODE_FILE);
   if (!nodeFile || records.some(({ name }) => name === source.name)) return false;
-  if (nodeFile.digests[0] === digestOf(file)) return true;
+  if (isLatestVersion(nodeFile, file)) return true;
   const sharesResource = file.configuration.resources.some((each) => nodeFile.declared.includes(resourceKey(each)));
   return source.resemblesNodeFile === true && sharesResource;
 }
@@ -106,17 +105,14 @@ export function updateRecord(
   file: DeclaredFile,
   now: number,
 ): FileRecord {
-  const digest = digestOf(file);
   const defaults = new Set(file.defaults);
-  const earlier = (previous?.digests ?? []).filter((each) => each !== digest);
-  return {
-    name,
-    declared: declarationKeys(file.configuration)
-      .filter((key) => !defaults.has(key))
-      .sort(),
-    digests: [digest, ...earlier].slice(0, MAX_DIGESTS),
-    time: previous?.digests[0] === digest ? previous.time : now,
-  };
+  const declared = declarationKeys(file.configuration)
+    .filter((key) => !defaults.has(key))
+    .sort();
+  if (previous && isLatestVersion(previous, file)) return { ...previous, name, declared };
+  const digests = digestsOf(file);
+  const earlier = (previous?.digests ?? []).filter((each) => !digests.includes(each));
+  return { name, declared, digests: [digests[0], ...earlier].slice(0, MAX_DIGESTS), time: now };
 }
 
 /** How a file relates to its version that was applied last. `unknown`: there is no record of any. */
@@ -129,20 +125,27 @@ export type FileAge = "same" | "older" | "newer" | "unknown";
  */
 export function ageOfFile(applied: FileRecord | undefined, file: DeclaredFile, modifiedAt: number): FileAge {
   if (!applied) return "unknown";
-  const digest = digestOf(file);
-  if (digest === applied.digests[0]) return "same";
-  return applied.digests.includes(digest) || modifiedAt < applied.time ? "older" : "newer";
+  if (isLatestVersion(applied, file)) return "same";
+  const wasReplaced = applied.digests.some((digest) => digestsOf(file).includes(digest));
+  return wasReplaced || modifiedAt < applied.time ? "older" : "newer";
 }
 
 /** Returns whether the file is the latest version in any of the records. */
 export function isRecorded(file: DeclaredFile, records: readonly FileRecord[]): boolean {
-  const digest = digestOf(file);
-  return records.some(({ digests }) => digests[0] === digest);
+  return records.some((record) => isLatestVersion(record, file));
 }
 
-/** Returns a digest of the file's declarations. It does not depend on comments, layout or the order of options. */
-function digestOf({ configuration, defaults = [] }: DeclaredFile): string {
+function isLatestVersion({ digests: [latest] }: FileRecord, file: DeclaredFile): boolean {
+  return latest !== undefined && digestsOf(file).includes(latest);
+}
+
+/**
+ * Returns the digests by which a record may know the file's declarations, first the one for a new record. They do not
+ * depend on comments, layout or the order of options.
+ */
+const digestsOf = memoize(({ configuration, defaults = [] }: DeclaredFile): readonly [string, ...string[]] => {
   const sortKeys = (_key: string, value: unknown) =>
     isRecord(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
-  return sha256(JSON.stringify([configuration, defaults.toSorted()], sortKeys)).slice(0, DIGEST_LENGTH);
-}
+  const declarations = JSON.stringify([configuration, defaults.toSorted()], sortKeys);
+  return [sha256(declarations).slice(0, DIGEST_LENGTH), ...formerFileDigests(declarations)];
+});

@@ -81,7 +81,7 @@ export interface AppliedFile extends FileRecord {
 
 /** The cluster's record of one configuration file. */
 export interface FileRecord {
-  /** An absolute path, or `NODE_FILE`. Builds that remembered only one file stored no name. */
+  /** An absolute path, or `NODE_FILE`. Absent only in `NO_APPLIED_FILE`. */
   readonly name?: string;
   /** The keys of what the file declared. */
   readonly declared: readonly string[];

@@ -22,6 +22,7 @@ import {
 import { maintainCredentials } from "./credentials.js";
 import { reportDisplacedChanges } from "./displaced-changes.js";
 import { onKeyGenerated, onWitnessKeyUpdated, updateKeyring } from "./key-rotation.js";
+import { migrateConfiguration } from "./migration.js";
 import { recordPreflightResult, reportPreflight, runPreflight } from "./preflight.js";
 import {
   applyMembershipConfig,
@@ -99,6 +100,7 @@ export const CONFIG = {
     maintainCredentials(context);
     maintainTiming(context);
     reportDisplacedChanges(context);
+    migrateConfiguration(context);
   },
   polls: ({ dc }) => dc !== undefined && isChangeUnfinished(dc.replication.revision),
   deadline: ({ dc, membershipConfig }, now) =>

@@ -7,6 +7,7 @@
  */
 
 import type { ClusterKey } from "../../cib/membership/credentials.js";
+import { migrateRetiredKeyDigest } from "../../cib/migrations/retired-key-digest.js";
 import { sha256 } from "../../model/sha256.js";
 import type { SealedAnnouncement } from "../../protocol/announcement.js";
 import { hasConfiguration } from "../context/queries.js";
@@ -41,5 +42,6 @@ export function recordKeyRetirement(context: StepContext, sealed: SealedAnnounce
 /** Ends the isolation of a node that has been given another key. */
 export function forgetReplacedKey(context: StepContext, current: ClusterKey): void {
   const digest = context.state.peers.retiredKeyDigest;
-  if (digest !== undefined && digest !== sha256(current)) setPeersState(context, { retiredKeyDigest: undefined });
+  if (digest !== undefined && migrateRetiredKeyDigest(digest, current) !== sha256(current))
+    setPeersState(context, { retiredKeyDigest: undefined });
 }

@@ -4,9 +4,8 @@
  * The format is that of `op-digest` in a CIB: the MD5 of an XML element with one attribute per parameter. Digests are
  * stored in the operation history, so any change to the format restarts resources after an upgrade.
  */
-import { md5 } from "@noble/hashes/legacy.js";
-import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 import type { Values } from "../../cib/configuration.js";
+import { md5 } from "../../model/md5.js";
 import { memoize, pick } from "../../model/records.js";
 import type { NodeSettings, OperationSettings } from "./settings.js";
 
@@ -25,7 +24,7 @@ export function computeDigest(parameters: Values): string {
   const attributes = Object.keys(parameters)
     .sort()
     .map((name) => ` ${name}="${parameters[name]?.replace(/[&<>"\t\n\r]/g, (special) => ESCAPES[special] ?? "")}"`);
-  return bytesToHex(md5(utf8ToBytes(` <parameters${attributes.join("")}/>\n`)));
+  return md5(` <parameters${attributes.join("")}/>\n`);
 }
 
 /** Returns the digest of only the named parameters, such as those that cannot be reloaded. */

@@ -141,10 +141,3 @@ test("unchanged files that are applied in turn need no revision", () => {
   const both = applyStep(applyStep({ configuration: EMPTY_CONFIGURATION }, [ONE, "@a"]), [TWO, "@b"]);
   assert.equal(applyStep(both, [ONE, "@a"]).applied, both.applied);
 });
-
-test("a record without a name neither deletes nor protects", () => {
-  const { name: _name, ...applied } = updateRecord("", undefined, file("@a; @b"), 0);
-  const first = applyStep({ ...file("@a; @b"), applied }, [ONE, "@a"]);
-  const { configuration } = applyStep(first, [ONE, "@c"]);
-  assert.deepEqual(differingObjects(file("@b; @c").configuration, configuration), []);
-});
