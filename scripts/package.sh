@@ -98,6 +98,7 @@ describe_runtime() {
 }
 
 version=$(node -p 'require("./package.json").version')
+feature_level=$(node -e 'import("./dist/src/core/cib/revisions/feature-level.js").then((m) => console.log(`${m.supportedLevel()}`))')
 node_version='' runtime_note="This package runs on the distribution's Node.js."
 if [ -n "$pinned$node" ]; then
   choose_runtime
@@ -183,11 +184,18 @@ pack_deb() {
   echo "$file"
 }
 
+# maintainer_script NAME: prints a script of deploy/debian, with the feature level of this build.
+maintainer_script() {
+  sed "s/@LEVEL@/$feature_level/" "deploy/debian/$1"
+}
+
 build_deb() {
-  local root=$work/debian
+  local root=$work/debian script
   cp -al "$work/root" "$root"
   install -D -m 644 deploy/debian/lintian-overrides "$root/usr/share/lintian/overrides/quorate"
-  install -D -t "$root/DEBIAN" deploy/debian/{postinst,prerm,postrm}
+  for script in preinst postinst prerm postrm; do
+    maintainer_script $script | install -D /dev/stdin "$root/DEBIAN/$script"
+  done
   install -m 644 -t "$root/DEBIAN" deploy/debian/triggers
   [ -n "$node" ] || echo 'interest-noawait /usr/bin/node' >>"$root/DEBIAN/triggers"
   pack_deb "$root" deploy/debian/control quorate "$deb_architecture"
@@ -214,8 +222,8 @@ build_rpm() {
   [ -z "$fast" ] || payload=w1.zstdio
   (rpm_file_list) | sort >"$work/files"
   # deb-systemd-invoke is systemctl with Debian's policy for starting services. In a spec file, % begins a macro.
-  for script in postinst prerm postrm compat-postrm; do
-    sed '1d; s/deb-systemd-invoke/systemctl/; s/%/%%/g' "deploy/debian/$script" >"$work/$script"
+  for script in preinst postinst prerm postrm compat-postrm; do
+    maintainer_script $script | sed '1d; s/deb-systemd-invoke/systemctl/; s/%/%%/g' >"$work/$script"
   done
   set_times "$work/root"
   set_times "$work/compat"

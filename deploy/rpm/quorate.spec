@@ -64,6 +64,11 @@ set -- remove
 
 %files -f %{work}/files
 
+%pre
+[ "$1" -gt 1 ] || exit 0
+set -- upgrade
+%include %{work}/preinst
+
 # Not in the post scriptlet, which runs while the files of the previous version still exist.
 %posttrans
 set -- configure
@@ -82,6 +87,5 @@ set -- remove
 %include %{work}/prerm
 
 %postun
-[ "$1" = 0 ] || exit 0
-set -- remove
+if [ "$1" = 0 ]; then set -- remove; else set -- upgrade; fi
 %include %{work}/postrm

@@ -11,7 +11,14 @@ import { processStartTime } from "../linux/process-start-time.js";
 import { withAnnouncedNodes } from "./config/announced-nodes.js";
 import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine, withStoredIdentity } from "./config/local-node.js";
-import { checkNode, checkResources, listUnits, readHistory, repairAddresses } from "./config/offline-commands.js";
+import {
+  checkNode,
+  checkResources,
+  describeRequiredLevel,
+  listUnits,
+  readHistory,
+  repairAddresses,
+} from "./config/offline-commands.js";
 import { waitUntilRecognized } from "./config/own-address.js";
 import {
   choosePort,
@@ -46,6 +53,7 @@ interface Options {
   readonly check?: boolean;
   readonly repairAddresses?: boolean;
   readonly listUnits?: boolean;
+  readonly requiredLevel?: boolean;
   readonly witnessKey?: boolean;
   readonly stop?: boolean;
   readonly restart?: boolean;
@@ -53,7 +61,7 @@ interface Options {
 }
 
 /** The options that cannot be combined with one that ends the daemon. */
-const OTHER_ACTIONS = ["check", "repairAddresses", "listUnits", "witnessKey", "restart"];
+const OTHER_ACTIONS = ["check", "repairAddresses", "listUnits", "requiredLevel", "witnessKey", "restart"];
 
 const STOP_POLL_MS = 50;
 /** Also named by RestartKillSignal in the unit file. */
@@ -71,6 +79,7 @@ export async function quorated(argv: readonly string[]): Promise<number> {
       "While the daemon is stopped: use the file's node addresses instead of the stored ones.",
     )
     .option("--list-units", "Print the systemd units that the cluster starts or replaces, then exit.")
+    .option("--required-level", "Print the feature level that the stored configuration needs, and why, then exit.")
     .option("--witness-key", "Print the key that quorate-witness needs for this cluster, then exit.")
     .addOption(
       new Option("--stop", "Stop the running daemon and wait until it has moved its resources away.").conflicts(
@@ -96,6 +105,7 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     if (options.check) await printResult(settings, checkNode);
     else if (options.repairAddresses) await printResult(settings, repairAddresses);
     else if (options.listUnits) await printResult(settings, listUnits);
+    else if (options.requiredLevel) await printResult(settings, describeRequiredLevel);
     else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
     else if (options.restart) await requestRestart(settings);
     else await run(settings);

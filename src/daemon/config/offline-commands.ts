@@ -7,6 +7,7 @@ import { pendingRepairs, withRepairs } from "../../core/cib/membership/address-r
 import { describeMembershipChanges } from "../../core/cib/membership/membership-changes.js";
 import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
+import { BASE_FEATURE_LEVEL, newestFeatureUsed } from "../../core/cib/revisions/feature-level.js";
 import { formatVersion, type Revision } from "../../core/cib/revisions/revision.js";
 import { validateConfiguration } from "../../core/cib/validation/validate.js";
 import { describeFileDrift } from "../../core/joining/file-drift.js";
@@ -156,6 +157,17 @@ function splitBrainWarning({ quorum }: MembershipConfig, { configuration }: Revi
 export async function listUnits(settings: DaemonSettings): Promise<readonly string[]> {
   const newest = (await readHistory(settings)).at(-1);
   return newest ? listReplacedUnits(newest.configuration, join(settings.config.stateDir, "agents")) : [];
+}
+
+/**
+ * Returns one line: the feature level of the newest revision, and the feature that needs it. The packages of earlier
+ * releases read this line before they replace this one (deploy/debian/preinst), so its form must not change.
+ */
+export async function describeRequiredLevel(settings: DaemonSettings): Promise<readonly string[]> {
+  const newest = (await readHistory(settings)).at(-1);
+  if (!newest?.featureLevel) return [String(BASE_FEATURE_LEVEL)];
+  const feature = newestFeatureUsed(newest) ?? newestFeatureUsed(newest.pending ?? {});
+  return [`${newest.featureLevel} ${feature?.name ?? "a new feature"}`];
 }
 
 /** Returns the revisions in the node's history file, oldest first. A new node has none. */
