@@ -12,6 +12,7 @@ export default {
     "lab/programs/*.ts",
     "test/**/*.test.ts",
     "test/every-file.ts",
+    "test/compatibility/freeze-*.ts",
     "test/runner/shared-process.ts",
   ],
   project: ["{src,sim,lab,test,scripts}/**/*.{ts,tsx}", "scripts/*.{js,cjs}"],

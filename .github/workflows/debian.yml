@@ -32,6 +32,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The upgrade tests build the released commits.
+          fetch-depth: 0
       - if: inputs.micromamba
         uses: mamba-org/setup-micromamba@v2
         with:

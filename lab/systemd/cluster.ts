@@ -34,6 +34,11 @@ export class SystemdCluster extends RunningCluster<SystemdNode> {
     return new SystemdCluster(nodes, shared);
   }
 
+  /** Returns the cluster of only these machines, for a lab in which another one is the witness. */
+  only(nodes: readonly SystemdNode[]): SystemdCluster {
+    return new SystemdCluster(nodes, this.sharedDirectory);
+  }
+
   /** Installs the package and forms the cluster. */
   async form(tokenMs = LONG_TOKEN_MS): Promise<void> {
     requireSuitableToken(tokenMs);

@@ -1,17 +1,13 @@
 /** The single node whose files the fixtures have a copy of. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
-import { PROJECT, programArgv } from "../../lab/common/project.js";
+import { programArgv } from "../../lab/common/project.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
 import type { AddressRepair } from "../../src/core/cib/membership/address-repair.js";
 import type { HandoverState } from "../../src/core/handover/state.js";
 import type { Announcement } from "../../src/core/protocol/announcement.js";
 import { eventually } from "../lab/support/eventually.js";
 
-/** Has one directory for each version. */
-export const FIXTURES = join(PROJECT, "test/fixtures/releases");
 /** Relative to a machine's disk, and to `node` in the fixtures. */
 export const NODE_DIRECTORIES = ["etc/haproxy", "etc/quorate", "var/lib/quorate"];
 
@@ -37,10 +33,6 @@ export const STORED = {
     waits: [{ id: DRAIN.id, listeners: [], deadline: DRAIN.deadline }],
   } satisfies HandoverState,
 } as const;
-
-export function frozenVersions(): string[] {
-  return readdirSync(FIXTURES);
-}
 
 /** Waits until the machine has the address of each set-up. */
 export function waitForSetups(machine: Machine): Promise<void> {

@@ -4,24 +4,18 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { mountPrivateDirectories } from "../../../lab/namespaces/private-mounts.js";
-import {
-  FIXTURES,
-  frozenVersions,
-  NODE_DIRECTORIES,
-  STORED,
-  startFrozenNode,
-  waitForSetups,
-} from "../../compatibility/frozen-node.js";
+import { NODE_DIRECTORIES, STORED, startFrozenNode, waitForSetups } from "../../compatibility/frozen-node.js";
+import { fixturesOf, RELEASES } from "../../compatibility/releases.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  for (const [index, version] of frozenVersions().entries()) {
-    test(`a node of ${version} keeps its configuration, set-ups, secret, file and journal`, async () => {
+  for (const [index, release] of RELEASES.entries()) {
+    test(`a node of ${release.commit} keeps its configuration, set-ups, secret, file and journal`, async () => {
       const machine = lab().addMachine(`lb${index + 1}`, "node");
-      cpSync(join(FIXTURES, version, "node"), machine.disk, { recursive: true });
+      cpSync(join(fixturesOf(release), "node"), machine.disk, { recursive: true });
       machine.boot = () => mountPrivateDirectories(machine, lab());
       await machine.powerOn();
       // git does not store permissions.
@@ -36,7 +30,7 @@ await inLab(import.meta.url, () => {
       await eventually("the resources run", async () =>
         assert.match(await crm("resource", "locate", "web").catch(() => ""), /lb1/),
       );
-      assert.equal(await crm("setup", "show"), readFileSync(join(FIXTURES, version, "setups.txt"), "utf8"));
+      assert.equal(await crm("setup", "show"), readFileSync(join(fixturesOf(release), "setups.txt"), "utf8"));
       await waitForSetups(machine);
       assert.match(await crm("history", "events", "--from", "2026-01-01T00:00"), /crm configure load/);
       await crm("--force", "configure", "property", "dc-deadtime=61s");

@@ -1,10 +1,13 @@
 // Tags: full
 /** Reads the messages and files that earlier versions wrote. See "Compatibility fixtures" in docs/internals/release-build.md. */
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { PROJECT } from "../../../lab/common/project.js";
 import { readState } from "../../../src/agents/builtin/vip/handover/files.js";
+import { packageVersion } from "../../../src/cli/common/installation.js";
 import { parseBackup } from "../../../src/client/backup-file.js";
 import { readActiveResources } from "../../../src/daemon/executor/active-resources.js";
 import { AnnouncementSeal } from "../../../src/daemon/links/announcement-seal.js";
@@ -14,8 +17,8 @@ import { checkWitnessStateFormat } from "../../../src/daemon/store/state-format.
 import { WitnessKeyStore } from "../../../src/daemon/witness/key-store.js";
 import { RevisionsFile } from "../../../src/daemon/witness/revisions-file.js";
 import { keyId } from "../../../src/wire/psk.js";
-import { FIXTURES, frozenVersions, STORED } from "../../compatibility/frozen-node.js";
-import { patchedFiles } from "../../compatibility/next-version.js";
+import { STORED } from "../../compatibility/frozen-node.js";
+import { fixturesOf, RELEASES } from "../../compatibility/releases.js";
 import {
   derivedCredentials,
   MESSAGE_TYPES,
@@ -38,18 +41,29 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null;
 }
 
-test("the patch of the rolling upgrade test still applies", () => {
-  assert.doesNotThrow(patchedFiles);
+test("no commit and no edit has changed or deleted a fixture of a release", () => {
+  const options = ["--no-renames", "--diff-filter=MD", "--name-only", "--", ...RELEASES.map(fixturesOf)];
+  const git = (...args: string[]) => execFileSync("git", [...args, ...options], { cwd: PROJECT, encoding: "utf8" });
+  assert.equal(git("log", "--format=") + git("diff", "HEAD"), "");
 });
 
-for (const version of frozenVersions()) {
-  const read = (file: string) => readFileSync(join(FIXTURES, version, file), "utf8");
+test("the version differs from that of every release, so that nodes can tell when all of them are upgraded", async () => {
+  const version = await packageVersion();
+  assert.deepEqual(
+    RELEASES.filter((release) => release.version === version),
+    [],
+  );
+});
 
-  test(`the messages of ${version} have the same meaning and the same encoding`, () => {
+for (const release of RELEASES) {
+  const { commit } = release;
+  const read = (file: string) => readFileSync(join(fixturesOf(release), file), "utf8");
+
+  test(`the messages of ${commit} have the same meaning and the same encoding`, () => {
     for (const [index, line] of read("messages.jsonl").trim().split("\n").entries()) {
       const { type, base64, value }: WireSample = JSON.parse(line);
       const { codec } = MESSAGE_TYPES[type];
-      const where = `${version}/messages.jsonl:${index + 1} (before this version's release, run: npm run fixtures)`;
+      const where = `${commit}/messages.jsonl:${index + 1}`;
       const decoded = codec.decode(Buffer.from(base64, "base64"));
       assert.ok(decoded.ok, `${where}: ${JSON.stringify(decoded)}`);
       assert.deepEqual({ where, value: withoutNewFields(toJson(decoded.value), value) }, { where, value });
@@ -57,13 +71,13 @@ for (const version of frozenVersions()) {
     }
   });
 
-  test(`a heartbeat that ${version} has sealed is accepted`, () => {
+  test(`a heartbeat that ${commit} has sealed is accepted`, () => {
     const opener = new HeartbeatOpener({ ...SEAL_SETTINGS, self: "lb2" }, 0);
     const result = opener.open(Buffer.from(read("heartbeat-datagram.hex").trim(), "hex"));
     assert.deepEqual(result, { ok: true, from: "lb1", incarnation: 7, payload: Buffer.from("payload") });
   });
 
-  test(`every field of ${version} has the same name, number and type`, () => {
+  test(`every field of ${commit} has the same name, number and type`, () => {
     const current = new Set(describeSchema());
     const frozen = read("schema.txt").trim().split("\n");
     assert.deepEqual(
@@ -72,18 +86,18 @@ for (const version of frozenVersions()) {
     );
   });
 
-  test(`an announcement that ${version} has sealed is accepted`, () => {
+  test(`an announcement that ${commit} has sealed is accepted`, () => {
     const datagram = Buffer.from(read("announcement-datagram.hex").trim(), "hex");
     const opened = new AnnouncementSeal(SEAL_SETTINGS.cluster).open(datagram, SEAL_SETTINGS, []);
     assert.deepEqual(opened?.announcement, STORED.announcement);
   });
 
-  test(`keys and join tokens are derived as in ${version}`, () => {
+  test(`keys and join tokens are derived as in ${commit}`, () => {
     assert.deepEqual(derivedCredentials(), JSON.parse(read("credentials.json")));
   });
 
-  test(`the records that ${version} leaves for the next daemon can be read`, async () => {
-    const directory = join(FIXTURES, version, "records");
+  test(`the records that ${commit} leaves for the next daemon can be read`, async () => {
+    const directory = join(fixturesOf(release), "records");
     const address = readActiveResources(directory, assert.fail).find(({ resource }) => resource === "lb-vip");
     assert.equal(address?.agent.type, "vip");
     assert.ok(address.params.ip?.startsWith(STORED.addresses[0]));
@@ -91,15 +105,15 @@ for (const version of frozenVersions()) {
     assert.deepEqual(await readAddressRepair(directory), STORED.addressRepair);
   });
 
-  test(`an encrypted backup of ${version} can be read`, async () => {
+  test(`an encrypted backup of ${commit} can be read`, async () => {
     const backup = await parseBackup(read("cluster.backup"), { kind: "given", passphrase: STORED.passphrase });
-    assert.equal(backup.version, version);
+    assert.equal(backup.version, release.version);
     assert.ok(JSON.stringify(backup.revision).includes(STORED.secret));
   });
 
-  test(`a witness reads the state directory of ${version}`, async (context) => {
+  test(`a witness reads the state directory of ${commit}`, async (context) => {
     const directory = temporaryDirectory(context);
-    cpSync(join(FIXTURES, version, "witness"), directory, { recursive: true });
+    cpSync(join(fixturesOf(release), "witness"), directory, { recursive: true });
     await checkWitnessStateFormat(directory);
     assert.deepEqual((await RevisionsFile.open(directory)).minRevisions, { web: STORED.witnessRevision });
     const [configured, staged] = STORED.witnessKeys;
