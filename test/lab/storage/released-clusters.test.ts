@@ -29,10 +29,7 @@ await inLab(import.meta.url, () => {
     // git does not store permissions.
     await machine.runOrFail(["chmod", "-R", "go=", ...NODE_DIRECTORIES.map((directory) => `/${directory}`)]);
     machine.spawn(programArgv("quorated"), "ignore");
-    return async (...argv: Parameters<typeof programArgv>) => {
-      const { stdout, stderr } = await machine.run(programArgv(...argv));
-      return stdout + stderr;
-    };
+    return async (...argv: Parameters<typeof programArgv>) => (await machine.run(programArgv(...argv))).stdout;
   }
 
   for (const release of RELEASES) {
