@@ -266,7 +266,7 @@ function machineWarnings(
     revision.membership.quorum.witness &&
       !isEtcdWitness(revision.membership.quorum.witness) &&
       state.cluster === cluster &&
-      `the old witness keeps a record of the name ${cluster}, and may refuse its vote; see the restore runbook`,
+      `the old witness keeps a record of the name ${cluster}, and may refuse its vote; see "Witness" in docs/how-to/backups-keys-upgrades.md`,
     revision.membership.etcd &&
       !state.membership.etcd &&
       "the old cluster used etcd; to connect this one, run: crm cluster etcd set",
