@@ -25,6 +25,12 @@ eventually() {
   done
 }
 
+# Puts the package where a reader would copy it. The lab has no mirror, so apt must not look for recommended packages.
+copy_package() {
+  everywhere cp /lab/quorate.deb /root/quorate_lab.deb
+  echo 'APT::Install-Recommends "false";' | put /etc/apt/apt.conf.d/lab
+}
+
 install_quorate() {
   everywhere dpkg --install /lab/quorate.deb >/dev/null
 }
@@ -48,6 +54,17 @@ create_load_balancer() {
   start_haproxy
   on lb1 crm --yes setup load-balancer --vip 198.18.0.100 --proxy haproxy
   on lb1 crm resource locate lb | grep -q lb1 || on lb1 crm --wait resource move lb lb1
+}
+
+# cycle_holder RESOURCE URL: cuts the power of the resource's node, waits until the URL answers again, and lets the node rejoin.
+cycle_holder() {
+  local holder request="on client curl -fsS --max-time 1 $2"
+  eventually "$request && on lb1 crm_mon -s"
+  holder=$(on lb1 crm resource locate "$1" | grep -o 'lb[1-3]')
+  power off "$holder"
+  eventually "$request"
+  power on "$holder"
+  eventually 'on lb1 crm_mon -s'
 }
 
 # Runs Pebble on the client, and makes certbot use it in place of Let's Encrypt. Clients trust $LAB/pebble/root.crt.

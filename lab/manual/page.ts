@@ -6,7 +6,6 @@ import { LabError } from "../common/command.js";
 import { PROJECT } from "../common/project.js";
 
 const PAGE_MARKER = /^<!-- tested in the (plain|systemd) lab(?: with (certbot))?(, also as a pair)? -->$/m;
-const START_MARKER = "<!-- the test starts here -->";
 const HIDDEN_STEP = /^\s*<!-- lab:(.*?)-->\s*$/s;
 const ATTRIBUTES = ["on", "file", "keys", "exit", "terminal", "answer", "wait", "any-node", "untested"];
 
@@ -41,7 +40,6 @@ export interface Page {
   readonly image?: string;
   /** Whether the page must also be right for a cluster without lb3. */
   readonly alsoAsPair: boolean;
-  /** The steps in the order in which they run. */
   readonly steps: readonly Step[];
 }
 
@@ -59,10 +57,8 @@ export function parsePage(file: string, markdown: string): Page | undefined {
   const [, lab, image, pair] = PAGE_MARKER.exec(markdown) ?? [];
   if (lab !== "plain" && lab !== "systemd") return undefined;
   const steps: Step[] = [];
-  let firstStep = 0;
   for (const { type, info, content, map } of new MarkdownIt({ html: true }).parse(markdown, {})) {
     const location = `${file}:${(map?.[0] ?? 0) + 1}`;
-    if (type === "html_block" && content.trim() === START_MARKER) firstStep = steps.length;
     const hidden = type === "html_block" ? HIDDEN_STEP.exec(content)?.[1] : undefined;
     if (hidden !== undefined) steps.push(createStep(location, hidden.trim(), new Map(), "lab"));
     if (type !== "fence") continue;
@@ -80,8 +76,7 @@ export function parsePage(file: string, markdown: string): Page | undefined {
       throw new LabError(`${location}: this block is no command, output or file; add file=PATH, or untested`);
     }
   }
-  const orderedSteps = [...steps.slice(firstStep), ...steps.slice(0, firstStep)];
-  return { file, lab, ...(image && { image }), alsoAsPair: pair !== undefined, steps: orderedSteps };
+  return { file, lab, ...(image && { image }), alsoAsPair: pair !== undefined, steps };
 }
 
 function parseAttributes(location: string, words: readonly string[]): Attributes {

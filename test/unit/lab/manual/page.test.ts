@@ -25,14 +25,6 @@ test("a block that would not be tested is refused, unless it says so", () => {
   assert.deepEqual(parse(block("yaml untested", "setup: []"))?.steps, []);
 });
 
-test("the steps above the start of the test run last", () => {
-  const page = parse(block("sh", "example"), "<!-- the test starts here -->", block("sh", "install"));
-  assert.deepEqual(
-    page?.steps.map(({ location }) => location),
-    ["a.md:9", "a.md:3"],
-  );
-});
-
 test("a page that also runs as a pair loses lb3 there, in its steps and its samples", () => {
   const blocks = [block("sh on=all", "crm status"), block("text", "3 of 3 nodes online: lb1, lb2, lb3")];
   const page = parsePage("a.md", ["<!-- tested in the systemd lab, also as a pair -->", ...blocks].join("\n\n"));
