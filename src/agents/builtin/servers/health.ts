@@ -18,6 +18,8 @@ const URL_PROBLEMS: Readonly<Record<NoReply, string>> = {
 
 const UNTRUSTED =
   "has a certificate that is untrusted, expired or for another name: replace it, add its authority to the system's, or use an http URL";
+const WITHHELD =
+  "is not tested, because an ordinary user listens on that port: use a url without a password, or https with a valid certificate";
 
 /** Throws an AgentFailure if the server does not work, and adds a warning if its backends do not. */
 export async function checkHealth(inspection: Inspection): Promise<ServerHealth> {
@@ -37,6 +39,8 @@ async function checkUrl(inspection: Inspection, url: string, health: ServerHealt
   const response = await requestUrl(url, call.signal);
   if (typeof response === "number" && (response < 400 || level < FULL_CHECK_LEVEL)) return;
   if (response === "untrusted") return void warnings.push(`${main.name} is working, but ${url} ${UNTRUSTED}`);
+  // The listener may be the proxy itself, or any local user. A restart repairs neither.
+  if (response === "withheld") return void warnings.push(`${main.name} is running, but its url ${WITHHELD}`);
   const problem = typeof response === "number" ? `returned status ${response}` : URL_PROBLEMS[response];
   if (await areBackendsAtFault(inspection, response, health))
     warnings.push(`${main.name} is working, but ${url} ${problem}: check the backends`);

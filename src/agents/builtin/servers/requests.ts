@@ -22,13 +22,14 @@ let secureContext: SecureContext | undefined;
 
 /**
  * Resolves with the HTTP status, once the response or its first MiB has arrived, or with "untrusted" if the server's
- * certificate cannot be verified. The scheme defaults to http.
+ * certificate cannot be verified, or with "withheld" if the listener may not get the URL's password. The scheme defaults
+ * to http.
  */
 export async function requestUrl(
   text: string,
   signal: AbortSignal,
   extraHeaders: Readonly<Record<string, string>> = {},
-): Promise<number | "untrusted" | NoReply> {
+): Promise<number | "untrusted" | "withheld" | NoReply> {
   const target = text.includes("://") ? text : `http://${text}`;
   if (!/^https?:/i.test(target) || !URL.canParse(target)) return "invalid";
   const url = new URL(target);
@@ -50,11 +51,19 @@ export async function requestUrl(
 }
 
 /** Resolves like `httpGet`, but sends nothing to an ordinary user who has taken a port that the server does not use. */
-async function getGuarded(request: HttpRequest, limit: AttemptLimit): Promise<HttpReply> {
+async function getGuarded(
+  request: HttpRequest,
+  limit: AttemptLimit,
+): Promise<HttpReply | { readonly kind: "withheld" }> {
   const { url } = request;
-  return tryEach(await addressesOf(unbracketedHost(url))(), async (address) =>
-    httpGet({ ...request, address, confirmServer: await passwordGuard(address, urlPort(url)) }, limit),
-  );
+  try {
+    return await tryEach(await addressesOf(unbracketedHost(url))(), async (address) =>
+      httpGet({ ...request, address, confirmServer: await passwordGuard(address, urlPort(url)) }, limit),
+    );
+  } catch (error) {
+    if (error instanceof WrongListener && error.listener === "other-user") return { kind: "withheld" };
+    throw error;
+  }
 }
 
 /** Sends one line, and resolves with all that the server sends before it closes the connection. */

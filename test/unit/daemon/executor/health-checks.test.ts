@@ -16,7 +16,9 @@ import { AttemptLimit } from "../../../../src/agents/builtin/attempt-limit.js";
 import { runAttempt } from "../../../../src/agents/builtin/checks/checker.js";
 import { findListeners, listenerGuard } from "../../../../src/agents/builtin/checks/listeners.js";
 import { httpGet } from "../../../../src/agents/builtin/http-client.js";
+import { checkHealth } from "../../../../src/agents/builtin/servers/health.js";
 import { requestUrl } from "../../../../src/agents/builtin/servers/requests.js";
+import type { Inspection } from "../../../../src/agents/builtin/servers/server.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import type { CheckResult } from "../../../../src/core/cib/health/check-results.js";
 import { type CheckRun, parseCheck } from "../../../../src/core/cib/health/check-settings.js";
@@ -291,7 +293,12 @@ test("the password in the url of a proxy goes only to a system account", {
   const [port, systemPort] = await Promise.all(
     [Number(OTHER_UID), 1].map((uid) => listenAs(context, uid, createServer(respond))),
   );
-  assert.equal(await requestUrl(`a:b@localhost:${port}/`, signal), "refused");
+  assert.equal(await requestUrl(`a:b@localhost:${port}/`, signal), "withheld");
+  const warnings: string[] = [];
+  const settings = { url: `a:b@localhost:${port}/` };
+  const inspection = { kind: {}, call: { signal }, main: { name: "nginx" }, level: 20, settings, warnings };
+  await checkHealth(inspection as unknown as Inspection);
+  assert.match(warnings.join(), /^nginx is running, but its url is not tested, .*: use a url without a password/);
   assert.deepEqual(received, []);
   assert.equal(await requestUrl(`a:b@localhost:${systemPort}/`, signal), 200);
   assert.deepEqual(received, ["Basic YTpi"]);
