@@ -92,24 +92,71 @@ export async function findUpholder(graph: UnitGraph, { main, parts, followers }:
   );
 }
 
+/** A dependency of a service on the unit of a resource that may run on another node. */
+export interface SeparateDependency {
+  readonly unit: Unit;
+  /** The service only wants `unit`, but systemd would start this dependency of it before it tests the guard. */
+  readonly sideEffect?: Unit;
+}
+
 /**
- * Returns the units among `names` that systemd starts or activates with the service, directly or through other units.
- * The host's basic units, such as multi-user.target, are not followed.
+ * Returns a dependency on one of the units `names` that the start guards do not make harmless. `isConfined` says whether
+ * a guard lets a unit start only where the cluster runs one of `names`. A service that merely wants such a unit starts
+ * without it. One that requires it would fail, and one that upholds or activates it would keep asking for it.
  */
-export async function findStartedWith(
+export async function findSeparateDependency(
+  graph: UnitGraph,
+  service: UnitParts,
+  names: readonly string[],
+  isConfined: (unit: Unit) => boolean,
+): Promise<SeparateDependency | undefined> {
+  if (names.length === 0) return undefined;
+  const reached = await findStartedWith(graph, service, () => true);
+  const separate = reached.filter((each) => each !== service.main && hasName(each, names));
+  const unit = separate.find((each) => !isConfined(each)) ?? separate[0];
+  if (!unit || !isConfined(unit)) return unit && { unit };
+  const confined = reached.filter(isConfined);
+  const direct = await findStartedWith(graph, service, (each) => !isConfined(each));
+  const started = direct.filter((each) => !isConfined(each));
+  const required = await findRequired(
+    graph,
+    service,
+    confined.map(({ name }) => name),
+  );
+  const needed = confined.find(({ name, state: { relations } }) => {
+    const askers = [...relations.upheldBy, ...relations.triggeredBy];
+    return name === required || started.some((each) => hasName(each, askers));
+  });
+  if (needed) return { unit: needed };
+  const sideEffect = reached.find((each) => !direct.includes(each) && !isConfined(each) && startsSomething(each));
+  return sideEffect && { unit, sideEffect };
+}
+
+/**
+ * Returns the units of the service, and those that systemd starts or activates with it, directly or through the units
+ * that pass `isFollowed`. The host's basic units, such as multi-user.target, are not followed.
+ */
+async function findStartedWith(
   graph: UnitGraph,
   { main, parts }: UnitParts,
-  names: readonly string[],
+  isFollowed: (unit: Unit) => boolean,
 ): Promise<Unit[]> {
-  if (names.length === 0) return [];
   const reached = new Set([main, ...parts]);
-  for (const { state } of reached) {
-    const { starts, triggers, isSpecial } = state.relations;
-    if (!isSpecial) for (const unit of await graph.readAll([...starts, ...triggers])) reached.add(unit);
+  for (const unit of reached) {
+    const { starts, triggers, isSpecial } = unit.state.relations;
+    if (isSpecial || !isFollowed(unit)) continue;
+    for (const next of await graph.readAll([...starts, ...triggers])) reached.add(next);
   }
-  return [...reached].filter(
-    (unit) => unit !== main && unit.state.relations.names.some((name) => names.includes(name)),
-  );
+  return [...reached];
+}
+
+/** Returns whether a start job for the unit would run a program or attach storage. */
+function startsSomething({ name, state }: Unit): boolean {
+  return state.load === "loaded" && state.active !== "active" && !/\.(?:slice|target|device)$/.test(name);
+}
+
+function hasName({ state }: Unit, names: readonly string[]): boolean {
+  return state.relations.names.some((name) => names.includes(name));
 }
 
 /**

@@ -54,6 +54,8 @@ export interface UnitState {
   readonly needsReload: boolean;
   /** The file names of the drop-ins that systemd has read. */
   readonly dropIns: readonly string[];
+  /** The paths in its AssertPathExists= settings, without those that a later drop-in has reset. */
+  readonly assertedPaths: readonly string[];
   /** When the unit last became active, in microseconds since the boot. A reload does not change it. */
   readonly activatedAt: number;
   /** The result of the unit's Condition settings at its last start. `untested` if systemd has not tried to start it. */
@@ -175,6 +177,7 @@ export class SystemdUnits {
       dependents: ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf"].flatMap(list),
       needsReload: properties.NeedDaemonReload === true,
       dropIns: list("DropInPaths").map((file) => basename(file)),
+      assertedPaths: parseAssertedPaths(properties),
       activatedAt: Number(properties.ActiveEnterTimestampMonotonic ?? 0),
       conditions: parseConditions(properties),
       relations: parseRelations(properties),
@@ -362,6 +365,11 @@ export class SystemdUnits {
 function parseConditions(properties: Readonly<Record<string, unknown>>): UnitState["conditions"] {
   if (properties.ConditionResult === true) return "met";
   return Number(properties.ConditionTimestampMonotonic ?? 0) > 0 ? "unmet" : "untested";
+}
+
+function parseAssertedPaths(properties: Readonly<Record<string, unknown>>): string[] {
+  const asserts = (properties.Asserts ?? []) as [type: string, isTrigger: boolean, isNegated: boolean, path: string][];
+  return asserts.flatMap(([type, , isNegated, path]) => (type === "AssertPathExists" && !isNegated ? path : []));
 }
 
 function parseServiceKind(properties: Readonly<Record<string, unknown>>): NonNullable<ServiceState["kind"]> {

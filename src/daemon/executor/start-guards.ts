@@ -4,6 +4,7 @@
  * Permits change at once. Drop-ins change in the background, because they need the parts of each service and a
  * `daemon-reload`. A failover changes only permits.
  */
+import { basename } from "node:path";
 import { findMainProcesses } from "../../agents/host-programs.js";
 import { withReconnect } from "../../agents/systemd/reconnect.js";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
@@ -88,6 +89,18 @@ export class StartGuards {
   isOutdated(unit: string): boolean {
     const owners = this.installed.get(unit);
     return owners ? !owners.includes(unit) : this.settings?.get(unit)?.dropIn === "install";
+  }
+
+  /**
+   * Returns whether systemd starts the unit only with the permit of one of `mains`. The files do not prove that, because
+   * the administrator can exempt a unit.
+   */
+  confines({ state }: Unit, mains: readonly string[]): boolean {
+    // A node that never runs the resource may lack its unit, or have masked it.
+    if (state.load !== "loaded") return state.relations.names.some((name) => mains.includes(name));
+    const owners = state.relations.names.flatMap((name) => this.installed.get(name) ?? []);
+    const asserted = state.assertedPaths.map((path) => basename(path));
+    return owners.length > 0 && owners.every((owner) => mains.includes(owner) && asserted.includes(owner));
   }
 
   /** Returns why the service with this main unit is not fully guarded, and the remedy. Undefined if it is, or need not be. */

@@ -26,8 +26,8 @@ import {
   findLeftRunning,
   findOutlastingDaemon,
   findRequired,
+  findSeparateDependency,
   findSparingUnits,
-  findStartedWith,
   findUpholder,
   listUnits,
   whyUnstoppable,
@@ -86,7 +86,8 @@ export class SystemdExecutor {
     if (action === undefined) return exited(OcfRc.unimplemented, `systemd units do not support ${operation}`);
     if (!isSystemdRunning()) return missingUnitResult(operation, "systemd is not running on this machine");
     const limit = new TimeLimit({ timeoutMs, params }, onExtended);
-    if (operation === "start" || isProbe(spec)) await this.awaitGuard(unit, timeoutMs / 2);
+    const own = operation === "start" || isProbe(spec) ? [unit] : [];
+    await this.awaitGuards([...own, ...separateUnits(params)], timeoutMs / 2);
     try {
       return await withReconnect(() => action(unit, limit, params), limit);
     } catch (error) {
@@ -99,12 +100,24 @@ export class SystemdExecutor {
   }
 
   /**
-   * Waits for a change of the unit's guard. "Not running" stays true only behind a guard, and an outdated one can refuse a
+   * Waits for a change of the units' guards. "Not running" stays true only behind a guard, and an outdated one can refuse a
    * start. A slow disk must not fail the operation, so the wait ends silently.
    */
-  private async awaitGuard(unit: string, timeoutMs: number): Promise<void> {
-    if (this.guards?.isOutdated(unit))
-      await withDeadline(this.guards.settled, performance.now() + timeoutMs).catch(() => undefined);
+  private async awaitGuards(units: readonly string[], timeoutMs: number): Promise<void> {
+    const { guards } = this;
+    if (guards && units.some((unit) => guards.isOutdated(unit)))
+      await withDeadline(guards.settled, performance.now() + timeoutMs).catch(() => undefined);
+  }
+
+  /** Returns why the service must not start without a resource that may run on another node, and the remedy. */
+  private async describeSeparate(graph: UnitGraph, service: UnitParts, params: Values): Promise<string | undefined> {
+    const names = separateUnits(params);
+    const isConfined = (unit: Unit): boolean => this.guards?.confines(unit, names) === true;
+    const found = await findSeparateDependency(graph, service, names, isConfined);
+    if (!found) return undefined;
+    const { name } = found.unit;
+    const started = found.sideEffect ? `${found.sideEffect.name} for ${name}` : name;
+    return `${service.main.name} would start ${started}, which the cluster may run on another node: put both into one group, with ${name} first, or remove that dependency`;
   }
 
   /** Returns why a guard is missing, or would make the start of the service fail, and the remedy. */
@@ -145,8 +158,8 @@ export class SystemdExecutor {
     const refusal = (await whyUnstoppable(graph, service)) ?? describeStrayProcess(service);
     if (refusal) return exited(OcfRc.error, refusal);
     // The start would fail, so no warning below may hide this from the forecast.
-    const [separate] = await findStartedWith(graph, service, separateUnits(params));
-    if (separate && !isProposed) return exited(OcfRc.error, describeSeparateUnit(separate, service));
+    const separate = await this.describeSeparate(graph, service, params);
+    if (separate && !isProposed) return exited(OcfRc.error, separate);
     const activator = await describeActivator(graph, service);
     if (activator) return exited(objection, activator);
     const bootUnit = await findBootUnit(graph, service);
@@ -164,7 +177,7 @@ export class SystemdExecutor {
     if (bootUnit)
       return exited(objection, describeBootUnit(bootUnit, service, this.guards?.installed.has(unit) === true));
     // A proposal only gets a warning, because it may add the group that the present configuration lacks.
-    if (separate) return exited(OcfRc.degraded, describeSeparateUnit(separate, service));
+    if (separate) return exited(OcfRc.degraded, separate);
     const guardProblem = await this.describeGuards(graph, service, params);
     if (guardProblem) return exited(OcfRc.degraded, guardProblem);
     const leftover = params.CRM_meta_exclusive === "true" && (await describeLeftover(graph, service));
@@ -267,9 +280,9 @@ export class SystemdExecutor {
     if (service.main.state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
     const refusal = (await whyUnstoppable(graph, service)) ?? describeStrayProcess(service);
     if (refusal) return exited(OcfRc.error, refusal);
-    // The other unit may run here now, but it can move away. systemd would then start it again, or fail its stop.
-    const [separate] = await findStartedWith(graph, service, separateUnits(params));
-    if (separate) return exited(OcfRc.error, describeSeparateUnit(separate, service));
+    // The other unit may run here now, but it can move away.
+    const separate = await this.describeSeparate(graph, service, params);
+    if (separate) return exited(OcfRc.error, separate);
     const permitError = this.guards?.restorePermit(unit);
     if (permitError && this.guards?.installed.has(unit)) return exited(OcfRc.error, permitError);
     await this.addDropIns(service, limit.deadline);
@@ -402,10 +415,6 @@ async function isRunBy(graph: UnitGraph, unit: Unit, type: string | undefined): 
   if (name === undefined) return false;
   const { main, parts } = await graph.findParts(name);
   return RUNNING.includes(main.state.active) && [main, ...parts].includes(unit);
-}
-
-function describeSeparateUnit({ name }: Unit, { main }: UnitParts): string {
-  return `${main.name} would start ${name}, which the cluster may run on another node: put both into one group, with ${name} first, or remove that dependency`;
 }
 
 /**

@@ -16,7 +16,8 @@ const UNITS = {
   app: `[Unit]\nRequires=db.service\nWants=worker.service\n${DAEMON}`,
   worker: `[Unit]\nWants=db.service\nAfter=db.service\n${DAEMON}[Install]\nWantedBy=multi-user.target\n`,
   keeper: `[Unit]\nUpholds=db.service\n${DAEMON}`,
-  report: DAEMON,
+  report: `[Unit]\nWants=db.service\nAfter=db.service\n${DAEMON}`,
+  disk: RECORDED,
 };
 const CONFIGURATION = `
   primitive db systemd:db op monitor interval=2s
@@ -94,21 +95,40 @@ await inSystemdLab(import.meta.url, () => {
       );
     });
 
-    test("a node cannot take over a separate resource whose unit wants the database there", async () => {
-      await cluster.node("lb1").writeFile("/etc/systemd/system/report.service", `[Unit]\nWants=db.service\n${DAEMON}`);
-      await on("lb1", "systemctl daemon-reload");
-      await cluster.configure("primitive report systemd:report\nlocation away report 100: lb2");
-      await eventually("the forecast says so", async () =>
-        assert.match(
-          await on("lb1", "crm status || true"),
-          /report would not survive losing lb2: lb1 is not ready: report.service would start db/,
-        ),
-      );
-      await on("lb1", "crm --yes --wait resource stop report; crm --force --wait configure delete report");
+    test("a separate resource that only wants the database starts without it", async () => {
+      await cluster.configure("primitive report systemd:report\nlocation away report 100: lb1");
+      await on("lb1", "systemctl is-active report; crm --yes --wait resource move report lb2 --pin");
+      await on("lb2", "systemctl is-active report");
       await expectStarts("");
     });
 
+    for (const [title, unit, text] of [
+      ["requires the database", "report", "Requires=db.service"],
+      ["wants a database that is exempt from the guard", "db", "AssertPathExists="],
+      ["wants a database that needs a stopped unit", "db", "Requires=disk.service"],
+    ])
+      test(`a node cannot take over a separate resource that ${title}`, async () => {
+        const file = `/etc/systemd/system/${unit}.service.d/zzz-test.conf`;
+        // A planned move repeats the readiness test.
+        const tryMove = () => on("lb1", "crm --dry-run resource move report lb1 --pin 2>&1 || true");
+        await cluster.node("lb1").writeFile(file, `[Unit]\n${text}\n`);
+        await on("lb1", "systemctl daemon-reload");
+        await eventually("the status says so", async () => {
+          await tryMove();
+          assert.match(
+            await on("lb1", "crm status || true"),
+            /report would not survive losing lb2: lb1 is not ready: report.service would start .*db.service/,
+          );
+        });
+        await on("lb1", `rm ${file}; systemctl daemon-reload`);
+        await eventually("lb1 is ready again", async () =>
+          assert.match(await tryMove(), /report will move from lb2 to lb1/),
+        );
+        await expectStarts("");
+      });
+
     test("a node that boots without its daemon refuses it too", async () => {
+      await on("lb1", "crm --yes --wait resource stop report; crm --force --wait configure delete report");
       await on("lb1", "systemctl enable worker; systemctl disable quorated");
       await cluster.node("lb1").reboot();
       await on("lb1", "systemctl start worker");

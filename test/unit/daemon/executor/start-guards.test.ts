@@ -26,14 +26,17 @@ function guard(type: string, dropIn: StartGuard["dropIn"] = "install", isPermitt
   return { agent: { class: "systemd", type }, dropIn, isPermitted };
 }
 
-function openHost(context: TestContext) {
+function openHost(context: TestContext, units = UNITS) {
   const directory = temporaryDirectory(context);
   process.env.QUORATE_SYSTEMD_RUN = directory;
   let reloads = 0;
   const reply: SystemdBus["call"] = async ({ member, path = "", body = [] }) => {
     if (member === "Reload") reloads++;
     const DropInPaths = reloads > 0 ? [GUARD_DROP_IN] : [];
-    return member === "GetAll" ? { ...DEFAULTS, Names: [path], DropInPaths, ...UNITS[path] } : body[0];
+    if (member !== "GetAll") return body[0];
+    const owners = (reloads > 0 && files.readDropIns().get(path)) || [];
+    const Asserts = owners.map((owner) => ["AssertPathExists", false, false, join(directory, "may-start", owner), 0]);
+    return { ...DEFAULTS, Names: [path], DropInPaths, Asserts, ...units[path] };
   };
   const { mock: bus } = context.mock.method(SystemdBus.prototype, "call", reply);
   const guards = new StartGuards(directory, () => undefined);
@@ -159,6 +162,55 @@ test("a required unit must start earlier and on the same node", async (context) 
   for (const params of [unordered, { ...ordered, CRM_meta_separate_units: "db" }])
     assert.match(await run("ready", "app", params), /^190 app.service requires db@a.service/);
 });
+
+const SEPARATE = { CRM_meta_other_units: "db", CRM_meta_separate_units: "db" };
+const WANTS_DB = { Wants: ["db.service"] };
+const REFUSED = /^1 web.service would start db.service, which/;
+const DEPENDENCIES: readonly (readonly [title: string, web: object, others: typeof UNITS, outcome: RegExp])[] = [
+  ["wants it", WANTS_DB, {}, /^0 /],
+  ["wants a unit that requires it", { Wants: ["a.service"] }, { "a.service": { Requires: ["db.service"] } }, /^0 /],
+  [
+    "wants its socket",
+    { Wants: ["db.socket"] },
+    { "db.socket": { Triggers: ["db.service"] }, "db.service": { TriggeredBy: ["db.socket"] } },
+    /^0 /,
+  ],
+  ["wants it where it is not installed", WANTS_DB, { "db.service": { LoadState: "not-found", Asserts: [] } }, /^0 /],
+  ["wants it where it is exempt from the guard", WANTS_DB, { "db.service": { Asserts: [] } }, REFUSED],
+  ["wants it where the boot requires it", WANTS_DB, { "db.service": { RequiredBy: ["local-fs.target"] } }, REFUSED],
+  ["requires it", { Requires: ["db.service"] }, {}, REFUSED],
+  ["is bound to it", { BindsTo: ["db.service"] }, {}, REFUSED],
+  ["upholds it", { Upholds: ["db.service"] }, { "db.service": { UpheldBy: ["web.service"] } }, REFUSED],
+  ["activates it", { Triggers: ["db.service"] }, { "db.service": { TriggeredBy: ["web.service"] } }, REFUSED],
+  [
+    "wants it, and so its mount",
+    WANTS_DB,
+    { "db.service": { Requires: ["srv.mount"] } },
+    /^1 web.service would start srv.mount for db.service/,
+  ],
+  [
+    "wants it, and a mount that both need",
+    { ...WANTS_DB, Requires: ["srv.mount"] },
+    { "db.service": { Requires: ["srv.mount"] } },
+    /^0 /,
+  ],
+  [
+    "wants it, and so its slice and a running unit",
+    WANTS_DB,
+    { "db.service": { Requires: ["db.slice", "a.service"] }, "a.service": { ActiveState: "active" } },
+    /^0 /,
+  ],
+];
+
+for (const [title, web, others, outcome] of DEPENDENCIES) {
+  test(`beside a separate resource, the readiness of a unit that ${title}`, async (context) => {
+    const special = { "local-fs.target": UNITS["local-fs.target"] ?? {} };
+    const { guards, run } = openHost(context, { ...special, "web.service": web, ...others });
+    // Right after an upgrade, the guard is still being written.
+    guards.set([guard("db"), guard("web", "remove")]);
+    assert.match(await run("ready", "web", SEPARATE), outcome);
+  });
+}
 
 test("a cloned trigger does not permit its service", async (context) => {
   assert.deepEqual(await openHost(context).set(guard("app.socket", "remove"), guard("app")), {
