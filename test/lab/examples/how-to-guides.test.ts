@@ -43,7 +43,7 @@ const SECTIONS: readonly Section[] = [
 
 /** The guides that need more than this cluster, or that have a test of their own. */
 const OTHER_GUIDES: Readonly<Record<string, string>> = {
-  "backups-keys-upgrades.md": "backup.test.ts, cluster-setup.test.ts and rolling-upgrade.test.ts",
+  "backups-keys-upgrades.md": "backup.test.ts, cluster-setup.test.ts and test/release/upgrade-*.test.ts",
   "bgp-anycast.md": "needs a router",
   "cloud.md": "needs a cloud",
   "etcd.md": "needs etcd",

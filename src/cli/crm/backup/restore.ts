@@ -19,6 +19,7 @@ import {
   type MembershipConfig,
   nodesById,
 } from "../../../core/cib/membership/membership-config.js";
+import { migrateUniqueUnitClones } from "../../../core/cib/migrations/unique-unit-clones.js";
 import { formatVersion } from "../../../core/cib/revisions/revision.js";
 import { referencedSecrets } from "../../../core/cib/secrets/secret-values.js";
 import { isError, validateConfiguration } from "../../../core/cib/validation/validate.js";
@@ -85,7 +86,7 @@ export const RESTORE: Command = {
 async function restore(call: Invocation): Promise<number> {
   const { options, session } = call;
   requireRootOnLiveCluster(session);
-  const backup = await readBackup(call);
+  const backup = migrateBackup(session, await readBackup(call));
   const savedConfig = parseSavedConfig(backup);
   const nodes = parseNodeMap((options.node as string[] | undefined) ?? [], backup.revision.membership);
   const existing = readNodeConfig();
@@ -131,6 +132,13 @@ async function restore(call: Invocation): Promise<number> {
   await waitForFiles(session, backup);
   session.info(`restored ${clusterName(backup)}; check it with: crm cluster health`);
   return ExitCode.ok;
+}
+
+function migrateBackup(session: Session, backup: Backup): Backup {
+  const { configuration, clones } = migrateUniqueUnitClones(backup.revision.configuration);
+  for (const id of clones)
+    session.warn(`${id} is restored without globally-unique, because the instances of a unit cannot be distinct`);
+  return { ...backup, revision: { ...backup.revision, configuration } };
 }
 
 function parseSavedConfig({ nodeConfig }: Backup): QuorateConfig {

@@ -67,21 +67,30 @@ export function checkResource(issues: Issues, path: Path, resource: Resource, kn
 
 function checkClone(issues: Issues, path: Path, clone: Clone, known: KnownNames): void {
   checkParams(issues, path, clone);
-  const meta = effectiveValues(clone.meta);
-  const { "clone-node-max": perNode, "globally-unique": unique } = meta;
+  const { "clone-node-max": perNode, "globally-unique": unique } = effectiveValues(clone.meta);
   if (Number(perNode) > 1 && unique === undefined)
     issues.warning(
       [...path, "meta"],
       `clone-node-max=${perNode} of ${clone.id} needs globally-unique=true to have an effect`,
     );
-  // The probe of each instance would find the unit of another, and the cluster would stop it.
-  const unit = primitivesOf(clone).find(({ agent }) => agent.class === "systemd");
-  if (unit && readOption(CLONE_META, meta, "globally-unique") && readOption(CLONE_META, meta, "clone-max") !== 1)
+  const unit = findSharedUnit(clone);
+  if (unit)
     issues.error(
       [...path, "meta"],
       `the instances of ${unit.id} all have the same unit, so they cannot be distinct: remove globally-unique from ${clone.id}`,
     );
   checkResource(issues, [...path, clone.child.id], clone.child, known);
+}
+
+/**
+ * Returns a unit that the distinct instances of a clone would share. The probe of each instance would find the unit of
+ * another, and the cluster would stop it.
+ */
+export function findSharedUnit(clone: Clone): Primitive | undefined {
+  const meta = effectiveValues(clone.meta);
+  if (!readOption(CLONE_META, meta, "globally-unique") || readOption(CLONE_META, meta, "clone-max") === 1)
+    return undefined;
+  return primitivesOf(clone).find(({ agent }) => agent.class === "systemd");
 }
 
 function checkGroup(issues: Issues, path: Path, group: Group, known: KnownNames): void {
