@@ -193,8 +193,10 @@ build_deb() {
   local root=$work/debian script
   cp -al "$work/root" "$root"
   install -D -m 644 deploy/debian/lintian-overrides "$root/usr/share/lintian/overrides/quorate"
+  mkdir "$root/DEBIAN"
   for script in preinst postinst prerm postrm; do
-    maintainer_script $script | install -D /dev/stdin "$root/DEBIAN/$script"
+    maintainer_script $script >"$root/DEBIAN/$script"
+    chmod 755 "$root/DEBIAN/$script"
   done
   install -m 644 -t "$root/DEBIAN" deploy/debian/triggers
   [ -n "$node" ] || echo 'interest-noawait /usr/bin/node' >>"$root/DEBIAN/triggers"

@@ -147,6 +147,6 @@ async function startWitness(witness: SystemdNode, key: string): Promise<void> {
     clusters: [{ name: "web", key: "/etc/witness.key" }],
   };
   await witness.writeFile("/etc/quorate/witness.yaml", stringify(settings));
-  await witness.sh("install -m 600 -o quorate-witness /dev/stdin /etc/witness.key", key);
+  await witness.sh("umask 077; cat >/etc/witness.key; chown quorate-witness /etc/witness.key", key);
   await witness.sh("systemctl enable --now quorate-witness");
 }
