@@ -67,10 +67,10 @@ export function describeFileDrift(
     return publicText`differs from the cluster (${change}); ${remedy}`;
   }
   if (!file.content || isEmptyVersion(revision.version)) return undefined;
-  const [removed] = listRemovedParameters(file.content.configuration);
-  if (removed) return publicText`sets ${removed.name}, which no longer exists; remove it from ${file.path}`;
   const compared = comparedParts(file.content, revision);
   if (deepEqual(compared, lastMatches.get(file.content))) return undefined;
+  const [removed] = listRemovedParameters(file.content.configuration);
+  if (removed) return publicText`sets ${removed.name}, which no longer exists; remove it from ${file.path}`;
   const { configuration: current, applied } = revision;
   const identity = identifyFile(applied, { name: NODE_FILE }, file.content);
   const merged = restoreIds(mergeFile(current, identity, file.content), current);
