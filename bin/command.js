@@ -80,13 +80,17 @@ function runDaemonProcess(command, args) {
   return runCommand(command, args, require("./v8-flags.js").tuneV8);
 }
 
-/** The path of the command's bundle, or undefined if there is none or one of its inputs is newer. */
+/**
+ * The path of the command's bundle, or undefined if there is none or one of its inputs is newer. A package has neither
+ * the inputs nor their list.
+ */
 function currentBundle(command) {
   const manifest = join(BUNDLES, `${command}.json`);
   if (!existsSync(manifest)) return undefined;
-  const { file, made, inputs } = JSON.parse(readFileSync(manifest, "utf8"));
-  const bundle = `${BUNDLES}/${file}`;
+  const bundle = `${BUNDLES}/${JSON.parse(readFileSync(manifest, "utf8")).file}`;
   if (!existsSync(bundle)) return undefined;
+  if (!existsSync(`${bundle}.inputs`)) return bundle;
+  const { made, inputs } = JSON.parse(readFileSync(`${bundle}.inputs`, "utf8"));
   return inputs.every((input) => modificationTime(`${ROOT}/${input}`) <= made) ? bundle : undefined;
 }
 

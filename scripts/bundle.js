@@ -1,9 +1,9 @@
 /**
  * Bundles tsc's output into the files that bin/command.js loads. Usage: node scripts/bundle.js
  *
- * For each command, dist/bundles gets a manifest, COMMAND.json, with its bundle, inputs and build time. The packages
- * ship only that directory and koffi, so bundles must not load anything else from node_modules or dist/src. Our own code
- * is not minified, so stack traces are readable without a source map.
+ * For each command, dist/bundles gets a manifest, COMMAND.json, that names its bundle. BUNDLE.inputs has the bundle's
+ * inputs and build time. The packages ship only that directory, so bundles must not load anything from node_modules or
+ * dist/src. Our own code is not minified, so stack traces are readable without a source map.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -46,7 +46,7 @@ const NOT_BUNDLED = ["term.js", "pty.js"];
 const nativeKoffi = {
   name: "koffi without its loader",
   setup({ onLoad, onResolve }) {
-    const file = '"@koromix/koffi-linux-" + process.arch + "/linux_" + process.arch + "/koffi.node"';
+    const file = '__dirname + "/koffi-" + process.arch + ".node"';
     onResolve({ filter: /^koffi$/ }, ({ path }) => ({ path, namespace: "native" }));
     onLoad({ filter: /./, namespace: "native" }, () => ({ contents: `module.exports = require(${file});` }));
   },
@@ -138,16 +138,32 @@ const written = outputFiles.map(({ path, text }) => {
 for (const file of TERMINAL_FILES) {
   written.push(writeAtomically(file, readFileSync(join(ROOT, "node_modules/blessed/usr", file))));
 }
-for (const command of Object.keys(COMMANDS)) {
-  const name = bundleName(command);
+for (const architecture of ["x64", "arm64"]) {
+  const module = join(ROOT, `node_modules/@koromix/koffi-linux-${architecture}/linux_${architecture}/koffi.node`);
+  if (existsSync(module)) written.push(writeAtomically(`koffi-${architecture}.node`, readFileSync(module)));
+}
+for (const name of new Set(Object.keys(COMMANDS).map(bundleName))) {
   const inputs = trackedInputs([name, ...Object.values(LIBRARIES)].flatMap(bundleInputs));
-  written.push(writeAtomically(`${command}.json`, JSON.stringify({ file: `${name}.cjs`, made, inputs })));
+  written.push(writeAtomically(`${name}.cjs.inputs`, JSON.stringify({ made, inputs })));
+}
+for (const command of Object.keys(COMMANDS)) {
+  written.push(writeAtomically(`${command}.json`, JSON.stringify({ file: `${bundleName(command)}.cjs` })));
   if (!currentBundle(command))
     console.error(`${command} will not use its bundle: some of its modules have a modification time in the future`);
 }
 for (const file of readdirSync(BUNDLES)) if (!written.includes(file)) rmSync(join(BUNDLES, file));
 execFileSync(process.execPath, [join(ROOT, "bin/code-cache.js"), BUNDLES], { stdio: "inherit" });
-await bundleDashboard();
+const dashboard = await bundleDashboard();
+writeFileSync(join(ROOT, "dist/bundled-packages.json"), JSON.stringify(bundledPackages(metafile, dashboard.metafile)));
+
+/** Returns the directories of the npm packages that the builds have read, for their licenses and the SBOM. */
+function bundledPackages(...metafiles) {
+  const files = metafiles.flatMap(({ inputs }) => Object.keys(inputs));
+  const directories = files.flatMap(
+    (file) => /node_modules\/(.*node_modules\/)?(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? [],
+  );
+  return [...new Set(directories)].sort();
+}
 
 /**
  * Returns the bundle's text, minified if it is a library, because V8 keeps all source code in memory. Libraries keep
@@ -175,6 +191,7 @@ function bundleDashboard() {
     outdir: join(ROOT, "dist/dashboard"),
     bundle: true,
     minify: true,
+    metafile: true,
     target: "es2022",
     logLevel: "warning",
   });

@@ -31,7 +31,7 @@ jobs:
           - name: Real kernels
             command: npm run test:vm
           - name: Dependency audit
-            command: npm audit --omit=dev && npm audit --audit-level=high
+            command: npm audit
     uses: ./.github/workflows/debian.yml
     with:
       command: ${{ matrix.command }}

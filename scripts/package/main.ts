@@ -37,6 +37,6 @@ const certbotHelp = execFileSync("sh", [join(root, "usr/lib/quorate/bin/quorate-
   encoding: "utf8",
 });
 writeCompletion("quorate-certbot", toolCompletion("quorate-certbot", certbotHelp));
-const npmPackages = shippedNpmPackages(architecture);
+const npmPackages = shippedNpmPackages([architecture]);
 write("doc/quorate/licenses/npm-packages", npmLicenses(npmPackages));
 write("quorate/sbom.cdx.json", softwareBillOfMaterials({ version, nodejsVersion, nodejsPrefix, npmPackages }));

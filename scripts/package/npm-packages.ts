@@ -1,5 +1,5 @@
-/** The npm packages that the bundles may contain: all of package-lock.json except the development dependencies. */
-import { existsSync, readFileSync } from "node:fs";
+/** The npm packages whose code Quorate ships: those that scripts/bundle.js has bundled, and koffi. */
+import { readFileSync } from "node:fs";
 
 interface LockEntry {
   readonly version: string;
@@ -7,8 +7,6 @@ interface LockEntry {
   readonly integrity: string;
   /** An SPDX expression. */
   readonly license?: string;
-  readonly dev?: boolean;
-  readonly cpu?: readonly string[];
 }
 
 export interface NpmPackage extends LockEntry {
@@ -16,14 +14,14 @@ export interface NpmPackage extends LockEntry {
   readonly directory: string;
 }
 
-/**
- * Returns the installed npm packages that are needed at run time. `architecture` is a value of `process.arch`. Packages
- * for other platforms are left out.
- */
-export function shippedNpmPackages(architecture: string): NpmPackage[] {
+/** `architectures` are the values of `process.arch` for which koffi's native module is shipped. */
+export function shippedNpmPackages(architectures: readonly string[]): NpmPackage[] {
   const lock: { packages: Record<string, LockEntry> } = JSON.parse(readFileSync("package-lock.json", "utf8"));
-  return Object.entries(lock.packages)
-    .map(([directory, entry]) => ({ ...entry, directory, name: directory.replace(/.*node_modules\//, "") }))
-    .filter(({ directory, dev }) => directory !== "" && !dev && existsSync(directory))
-    .filter(({ cpu }) => cpu?.includes(architecture) ?? true);
+  const bundled: string[] = JSON.parse(readFileSync("dist/bundled-packages.json", "utf8"));
+  const native = architectures.map((architecture) => `node_modules/@koromix/koffi-linux-${architecture}`);
+  return [...bundled, "node_modules/koffi", ...native].sort().map((directory) => {
+    const entry = lock.packages[directory];
+    if (!entry) throw new Error(`${directory} is not in package-lock.json; run \`npm install\`, and build again`);
+    return { ...entry, directory, name: directory.replace(/.*node_modules\//, "") };
+  });
 }

@@ -1,43 +1,18 @@
 #!/bin/bash
 # stage.sh ROOT VERSION ARCHITECTURE [NODE]: copies the last build and the Node.js executable NODE into ROOT, as both
 # package formats install them. Without NODE, the programs run on /usr/bin/node.
-#
-# The programs go to /usr/lib/quorate, in the layout of this checkout. Only those whose names begin with
-# "quorate" have a link in /usr/sbin. deploy/link-commands adds the others on a host without Pacemaker.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/package/runtime.sh
 
 root=$1 version=$2 arch=$3 node=${4:-}
-home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate units=$root/usr/lib/systemd/system
-mkdir -p "$home" "$doc/licenses" "$units" "$root"/{etc/quorate,usr/sbin,var/lib/quorate}
+home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate
+mkdir -p "$doc/licenses" "$root"/{etc/quorate,var/lib/quorate}
 
-copy_programs() {
-  cp -a --parents package.json bin dist/{bundles,dashboard} resource-agents alert-agents provider-drivers "$home"
-  # Installed files do not change, so commands can skip the check for a stale bundle.
-  sed -i 's/"made":[0-9]*,"inputs":\[[^]]*\]/"made":0,"inputs":[]/' "$home"/dist/bundles/*.json
-  # A code cache is valid only for the Node.js that wrote it, and is not reproducible. postinst writes new ones.
-  rm "$home"/dist/bundles/*.cache
-  rm "$home"/resource-agents/fence_lab
-  find "$home/bin" -type f -exec sed -i '1s|^#!/usr/bin/env node$|#!/usr/lib/quorate/bin/node|' {} +
-}
-
-# koffi cannot be bundled, because it is native. Bundles load only its module for this architecture.
-copy_koffi() {
-  local module=node_modules/@koromix/koffi-linux-$arch
-  [ -d "$module" ] || download_npm_package "$module"
-  cp --parents "$module/linux_$arch/koffi.node" "$home"
-}
-
-# npm installs only the modules for the host's architecture. This adds another one, as package-lock.json pins it.
-download_npm_package() {
-  local directory=$1 locked="require('./package-lock.json').packages['$1']" archive digest
-  archive=$root/$(npm pack --silent --pack-destination "$root" "${directory#node_modules/}@$(node -p "$locked.version")")
-  digest=$(node -p "Buffer.from($locked.integrity.replace('sha512-', ''), 'base64').toString('hex')")
-  sha512sum --check --quiet <<<"$digest  $archive" >&2
-  mkdir -p "$directory"
-  tar -xf "$archive" -C "$directory" --strip-components=1 --no-same-owner
-  rm "$archive"
+# The build has koffi's module for the host, and the package may be for another architecture.
+choose_koffi() {
+  rm -f "$home"/dist/bundles/koffi-*.node
+  cp "$(scripts/package/koffi.sh "$arch")" "$home/dist/bundles/koffi-$arch.node"
 }
 
 # The license is beside bin/ in a release archive, and among the documentation in NodeSource's packages.
@@ -66,20 +41,6 @@ strip_nodejs() {
   fi
 }
 
-link_commands() {
-  for file in bin/quorate*.js; do ln -s "../lib/quorate/$file" "$root/usr/sbin/$(basename "$file" .js)"; done
-  ln -s ../lib/quorate/bin/quorate-certbot "$root/usr/sbin"
-  cp deploy/link-commands "$home"
-}
-
-copy_units() {
-  # postinst creates this copy. The daemon starts its workers with its own executable, so that must be the copy's too.
-  local runtime=/usr/lib/quorate-runtime/current/bin
-  cp systemd/*.{service,target,timer} "$units"
-  sed -i "s|^ExecStart=quorated|ExecStart=$runtime/node $runtime/quorated.js|" "$units/quorated.service"
-  install -D -t "$root/usr/lib/systemd/system-generators" systemd/quorate-generator
-}
-
 copy_documentation() {
   local runtime=()
   [ -z "$node" ] || runtime=("$(runtime_version "$node")" "${node%/*/*}")
@@ -88,8 +49,8 @@ copy_documentation() {
   node dist/scripts/package/main.js "$root" "$version" "$arch" "${runtime[@]}"
 }
 
-copy_programs
-copy_koffi
+deploy/stage-programs "$root"
+choose_koffi
 if [ -n "$node" ]; then
   copy_nodejs
   strip_nodejs
@@ -97,8 +58,6 @@ else
   # Absolute, because postinst copies the link to another depth.
   ln -s /usr/bin/node "$home/bin/node"
 fi
-link_commands
-copy_units
 copy_documentation
 install -D -m 644 -t "$root/usr/share/quorate" deploy/prometheus/quorate-alerts.yml deploy/grafana/quorate-dashboard.json
 chmod -R u=rwX,go=rX "$root"

@@ -1,7 +1,6 @@
 /** The reference pages for `crm` and for the other programs. */
 
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { type Command, commandName, describeSuperseded } from "../../src/cli/crm/command.js";
 import { LEVELS, TOP_COMMANDS } from "../../src/cli/crm/command-line/command-table.js";
 import { EXAMPLES } from "../../src/cli/crm/command-line/examples.js";
@@ -9,6 +8,7 @@ import { loadLevel, SUPPORTED_LEVELS } from "../../src/cli/crm/command-line/leve
 import { CHANGE_OPTIONS, effectiveOption, globalHelp } from "../../src/cli/crm/command-line/parser.js";
 import { unsupportedCommandError } from "../../src/cli/crm/command-line/unsupported.js";
 import { isOwnName, summarizeHelp } from "../package/man-pages.js";
+import { launchers } from "./launchers.js";
 import { code, codeBlock, headingLink, prose, table } from "./markdown.js";
 
 export async function crmPage(): Promise<string[]> {
@@ -91,10 +91,7 @@ async function unsupportedCommandList(): Promise<string> {
 
 /** Returns the `--help` output of every program except crm, by name. */
 export function readProgramHelp(): Map<string, string> {
-  const manifest: { bin: Record<string, string> } = JSON.parse(readFileSync("package.json", "utf8"));
-  const programs = Object.keys(manifest.bin)
-    .filter((name) => name !== "crm" && name !== "quorate")
-    .sort();
+  const programs = [...launchers().keys()].filter((name) => name !== "crm" && name !== "quorate").sort();
   const helpOf = (name: string) =>
     execFileSync(process.execPath, ["bin/tool.js", name, "--help"], { encoding: "utf8" });
   return new Map(programs.map((name) => [name, helpOf(name)]));

@@ -2,26 +2,28 @@
 /** Starts each program as a user does. The other command tests run many commands in one process. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
+import { launchers } from "../../scripts/reference/launchers.js";
 import { clusterState } from "../unit/status/cluster-states.js";
 import { cannedDaemon } from "./support/canned-daemon.js";
 import { ROOT } from "./support/commands.js";
 
-const LAUNCHERS: Record<string, string> = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).bin;
+const LAUNCHERS = launchers(ROOT);
 
 function start(program: string, argv: readonly string[], socket = "/nonexistent.sock", input = "") {
   const PATH = `${dirname(process.execPath)}${delimiter}${process.env.PATH}`;
   const env = { ...process.env, PATH, QUORATE_SOCKET: socket };
-  const result = promisify(execFile)(resolve(ROOT, LAUNCHERS[program] ?? program), argv, { env });
+  const result = promisify(execFile)(resolve(ROOT, LAUNCHERS.get(program) ?? program), argv, { env });
   result.child.stdin?.end(input);
   return result;
 }
 
-for (const program of Object.keys(LAUNCHERS)) {
+for (const program of LAUNCHERS.keys()) {
   test(`${program} starts and prints its help`, async () => {
     assert.match((await start(program, ["--help"])).stdout, /usage:/i);
   });
@@ -58,6 +60,8 @@ test("quorate runs crm or another tool, and suggests commands under its own name
 });
 
 test("agents find all tools that share a name with Pacemaker's", () => {
-  const shared = Object.keys(LAUNCHERS).filter((name) => !/^quorate./.test(name));
+  const { COMMANDS } = createRequire(import.meta.url)(join(ROOT, "bin/command.js"));
+  const isTool = (name: string) => !/^quorate|-/.test(name.replace(/^corosync-/, ""));
+  const shared = ["quorate", ...Object.keys(COMMANDS).filter(isTool)];
   assert.deepEqual(readdirSync(join(ROOT, "bin/agent")).sort(), shared.sort());
 });

@@ -1,8 +1,8 @@
 // Tags: full
 /** Gives every option of every program twice. The option must keep both values, or the command must be refused. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
+import { launchers } from "../../scripts/reference/launchers.js";
 import { parseOptions } from "../../src/cli/common/command-line.js";
 import { loadLevel, SUPPORTED_LEVELS } from "../../src/cli/crm/command-line/levels.js";
 import { parseCommandLine } from "../../src/cli/crm/command-line/parser.js";
@@ -49,7 +49,7 @@ test("every option of every crm command keeps both values or is refused", async 
 });
 
 test("every option of every other program is declared repeatable or is refused", async () => {
-  const programs = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).bin);
+  const programs = [...launchers().keys()];
   let count = 0;
   for (const program of programs.filter((each) => each === "crm" || !ALIASES.includes(each))) {
     const run = (...argv: string[]) =>

@@ -1,3 +1,4 @@
+// Tags: artifacts
 /** The files that scripts/release.sh makes, and the input that it refuses. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -109,8 +110,9 @@ test("the SBOM lists the runtime and the dependencies that are shipped", () => {
     readFileSync(join(first.files, `quorate_${first.version}+bundled_amd64.cdx.json`), "utf8"),
   );
   const versions = new Map(components.map(({ name, version }: Record<string, string>) => [name, version]));
-  const { dependencies } = JSON.parse(readFileSync("package.json", "utf8"));
-  for (const name of [...Object.keys(dependencies), "@koromix/koffi-linux-x64"]) assert.ok(versions.has(name), name);
+  const libraries = `@noble/hashes @xmldom/xmldom blessed commander dbus-native fastify koffi pino preact prom-client
+    protobufjs re2js uplot xpath yaml zod`.split(/\s+/);
+  for (const name of [...libraries, "@koromix/koffi-linux-x64"]) assert.ok(versions.has(name), name);
   for (const name of ["typescript", "@koromix/koffi-linux-arm64"]) assert.ok(!versions.has(name), name);
   assert.ok(runtimes[0].includes(`-v${versions.get("node")}-`));
 });

@@ -1,12 +1,37 @@
 /** Files of the installed package, located relative to the compiled module in dist/src/cli/common. */
-import { lstatSync } from "node:fs";
+import { existsSync, lstatSync } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-export const QUORATED = fileURLToPath(new URL("../../../../bin/quorated.js", import.meta.url));
-export const CRM_MON = fileURLToPath(new URL("../../../../bin/crm_mon.js", import.meta.url));
-export const QUORATED_UNIT = fileURLToPath(new URL("../../../../systemd/quorated.service", import.meta.url));
-export const ALERT_AGENTS = fileURLToPath(new URL("../../../../alert-agents", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../../..", import.meta.url));
+const SYSTEM_ROOT = "/usr/lib/quorate";
+const IS_FROM_NPM = ROOT.endsWith("/node_modules/quorate/");
+
+export const CRM_MON = join(ROOT, "bin/crm_mon.js");
+/** Copies this installation to /usr/lib/quorate. The Debian package and the RPM do not have it. */
+export const INSTALLER = join(ROOT, "deploy/npm/quorate-install");
+
+/** Returns whether the daemon would run from npm's directory, because `INSTALLER` has made no copy yet. */
+export function runsFromNpm(): boolean {
+  return IS_FROM_NPM && !existsSync(`${SYSTEM_ROOT}/bin/quorated.js`);
+}
+
+/** Returns whether `INSTALLER` has copied the files, but was interrupted before it made the daemon's runtime copy. */
+export function isHalfInstalled(): boolean {
+  return existsSync(`${SYSTEM_ROOT}/postinst`) && !existsSync(`${SYSTEM_ROOT}-runtime/current`);
+}
+
+/** Returns the command line of the daemon. npm replaces its files at any time, so their copy takes precedence. */
+export function daemonCommand(): readonly [node: string, script: string] {
+  if (IS_FROM_NPM && !runsFromNpm()) return [`${SYSTEM_ROOT}/bin/node`, `${SYSTEM_ROOT}/bin/quorated.js`];
+  return [process.execPath, join(ROOT, "bin/quorated.js")];
+}
+
+/** Returns the directory of the alert agents. It enters the configuration, and npm's may differ between the nodes. */
+export function alertAgents(): string {
+  return join(IS_FROM_NPM && !runsFromNpm() ? SYSTEM_ROOT : ROOT, "alert-agents");
+}
 
 /** The Node.js release line that Quorate's packages are meant to contain. */
 interface SupportedNodejs {

@@ -170,7 +170,7 @@ test("a bundled module keeps its URL, and stack traces keep function names", (co
 test("the real commands import only the types of the status schemas, because zod is slow to load", () => {
   const hasSchemas = (command: string) =>
     /status\/(json-schema|overview\/schema|incidents\/incident)\.js/.test(
-      readFileSync(join(root, "dist/bundles", `${command}.json`), "utf8"),
+      readFileSync(join(root, "dist/bundles", `${command}.cjs.inputs`), "utf8"),
     );
   assert.deepEqual(["crm", "crm_mon", "quorate-web"].filter(hasSchemas), ["quorate-web"]);
 });

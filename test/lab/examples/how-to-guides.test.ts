@@ -56,7 +56,6 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "address-probe.md": "address-probe.test.ts",
   "nodes.md": "the last step of this test",
   "proxy-unit.md": "needs systemd: test/lab/agents/proxy-units",
-  "selinux.md": "needs SELinux",
   "two-sites.md": "two-sites.test.ts",
   "watchdog.md": "needs a watchdog",
   "work-offline.md": "needs no cluster",

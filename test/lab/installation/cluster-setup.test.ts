@@ -16,8 +16,7 @@ import { assertSecretHidden } from "../support/safety-assertions.js";
 const SYSTEMCTL = `#!/bin/sh
 echo "$*" >>/run/systemctl.log
 case $1 in
-  cat) [ -e /run/linked ] ;;
-  link) touch /run/linked ;;
+  show) echo loaded ;;
   start) setsid $QUORATED >/run/quorated.log 2>&1 & ;;
   stop) $QUORATED --stop ;;
 esac
@@ -135,11 +134,10 @@ await inLab(import.meta.url, () => {
     await crmCluster("stop");
     await crmCluster("disable");
     const calls = (await machine.runOrFail(["cat", "/run/systemctl.log"])).trim().split("\n");
-    const link = `link ${join(PROJECT, "systemd/quorated.service")}`;
     const unit = "quorated.service";
     assert.deepEqual(
-      calls.filter((line) => !line.startsWith("cat")),
-      [link, `enable ${unit}`, `start ${unit}`, `stop ${unit}`, `disable ${unit}`],
+      calls.filter((line) => !line.startsWith("show")),
+      [`enable ${unit}`, `start ${unit}`, `stop ${unit}`, `disable ${unit}`],
     );
   });
 });

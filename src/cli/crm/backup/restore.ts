@@ -55,6 +55,7 @@ import {
 } from "../cluster/node-files.js";
 import { startStep, waitUntilMember } from "../cluster/startup.js";
 import { runSteps } from "../cluster/steps.js";
+import { installSteps } from "../cluster/system-install.js";
 import { createToken } from "../cluster/token.js";
 import type { Command, Invocation } from "../command.js";
 import { describeBackup } from "./backup.js";
@@ -108,7 +109,12 @@ async function restore(call: Invocation): Promise<number> {
   if (!before) {
     if (!(await session.confirm("Do you want to create a cluster on this machine for this backup")))
       return reportDeclined(session);
-    const steps = [keyStep(generateKey), configStep(() => printQuorateYaml(config)), startStep()];
+    const steps = [
+      ...(await installSteps()),
+      keyStep(generateKey),
+      configStep(() => printQuorateYaml(config)),
+      startStep(),
+    ];
     await runSteps(session, (text) => session.info(text), steps);
   }
   const state = await gatherNodes(session, backup.revision.membership, nodes, dryRun);

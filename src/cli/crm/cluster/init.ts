@@ -35,6 +35,7 @@ import { parseClusterName } from "./rename.js";
 import { isDaemonReachable } from "./service.js";
 import { startStep, waitUntilMember } from "./startup.js";
 import { type ProgressLog, runSteps, type SetupStep } from "./steps.js";
+import { installSteps } from "./system-install.js";
 import { createToken } from "./token.js";
 import { addWitness } from "./witness.js";
 
@@ -124,6 +125,7 @@ async function init(call: Invocation): Promise<number> {
   if (!existingConfig && !(await session.confirm(question))) return reportDeclined(session);
   const adminIp = options.adminIp === undefined ? undefined : parseHostAddress(String(options.adminIp));
   const steps = [
+    ...(await installSteps()),
     keyStep(generateKey),
     configStep(() => printQuorateYaml(config)),
     startStep(),

@@ -2,7 +2,7 @@
  * `crm cluster join TOKEN`: makes this machine a node of the cluster that issued the token.
  *
  * The network is tested first (client/join-path-test.ts).
- * Nothing is written locally until a member has accepted the request (client/join-client.ts). The member accepts
+ * The node gets no key or settings until a member has accepted the request (client/join-client.ts). The member accepts
  * repeated requests until the node has joined, so an interrupted join can be run again. Once the daemon runs, the DC
  * completes or undoes the join by itself (core/node/config/admissions.ts), and this command only waits for the result.
  */
@@ -47,6 +47,7 @@ import { isDaemonReachable, localService } from "./service.js";
 import { runOverSsh } from "./ssh.js";
 import { JOIN_TIMEOUT_MS, startStep } from "./startup.js";
 import { type ProgressLog, runSteps } from "./steps.js";
+import { installSteps } from "./system-install.js";
 
 const RETRY_TIMEOUT_MS: Millis = 30_000;
 /** Repeating a join is harmless, even if its outcome is unknown. */
@@ -116,6 +117,7 @@ async function join(call: Invocation): Promise<void> {
   await runSteps(session, log, [
     // A running daemon has the port.
     ...(running ? [] : [testStep]),
+    ...(await installSteps()),
     { description, isDone: isMember, run: requestAdmission },
     ...(mustStop ? [{ description: "stop quorated, which is not a member", isDone: isMember, run: stopDaemon }] : []),
     { description: `write the cluster key and ${NODE_PATHS.configFile}`, isDone: isMember, run: writeFiles },

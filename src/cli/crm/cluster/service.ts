@@ -14,7 +14,8 @@ import { shellQuote } from "../../../core/model/shell.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { QUORATED, QUORATED_UNIT } from "../../common/installation.js";
+import { daemonCommand } from "../../common/installation.js";
+import { installIfMissing, requireTrustedDaemon } from "./system-install.js";
 
 type WaitListener = (message: string) => void;
 
@@ -51,23 +52,24 @@ const SYSTEMD_SERVICE: Service = {
   canEnable: true,
   log: `journalctl -u ${shellQuote(UNIT)}`,
   start: async (onWaiting) => {
+    await installIfMissing();
     await systemctl("start");
     await waitForDaemon(STARTUP_TIMEOUT_MS, SYSTEMD_SERVICE.log, onWaiting);
   },
   stop: () => systemctl("stop"),
-  enable: (enabled) => systemctl(enabled ? "enable" : "disable"),
+  enable: async (enabled) => {
+    if (enabled) await installIfMissing();
+    await systemctl(enabled ? "enable" : "disable");
+  },
 };
 
-/**
- * Runs `systemctl VERB` on the unit. If no package has installed the unit, links the one shipped with Quorate first.
- */
-async function systemctl(verb: string): Promise<void> {
-  const isInstalled = await execFileAsync("systemctl", ["cat", UNIT]).then(
-    () => true,
-    () => false,
-  );
-  if (!isInstalled) await checkExit(execFileAsync("systemctl", ["link", QUORATED_UNIT]));
-  await checkExit(execFileAsync("systemctl", [verb, UNIT]));
+function systemctl(verb: string): Promise<void> {
+  return checkExit(execFileAsync("systemctl", [verb, UNIT]));
+}
+
+function runQuorated(option: string): Promise<void> {
+  const [node, script] = daemonCommand();
+  return checkExit(execFileAsync(node, [script, option]));
 }
 
 const BACKGROUND_SERVICE: Service = {
@@ -76,10 +78,12 @@ const BACKGROUND_SERVICE: Service = {
   log: LOG_FILE,
   start: async (onWaiting) => {
     if (await describeStartupWait()) return waitForDaemon(STARTUP_TIMEOUT_MS, LOG_FILE, onWaiting);
+    requireTrustedDaemon();
     mkdirSync(DEFAULT_PATHS.runDir, { recursive: true, mode: 0o755 });
     const log = openSync(LOG_FILE, "a", 0o600);
     const logOffset = fstatSync(log).size;
-    const daemon = spawn(process.execPath, [QUORATED], { detached: true, stdio: ["ignore", log, log], cwd: "/" });
+    const [node, script] = daemonCommand();
+    const daemon = spawn(node, [script], { detached: true, stdio: ["ignore", log, log], cwd: "/" });
     closeSync(log);
     const exited = once(daemon, "exit").then(([code]) => {
       const output = readFileSync(LOG_FILE).subarray(logOffset).toString().trim();
@@ -92,7 +96,7 @@ const BACKGROUND_SERVICE: Service = {
       daemon.unref();
     });
   },
-  stop: () => checkExit(execFileAsync(process.execPath, [QUORATED, "--stop"])),
+  stop: () => runQuorated("--stop"),
   enable: async () => {
     throw commandFailed("systemd is not running; configure this machine's init system to start quorated at boot");
   },
@@ -113,12 +117,12 @@ const CONTAINER_SERVICE: Service = {
  * running, if the installed version cannot load or rejects this node's configuration.
  */
 export function exitDaemonForRestart(): Promise<void> {
-  return checkExit(execFileAsync(process.execPath, [QUORATED, "--restart"]));
+  return runQuorated("--restart");
 }
 
 /** Kills the daemon as if it had crashed. Its supervisor may restart it. */
 export function crashDaemon(): Promise<void> {
-  return checkExit(execFileAsync(process.execPath, [QUORATED, "--crash"]));
+  return runQuorated("--crash");
 }
 
 async function checkExit(execution: Promise<unknown>): Promise<void> {

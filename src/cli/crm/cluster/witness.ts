@@ -13,7 +13,7 @@ import { ETCD_WITNESS } from "../../../core/cib/membership/membership-config.js"
 import { shellQuote } from "../../../core/model/shell.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { QUORATED } from "../../common/installation.js";
+import { daemonCommand } from "../../common/installation.js";
 import { withPairQuorum } from "../../operations/pair-quorum.js";
 import type { Invocation } from "../command.js";
 import { changeMembership } from "./membership-requests.js";
@@ -81,7 +81,8 @@ function witnessSetupCommands(cluster: string, key: string): readonly string[] {
 
 /** Asks quorated for the witness key, so that only the daemon knows how it is derived. */
 async function fetchWitnessKey(): Promise<string> {
-  const query = promisify(execFile)(process.execPath, [QUORATED, "--witness-key"]);
+  const [node, script] = daemonCommand();
+  const query = promisify(execFile)(node, [script, "--witness-key"]);
   const { stdout } = await query.catch(({ stderr }: { readonly stderr: string }) => {
     throw commandFailed(stderr.trim());
   });

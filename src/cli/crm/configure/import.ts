@@ -16,7 +16,7 @@ import type { ImportedFile } from "../../../formats/keepalived/lvs.js";
 import type { NodeFile } from "../../../formats/keepalived/translation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { ALERT_AGENTS } from "../../common/installation.js";
+import { alertAgents } from "../../common/installation.js";
 import { detectFormat, readInput, warnOfUntrustedInput } from "../../operations/configuration-text.js";
 import { reportDeclined, type Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
@@ -73,7 +73,7 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
   } = importKeepalived(assignFilesToNodes(files), {
     include: copies.include,
     readScript: copies.readScript,
-    alertAgents: ALERT_AGENTS,
+    alertAgents: alertAgents(),
     needsMajority: quorum !== undefined && !quorum.twoNode,
   });
   await warnOfUntrustedInput(session, copies.includedFiles());

@@ -11,7 +11,7 @@ import {
 } from "../../../../formats/keepalived/translation.js";
 import { CommandError } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
-import { ALERT_AGENTS } from "../../../common/installation.js";
+import { alertAgents } from "../../../common/installation.js";
 import type { Session } from "../../../operations/session.js";
 import { type Host, query, refusal } from "../hosts.js";
 
@@ -41,7 +41,7 @@ export async function importFromHosts(
   };
   const readScript = (command: string, file: string) => lookUp<string>(splitName(file)[0], "read-script", command);
   for (;;) {
-    const imported = importKeepalived(files, { include, readScript, alertAgents: ALERT_AGENTS, ...options });
+    const imported = importKeepalived(files, { include, readScript, alertAgents: alertAgents(), ...options });
     if (missing.size === 0 && imported.problems.length > 0)
       throw new CommandError(ExitCode.invalidConfiguration, imported.problems.map(formatProblem).join("\n"));
     if (missing.size === 0) return imported;
