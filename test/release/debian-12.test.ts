@@ -1,3 +1,4 @@
+// Tags: artifacts
 import { testRepository } from "./support/repository-tests.js";
 
 await testRepository(import.meta.url, "minimal-12");

@@ -1,3 +1,4 @@
+// Tags: artifacts
 /** Installs, runs, upgrades and removes the RPM on a copy of this host, without systemd. */
 import assert from "node:assert/strict";
 import { join } from "node:path";

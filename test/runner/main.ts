@@ -164,7 +164,7 @@ async function prepareSuites(): Promise<void> {
     const { prepareVmLab } = await import("../../lab/vm/image.js");
     await prepareVmLab();
   }
-  if (files.some((file) => file.suite === "release")) {
+  if (files.some((file) => file.flags.includes("artifacts"))) {
     const { prepareReleases } = await import("../release/support/releases.js");
     prepareReleases();
   }

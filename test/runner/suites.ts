@@ -20,7 +20,7 @@ export type Suite = (typeof SUITES)[number];
 const KINDS = ["computation", "unit", "integration", "lab", "timed"] as const;
 export type Kind = (typeof KINDS)[number];
 
-const FLAGS = ["long", "sampled", "safety", "isolated"] as const;
+const FLAGS = ["long", "sampled", "safety", "isolated", "artifacts"] as const;
 type Flag = (typeof FLAGS)[number];
 
 export interface TestFile {

@@ -81,7 +81,8 @@ export function prepareReleases(): void {
 
 export function preparedReleases(): Releases {
   const text = process.env[VARIABLE];
-  if (text === undefined) throw new Error("run this test with `npm run test:release -- FILE`");
+  if (text === undefined)
+    throw new Error("give this test the tag `artifacts`, and run it with `npm run test:release -- FILE`");
   return JSON.parse(text);
 }
 
@@ -97,7 +98,8 @@ export function pin(source: string, archive: string): void {
   appendFileSync(join(source, "deploy/nodejs/SHA256SUMS"), `${digest}  test.tar\n`);
 }
 
-function copyWorkingTree(source: string): void {
+/** Makes a git repository, without commits, of the files of this working tree. */
+export function copyWorkingTree(source: string): void {
   const files = run(PROJECT, "git", "ls-files", "--cached", "--others", "--exclude-standard").split("\n");
   for (const file of files.filter((each) => existsSync(join(PROJECT, each))))
     cpSync(join(PROJECT, file), join(source, file), { verbatimSymlinks: true });
