@@ -6,11 +6,13 @@ cd "$(dirname "$0")/../.."
 # Standard output belongs to `npm pack`, which prints the name of the tarball there.
 exec >&2
 
+is_temporary_clone() { [[ $PWD == */_cacache/tmp/git-clone* ]]; }
+
 # For `npm install -g GIT-URL`, npm 10 and 11 run `npm install` in a temporary clone. That command inherits --global, and
 # replaces the package's directory with a link to the clone. npm would unpack the package there, and delete the clone.
 restore_package_directory() {
   local directory=${npm_config_global_prefix:-}/lib/node_modules/quorate
-  [[ $PWD == */_cacache/tmp/git-clone* && -L $directory && $directory -ef . ]] || return 0
+  is_temporary_clone && [[ -L $directory && $directory -ef . ]] || return 0
   rm "$directory"
   mkdir "$directory"
 }
@@ -20,7 +22,10 @@ is_packing() {
   [[ ${npm_command:-} == pack || ${npm_package_resolved:-null} != null ]]
 }
 
-is_packing || exit 0
+# `npm install -g .` links the checkout.
+is_linking() { [ "${npm_config_global:-}" = true ] && ! is_temporary_clone; }
+
+is_packing || is_linking || exit 0
 restore_package_directory
 # The commands below must not inherit the options of the one that packs.
 unset npm_package_resolved npm_config_{global,location,dry_run,json,omit,pack_destination}
