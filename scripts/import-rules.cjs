@@ -116,9 +116,9 @@ module.exports = {
     ]),
     forbid("folder-layers", { path: "^sim/" }, { path: "^(src|lab|test)/", pathNot: "^src/(core|formats|wire)/" }),
     forbid(
-      "md5-only-for-pacemaker",
-      { path: "^src/", pathNot: "^src/core/scheduler/resolve/digest\\.ts$" },
-      { path: "@noble/hashes/legacy" },
+      "md5-only-for-pacemaker-and-migrations",
+      { path: "^src/", pathNot: "^src/core/(model/md5\\.ts$|scheduler/resolve/digest\\.ts$|cib/migrations/)" },
+      { path: ["@noble/hashes/legacy", "^src/core/model/md5\\.ts$"] },
     ),
     forbid("package-homes", { path: "^sim/" }, { path: "node_modules/", pathNot: "node_modules/commander/" }),
     forbid(
