@@ -24,7 +24,7 @@ export const RELEASED_PACKAGE = join(SHARED_DIRECTORY, "released.deb");
 export const PROXY_FILE = "/etc/haproxy/haproxy.cfg";
 export const NODE_FILE = "/etc/quorate/quorate.yaml";
 /** The program of the alert `log` appends a line to this file. */
-export const ALERT_LOG = "/var/log/lab-alerts/events";
+const ALERT_LOG = "/var/log/lab-alerts/events";
 
 export const JOBS = [
   { name: "lb", unit: "haproxy", address: "198.18.0.100", port: 80 },
@@ -42,7 +42,7 @@ const DEFAULTS = `defaults
   option idle-close-on-response
 `;
 
-export const PROXY_CONFIG = `global
+const PROXY_CONFIG = `global
   stats socket /run/haproxy.sock mode 600 level admin
 ${DEFAULTS}frontend web
   bind :${LB.port}
