@@ -98,7 +98,7 @@ describe_runtime() {
 }
 
 version=$(node -p 'require("./package.json").version')
-feature_level=$(node -e 'import("./dist/src/core/cib/revisions/feature-level.js").then((m) => console.log(`${m.supportedLevel()}`))')
+feature_level=$(node -e 'import("./dist/src/core/cib/revisions/feature-level.js").then((m) => console.log(String(m.supportedLevel())))')
 node_version='' runtime_note="This package runs on the distribution's Node.js."
 if [ -n "$pinned$node" ]; then
   choose_runtime
