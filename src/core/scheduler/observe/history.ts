@@ -3,6 +3,7 @@
 import { isProbe, withoutDegraded } from "../../cib/operations/operation-result.js";
 import { ExecutionStatus, isLastFailureKey } from "../../cib/status.js";
 import { OcfRc } from "../../model/ocf.js";
+import { pick } from "../../model/records.js";
 import type { OperationHistory } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { Failure, Recovery } from "./observation.js";
@@ -108,7 +109,16 @@ function trackOperation(state: LocalState, record: OperationHistory, pending: bo
   if (START_OPERATIONS.has(operation) || (operation === "stop" && !pending)) state.monitors = [];
   if (operation === "migrate_to") state.departure = record;
   else if (START_OPERATIONS.has(operation) || (isProbe(record) && !pending)) state.departure = undefined;
-  if (replacesDefinition(state.definition, record)) state.definition = record;
+  if (replacesDefinition(state.definition, record)) state.definition = withRestartDigest(record, state.definition);
+}
+
+/**
+ * A reload that is still running has no digest of the parameters that need a restart. It cannot change them, so the
+ * earlier digest applies. Without one, any further change would restart the resource.
+ */
+function withRestartDigest(record: OperationHistory, earlier: OperationHistory | undefined): OperationHistory {
+  if (record.operation !== "reload-agent" || classifyResult(record) !== "pending" || !earlier) return record;
+  return { ...record, ...pick(earlier, "restartDigest", "restartNames") };
 }
 
 /**
