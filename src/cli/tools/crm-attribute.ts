@@ -12,6 +12,7 @@ import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import { getOwn } from "../../core/model/records.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
+import { dcVersion } from "../../status/cluster/dc-version.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import { ParsedOptions } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -175,7 +176,11 @@ async function valuesIn(
   if (scope === "crm_config") {
     const agentSet = properties.find((set) => set.id === options.get("set-name") && isAgentPropertySet(set));
     // Pacemaker stores these facts as properties.
-    const facts = { "cluster-name": state.cluster, "dc-version": state.version, "cluster-infrastructure": "quorate" };
+    const facts = {
+      "cluster-name": state.cluster,
+      "dc-version": dcVersion(state),
+      "cluster-infrastructure": "quorate",
+    };
     return { ...facts, ...currentValues(properties), ...agentSet?.values };
   }
   if (scope !== "nodes" && scope !== "status")

@@ -3,6 +3,7 @@
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { describeMissingVotes } from "../../core/client/missing-votes.js";
 import { clockSkews } from "../cluster/clocks.js";
+import { dcVersion } from "../cluster/dc-version.js";
 import { etcdProblems } from "../cluster/etcd.js";
 import { assessClusterFencing } from "../cluster/fencing-readiness.js";
 import { distinctMismatches } from "../cluster/mismatches.js";
@@ -45,7 +46,7 @@ function dcLines({ state }: StatusModel, options: DisplayOptions): Line[] {
   if (state.dc === undefined) return [item(1, "Current DC: ", styled("NONE", "bad"))];
   const id = options.detail ? ` (${state.membership.nodes[state.dc]?.id ?? "?"})` : "";
   const quorum: Span = state.quorate ? styled("with quorum", "good") : styled("WITHOUT quorum", "bad");
-  return [item(1, `Current DC: ${state.dc}${id} (version ${state.version}) - partition `, quorum)];
+  return [item(1, `Current DC: ${state.dc}${id} (version ${dcVersion(state)}) - partition `, quorum)];
 }
 
 function timeLines({ state, now }: StatusModel): Line[] {

@@ -10,6 +10,7 @@ import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { userAttributes } from "../cluster/attributes.js";
+import { dcVersion } from "../cluster/dc-version.js";
 import { nodeId } from "../cluster/membership.js";
 import { ticketViews } from "../cluster/tickets.js";
 import type { DisplayOptions, Section } from "../display-options.js";
@@ -71,10 +72,12 @@ function summaryXml(model: StatusModel, { sections }: DisplayOptions): XmlElemen
 }
 
 function dcXml({ state }: StatusModel): XmlElement {
-  const { dc, version, membership, quorate } = state;
+  const { dc, membership, quorate } = state;
   if (dc === undefined) return element("current_dc", { present: false });
   const id = nodeId(dc, membership);
-  return element("current_dc", { present: true, version, name: dc, id, with_quorum: quorate, mixed_version: false });
+  const version = dcVersion(state);
+  const isMixed = state.peers.some((peer) => peer.version !== state.version);
+  return element("current_dc", { present: true, version, name: dc, id, with_quorum: quorate, mixed_version: isMixed });
 }
 
 function timesXml({ state, now }: StatusModel): XmlElement[] {

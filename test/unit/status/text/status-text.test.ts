@@ -697,3 +697,8 @@ test("the waits for absent nodes say when they end", () => {
   assert.match(text, /Waiting 12 s more for lb3 to join \(dc-deadtime\)$/m);
   assert.match(text, /Waiting 3 s more for the address leases of lb1, lb3 to expire$/m);
 });
+
+test("during an upgrade, the summary shows the DC's version and not that of the reporting node", () => {
+  const peers = [{ node: "lb2", version: "0.0.9", clockAheadMs: 0 }];
+  assert.match(screen({ ...clusterState({}), dc: "lb2", peers }), /Current DC: lb2 \(version 0\.0\.9\)/);
+});
