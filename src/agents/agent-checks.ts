@@ -13,7 +13,7 @@ import {
   formatAgent,
   type Primitive,
 } from "../core/cib/configuration.js";
-import { findRemovedParameter } from "../core/cib/migrations/removed-parameters.js";
+import { describeRemovedParameter } from "../core/cib/migrations/removed-parameters.js";
 import { definedNames, possibleValues } from "../core/cib/options/attribute-sets.js";
 import { FENCE_DEVICE_PARAMS } from "../core/cib/options/registry.js";
 import type { Path } from "../core/cib/path.js";
@@ -146,8 +146,8 @@ function checkParameters(
       continue;
     const namePath = [...path, "params", name];
     const label = `parameter of ${formatAgent(agent)}`;
-    const removed = findRemovedParameter(agent, name);
-    if (removed) issues.keyError(namePath, `${name} is no longer a ${label}: remove it; ${removed.successor}`);
+    const removed = describeRemovedParameter(agent, name);
+    if (removed) issues.keyError(namePath, removed);
     else reportUnknownName(issues, namePath, "key", label, name, [...declaredParams, ...implicitParams]);
   }
   for (const name of missingParameters(agent, params, metadata))

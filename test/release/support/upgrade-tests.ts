@@ -48,6 +48,13 @@ function defineTests(release: Release, layout: Layout, newVersion: string): void
   const listProcesses = () =>
     Promise.all(nodes.map((node) => node.sh("ps -o pid,args -C haproxy --sort pid --no-headers")));
 
+  const listSteadyProcesses = () =>
+    eventually("the old workers of HAProxy have exited", async () => {
+      const listed = await listProcesses();
+      for (const text of listed) assert.equal(text.match(/\/etc\/haproxy/g)?.length, 2, text);
+      return listed;
+    });
+
   async function install(node: SystemdNode, version: string): Promise<void> {
     await node.installPackage(version === newVersion ? undefined : RELEASED_PACKAGE);
     if (node !== jobs.witness)
@@ -87,11 +94,7 @@ function defineTests(release: Release, layout: Layout, newVersion: string): void
     await waitUntilHealthy(jobs);
     const { dc } = (await cluster.waitUntilSettled()).state;
     nodes = cluster.nodes.toSorted((a, b) => Number(a.name === dc) - Number(b.name === dc));
-    processes = await eventually("the old workers of HAProxy have exited", async () => {
-      const listed = await listProcesses();
-      for (const text of listed) assert.equal(text.match(/\/etc\/haproxy/g)?.length, 2, text);
-      return listed;
-    });
+    processes = await listSteadyProcesses();
     const machines = nodes.map(({ machine }) => machine);
     watches = JOBS.map(({ address }) => lab().watchAddress(address, machines));
     loads = JOBS.flatMap(({ address: host, port }) =>
@@ -109,6 +112,10 @@ function defineTests(release: Release, layout: Layout, newVersion: string): void
   test("the configuration is valid, and quorate.yaml still counts as applied", async () => {
     await eventually("watch_conf is gone", async () => assert.doesNotMatch(await crm("configure show"), /watch_conf/));
     await crm("configure verify");
+    await assert.rejects(
+      crm("--force resource param lb-proxy set watch_conf true"),
+      /watch_conf is no longer a parameter/,
+    );
     assert.doesNotMatch(await crm("configure apply /etc/quorate/quorate.yaml --dry-run 2>&1"), /older/);
     await waitUntilHealthy(jobs);
     assert.deepEqual(await listProcesses(), processes);
@@ -136,6 +143,17 @@ function defineTests(release: Release, layout: Layout, newVersion: string): void
       assert.ok(jobs.witness);
       await install(jobs.witness, newVersion);
     });
+
+  test("a file and a new key reach both releases under a new DC", async () => {
+    const { dc } = (await jobs.cluster.waitUntilSettled()).state;
+    await install(nodes.find(({ name }) => name !== dc) ?? assert.fail("no other node"), release.version);
+    await jobs.cluster
+      .node(dc ?? "")
+      .sh(`echo '# edited' >>${PROXY_FILE}; crm file push; crm --yes cluster rotate-key`);
+    for (const node of nodes) await node.sh(`grep -q edited ${PROXY_FILE}`);
+    await waitUntilHealthy(jobs);
+    processes = await listSteadyProcesses();
+  });
 
   test("the nodes go back one at a time, and accept changes meanwhile", async () => {
     await installOneByOne(release.version);

@@ -11,7 +11,7 @@ import { mapResources } from "../editing/map-resources.js";
 import { definedNames, mapSets } from "../options/attribute-sets.js";
 import { applyValueChanges } from "../options/changes.js";
 
-export interface RemovedParameter {
+interface RemovedParameter {
   readonly name: Name;
   readonly agents: readonly string[];
   /** What takes its place, as a sentence without a full stop. */
@@ -28,21 +28,42 @@ const REMOVED_PARAMETERS: readonly RemovedParameter[] = [
 ];
 
 /** A primitive or a template. */
-type Definition = Pick<Primitive, "agent" | "params">;
+type Definition = Pick<Primitive, "id" | "agent" | "params">;
 
-export function findRemovedParameter(agent: AgentName, name: string): RemovedParameter | undefined {
+function findRemoved(agent: AgentName, name: string): RemovedParameter | undefined {
   return REMOVED_PARAMETERS.find((each) => each.name === name && each.agents.includes(formatAgent(agent)));
 }
 
 function removedFrom({ agent, params }: Definition): readonly RemovedParameter[] {
-  return definedNames(params).flatMap((name) => findRemovedParameter(agent, name) ?? []);
+  return definedNames(params).flatMap((name) => findRemoved(agent, name) ?? []);
+}
+
+function definitionsOf(configuration: Configuration): readonly Definition[] {
+  const primitives = allResources(configuration).filter((resource) => resource.kind === "primitive");
+  return [...primitives, ...(configuration.templates ?? [])];
 }
 
 /** Returns the removed parameters that any resource or template sets, each once. */
-export const listRemovedParameters = memoize((configuration: Configuration): readonly RemovedParameter[] => {
-  const primitives = allResources(configuration).filter((resource) => resource.kind === "primitive");
-  return [...new Set([...primitives, ...(configuration.templates ?? [])].flatMap(removedFrom))];
-});
+export const listRemovedParameters = memoize((configuration: Configuration): readonly RemovedParameter[] => [
+  ...new Set(definitionsOf(configuration).flatMap(removedFrom)),
+]);
+
+/** Returns the error for this parameter, with the step to take, if it has been removed. */
+export function describeRemovedParameter(agent: AgentName, name: string): string | undefined {
+  const removed = findRemoved(agent, name);
+  return removed && `${name} is no longer a parameter of ${formatAgent(agent)}: remove it; ${removed.successor}`;
+}
+
+/** Returns the error if a change adds a removed parameter. One that is still stored blocks no change. */
+export function findReintroducedParameter(before: Configuration, after: Configuration): string | undefined {
+  if (listRemovedParameters(after).length === 0) return undefined;
+  const stored = new Map(definitionsOf(before).map((each) => [each.id, removedFrom(each)]));
+  for (const definition of definitionsOf(after)) {
+    const added = removedFrom(definition).find((each) => !stored.get(definition.id)?.includes(each));
+    if (added) return `${definition.id}: ${describeRemovedParameter(definition.agent, added.name)}`;
+  }
+  return undefined;
+}
 
 /** Returns the same object if the configuration has no removed parameter. */
 export function withoutRemovedParameters(configuration: Configuration): Configuration {

@@ -29,8 +29,8 @@ export function migrateConfiguration(context: StepContext): void {
   proposeRevision(context, draft, (revision) => ({ kind: "change-completed", revision, message: "" }));
 }
 
-/** An offline node counts with the version that it last announced to this daemon. */
-function isUpgradeComplete({ nodeIds, peers, settings }: NodeState): boolean {
+/** Returns whether all nodes run this version. An offline one counts with the version that it last announced to this daemon. */
+export function isUpgradeComplete({ nodeIds, peers, settings }: NodeState): boolean {
   return sortedKeys(nodeIds).every(
     (node) => node === settings.self || peers.peerInfo[node]?.version === settings.version,
   );

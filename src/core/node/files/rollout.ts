@@ -18,6 +18,7 @@ import {
   resourcesOf,
   summarizeRollout,
 } from "../../cib/files/managed-files.js";
+import { withoutTestResults } from "../../cib/migrations/rollout-ending.js";
 import { CLUSTER_AUTHOR } from "../../cib/revisions/revision.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
@@ -31,6 +32,7 @@ import { tryView } from "../../scheduler/checked-view.js";
 import { standbysFirst } from "../../scheduler/reload-order.js";
 import { findServices } from "../../scheduler/services.js";
 import { findChangeObstacle, proposeRevision } from "../config/commit.js";
+import { isUpgradeComplete } from "../config/migration.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { waitsOnlyForDrains } from "../controller/slow-actions.js";
 import { appendEntry } from "../journal/replication.js";
@@ -225,13 +227,14 @@ function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollo
     ...ending,
     time: context.now.wall,
   };
+  const mayBeTooNew = revision.revertsParent && !isUpgradeComplete(context.state);
   const text = describeRolloutEvent({ ...result, step: result.outcome });
   const draft = {
     author: CLUSTER_AUTHOR,
     comment: traceCause(context, cause(result.outcome, [result.id], text)),
     configuration: ending.report ? withStatedChanges(revision.configuration, ending.report) : revision.configuration,
     membership: revision.membership,
-    files: endRollout(files, result),
+    files: endRollout(files, mayBeTooNew ? withoutTestResults(result) : result),
   };
   proposeRevision(context, draft, (written) => ({ kind: "final-written", revision: written, message: "" }));
   const { rolloutWait } = context.dc.files;

@@ -6,6 +6,7 @@ import type { Configuration } from "../../cib/configuration.js";
 import { applyEdit } from "../../cib/editing/edits.js";
 import { followRenames } from "../../cib/files/file-changes.js";
 import { type ManagedFiles, NO_FILES } from "../../cib/files/managed-files.js";
+import { findReintroducedParameter } from "../../cib/migrations/removed-parameters.js";
 import { compareVersions, formatVersion, type Revision } from "../../cib/revisions/revision.js";
 import {
   addSecrets,
@@ -148,6 +149,8 @@ export function checkConfiguration(
   const nodeCount = Object.keys(context.state.nodeIds).length;
   const [limitIssue] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
   if (limitIssue) return { code: "invalid", message: limitIssue.message };
+  const reintroduced = findReintroducedParameter(context.dc.replication.revision.configuration, configuration);
+  if (reintroduced) return { code: "invalid", message: reintroduced };
   const validationError = validateRevision(context, configuration, context.state.membershipConfig);
   if (validationError) return validationError;
   const tokenless = providerAddresses(configuration).find(

@@ -96,3 +96,18 @@ test("the DC drops watch_conf in one revision once no node runs the earlier rele
   assert.equal(history.filter(({ comment }) => comment.startsWith("drop watch_conf")).length, 1);
   for (const other of others) assert.deepEqual(other.at(-1), history.at(-1));
 });
+
+test("the DC refuses a change that adds watch_conf, whichever client sends it", () => {
+  const proxy = "primitive proxy ocf:quorate:haproxy";
+  for (const lines of [
+    [`${proxy} params watch_conf=true`],
+    [proxy, "rsc_template t ocf:quorate:nginx params watch_conf=no"],
+  ]) {
+    const world = worldAfter([proxy], ["config", ...lines.map((line) => `  ${line}`), "run until=idle"]);
+    assert.match(
+      world.trace.map(({ text }) => text).join("\n"),
+      /watch_conf is no longer a parameter of .*: remove it/,
+    );
+    assert.doesNotMatch(JSON.stringify(world.machine("alpha").disk.revisions), /watch_conf/);
+  }
+});
