@@ -17,7 +17,7 @@ export async function crmPage(): Promise<string[]> {
     "# crm",
     "`crm` configures and controls the cluster. Its other name, `quorate`, also works [beside crmsh](../how-to/install.md#beside-pacemaker).",
     "`crm help LEVEL COMMAND` shows the same information as this page.",
-    "See also [exit codes](exit-codes.md) and [the shell](changes.md#use-the-shell).",
+    "See also [exit codes](exit-codes.md) and [the shell](../how-to/change-configuration.md#use-the-shell).",
     "Every command that changes something also accepts `--dry-run`, `--run-checks` and `--show-resources` after its name.",
     codeBlock("text", globalHelp()),
     "## Levels",

@@ -26,19 +26,11 @@ const sections = (guide: string, ...headings: string[]): Section[] => headings.m
 
 /** In the order in which they run. */
 const SECTIONS: readonly Section[] = [
-  ...sections(
-    "move-resources.md",
-    "Move a resource once",
-    "Keep a resource on or off a node",
-    "Prefer a node",
-    "Find out why a resource is where it is",
-  ),
   ...sections("../reference/checks.md", "Add a check to any resource"),
   ...sections("backends.md", "Take a server out for maintenance"),
   ...sections("tune-failure-detection.md", "Choose a token timeout"),
   ...sections("secrets.md", "Set a secret"),
   ...sections("access-control.md", "Use ACLs"),
-  ...sections("../reference/maintenance.md", "Keep resources on a node that reboots"),
 ];
 
 /** The guides that need more than this cluster, or that have a test of their own. */
