@@ -7,7 +7,7 @@ import { withForcedQuorum } from "../../../../../src/core/quorum/adaptation.js";
 import { Store } from "../../../../../src/daemon/store/store.js";
 import { readBootId } from "../../../../../src/daemon/system/boot-id.js";
 import { frozenPath, openFrozenState } from "../../../../compatibility/frozen-cluster.js";
-import { PREVIOUS_RELEASE } from "../../../../compatibility/releases.js";
+import { THIRD_RELEASE } from "../../../../compatibility/releases.js";
 import { logLines } from "../../../daemon/log-lines.js";
 
 const GENERATION = 1_795_000_000_000;
@@ -22,7 +22,7 @@ async function start(directory: string, ...records: readonly DiskRecord[]): Prom
 
 /** Returns the state directory of lb1 after today's daemon has stored a revision that forces quorum on `survivor`. */
 async function storeForce(context: TestContext, survivor: string): Promise<string> {
-  const { disk, directory } = await openFrozenState(context, PREVIOUS_RELEASE, "lb1");
+  const { disk, directory } = await openFrozenState(context, THIRD_RELEASE, "lb1");
   assert.equal(disk.forcedBoot, undefined);
   const parent = disk.revisions.at(-1) ?? assert.fail("no revision");
   const membership = withForcedQuorum(parent.membership ?? assert.fail("no nodes"), [survivor]);
@@ -32,7 +32,7 @@ async function storeForce(context: TestContext, survivor: string): Promise<strin
 }
 
 function useReleasedEpochFile(directory: string): void {
-  cpSync(frozenPath(PREVIOUS_RELEASE, "lb1/var/lib/quorate/epoch"), join(directory, "epoch"));
+  cpSync(frozenPath(THIRD_RELEASE, "lb1/var/lib/quorate/epoch"), join(directory, "epoch"));
 }
 
 test("a force that a release has stored counts from the upgrade, and only on a survivor", async (context) => {
