@@ -132,6 +132,8 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
     site,
     force: force === "-F",
   }),
+  "cluster stop": (_first, _second, nodes) => ({ kind: "stop-nodes", nodes }),
+  "cluster start": (_first, _second, nodes) => ({ kind: "withdraw-stop", nodes }),
   "cluster health": () => ({ kind: "check-readiness" }),
   "cluster force-quorum": (_first, _second, nodes) => ({ kind: "force-quorum", nodes, comment: "force quorum" }),
   "cluster cancel-wait": () => ({ kind: "cancel-wait-for-all" }),

@@ -110,12 +110,12 @@ export class Lifecycle<State> {
   exit(
     machine: Machine<State>,
     daemon: Daemon<State>,
-    { code, reason, final }: Extract<NodeEffect, { kind: "exit" }>,
+    { code, reason, final, isRequested }: Extract<NodeEffect, { kind: "exit" }>,
   ): void {
     this.world.recordInfo(daemon.node, "world.daemon-exited", { cause: code }, `daemon exited: ${reason}`);
     this.#removeDaemon(machine, "exited");
     this.#killAgents(machine);
-    if (daemon.shutdownRequested || final || daemon.restartDelayMs === Number.POSITIVE_INFINITY) return;
+    if (daemon.shutdownRequested || isRequested || final || daemon.restartDelayMs === Number.POSITIVE_INFINITY) return;
     this.#schedule(machine, daemon.restartDelayMs, () => {
       if (!machine.daemon) this.startDaemon(machine);
     });

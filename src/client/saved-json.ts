@@ -38,6 +38,7 @@ const schedulerInputSchema = z.strictObject({
   quorate: z.boolean(),
   leases: z.exactOptional(z.enum(["none", "running", "over"])),
   dc: z.exactOptional(z.string()),
+  losesQuorum: z.exactOptional(z.boolean()),
   twoNode: z.exactOptional(z.boolean()),
   hasWitness: z.exactOptional(z.boolean()),
   awaitsAddressProbes: z.exactOptional(z.boolean()),

@@ -66,8 +66,11 @@ export interface DaemonSettings {
 }
 
 export interface DaemonCallbacks {
-  /** Called once all components are closed, and the process may exit. `final` means that it must not be restarted. */
-  readonly onExit: (reason: string, final: boolean) => void;
+  /**
+   * Called once all components are closed, and the process may exit. `final` means that it must not be restarted, and
+   * `isRequested` that an administrator has stopped it through the cluster.
+   */
+  readonly onExit: (reason: string, final: boolean, isRequested: boolean) => void;
   /** Called after an internal error. The process must exit immediately. */
   readonly onFatal: (error: unknown) => void;
   /** Ends a startup that is waiting for the node's address. `start` then rejects with an AbortError. */
@@ -433,7 +436,8 @@ export class Daemon {
       changed: onChange,
       trace: ({ event: { level, name, text } }) =>
         this.logger[level]({ machine: name.slice(0, name.indexOf(".")), event: name }, text),
-      exit: ({ reason, final = false }) => void this.close().then(() => this.callbacks.onExit(reason, final)),
+      exit: ({ reason, final = false, isRequested = false }) =>
+        void this.close().then(() => this.callbacks.onExit(reason, final, isRequested)),
     };
   }
 

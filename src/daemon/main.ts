@@ -217,7 +217,8 @@ async function run(settings: DaemonSettings): Promise<void> {
   releaseFreeMemoryRegularly();
   for (const warning of [setRealtimePriority(), lockProgram()]) if (warning) log.logger.warn(warning);
   let stopRequested = false;
-  const onExit = (reason: string, final: boolean) => {
+  const onExit = (reason: string, final: boolean, isRequested = false) => {
+    stopRequested ||= isRequested;
     log.logger[final ? "error" : "info"](`quorated exiting: ${reason}`);
     log.flush();
     if (stopRequested || final) removeRestartCopies(settings.config);

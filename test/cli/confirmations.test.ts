@@ -34,7 +34,7 @@ const QUESTIONS: readonly (readonly [command: string, question: RegExp])[] = [
   ["site ticket remove automatic", /Remove ticket automatic/],
 ];
 
-const QUERIES = ["get-state", "query-device", "check-readiness"];
+const QUERIES = ["get-state", "get-activity", "query-device", "check-readiness"];
 
 const crm = (line: string) => runner.run("crm", line.split(" "));
 

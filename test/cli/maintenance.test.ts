@@ -51,6 +51,6 @@ test("--wait fails if a resource does not arrive or start", async () => {
   cluster.step("op-fail db start rc=1 on lb2 times=1");
   assert.match(await crm("--wait resource move stack lb2", 1), /db is not running on lb2/);
   await crm("--wait resource move stack lb3");
-  await crm("configure location nowhere stack rule -inf: defined #uname");
+  await crm("--yes configure location nowhere stack rule -inf: defined #uname");
   assert.match(await crm("--wait resource start stack", 1), /db is not running;/);
 });

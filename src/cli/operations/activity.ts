@@ -1,70 +1,63 @@
-/** Describes what the cluster is working on. */
+/** Asks the DC what the cluster is working on. See "Waiting" in docs/internals/changes.md. */
 
-import { unfinishedOperations } from "../../core/change/verdict.js";
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
-import { isProbe } from "../../core/cib/operations/operation-result.js";
-import { describeSchedulerError } from "../../core/cib/status.js";
-import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
-import { unlessThrown } from "../../core/model/invariant.js";
-import { sortedKeys } from "../../core/model/names.js";
+import { clusterProperty } from "../../core/cib/options/registry.js";
+import { activityInJournal } from "../../core/client/journal-activity.js";
+import { isAvailabilityMode } from "../../core/fencing/availability-mode.js";
+import type { Activity, PlannedOperation } from "../../core/protocol/activity.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { tryView } from "../../core/scheduler/checked-view.js";
-import { runScheduler } from "../../core/scheduler/pipeline.js";
-import { describeRequest } from "../../status/text/request-lines.js";
+import { asCommandError, ignoring } from "../common/command-error.js";
+import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
 import { awaitedDrains } from "./drain-progress.js";
+import type { SessionServices } from "./session-services.js";
 
-type Operations = ReturnType<typeof unfinishedOperations>;
+/** A DC that lacks the request refuses it, and a local daemon that lacks it closes the connection. */
+const UNKNOWN_REQUEST_CODES: readonly number[] = [refusalExitCode("invalid"), ExitCode.disconnected];
+const JOURNAL_ENTRIES = 200;
 
-/** Describes the work in flight as far as this node knows. Returns undefined if the cluster is idle. */
-export function describeActivity(state: ClusterState): string | undefined {
-  if (state.dc === undefined) return "the cluster has no DC";
-  if (state.status.schedulerError !== undefined) return describeSchedulerError(state.status.schedulerError);
-  const [request] = state.status.oneShotRequests;
-  if (request) return describeRequest(request);
-  const fencing = state.status.fencing.find((record) => record.state === "pending");
-  if (fencing) return `${fencing.action} of ${fencing.target}`;
-  return state.activity || pendingOperation(state) || (state.dc === state.self ? undefined : dueProbe(state));
+/** A state with the answer that the DC has given after the state was read. */
+export interface PolledState extends ClusterState {
+  readonly work: Activity;
+}
+
+export async function withActivity(session: SessionServices, state: ClusterState): Promise<PolledState> {
+  return { ...state, work: state.dc === undefined ? { text: "the cluster has no DC" } : await askDc(session, state) };
+}
+
+async function askDc(session: SessionServices, state: ClusterState): Promise<Activity> {
+  try {
+    return await session.activity();
+  } catch (error) {
+    const { exitCode, message } = asCommandError(error);
+    const isUnknownRequest = UNKNOWN_REQUEST_CODES.includes(exitCode);
+    const entries = isUnknownRequest ? await session.journal(JOURNAL_ENTRIES).catch(ignoring()) : undefined;
+    return entries ? activityInJournal(state, entries) : { text: `cannot ask the DC: ${message}` };
+  }
+}
+
+/** Describes the work in flight. Returns undefined if the DC is idle, in a partition that speaks for the cluster. */
+export function describeActivity(state: PolledState): string | undefined {
+  return state.work.text || (speaksForCluster(state) ? undefined : "this partition has no quorum");
+}
+
+function speaksForCluster({ quorate, membership, revision: { configuration } }: ClusterState): boolean {
+  if (quorate || isAvailabilityMode(configuration, membership)) return true;
+  return clusterProperty(configuration, "no-quorum-policy") === "ignore";
 }
 
 /** Returns the result of `describeActivity`, or undefined if only stops on nodes that drain connections remain. */
-export function describeActivityExceptDrains(state: ClusterState): string | undefined {
-  if (awaitedDrains(state).length === 0 || state.dc === undefined) return describeActivity(state);
-  const operations = unlessThrown(() => unfinishedOperations(runScheduler(inputWithoutSecrets(state, Date.now()))));
-  const onlyDrains = operations && withoutDrainingStops(state, operations).length === 0;
-  return onlyDrains ? undefined : describeActivity(state);
+export function describeActivityExceptDrains(state: PolledState): string | undefined {
+  const { operations = [] } = state.work;
+  const onlyDrains = operations.length > 0 && withoutDrainingStops(state, operations).length === 0;
+  return onlyDrains && speaksForCluster(state) ? undefined : describeActivity(state);
 }
 
 /** Returns the operations without the stops on nodes that drain connections, which can last as long as the drain. */
-export function withoutDrainingStops(state: ClusterState, operations: Operations): Operations {
+export function withoutDrainingStops(state: ClusterState, operations: readonly PlannedOperation[]): PlannedOperation[] {
   const draining = awaitedDrains(state).map(({ node }) => node);
-  return operations.filter(({ operation, node }) => operation !== "stop" || !draining.includes(node));
-}
-
-/**
- * Returns a description of a probe that is due, if any. A probe has no pending record, so only the DC knows that it
- * runs. The other nodes ask the scheduler.
- */
-function dueProbe(state: ClusterState): string | undefined {
-  const input = inputWithoutSecrets(state, Date.now());
-  if (!state.quorate || !tryView(input)?.observation.instances.some(({ unprobed }) => unprobed.length > 0))
-    return undefined;
-  const probe = dueActions(state).find(isProbe);
-  return probe && `probe of ${probe.resource} on ${probe.node}`;
-}
-
-function dueActions(state: ClusterState) {
-  const actions = unlessThrown(() => runScheduler(inputWithoutSecrets(state, Date.now())).graph.actions) ?? [];
-  return actions.filter((action) => action.kind === "resource");
-}
-
-function pendingOperation(state: ClusterState): string | undefined {
-  for (const node of sortedKeys(state.status.nodes)) {
-    const { state: nodeState, operations } = state.status.nodes[node] ?? { operations: {} };
-    if (nodeState !== "member") continue;
-    const pending = Object.values(operations).find((record) => record.outcome === "pending");
-    if (pending) return `${pending.operation} of ${pending.resource} on ${node}`;
-  }
-  return undefined;
+  return operations.filter(
+    ({ operation, node }) => !["stop", "cancel"].includes(operation) || !draining.includes(node),
+  );
 }
 
 /** Returns whether a member is starting or stopping a systemd unit, whose time limit only that member knows. */

@@ -1,9 +1,7 @@
-/** Tells the user why a command waits while a node drains its connections or shuts down. */
+/** Tells the user why a command waits while a node drains its connections. */
 
 import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { instanceViews } from "../../core/scheduler/current.js";
-import { buildStatusModel } from "../../status/model.js";
 import { type Drain, listDrains, summarizeDrains } from "../../status/resources/drains.js";
 import type { SessionServices } from "./session-services.js";
 
@@ -31,28 +29,4 @@ export function drainReporter(session: Pick<SessionServices, "info">): (state: C
     session.info(`to close them sooner, run: crm resource param ${shellQuote(subject)} set drain_timeout SECONDS`);
     for (const { address } of drains) advised.add(address);
   };
-}
-
-/**
- * Reports what a shutdown of this node waits for, until the daemon exits or the session is closed. Never rejects.
- */
-export async function followShutdown(session: Pick<SessionServices, "info" | "warn" | "states">): Promise<void> {
-  const reportDrains = drainReporter(session);
-  const reported = new Set<string>();
-  try {
-    for await (const state of session.states()) {
-      reportDrains(state);
-      const instances = buildStatusModel(state, Date.now()).view.resources.flatMap(instanceViews);
-      for (const { historyId: id, blocked, on } of instances) {
-        if (!blocked || reported.has(id) || !on.some(({ node }) => node === state.self)) continue;
-        reported.add(id);
-        session.warn(
-          `the shutdown waits for ${id}, which is blocked here after a failure: ` +
-            `repair it, and run \`crm resource cleanup ${shellQuote(id)} ${shellQuote(state.self)}\``,
-        );
-      }
-    }
-  } catch {
-    // The connection ends with the daemon.
-  }
 }

@@ -1,6 +1,8 @@
 /** The part of a `Session` that the code below it uses: the path of a change, and waiting. `Session` documents it. */
 
 import type { Impact } from "../../core/change/consequence.js";
+import type { JournalEntry } from "../../core/journal/entry.js";
+import type { Activity } from "../../core/protocol/activity.js";
 import type { ClusterState, Request, RequestOf, Response } from "../../core/protocol/client-api.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import type { Clock } from "../common/clock.js";
@@ -68,6 +70,8 @@ export interface SessionServices {
   state(): Promise<ClusterState>;
   liveState(): Promise<ClusterState>;
   recentState(): Promise<ClusterState>;
+  activity(): Promise<Activity>;
+  journal(limit?: number): Promise<readonly JournalEntry[]>;
   states(): AsyncIterable<ClusterState>;
   validate(request: Request): Promise<void>;
   requestLive(request: Request): Promise<string>;

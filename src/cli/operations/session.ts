@@ -18,6 +18,7 @@ import { deepEqual } from "../../core/model/deep-equal.js";
 import { errorMessage } from "../../core/model/invariant.js";
 import type { Pattern } from "../../core/model/pattern.js";
 import { printable } from "../../core/model/printable.js";
+import type { Activity } from "../../core/protocol/activity.js";
 import {
   type ClusterState,
   REQUEST_CLASSES,
@@ -77,6 +78,8 @@ export class Session implements SessionServices {
   changes: readonly Change[] = [];
   /** With `--wait`, the cluster before the first of those changes. */
   before: ClusterState | undefined;
+  /** The command has done what `--wait` asks for, because it could not do that at its end. */
+  isResultChecked = false;
   private readonly warnings = new Set<string>();
   /** The set-ups that the current command has added or changed, and has yet to report on. */
   unreviewedSetups: string[] = [];
@@ -128,6 +131,7 @@ export class Session implements SessionServices {
     this.impact = [];
     this.changes = [];
     this.before = undefined;
+    this.isResultChecked = false;
     this.warnings.clear();
     this.unreviewedSetups = [];
   }
@@ -200,10 +204,17 @@ export class Session implements SessionServices {
     throw commandFailed("unexpected response from the daemon: expected the configuration history");
   }
 
-  /** Returns all journal entries of this node or of the selected report, in order. */
-  async journal(): Promise<readonly JournalEntry[]> {
-    if (this.report !== undefined) return (await import("./saved-journal.js")).readReportJournal(this.report);
-    const response = await this.exchange({ kind: "get-journal" });
+  /** Returns the DC's word on what the cluster is working on. Commands use it through activity.ts. */
+  async activity(): Promise<Activity> {
+    const response = await this.exchange({ kind: "get-activity" });
+    if (response.kind === "activity") return response;
+    throw commandFailed("unexpected response from the daemon: expected the DC's activity");
+  }
+
+  /** Returns all journal entries of this node or of the selected report, or this node's newest `limit`, in order. */
+  async journal(limit?: number): Promise<readonly JournalEntry[]> {
+    if (this.report !== undefined && !limit) return (await import("./saved-journal.js")).readReportJournal(this.report);
+    const response = await this.exchange({ kind: "get-journal", ...(limit && { limit }) });
     if (response.kind === "journal") return response.entries;
     throw commandFailed("unexpected response from the daemon: expected the journal");
   }
@@ -245,6 +256,13 @@ export class Session implements SessionServices {
       this.approved.add(request);
       return this.requestLive(request);
     };
+  }
+
+  /** Sends a request that only takes back an approved one of the same command. It also works after Ctrl-C. */
+  async takeBack(request: Request): Promise<void> {
+    this.approved.add(request);
+    this.isInterrupted = false;
+    await this.requestLive(request);
   }
 
   /** Approves a change outside the cluster's state. `description` is an imperative phrase. */
@@ -357,10 +375,7 @@ export class Session implements SessionServices {
   /** Returns a clause that says what remains of a command that ends now. */
   private describeOutcome(): string {
     const includes = (wanted: Change["kind"]) => this.changes.some(({ kind }) => kind === wanted);
-    if (!this.changed)
-      return includes("local") || includes("stop-nodes")
-        ? "the steps so far stand: check `crm status`"
-        : "nothing was changed";
+    if (!this.changed) return includes("local") ? "the steps so far stand: check `crm status`" : "nothing was changed";
     if (includes("roll-out-files"))
       return "the cluster continues the rollout, and rolls it back if it fails; for its outcome, run: crm file history";
     return "the change stands, and the cluster carries it out: check `crm status`";
@@ -478,7 +493,8 @@ export class Session implements SessionServices {
       await this.liveState().catch(() => undefined);
     const { version } = this.lastRevision ?? NO_REVISION;
     const response = withKnownRevision(await submit(() => this.connect(), request, version), this.lastRevision);
-    this.lastRead = response.kind === "state" ? { state: response.state, atMs: performance.now() } : undefined;
+    if (response.kind !== "activity")
+      this.lastRead = response.kind === "state" ? { state: response.state, atMs: performance.now() } : undefined;
     if (response.kind === "refused") throw new RequestError(response.code, response.message);
     if (response.kind === "state") this.lastRevision = response.state.revision;
     if (this.options.debug) {

@@ -1,4 +1,5 @@
 /** `crmadmin`: shows the DC, the nodes and the controller state. See crmadmin(8). */
+
 import { nodesById } from "../../core/cib/membership/membership-config.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
@@ -6,8 +7,9 @@ import { CommandError, noSuchObject, usageError } from "../common/command-error.
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
-import { describeActivity } from "../operations/activity.js";
+import { withActivity } from "../operations/activity.js";
 import { requireNode } from "../operations/object-names.js";
+import type { Session } from "../operations/session.js";
 import { defineTool } from "../operations/tool.js";
 
 export const crmadmin = defineTool({
@@ -28,10 +30,11 @@ export const crmadmin = defineTool({
       ["-i, --ipc-name <name>", "Ignored."],
     ],
   },
-  run: async (options, session) => query(options, await session.state()),
+  run: async (options, session) => query(options, session),
 });
 
-function query(options: ParsedOptions, state: ClusterState): CommandOutput {
+async function query(options: ParsedOptions, session: Session): Promise<CommandOutput> {
+  const state = await session.state();
   const { dc, version } = state;
   const quiet = options.has("quiet");
   switch (selectCommand(options, ["dc_lookup", "nodes", "status", "pacemakerd"])) {
@@ -42,7 +45,7 @@ function query(options: ParsedOptions, state: ClusterState): CommandOutput {
       return listNodes(options, state);
     case "status": {
       const node = requireNode(state, options.get("status") ?? "");
-      const controllerState = requireControllerState(node, state);
+      const controllerState = await requireControllerState(session, node, state);
       return {
         lines: [quiet ? controllerState : `Controller on ${node} in state ${controllerState}: ok`],
         xml: [element("crmd", { node_name: node, state: controllerState, result: "ok" })],
@@ -75,9 +78,9 @@ function listNodes(options: ParsedOptions, { membership }: ClusterState): Comman
   return { lines: nodes.map(formatNode), xml: [element("nodes", {}, xml)] };
 }
 
-function requireControllerState(node: string, state: ClusterState): string {
+async function requireControllerState(session: Session, node: string, state: ClusterState): Promise<string> {
   if (state.status.nodes[node]?.state !== "member")
     throw new CommandError(ExitCode.disconnected, `${node} is not currently a member of the cluster`);
   if (node !== state.dc) return "S_NOT_DC";
-  return describeActivity(state) === undefined ? "S_IDLE" : "S_TRANSITION_ENGINE";
+  return session.isLive && (await withActivity(session, state)).work.text ? "S_TRANSITION_ENGINE" : "S_IDLE";
 }

@@ -64,6 +64,8 @@ export function projectResponse(response: Response, projection: Projection): Res
   switch (response.kind) {
     case "state":
       return { kind: "state", state: projectState(response.state, projection) };
+    case "activity":
+      return { kind: "activity", text: projection.output(response.text) };
     case "history":
       return { kind: "history", revisions: response.revisions.map((each) => projectRevision(each, projection)) };
     case "journal":

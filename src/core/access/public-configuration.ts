@@ -23,6 +23,7 @@ import { listChecks } from "../cib/health/checks.js";
 import { CLIENT_PORTS } from "../cib/health/client-ports.js";
 import { parseDownReason } from "../cib/health/server-attributes.js";
 import { isHaproxy, SERVER_STATES } from "../cib/health/server-states.js";
+import { parseRequestPhase, STOP_ATTRIBUTE } from "../cib/node-stops.js";
 import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
 import { mapSets } from "../cib/options/attribute-sets.js";
 import {
@@ -108,6 +109,7 @@ export const publicAttributes = memoize((configuration: Configuration): ValueFil
     // The cluster's own attributes, which begin with `#`, can hold an agent's output or a private attribute.
     if (compared.has(name) && !name.startsWith("#")) return true;
     if (name.startsWith("servers.")) return isServerReport(value);
+    if (name === STOP_ATTRIBUTE) return parseRequestPhase(value) !== undefined;
     const isInterpreted = compared.has(name) || INTERPRETED_ATTRIBUTE.test(name) || failureAttributeResource(name);
     return Boolean(isInterpreted) && (NUMBERS.test(value) || KEYWORD.test(value));
   });

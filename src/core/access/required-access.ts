@@ -21,6 +21,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
   switch (request.kind) {
     case "confirm-configuration":
     case "get-state":
+    case "get-activity":
     case "get-history":
     case "get-journal":
     case "get-traffic":
@@ -74,6 +75,8 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "switch-ticket":
     case "force-quorum":
     case "cancel-wait-for-all":
+    case "stop-nodes":
+    case "withdraw-stop":
       return "cib";
   }
 }

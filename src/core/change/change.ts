@@ -1,10 +1,13 @@
 /** A proposed change, and the cluster state right after it, before the scheduler has reacted. */
+
 import { allResources, type Configuration, primitivesOf } from "../cib/configuration.js";
 import { applyEdit } from "../cib/editing/edits.js";
 import { withoutNode } from "../cib/editing/node-references.js";
+import { requestStops, withdrawStops } from "../cib/node-stops.js";
 import type { SecretValues } from "../cib/revisions/revision.js";
 import { addSecrets, changeSecret } from "../cib/secrets/secret-values.js";
 import type { ClusterStatus, OneShotRequest } from "../cib/status.js";
+import { applyChanges } from "../cib/status-changes.js";
 import { applyTicketChange, findTicket, type TicketChange } from "../cib/tickets.js";
 import { inputWithoutSecrets } from "../client/scheduler-input.js";
 import { memberNames } from "../membership/view.js";
@@ -19,8 +22,6 @@ import { hasQuorumAfter } from "../services/node-events.js";
 
 export type Change =
   | Request
-  /** The daemons of these nodes shut down cleanly. */
-  | { readonly kind: "stop-nodes"; readonly nodes: readonly NodeName[] }
   /** A change that the scheduler does not see. `description` is an imperative phrase: `delete the shadow CIB test`. */
   | { readonly kind: "local"; readonly description: string };
 
@@ -68,10 +69,9 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
       return withStatus(state, { nodes: { ...status.nodes, [change.node]: { ...node, attributes } } });
     }
     case "stop-nodes":
-      return editStatus((editor) => {
-        for (const node of change.nodes.filter((name) => getOwn(status.nodes, name)?.state === "member"))
-          editor.setAttributes(node, { shutdown: String(Math.floor(now / 1000)) });
-      });
+      return withStatus(state, applyChanges(status, requestStops(status, change.nodes, undefined, now), ""));
+    case "withdraw-stop":
+      return withStatus(state, applyChanges(status, withdrawStops(status, change.nodes), ""));
     case "fence":
     case "confirm-fenced":
       if (!getOwn(status.nodes, change.node) || (change.kind === "fence" && change.action === "on")) return state;
@@ -114,6 +114,7 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
     case "cancel-wait-for-all":
     case "local":
     case "get-state":
+    case "get-activity":
     case "get-history":
     case "get-journal":
     case "get-join-tokens":

@@ -43,6 +43,8 @@ export type Consequence =
       readonly endsLease?: boolean;
       /** The resource stops because the change deletes it, and it is not a helper such as a check. */
       readonly deletesService?: boolean;
+      /** The resource is part of a service, and no command has asked for its stop or demotion. */
+      readonly isUnasked?: boolean;
       /** The resource is a deleted proxy, whose systemd unit outlasts it on the nodes where the cluster adopted it. */
       readonly releasesUnit?: boolean;
     }
@@ -79,6 +81,8 @@ export type Consequence =
       readonly nodes: readonly NodeName[];
       readonly deletesService: boolean;
     }
+  /** The daemon on `node` cannot stop before the resource has. `reason` includes the cure. */
+  | { readonly kind: "blocked-stop"; readonly resource: ResourceId; readonly node: NodeName; readonly reason: string }
   /** An unmanaged resource keeps running on a node that leaves. */
   | { readonly kind: "abandon"; readonly resource: ResourceId; readonly node: NodeName }
   | {
@@ -224,6 +228,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `${subject} will not start for now: ${consequence.reason}`;
     case "deferred-stop":
       return `${subject} will stop on ${nodes} when maintenance ends: deleted from the configuration`;
+    case "blocked-stop":
+      return `the stop of ${consequence.node} waits for ${subject}, which the cluster cannot stop: ${consequence.reason}`;
     case "abandon":
       return (
         `${subject} will keep running unmanaged on ${consequence.node}; start that node again, or stop the resource by ` +

@@ -18,11 +18,12 @@ import type { Settings } from "../scheduler/resolve/settings.js";
 import { isHelper } from "../scheduler/services.js";
 import { repairableFailures, resumedFailures } from "../scheduler/suspended-failures.js";
 import { type Forecast, forecast, type TrialFailure } from "../services/forecast.js";
-import { applyChange, type Change, isPartOf } from "./change.js";
+import { applyChange, type Change } from "./change.js";
 import { withCheckResults } from "./check-results.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
 import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
 import { failingChecks } from "./health-checks.js";
+import { asksForInterruption, asksForMove, isUnaskedOutage } from "./intent.js";
 import { movesToWorseNodes } from "./moves.js";
 import { movesWithoutAccess } from "./provider-moves.js";
 import { predictReloads } from "./reloads.js";
@@ -91,10 +92,13 @@ export function predictImpact(
     ...(losesQuorum
       ? [{ kind: "lose-quorum", remaining, severity: interrupted.length > 0 ? "dangerous" : "harmful" } as const]
       : []),
+    ...(changes.some(({ kind }) => kind === "stop-nodes") ? blockedStops(future).map(rate) : []),
     ...failedChecks,
     ...failedDrivers(failures),
     ...failingChecks(state, current, future, unhealthy),
-    ...withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view).map(rate),
+    ...withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view)
+      .map((each) => (isUnaskedOutage(each, changes, state, next) ? { ...each, isUnasked: true } : each))
+      .map(rate),
     ...movesToWorseNodes(current, services).map(rate),
     // The nodes have tested their access with the earlier token and driver.
     ...movesWithoutAccess(
@@ -113,6 +117,10 @@ export function predictImpact(
       .map(rate),
     ...[...lostProtection(future, baseline), ...lostService(future, baseline, checks)].map(rate),
   ];
+}
+
+export function blockedStops({ obstacles }: Forecast): Extract<Consequence, { kind: "blocked-stop" }>[] {
+  return obstacles.map((obstacle) => ({ kind: "blocked-stop", ...obstacle }));
 }
 
 /** Returns one consequence for each way in which a driver has failed. The address would start, but get no packets. */
@@ -196,6 +204,7 @@ function severityOf(
       return changes.some((change) => asksForInterruption(change, consequence.resource, state))
         ? "requested"
         : "harmful";
+    case "blocked-stop":
     case "reassign-address":
       return "dangerous";
     case "no-access":
@@ -204,48 +213,5 @@ function severityOf(
       return consequence.unmanaged ? "harmless" : "harmful";
     default:
       return "harmful";
-  }
-}
-
-/** Returns whether the change names the resource, or the node that the resource leaves. */
-function asksForMove(
-  change: Change,
-  { resource, from }: Extract<Consequence, { kind: "move" }>,
-  state: ClusterState,
-): boolean {
-  const named = change.kind === "edit" ? change.edit : change;
-  switch (named.kind) {
-    case "stop-nodes":
-      return from.some((node) => named.nodes.includes(node));
-    case "fence":
-      return from.includes(named.node);
-    case "node-attribute":
-    case "set-status-attributes":
-      return "standby" in named.set && from.includes(named.node);
-    case "move":
-    case "add-location":
-    case "clear-locations": {
-      const service = state.revision.configuration.resources.find(({ id }) => isPartOf(state, named.resource, id));
-      return service !== undefined && isPartOf(state, resource, service.id);
-    }
-    default:
-      return false;
-  }
-}
-
-function asksForInterruption(change: Change, resource: ResourceId, state: ClusterState): boolean {
-  const named = change.kind === "edit" ? change.edit : change;
-  switch (named.kind) {
-    case "resource-meta":
-      return "target-role" in named.set && isPartOf(state, resource, named.resource);
-    case "restart":
-    case "fail":
-      return isPartOf(state, resource, named.resource);
-    case "stop-nodes":
-      return sortedKeys(state.membership.nodes).every((node) => named.nodes.includes(node));
-    case "switch-ticket":
-      return true;
-    default:
-      return false;
   }
 }

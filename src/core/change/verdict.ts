@@ -212,7 +212,7 @@ function describeAwaitedCheck(run: SchedulerRun, ids: readonly ResourceId[]): st
 }
 
 /** Returns the operations that run on members, followed by those that are due. */
-export const unfinishedOperations = memoize(({ input, graph }: SchedulerRun) => {
+const unfinishedOperations = memoize(({ input, graph }: SchedulerRun) => {
   const running = Object.entries(input.status.nodes).flatMap(([node, { state, operations }]) =>
     Object.values(operations).flatMap((each) =>
       state === "member" && each.outcome === "pending" ? { ...each, node } : [],

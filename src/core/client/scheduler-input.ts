@@ -3,11 +3,12 @@
 import { nodeIdsByName } from "../cib/membership/membership-config.js";
 import { withSecretValues } from "../cib/secrets/secret-values.js";
 import type { ClusterState } from "../protocol/client-api.js";
+import { stopsEndQuorum } from "../quorum/stranded-members.js";
 import { leaseInput, type ScheduleInput } from "../scheduler/input.js";
 
 /** Returns an input that may be shown or saved. `now` is in milliseconds since 1970. */
 export function inputWithoutSecrets(
-  { revision, status, membership, quorate }: ClusterState,
+  { revision, status, membership, quorate, witness }: ClusterState,
   now: number,
 ): ScheduleInput {
   const { configuration } = revision;
@@ -16,6 +17,7 @@ export function inputWithoutSecrets(
     status,
     nodeIds: nodeIdsByName(membership),
     quorate,
+    ...(stopsEndQuorum(status, membership, witness?.contact === "silent") && { losesQuorum: true }),
     ...leaseInput(status, membership, revision.previousMembership),
     now,
   };

@@ -24,6 +24,7 @@ import type { ExitCode } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
+import type { Activity } from "./activity.js";
 import type { Chunk, ChunkRef } from "./content-chunks.js";
 import type { NodeFile } from "./file-tasks.js";
 import type { HOST_CHANGES, HOST_QUERIES } from "./host-tasks.js";
@@ -55,6 +56,7 @@ export const REQUEST_CLASSES: Readonly<
   Record<Request["kind"], "read" | "revision" | "status" | "idempotent" | "once">
 > = {
   "get-state": "read",
+  "get-activity": "read",
   "get-history": "read",
   "get-journal": "read",
   "get-join-tokens": "read",
@@ -88,6 +90,8 @@ export const REQUEST_CLASSES: Readonly<
   refresh: "idempotent",
   "clear-fencing-history": "idempotent",
   "cancel-wait-for-all": "idempotent",
+  "stop-nodes": "idempotent",
+  "withdraw-stop": "idempotent",
   restart: "once",
   reload: "idempotent",
   fence: "once",
@@ -104,6 +108,8 @@ export function confirmationRequest({ revision, view, quorate }: ClusterState): 
 export type RequestBody =
   /** Returns the `ClusterState` that the status tools display. */
   | { readonly kind: "get-state" }
+  /** Asks the DC what the cluster is working on. Answered with `activity`. */
+  | { readonly kind: "get-activity" }
   | { readonly kind: "get-history" }
   /** Returns the newest `limit` entries of this node's journal at or after `since` (milliseconds since 1970). */
   | { readonly kind: "get-journal"; readonly since?: number; readonly limit?: number }
@@ -264,6 +270,13 @@ export type RequestBody =
   | { readonly kind: "change-credentials"; readonly change: CredentialChange; readonly comment: string }
   /** Gives quorum to a partition without it. The administrator confirms that `nodes`, which are all the others, are off. */
   | { readonly kind: "force-quorum"; readonly nodes: readonly NodeName[]; readonly comment: string }
+  /**
+   * Stops the daemons of these members together (cib/node-stops.ts). Answered once they are marked. The node that
+   * receives the request stays until its daemon gets a signal. Only root may send it.
+   */
+  | { readonly kind: "stop-nodes"; readonly nodes: readonly NodeName[] }
+  /** Withdraws that request for those of the nodes that have not left yet. Only root may send it. */
+  | { readonly kind: "withdraw-stop"; readonly nodes: readonly NodeName[] }
   /** Stops `wait_for_all` from waiting. The administrator confirms that the nodes not yet seen are down. */
   | { readonly kind: "cancel-wait-for-all" };
 
@@ -290,6 +303,7 @@ export type CredentialChange =
 export type Response =
   | { readonly kind: "done"; readonly message: string }
   | { readonly kind: "state"; readonly state: ClusterState }
+  | ({ readonly kind: "activity" } & Activity)
   | { readonly kind: "history"; readonly revisions: readonly Revision[] }
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] }
   | { readonly kind: "contents"; readonly chunks: readonly Chunk[] }

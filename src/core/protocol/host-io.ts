@@ -333,6 +333,8 @@ export type NodeEffect =
       readonly reason: string;
       /** The daemon must not be restarted until an administrator has investigated. */
       readonly final?: true;
+      /** An administrator has stopped the daemon through the cluster, so it must not be restarted either. */
+      readonly isRequested?: true;
     };
 
 /** A leased address resource and its surroundings. */

@@ -23,6 +23,8 @@ export interface ScheduleInput {
   /** The numeric ids of the cluster's nodes. A status from a CIB file has its own list. */
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   readonly quorate: boolean;
+  /** The members that stay will be without quorum once the stopping ones have left. */
+  readonly losesQuorum?: boolean;
   /** Not needed for a view of the current state. */
   readonly dc?: NodeName;
   /** Makes a simulation assume that watchdog fencing is available, or that it is not. */

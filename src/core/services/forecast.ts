@@ -3,13 +3,15 @@
 import { listChecks } from "../cib/health/checks.js";
 import { NO_CONDITIONS } from "../cib/health/conditions.js";
 import { preventsStart } from "../cib/health/readiness.js";
+import { stoppingMembers } from "../cib/node-stops.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import { at } from "../model/collections.js";
-import { type NodeName, primitiveId, type ResourceId, sortedKeys, sortedNames } from "../model/names.js";
+import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { publicText } from "../model/public-text.js";
 import { getOwn, mapValues, memoize } from "../model/records.js";
 import { applyGraph } from "../planner/apply-graph.js";
+import { findDepartures, findStopObstacles, type StopObstacle } from "../planner/departures.js";
 import { StatusEditor } from "../planner/status-editor.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView, observedView } from "../scheduler/current.js";
@@ -33,7 +35,7 @@ export interface TrialFailure {
 }
 
 export interface Forecast {
-  /** The settled cluster, after the nodes that are shutting down have left. */
+  /** The settled cluster, after the stopping nodes that can leave have left. */
   readonly state: ClusterState;
   readonly view: ClusterView;
   /** The cluster before the first simulated action. */
@@ -43,6 +45,8 @@ export interface Forecast {
   readonly actions: readonly Action[];
   /** The checks that made an action fail. */
   readonly failures: readonly TrialFailure[];
+  /** What keeps stopping nodes from leaving. */
+  readonly obstacles: readonly StopObstacle[];
 }
 
 /** Where a primitive runs. `serving` has only the promoted instances, if the primitive is promotable. */
@@ -59,10 +63,9 @@ export const NOWHERE: Location = { active: [], serving: [] };
  */
 export function forecast(state: ClusterState, checks: readonly TrialFailure[], now: number): Forecast {
   const drained = settle(withoutBlocks(inputWithSecrets(state, now)), checks);
-  const { nodes } = drained.input.status;
-  const down = sortedKeys(nodes).filter(
-    (node) => nodes[node]?.state === "member" && nodes[node].attributes.shutdown !== undefined,
-  );
+  const { status } = drained.input;
+  const obstacles = stoppingMembers(status).length > 0 ? findStopObstacles(runScheduler(drained.input)) : [];
+  const down = findDepartures(status, (node) => !obstacles.some((each) => each.node === node));
   const afterwards = down.length > 0 ? settle(applyNodeEvents(drained.input, state, { down }), checks) : undefined;
   const { input, view } = afterwards ?? drained;
   const phases = afterwards ? [drained, afterwards] : [drained];
@@ -73,6 +76,7 @@ export function forecast(state: ClusterState, checks: readonly TrialFailure[], n
     runs: phases.flatMap(({ runs }) => runs),
     actions: phases.flatMap(({ actions }) => actions),
     failures: phases.flatMap(({ failures }) => failures),
+    obstacles,
   };
 }
 

@@ -101,11 +101,13 @@ export class AccessControl {
     if (isWrite && user && !user.permissions.some(({ kind }) => kind === "write"))
       return denied(user, "change the configuration", "write");
     // These make other nodes work, and their results belong to the status.
-    if (["check-readiness", "compare-standbys", "get-traffic"].includes(request.kind) && user && !canReadStatus(user))
-      return denied(user, "see the status", "read status");
+    const asksOthers = ["check-readiness", "compare-standbys", "get-activity", "get-traffic"].includes(request.kind);
+    if (asksOthers && user && !canReadStatus(user)) return denied(user, "see the status", "read status");
     const tooLarge = sizeError("the request", request);
     if (tooLarge) return refused(tooLarge, "invalid");
     if (request.kind === "get-traffic") return this.authorizeTrafficQuery(user, request);
+    // Any user may send this request to the DC, so none of its common fields is passed on.
+    if (request.kind === "get-activity") return { kind: "allowed", request: { kind: request.kind } };
     const fileRefusal = checkFileRequest(caller, request);
     if (fileRefusal) return fileRefusal;
     if (
@@ -170,7 +172,7 @@ export class AccessControl {
   /** Returns the part of a response that the caller may see. */
   filterResponse(caller: Caller, unfiltered: Response): Response {
     const user = this.restrictedUser(caller);
-    if (unfiltered.kind === "refused" || unfiltered.kind === "operation") {
+    if (unfiltered.kind === "refused" || unfiltered.kind === "operation" || unfiltered.kind === "activity") {
       const seesOutput = !user || canReadAll(user.permissions);
       return seesOutput ? unfiltered : projectResponse(unfiltered, PUBLIC_PROJECTION);
     }

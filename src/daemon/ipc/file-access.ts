@@ -19,6 +19,8 @@ const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
   "read-contents": "read managed files",
   // A push begins with this request, to compare the copies.
   "read-node-file": "read or change managed files",
+  "stop-nodes": "stop a node",
+  "withdraw-stop": "withdraw the stop of a node",
   "inspect-host": "inspect the programs of a node",
   "change-host": "change the programs of a node, or take an address from another server",
 };

@@ -21,8 +21,8 @@ const MAX_OPEN_REQUESTS = 64;
 const MAX_WATCHES = 8;
 /** The requests that the replica answers. */
 export const QUERY_KINDS: ReadonlySet<Request["kind"]> = new Set(["get-state", "get-history", "get-journal"] as const);
-/** Everything that the screens ask for, because they run as any user. */
-const READ_ONLY_KINDS: ReadonlySet<Request["kind"]> = new Set([...QUERY_KINDS, "get-traffic"] as const);
+/** Everything that the screens and `crm_resource --wait` ask for, because they run as any user. */
+const READ_ONLY_KINDS: ReadonlySet<Request["kind"]> = new Set([...QUERY_KINDS, "get-activity", "get-traffic"] as const);
 /** Time for the client to read the goodbye frame before the socket is destroyed. */
 const GOODBYE_TIMEOUT_MS = 1000;
 

@@ -66,6 +66,7 @@ import {
 import { describeReadinessProblem, type NodeReadinessProblem, readinessProblems } from "./readiness.js";
 import { type Explainer, serviceProblems } from "./service-problems.js";
 import { differenceWarnings, standbyDifferences } from "./standbys.js";
+import { stopProblems } from "./stops.js";
 
 export interface Health {
   /** 0 is OK, 1 WARN, 2 CRIT. */
@@ -201,6 +202,7 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
         );
       }),
     ),
+    ...about("nodes", stopProblems(model)),
     ...leftRunningProblems(model).filter(({ critical }) => !critical),
     ...distinctMismatches(state).flatMap(({ node, message, setting }) =>
       about(MISMATCH_TOPICS[setting] ?? "nodes", [

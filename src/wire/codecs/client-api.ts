@@ -2,6 +2,7 @@
 
 import * as enums from "#enums";
 import type { Edit } from "../../core/cib/editing/edits.js";
+import type { PlannedOperation } from "../../core/protocol/activity.js";
 import type { Request, RequestAttempt, RequestBody, Response } from "../../core/protocol/client-api.js";
 import { HOST_CHANGES, HOST_QUERIES } from "../../core/protocol/host-tasks.js";
 import type { Traffic, TrafficSample } from "../../core/protocol/traffic.js";
@@ -58,6 +59,7 @@ const membershipEdit = union<MembershipEdit>({
 
 const requestBody = union<RequestBody>({
   "get-state": {},
+  "get-activity": {},
   "get-history": {},
   "get-journal": { since: optional(number), limit: optional(number) },
   "replace-configuration": {
@@ -112,6 +114,8 @@ const requestBody = union<RequestBody>({
   "change-membership": { edits: list(membershipEdit), force: flag, comment: text },
   "switch-ticket": { ticket: text, site: text, force: flag },
   "cancel-wait-for-all": {},
+  "stop-nodes": { nodes: list(text) },
+  "withdraw-stop": { nodes: list(text) },
   "force-quorum": { nodes: list(text), comment: text },
   "get-join-tokens": {},
   "inspect-host": { node: text, task: enumeration(enums.HostTask, HOST_QUERIES), subject: text },
@@ -159,7 +163,10 @@ const traffic = record<Traffic>({
   servers: list(record<Traffic["servers"][number]>({ name: text, sessions: number })),
 });
 
+const plannedOperation = record<PlannedOperation>({ resource: text, operation: text, node: text });
+
 export const response = union<Response>({
+  activity: { text, operations: optionalItems(list(plannedOperation)) },
   traffic: { traffic },
   done: { message: text },
   state: { state: clusterState },

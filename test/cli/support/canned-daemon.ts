@@ -1,10 +1,12 @@
 /**
  * A fake daemon for command tests. It serves one fixed cluster state, records requests and returns canned responses.
  */
+
 import { mkdtemp, rm } from "node:fs/promises";
 import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { plannedActivity } from "../../../src/core/protocol/activity.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
 import type { ClientFrame } from "../../../src/wire/frames.js";
 import { FrameReader, frame } from "../../../src/wire/framing.js";
@@ -72,6 +74,13 @@ function respond(
       return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("a-token") });
     case "request": {
       const { attempt: _, ...request } = frame.request;
+      if (request.kind === "get-activity") {
+        const response = {
+          kind: "activity",
+          ...plannedActivity(state.status, state.activity || undefined, []),
+        } as const;
+        return serverFrameCodec.encode({ kind: "response", id: frame.id, response });
+      }
       if (request.kind === "check-resource") {
         const response = { kind: "operation", timedOut: false, rc: 0, reason: "" } as const;
         return serverFrameCodec.encode({ kind: "response", id: frame.id, response });

@@ -1,4 +1,5 @@
 import { Interruption } from "../../../src/cli/common/interruption.js";
+import { plannedActivity } from "../../../src/core/protocol/activity.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 
 /** Returns the members that a stub of a session needs in order to wait. The state stays the same, and sleeping takes no time. */
@@ -13,5 +14,6 @@ export function waitingIn(state: ClusterState) {
     interruption: new Interruption(),
     refuseFile: () => undefined,
     liveState: async () => state,
+    activity: async () => plannedActivity(state.status, undefined, []),
   };
 }

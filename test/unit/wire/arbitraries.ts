@@ -735,6 +735,9 @@ const operationSpec: fc.Arbitrary<OperationSpec> = fc.record({
 const requestBody = oneOf<Request>({
   "confirm-configuration": fc.record({ version, epoch: count }),
   "get-state": fc.record({}),
+  "get-activity": fc.record({}),
+  "stop-nodes": fc.record({ nodes: fc.array(text, few) }),
+  "withdraw-stop": fc.record({ nodes: fc.array(text, few) }),
   "get-history": fc.record({}),
   "get-journal": withOptional({}, { since: number, limit: number }),
   "replace-configuration": withOptional({ configuration, comment: text }, { base: version }),
@@ -989,6 +992,10 @@ const journalSpan = fc.record({ view: viewId, first: count, last: count });
 const trafficSample = fc.record({ time: number, rate: number, sessions: number });
 
 const response = oneOf<Response>({
+  activity: withOptional(
+    { text },
+    { operations: fc.array(fc.record({ resource: text, operation: text, node: text }), few) },
+  ),
   traffic: fc.record({
     traffic: fc.record({
       current: trafficSample,

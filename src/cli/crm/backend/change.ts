@@ -15,7 +15,7 @@ import { type BackendServer, backendServers, serverName } from "../../../status/
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import { CommandError, commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivity } from "../../operations/activity.js";
+import { describeActivity, type PolledState } from "../../operations/activity.js";
 import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import { PendingChanges } from "../../operations/pending-changes.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
@@ -114,7 +114,7 @@ export async function waitForServers(
   timeoutMs: number | undefined,
 ): Promise<void> {
   let printed = "";
-  const describeWork = (state: ClusterState) => {
+  const describeWork = (state: PolledState) => {
     const model = buildStatusModel(state, Date.now());
     for (const { resource } of targets) requireMonitored(resource, model);
     const servers = backendServers(model);

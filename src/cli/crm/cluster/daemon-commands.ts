@@ -8,25 +8,26 @@ import { statSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { promisify } from "node:util";
 import { describeUntrusted, examinePathSync } from "../../../agents/trusted-path.js";
-import type { Change } from "../../../core/change/change.js";
+import { isWithdrawable, stopPhaseOf, stoppingMembers } from "../../../core/cib/node-stops.js";
 import { describeMissingVotes } from "../../../core/client/missing-votes.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { shellQuote } from "../../../core/model/shell.js";
+import type { ClusterState, RequestOf } from "../../../core/protocol/client-api.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import { clusterName } from "../../../status/cluster/cluster-name.js";
-import { usageError } from "../../common/command-error.js";
+import { commandFailed, ignoring, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { bundledRuntime } from "../../common/installation.js";
-import { splitLines } from "../../common/output.js";
-import { drainReporter, followShutdown } from "../../operations/drain-progress.js";
+import { drainReporter } from "../../operations/drain-progress.js";
 import { stateWithFreshReadiness } from "../../operations/readiness.js";
+import type { Session } from "../../operations/session.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth, type LocalHealth } from "./health.js";
 import { machineName } from "./local-identity.js";
 import { readNodeConfig } from "./node-files.js";
 import { requireSafeRestart, waitUntilRejoined } from "./restart-check.js";
 import { exitDaemonForRestart, isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
-import { forEachNode, resolveTargetNodes, runOnNode } from "./ssh.js";
+import { forEachNode, resolveTargetNodes, runCommandOnNode } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";
 
 const STARTUP_TIMEOUT_MS: Millis = 30_000;
@@ -34,10 +35,16 @@ const STARTUP_TIMEOUT_MS: Millis = 30_000;
 export const DAEMON_COMMANDS: Commands = {
   start: serviceCommand(
     "start",
-    "Start quorated on the given nodes (default: this node) and wait until it responds.",
+    "Start quorated on the given nodes (default: this node) and wait until it responds, or withdraw their stop.",
     start,
   ),
-  stop: serviceCommand("stop", "Move all resources off the given nodes (default: this node) and stop quorated.", stop),
+  stop: {
+    arguments: "[nodes...]",
+    summary:
+      "Move all resources off the given nodes (default: this node) and stop quorated. Ctrl-C withdraws the stop.",
+    options: [{ flags: "--all", summary: "Stop all nodes together, and each service where it runs." }],
+    run: async (call) => (await import("./stop.js")).stopNodes(call),
+  },
   restart: serviceCommand(
     "restart",
     "Restart quorated on the given nodes (default: this node), leaving the resources running.",
@@ -98,50 +105,55 @@ function serviceCommand(verb: string, summary: string, action: ServiceAction): C
     options: [{ flags: "--all", summary: "Apply to all nodes, over SSH." }],
     run: async (call) => {
       const { args, session } = call;
-      const isStopping = verb === "stop" || verb === "restart";
-      await approveAction(call, verb);
-      if (call.options.all !== true && args.every((node) => node === machineName())) {
-        await action(call, localService());
-        return ExitCode.ok;
+      const isAll = call.options.all === true;
+      const isLocal = !isAll && args.every((node) => node === machineName());
+      const withdrawal = verb === "start" ? await findWithdrawal(session, isAll ? undefined : args) : undefined;
+      const description = `${verb} quorated on ${isAll ? "all nodes" : args.join(", ") || "this node"}`;
+      await session.approve([{ kind: "local", description }, ...(withdrawal ? [withdrawal] : [])]);
+      const { includesSelf, others } = isLocal
+        ? { includesSelf: true, others: [] }
+        : await resolveTargetNodes(session, isAll ? [] : args);
+      if (withdrawal) {
+        await session.requestLive(withdrawal);
+        session.info(`withdrew the stop of ${withdrawal.nodes.join(", ")}`);
       }
-      const { includesSelf, others } = await resolveTargetNodes(session, call.options.all === true ? [] : args);
       if (includesSelf) await action(call, localService());
-      return forEachNode(session, others, async (remoteNode) => {
-        const result = await runOnNode(remoteNode, `quorate ${isStopping ? "--force " : ""}cluster ${verb}`);
-        for (const line of splitLines(result.stderr)) session.terminal.printError(`${remoteNode.node}: ${line}`);
-        return result.code === 0;
-      });
+      // The approval covers all nodes, so the restarts on the other nodes are forced.
+      const line = `${verb === "restart" ? "--force " : ""}cluster ${verb}`;
+      const remaining = others.filter(({ node }) => !withdrawal?.nodes.includes(node));
+      return forEachNode(session, remaining, (remoteNode) => runCommandOnNode(session, remoteNode, line));
     },
   };
 }
 
-/** Covers all nodes at once, so the commands that run on other nodes are forced. */
-async function approveAction({ args, options, session }: Invocation, verb: string): Promise<void> {
-  const targets = options.all === true ? "all nodes" : args.join(", ") || "this node";
-  const changes: Change[] = [{ kind: "local", description: `${verb} quorated on ${targets}` }];
-  // A daemon that does not answer must not prevent its own stop.
-  const state = verb === "stop" && (await isDaemonReachable()) && (await session.liveState().catch(() => undefined));
-  if (state) {
-    const named = options.all === true ? Object.keys(state.membership.nodes) : args;
-    changes.push({ kind: "stop-nodes", nodes: named.length > 0 ? named : [state.self] });
-  }
-  await session.approve(changes);
+/** Returns the request that withdraws the pending stops of these nodes: by default this one, and without a list all. */
+async function findWithdrawal(
+  session: Session,
+  names: readonly string[] | undefined,
+): Promise<RequestOf<"withdraw-stop"> | undefined> {
+  const state = await reachableState(session);
+  if (!state) return undefined;
+  const named = names?.length === 0 ? [state.self] : (names ?? stoppingMembers(state.status));
+  const nodes = named.filter((node) => isWithdrawable(state.status, node));
+  return nodes.length > 0 ? { kind: "withdraw-stop", nodes } : undefined;
+}
+
+async function reachableState(session: Session): Promise<ClusterState | undefined> {
+  return (await isDaemonReachable()) ? session.liveState().catch(ignoring()) : undefined;
 }
 
 async function start({ session }: Invocation, service = localService()): Promise<void> {
   if (await isDaemonReachable()) {
-    session.info("quorated is already running");
+    const state = await reachableState(session);
+    if (state && stopPhaseOf(state.status, state.self) === "signalled")
+      throw commandFailed(
+        "quorated is stopping after a signal, which cannot be withdrawn; start it when it has exited",
+      );
+    if (!session.hasChanged) session.info("quorated is already running");
     return;
   }
   await service.start((message) => session.info(message));
   session.info(`started quorated ${service.description}`);
-}
-
-async function stop({ session }: Invocation, service = localService()): Promise<void> {
-  if (await isDaemonReachable()) session.info("moving resources off this node");
-  void followShutdown(session);
-  await service.stop();
-  session.info("stopped quorated");
 }
 
 async function restart({ session }: Invocation, service: Service): Promise<void> {

@@ -25,7 +25,7 @@ import type { Service } from "../../../core/scheduler/services.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import { asCommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivityExceptDrains } from "../../operations/activity.js";
+import { describeActivityExceptDrains, type PolledState } from "../../operations/activity.js";
 import { probeAll } from "../../operations/address-probe.js";
 import { type Arrival, trackArrival } from "../../operations/changes/arrival.js";
 import { SwitchTimer } from "../../operations/changes/switches.js";
@@ -48,7 +48,7 @@ type Outcome = Pick<DrillResult, "outcome" | "reason">;
 
 /** The cluster at one poll. */
 interface Snapshot {
-  readonly state: ClusterState;
+  readonly state: PolledState;
   readonly model: StatusModel;
   readonly judgements: readonly Judgement[];
 }
@@ -85,7 +85,7 @@ export class DrillMoves {
     };
     await this.place(moves);
 
-    const describeWork = async (state: ClusterState) => {
+    const describeWork = async (state: PolledState) => {
       await this.renew();
       const judgements = judgeEachService({ ...watch, awaitsOperations: true }, state, Date.now());
       const snapshot = { state, judgements, model: buildStatusModel(state, Date.now()) };

@@ -31,7 +31,12 @@ import {
   unsafe,
 } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivity, describeActivityExceptDrains } from "../../operations/activity.js";
+import {
+  describeActivity,
+  describeActivityExceptDrains,
+  type PolledState,
+  withActivity,
+} from "../../operations/activity.js";
 import { probeAll, probeNow, probePlanOf } from "../../operations/address-probe.js";
 import { readState, waitFor, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireNode } from "../../operations/object-names.js";
@@ -54,7 +59,7 @@ export const DRILL: Command = {
 async function drill({ args, session, line }: Invocation): Promise<void> {
   const initial = await session.state();
   const node = args[0] === undefined ? undefined : requireNode(initial, args[0]);
-  requireReady(initial);
+  requireReady(await withActivity(session, initial));
   const state = await stateWithFreshFindings(session);
   const view = viewOf(state);
   const plan = planDrill(state, node, Date.now(), session.options.force);
@@ -86,7 +91,7 @@ function viewOf(state: ClusterState): ClusterView {
   return buildStatusModel(state, Date.now()).view;
 }
 
-function requireReady(state: ClusterState): void {
+function requireReady(state: PolledState): void {
   if (!mayRunResources(buildStatusModel(state, Date.now())))
     throw new CommandError(ExitCode.noQuorum, "this partition has no quorum; see `crm status`");
   const activity = describeActivity(state);

@@ -12,6 +12,7 @@ import type { Readable } from "node:stream";
 import type { NodeName } from "../../../core/model/names.js";
 import { CommandError, errorLines, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { splitLines } from "../../common/output.js";
 import type { Session } from "../../operations/session.js";
 import { machineName } from "./local-identity.js";
 import { readNodeConfig } from "./node-files.js";
@@ -74,6 +75,13 @@ function readLocalMembership() {
 /** Runs a shell command on another node. */
 export function runOnNode({ node, address }: RemoteNode, shellCommand: string, input?: Buffer): Promise<ProcessResult> {
   return runOverSsh(["-o", `HostName=${address}`, "-o", `HostKeyAlias=${node}`, node], shellCommand, input);
+}
+
+/** Runs `quorate ARGUMENTS` on another node, relays its messages, and returns whether it has succeeded. */
+export async function runCommandOnNode(session: Session, remoteNode: RemoteNode, args: string): Promise<boolean> {
+  const result = await runOnNode(remoteNode, `quorate ${args}`);
+  for (const line of splitLines(result.stderr)) session.terminal.printError(`${remoteNode.node}: ${line}`);
+  return result.code === 0;
 }
 
 /** Runs a shell command over ssh. `destination` holds the ssh arguments that select the host. */

@@ -118,7 +118,7 @@ export async function reportOutcome(call: CommandContext): Promise<void> {
   const { session } = call;
   if (session.unreviewedSetups.length > 0)
     await (await import("../setup/review.js")).reviewSetups(call, session.unreviewedSetups);
-  if (!session.options.wait || !session.hasChanged) return;
+  if (!session.options.wait || !session.hasChanged || session.isResultChecked) return;
   await (await import("../../operations/changes/result.js")).requireResult(session);
 }
 

@@ -1,18 +1,18 @@
 /** The last step of a change that adds or alters set-ups: says whether they serve clients. It undoes nothing. */
 
 import { subjectsOf } from "../../../core/change/consequence.js";
-import { firstVerdict, judgeEachService, unfinishedOperations } from "../../../core/change/verdict.js";
+import { firstVerdict, judgeEachService } from "../../../core/change/verdict.js";
 import { includesAny, planResult, type Watch } from "../../../core/change/watch.js";
+import { allResources } from "../../../core/cib/configuration.js";
 import { listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { currentView } from "../../../core/scheduler/current.js";
-import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { describeSuspension, unmonitoredNodes } from "../../../core/scheduler/suspension.js";
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { isAbsence } from "../../../core/services/faults.js";
-import { describeActivity, withoutDrainingStops } from "../../operations/activity.js";
+import { describeActivity, type PolledState, withoutDrainingStops } from "../../operations/activity.js";
 import { waitUntilDelivered } from "../../operations/changes/switches.js";
 import { readState } from "../../operations/changes/wait.js";
 import { requireServed } from "../../operations/changes/watch.js";
@@ -47,7 +47,7 @@ export function reviewSetups(
     const ids = setups.flatMap(({ resources }) => resources.map(({ id }) => id));
     const addresses = setups.flatMap(({ vips }) => vips.map(({ id }) => id));
     const watch = planResult(committed, committed, { ids: addresses }, Date.now());
-    const describeWork = (state: ClusterState) => describeOwnWork(watch, state, ids);
+    const describeWork = (state: PolledState) => describeOwnWork(watch, state, ids);
     await waitUntilDelivered(session, describeWork, {
       ids: addresses,
       prefix: PREFIX,
@@ -88,7 +88,7 @@ function warnOfUnmonitored(session: Session, state: ClusterState, servers: reado
 }
 
 /** Returns what these resources are waiting for. Neither a drain nor work on other resources delays a set-up. */
-function describeOwnWork(watch: Watch, state: ClusterState, ids: readonly ResourceId[]): string | undefined {
+function describeOwnWork(watch: Watch, state: PolledState, ids: readonly ResourceId[]): string | undefined {
   if (state.dc === undefined) return describeActivity(state);
   const verdict = firstVerdict(judgeEachService({ ...watch, awaitsOperations: true }, state, Date.now()), ["pending"]);
   if (verdict.kind === "pending") return verdict.reason;
@@ -101,15 +101,14 @@ function describeOwnWork(watch: Watch, state: ClusterState, ids: readonly Resour
  * node that drains connections count.
  */
 export function describeOwnActivity(
-  state: ClusterState,
+  state: PolledState,
   ids: readonly ResourceId[],
   drains: "await" | "ignore",
 ): string | undefined {
-  const activity = describeActivity(state);
-  if (!activity) return undefined;
-  const run = runScheduler(inputWithSecrets(state, Date.now()));
-  const operations = unfinishedOperations(run);
+  const { text, operations } = state.work;
+  if (!operations) return text || undefined;
   const awaited = drains === "await" ? operations : withoutDrainingStops(state, operations);
+  const configured = new Set(allResources(state.revision.configuration).map(({ id }) => id));
   const subjects = awaited.map(({ resource }) => primitiveId(resource));
-  return subjects.some((id) => ids.includes(id) || !run.settings.resourcesById.has(id)) ? activity : undefined;
+  return subjects.some((id) => ids.includes(id) || !configured.has(id)) ? text : undefined;
 }

@@ -6,7 +6,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { constraintWarnings, watchdogWarnings } from "../../../status/cluster/ticket-warnings.js";
 import { commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivity } from "../../operations/activity.js";
+import { describeActivity, type PolledState } from "../../operations/activity.js";
 import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import type { Command, CommandOption, Invocation } from "../command.js";
 import type { TicketCommand } from "./ticket.js";
@@ -78,7 +78,7 @@ function arbitrationOf({ status }: ClusterState, ticket: string) {
   return findTicket(status.tickets, ticket)?.arbitration;
 }
 
-function describeProgress(state: ClusterState, ticket: string, site: string): string | undefined {
+function describeProgress(state: PolledState, ticket: string, site: string): string | undefined {
   if (state.dc === undefined) return describeActivity(state);
   const { holder, target, problem } = arbitrationOf(state, ticket) ?? {};
   if (holder === site) return site === state.cluster ? describeActivity(state) : undefined;

@@ -36,7 +36,7 @@ import { type BackendServer, backendServers } from "../../../status/health/backe
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivity } from "../activity.js";
+import { withActivity } from "../activity.js";
 import { refreshComparisons, stateWithFreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
 import { runTrials } from "./trials.js";
@@ -120,8 +120,8 @@ async function predict(
   const isUrgent = changes.some(isEmergency);
   if (!force && !isTool && !isUrgent && (isUnplannedStop || startsSomething)) {
     // The previous command of a script may still be starting something that this change relies on.
-    if (isUnplannedStop && describeActivity(state) !== undefined)
-      await waitUntilQuiet(session, describeActivity, SETTLE_TIMEOUT_MS).catch(ignoring());
+    if (isUnplannedStop && (await withActivity(session, state)).work.text)
+      await waitUntilQuiet(session, ({ work }) => work.text || undefined, SETTLE_TIMEOUT_MS).catch(ignoring());
     state = await stateWithFreshReadiness(session);
     if (addressMoves(viewOf(initial), impact).length > 0) state = await refreshComparisons(session);
     if (!deepEqual(state, initial)) impact = predictImpact(state, changes, [], Date.now());

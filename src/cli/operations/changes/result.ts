@@ -19,7 +19,7 @@ import { describeActivity, describeActivityExceptDrains } from "../activity.js";
 import type { Session } from "../session.js";
 import { awaitArrivals } from "./arrival.js";
 import { waitUntilDelivered } from "./switches.js";
-import { readState, waitUntilQuiet } from "./wait.js";
+import { pollState, readState, waitUntilQuiet } from "./wait.js";
 import { requireServed } from "./watch.js";
 
 const PREFIX = "the change was made, but";
@@ -33,6 +33,9 @@ export async function requireResult(session: Session): Promise<void> {
   const view = before && impact.some(({ kind }) => kind === "move") ? viewOf(before) : undefined;
   const moves = view ? addressMoves(view, impact) : [];
   const arrivals = { ids: subjectsOf(impact, ...ARRIVALS), prefix: PREFIX };
+  // The command has announced that no view will have quorum.
+  if (impact.some(({ kind }) => kind === "lose-quorum"))
+    return requireCarriedOut(session, await waitUntilQuiet(session, ({ work }) => work.text || undefined), PREFIX);
   if (!before || !view || moves.length === 0)
     return requireIdleResult(session, await waitUntilDelivered(session, describeActivity, arrivals));
 
@@ -52,7 +55,7 @@ export async function requireResult(session: Session): Promise<void> {
       failed.map(({ move }) => move),
     );
   try {
-    const state = await readState(session);
+    const state = await pollState(session);
     await requireIdleResult(session, describeActivity(state) ? await waitUntilQuiet(session, describeActivity) : state);
   } catch (error) {
     if (error instanceof Interrupted || asCommandError(error).exitCode !== ExitCode.error) throw error;

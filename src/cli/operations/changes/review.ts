@@ -208,6 +208,7 @@ async function printPrediction(
 /** Returns whether a script must accept the consequence with `--yes`, because it is easy to cause unawares. */
 function needsConsent(consequence: Consequence): boolean {
   if (consequence.kind === "worse-node") return true;
+  if ("isUnasked" in consequence && consequence.isUnasked) return true;
   if (consequence.kind === "stop") return consequence.deletesService === true && consequence.successor === undefined;
   if (consequence.kind === "deferred-stop") return consequence.deletesService;
   if (consequence.kind === "drop-address") return consequence.isInSetup;
@@ -219,7 +220,7 @@ async function ask(session: SessionServices, { question, notice }: Confirmation)
 }
 
 async function validate(session: SessionServices, changes: readonly Change[]): Promise<void> {
-  // A forced operation runs on the local node, so the DC cannot validate it.
+  // A forced operation runs on the local node, and a signal replaces a stop that the DC refuses.
   const isForDc = (change: Change): change is Request =>
     !["local", "stop-nodes", "force-operation"].includes(change.kind);
   for (const request of changes.filter(isForDc)) await session.validate(request);

@@ -4,7 +4,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { listDrains } from "../../../status/resources/drains.js";
 import { asCommandError, CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { awaitsUnit, describeActivity } from "../activity.js";
+import { awaitsUnit, describeActivity, type PolledState, withActivity } from "../activity.js";
 import { drainReporter } from "../drain-progress.js";
 import type { SessionServices } from "../session-services.js";
 
@@ -12,14 +12,14 @@ const POLL_MS: Millis = 100;
 /** A pause is this many times as long as the poll before it, which leaves the CPU to the work that is awaited. */
 const PAUSE_FACTOR = 9;
 const SOFT_TIMEOUT_MS: Millis = 300_000;
-/** A node's view lags behind the DC's, so a single idle state proves little. */
+/** What has just started may still report something that causes more work, such as the first result of a check. */
 const QUIET_MS: Millis = 1000;
 /** Long enough for the local daemon to restart and rejoin. */
 const RECONNECT_MS: Millis = 30_000;
 const ANNOUNCE_MS: Millis = 10_000;
 
 /** Returns what is still missing, or undefined if nothing is. It is called once for each state, in order. */
-export type DescribeWork = (state: ClusterState) => string | undefined | Promise<string | undefined>;
+export type DescribeWork = (state: PolledState) => string | undefined | Promise<string | undefined>;
 
 interface WaitOptions {
   /** For how long nothing must be missing. */
@@ -30,6 +30,8 @@ interface WaitOptions {
   readonly timeoutMs?: Millis | undefined;
   /** Whether to tell the user what is missing after ten seconds. */
   readonly announces?: boolean;
+  /** Whether to wait for a local daemon that has gone away. True by default. */
+  readonly reconnects?: boolean;
 }
 
 export class TimedOut extends CommandError {
@@ -46,14 +48,14 @@ export function waitFor(
   session: SessionServices,
   describeWork: DescribeWork,
   options: WaitOptions = {},
-): Promise<ClusterState> {
+): Promise<PolledState> {
   const wait = () => poll(session, describeWork, options);
   // A tool may run in the tool server, whose signals are not meant for it.
   return session.options.isTool ? wait() : session.interruption.catching(wait);
 }
 
-async function poll(session: SessionServices, describeWork: DescribeWork, options: WaitOptions): Promise<ClusterState> {
-  const { holdMs = 0, softTimeoutMs = SOFT_TIMEOUT_MS, timeoutMs } = options;
+async function poll(session: SessionServices, describeWork: DescribeWork, options: WaitOptions): Promise<PolledState> {
+  const { holdMs = 0, softTimeoutMs = SOFT_TIMEOUT_MS, timeoutMs, reconnects = true } = options;
   const { now, sleep } = session.clock;
   const startedAt = now();
   let limitMs = timeoutMs ?? softTimeoutMs;
@@ -63,7 +65,10 @@ async function poll(session: SessionServices, describeWork: DescribeWork, option
   // A daemon that has never answered is not restarting.
   for (let hasAnswered = session.hasChanged; ; hasAnswered = true) {
     const readAt = now();
-    const state = await readState(session, hasAnswered ? Math.min(RECONNECT_MS, startedAt + limitMs - readAt) : 0);
+    const state = await pollState(
+      session,
+      hasAnswered && reconnects ? Math.min(RECONNECT_MS, startedAt + limitMs - readAt) : 0,
+    );
     const work = await describeWork(state);
     const elapsedMs = now() - startedAt;
     if (timeoutMs === undefined && hasOwnLimit(state)) limitMs = Math.ceil(elapsedMs) + softTimeoutMs;
@@ -105,14 +110,20 @@ export async function readState(session: SessionServices, reconnectMs = RECONNEC
   }
 }
 
+/** Returns the result of `readState` with the DC's activity. */
+export async function pollState(session: SessionServices, reconnectMs?: Millis): Promise<PolledState> {
+  const state = await readState(session, reconnectMs);
+  return session.interruption.race(() => withActivity(session, state));
+}
+
 /** Returns the state once the work has stayed done for a second (see `waitFor`). Reports the drains that delay it. */
 export function waitUntilQuiet(
   session: SessionServices,
   describeWork: DescribeWork,
   timeoutMs?: Millis,
-): Promise<ClusterState> {
+): Promise<PolledState> {
   const reportDrains = drainReporter(session);
-  const describeAndReport = async (state: ClusterState) => {
+  const describeAndReport = async (state: PolledState) => {
     const work = await describeWork(state);
     if (work) reportDrains(state);
     return work;

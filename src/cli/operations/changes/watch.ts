@@ -22,7 +22,7 @@ import { assessServices } from "../../../core/services/assessment.js";
 import { NO_REPEATS, requestsToRepeat, type Survey } from "../../../core/survey/survey.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { commandFailed, ignoring } from "../../common/command-error.js";
-import { describeActivity } from "../activity.js";
+import { describeActivity, type PolledState } from "../activity.js";
 import { type ProbeRound, probeAll, probeNow, surveyHolder } from "../address-probe.js";
 import type { SessionServices } from "../session-services.js";
 import { SwitchTimer } from "./switches.js";
@@ -82,7 +82,7 @@ interface ResultOptions {
   /** Selects the services whose outage fails the command. By default, all do. */
   readonly mustServe?: (service: JudgedService) => boolean;
   /** Replaces the activity of the whole cluster as the work that delays a verdict. */
-  readonly describeWork?: (state: ClusterState) => string | undefined;
+  readonly describeWork?: (state: PolledState) => string | undefined;
   readonly softTimeoutMs?: Millis;
 }
 
@@ -100,7 +100,7 @@ export async function requireServed(
   const describeDoubt = trackVerdicts(session, watch);
   const switches = new SwitchTimer(session);
   let judgements: readonly Judgement[] = [];
-  const judge = (state: ClusterState) => {
+  const judge = (state: PolledState) => {
     judgements = switches
       .amend(watch.before, state, judgeEachService(watch, state, Date.now()))
       .map(withoutWaitForQuorum);

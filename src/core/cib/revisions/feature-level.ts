@@ -33,6 +33,9 @@ export const FEATURES: readonly Feature[] = [
     path: ["configuration", "**", "pcmk_host_map"],
     except: /^(?!.*\\[\s;:=\\])/s,
   },
+  { level: 3, name: "the question whether the DC is idle", path: ["request", "get-activity"] },
+  { level: 3, name: "a stop on request", path: ["request", "stop-nodes"] },
+  { level: 3, name: "the withdrawal of a stop", path: ["request", "withdraw-stop"] },
 ];
 
 /** Returns the level of a build that has these features. */

@@ -10,11 +10,11 @@ import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { memberNames } from "../../membership/view.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { memoize } from "../../model/records.js";
+import { stopsEndQuorum } from "../../quorum/stranded-members.js";
 import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
-import { isQuorate, newestRevision } from "../context/queries.js";
+import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
 import { isOverruled } from "../peers/generations.js";
 import { isRemoved } from "../peers/removal.js";
-import { strandedByShutdowns } from "../quorum/departures.js";
 import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
 import type { StepContext } from "./state.js";
 
@@ -23,12 +23,16 @@ const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalle
 export function currentSchedulerInput(context: StepContext): ScheduleInput {
   const { revision } = context.dc.replication;
   const configuration = withSecretValues(revision);
+  const hasWitnessFailed = Boolean(context.state.quorum.witness.lastError);
   return {
     configuration:
       isRemoved(context.state) || yieldsToSurvivors(context) ? withStopPolicy(configuration) : configuration,
     status: withImpliedStandby(context),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
+    ...(stopsEndQuorum(context.state.status, currentMembershipConfig(context.state), hasWitnessFailed) && {
+      losesQuorum: true,
+    }),
     ...leaseInput(
       context.state.status,
       context.state.membershipConfig,
@@ -62,7 +66,6 @@ const withStopPolicy = memoize((configuration: Configuration): Configuration => 
  * Returns the status with these nodes in standby, so that the scheduler probes them but places nothing there:
  * - A node whose membership is not committed. One that already runs resources is exempt: a DC that knew its
  *   membership to be committed placed them there.
- * - A member that a shutdown will leave without quorum. Its watchdog would reset it in the middle of a slow stop.
  * - A member that the survivors of forced quorum may still count as off.
  * - A node that was removed.
  */
@@ -72,10 +75,9 @@ function withImpliedStandby(context: StepContext): ClusterStatus {
   const committed = previousMembership ?? membership ?? context.state.membershipConfig;
   const isViewExcluded = isOverruled(context.state) || isRemoved(context.state);
   const countedAsOff = isViewExcluded ? memberNames(context.dc.view) : confirmedOffNodes(committed);
-  const evacuated = [...strandedByShutdowns(context), ...countedAsOff];
-  const standby = [...findUncommittedMembers(context), ...evacuated].flatMap((node) => {
+  const standby = [...findUncommittedMembers(context), ...countedAsOff].flatMap((node) => {
     const nodeStatus = status.nodes[node];
-    if (nodeStatus?.state !== "member" || !(evacuated.includes(node) || runsNothing(nodeStatus))) return [];
+    if (nodeStatus?.state !== "member" || !(countedAsOff.includes(node) || runsNothing(nodeStatus))) return [];
     return [[node, { ...nodeStatus, attributes: { ...nodeStatus.attributes, standby: "on" } }] as const];
   });
   if (standby.length === 0) return status;

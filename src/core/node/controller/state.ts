@@ -35,6 +35,8 @@ export interface ControllerDcSlice {
   readonly rescheduleReason: string | undefined;
   /** The scheduler run whose result is outstanding. */
   readonly schedulerRun: SchedulerRequest | undefined;
+  /** False from the request of a scheduler run until a result is used. A wait for absent nodes postpones that. */
+  readonly isPlanned: boolean;
   /** The input of the last scheduler run. */
   readonly lastSchedulerInput: ScheduleInput | undefined;
   readonly revalidation: Revalidation | undefined;
@@ -71,6 +73,7 @@ export function initialControllerDcState(now: Now): ControllerDcSlice {
     warnings: [],
     rescheduleReason: undefined,
     schedulerRun: undefined,
+    isPlanned: false,
     lastSchedulerInput: undefined,
     revalidation: undefined,
     repairableFailures: [],

@@ -120,7 +120,7 @@ function finishTransition(context: StepContext, transition: Transition): void {
 }
 
 function startSchedulerRun(context: StepContext, reason: string): void {
-  setControllerState(context, { rescheduleReason: undefined });
+  setControllerState(context, { rescheduleReason: undefined, isPlanned: false });
   recordUncommittedMembers(context);
   const input = currentSchedulerInput(context);
   // no-quorum-policy is suspended. The end of the wait, or the next view, runs the scheduler again.
@@ -238,7 +238,7 @@ function startTransition(context: StepContext, plan: TransitionPlan, run: Schedu
     action.kind === "fence" && action.action !== "on" ? [action.node] : [],
   );
   driveFencer(context, { kind: "scheduled", targets: fenceTargets });
-  setControllerState(context, { recheckAt: context.now.mono + recheckDelayMs(context, plan) });
+  setControllerState(context, { isPlanned: true, recheckAt: context.now.mono + recheckDelayMs(context, plan) });
   logNewWarnings(context, plan);
   publishRetries(context, plan.retries);
   pruneStartDelays(context, plan.graph.actions);

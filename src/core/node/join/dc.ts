@@ -15,6 +15,7 @@
 
 import { mergeHolders } from "../../cib/addresses/address-holders.js";
 import { confirmedOffNodes } from "../../cib/membership/membership-config.js";
+import { STOP_ATTRIBUTE } from "../../cib/node-stops.js";
 import {
   migrationsUnknownToSource,
   reprobeChanges,
@@ -196,7 +197,7 @@ function mergeNodeStatuses(context: StepContext, replicas: readonly ClusterStatu
  */
 function statusOfMember(reported: NodeStatus, lastKnown: NodeStatus | undefined): NodeStatus {
   if (!lastKnown?.restartTimeoutMs || lastKnown.incarnation === reported.incarnation) return reported;
-  const { shutdown: _shutdown, ...kept } = lastKnown.attributes;
+  const { shutdown: _shutdown, [STOP_ATTRIBUTE]: _request, ...kept } = lastKnown.attributes;
   return { ...pick(lastKnown, "conditions"), ...reported, attributes: { ...kept, ...reported.attributes } };
 }
 

@@ -258,6 +258,9 @@ function describeRequest(request: Request): CommandSummary {
       return { ...base, request: request.change.kind, comment: request.comment };
     case "force-quorum":
       return { ...base, names: request.nodes, comment: request.comment };
+    case "stop-nodes":
+    case "withdraw-stop":
+      return { ...base, names: request.nodes };
     case "change-membership":
       return { ...base, names: request.edits.map((edit) => edit.kind), comment: request.comment };
     case "fence":

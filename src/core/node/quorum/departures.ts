@@ -20,16 +20,3 @@ export function strandedBy(
     witnessVotes,
   });
 }
-
-/**
- * Returns the members with an armed watchdog that the shutdowns in progress will leave without quorum. It counts on a
- * witness that has not failed: a vote that is merely late must not stop the resources.
- */
-export function strandedByShutdowns(context: StepContext): readonly NodeName[] {
-  const witnessVotes = context.state.quorum.witness.lastError ? 0 : Number.POSITIVE_INFINITY;
-  return strandedBy(context, membersShuttingDown(context), witnessVotes);
-}
-
-export function membersShuttingDown({ state, dc }: StepContext): readonly NodeName[] {
-  return memberNames(dc.view).filter((node) => state.status.nodes[node]?.attributes.shutdown !== undefined);
-}

@@ -18,6 +18,7 @@ import {
 import { confirmCurrentRevision, findWriteObstacle, isWriting } from "../config/commit.js";
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
+import { replyToClient } from "../context/reply.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { distributeContents, needsDistribution } from "../files/distribution.js";
 import { changeFiles, reloadResource } from "../files/requests.js";
@@ -26,6 +27,7 @@ import { relayTrial } from "../readiness/trials.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { compareStandbys } from "../standbys/schedule.js";
 import { switchTicket } from "../tickets/requests.js";
+import { currentActivity } from "./activity.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
 import { answerValidation, refuse, requestClient, runJournaled } from "./common.js";
 import { editConfiguration, replaceConfiguration, restoreBackup, updateSecret } from "./configuration.js";
@@ -34,6 +36,7 @@ import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
 import { forceQuorum } from "./forced-quorum.js";
 import { guardRequest } from "./guard.js";
 import { relayToMember } from "./host-tasks.js";
+import { stopNodes, withdrawStop } from "./node-stops.js";
 import { clearResourceHistory, failResource, type MoveRequest, moveResource, restartResource } from "./resources.js";
 import type { StepContext } from "./state.js";
 import { changeTicket } from "./tickets.js";
@@ -41,6 +44,10 @@ import { setRequestsDcState } from "./writer.js";
 
 /** Handles a request from a client on any node, or queues it until the DC is ready for it. */
 export function handleDcRequest(context: StepContext, queued: QueuedRequest): void {
+  if (queued.request.kind === "get-activity") {
+    replyToClient(context, requestClient(queued), { kind: "activity", ...currentActivity(context) });
+    return;
+  }
   const busy = context.dc.phase !== "ready" || (isWriting(context) && writesConfiguration(context, queued.request));
   if (busy) {
     setRequestsDcState(context, { queue: [...context.dc.requests.queue, queued] });
@@ -138,6 +145,7 @@ function executeRequest(
   const client = requestClient(queued);
   switch (request.kind) {
     case "get-state":
+    case "get-activity":
     case "get-history":
     case "get-journal":
     case "get-join-tokens":
@@ -189,6 +197,10 @@ function executeRequest(
       return forceQuorum(context, queued, request);
     case "cancel-wait-for-all":
       return cancelWaitForAll(context, client);
+    case "stop-nodes":
+      return stopNodes(context, client, request);
+    case "withdraw-stop":
+      return withdrawStop(context, client, request);
     default:
       return assertNever(request);
   }

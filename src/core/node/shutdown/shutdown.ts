@@ -1,12 +1,14 @@
 /**
  * Clean shutdown of a node.
  *
- * The node requests shutdown from the DC, which sets its `shutdown` attribute so that the scheduler moves its resources
- * away. When the cluster is idle and no managed resource is active on the node, the DC marks it as left and grants the request.
+ * The DC marks a node (cib/node-stops.ts) when its daemon has got a signal, or at an administrator's request. The scheduler
+ * then moves its resources away. When the cluster is idle and the node may leave (planner/departures.ts), the DC records
+ * it as `left` and grants the shutdown.
  * If a stop fails while the whole partition shuts down, the node exits without leaving, and so stays unclean.
  */
 
 import { isDrainingStop } from "../../cib/agent-traits.js";
+import { markStop, type StopPhase, stopPhaseOf, stoppingMembers } from "../../cib/node-stops.js";
 import {
   pendingMigrationsTo,
   reprobeChanges,
@@ -15,11 +17,12 @@ import {
 } from "../../cib/operations/migrations.js";
 import { lockAttributes } from "../../cib/shutdown-locks.js";
 import type { NodeStatus } from "../../cib/status.js";
+import type { StatusChange } from "../../cib/status-changes.js";
 import { actingView } from "../../membership/membership.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
+import { activeInstancesOn, findDepartures, remainingInstances } from "../../planner/departures.js";
 import { checkedView, tryView } from "../../scheduler/checked-view.js";
-import { type ClusterView, type InstanceView, instanceViews } from "../../scheduler/current.js";
 import type { Activity } from "../../scheduler/observe/observation.js";
 import { abortTransition } from "../controller/abort.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
@@ -29,18 +32,34 @@ import { disarmWatchdog } from "../fencer/watchdog.js";
 import { recordLocalEvent, writeJournal } from "../journal/replication.js";
 import { unextendedAddresses } from "../leases/addresses.js";
 import { leaveSilently } from "../peers/membership.js";
-import { membersShuttingDown, strandedByShutdowns } from "../quorum/departures.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./state.js";
 import { setSharedState, setShutdownDcState, setShutdownState } from "./writer.js";
 
 export function beginShutdown(context: StepContext): void {
   if (context.state.stopping) return;
-  setSharedState(context, { stopping: true });
-  recordLocalEvent(context, { kind: "stopping" });
+  commitToShutdown(context);
   context.trace("info", "node.shutdown-started", {}, "shutting down: waiting for resources to stop or move");
   const view = actingView(context.state.membership);
   if (view) context.send([view.id.node], { kind: "request-shutdown", view: view.id });
+}
+
+/**
+ * Makes a requested stop final once the DC has recorded the node as `left`. That ends its mark, and the view may end
+ * before the grant arrives.
+ */
+export function observeOwnDeparture(context: StepContext, changes: readonly StatusChange[]): void {
+  const hasLeft = changes.some(
+    (each) => each.kind === "node" && each.node === context.self && each.status.state === "left",
+  );
+  if (!hasLeft || context.state.stopping) return;
+  setShutdownState(context, { isRequested: true });
+  commitToShutdown(context);
+}
+
+function commitToShutdown(context: StepContext): void {
+  setSharedState(context, { stopping: true });
+  recordLocalEvent(context, { kind: "stopping" });
 }
 
 /**
@@ -62,13 +81,7 @@ export function prepareShutdown(context: StepContext, node: NodeName): void {
     setShutdownDcState(context, { earlyShutdownRequests: [...context.dc.shutdown.earlyShutdownRequests, node] });
     return;
   }
-  const set = { shutdown: String(Math.floor(context.now.wall / 1000)) };
-  changeStatus(context, [{ kind: "attributes", node, set, remove: [] }], { kind: "nothing" });
-  const stranded = strandedByShutdowns(context);
-  if (stranded.length > 0) {
-    const text = `stopping all resources: without ${node}, ${stranded.join(", ")} would be reset for lack of quorum`;
-    context.trace("warn", "dc.stopping-before-quorum-loss", { node, stranded }, text);
-  }
+  changeStatus(context, [markStop(node, "signalled", context.now.wall)], { kind: "nothing" });
   abortTransition(context, cause("shutdown", [node], `${node} requested shutdown`));
 }
 
@@ -92,26 +105,34 @@ export function completeShutdown(context: StepContext): void {
   writeJournal(context);
   context.trace("info", "node.left", {}, "left the cluster");
   disarmWatchdog(context);
-  const { outdated } = context.state.shutdown;
+  const { outdated, isRequested } = context.state.shutdown;
   context.emit(
     outdated
       ? { kind: "exit", code: "outdated", reason: outdated, final: true }
-      : { kind: "exit", code: "shutdown", reason: "shutdown requested" },
+      : { kind: "exit", code: "shutdown", reason: "shutdown requested", ...(isRequested && { isRequested }) },
   );
 }
 
-/** Grants shutdown to one node on which nothing is active, the DC last. Call only when the cluster is idle. */
+/**
+ * Lets the nodes go that may leave: those of a request together, others one at a time, and the DC last. Call only when
+ * the cluster is idle.
+ */
 export function grantNextShutdown(context: StepContext): void {
-  const status = context.state.status;
-  const drained = membersShuttingDown(context)
-    .filter((name) => isDrained(context, name))
-    .sort((a, b) => Number(a === context.self) - Number(b === context.self));
+  const { status } = context.state;
+  const drained = findDepartures(status, (node) => isDrained(context, node)).sort(
+    (a, b) => Number(a === context.self) - Number(b === context.self),
+  );
   const migrations = drained.flatMap((node) => unconfirmedAtTarget(status.nodes, node));
   reprobeAndReplicate(context, migrations);
   if (migrations.length > 0) return;
-  const [node] = drained.filter((name) => !hasIncomingMigrations(context, name));
-  if (node !== undefined) grantShutdown(context, node);
-  else if (drained.length === 0) exitIfStopFailed(context);
+  const free = drained.filter((node) => !hasIncomingMigrations(context, node));
+  const inPhase = (phase: StopPhase) => free.filter((node) => stopPhaseOf(status, node) === phase);
+  const mayAllLeave = free.length === drained.length;
+  const requested = mayAllLeave ? inPhase("requested") : [];
+  const ready = mayAllLeave ? inPhase("held").map((node) => markStop(node, "ready", context.now.wall)) : [];
+  changeStatus(context, ready, { kind: "nothing" });
+  for (const node of requested.length > 0 ? requested : inPhase("signalled").slice(0, 1)) grantShutdown(context, node);
+  if (drained.length === 0) exitIfStopFailed(context);
 }
 
 /**
@@ -120,7 +141,7 @@ export function grantNextShutdown(context: StepContext): void {
  * is a crash. An armed watchdog stays armed, and resets the machine.
  */
 function exitIfStopFailed(context: StepContext): void {
-  const leaving = membersShuttingDown(context);
+  const leaving = stoppingMembers(context.state.status);
   const { nodes } = context.state.status;
   if (
     !context.state.stopping ||
@@ -167,9 +188,7 @@ function isDrained(context: StepContext, node: NodeName): boolean {
   if (pending.some(isDrainingStop)) return false;
   const view = tryView(currentSchedulerInput(context));
   if (!view) return false;
-  const activeInstances = [...activeInstancesOn(view, node), ...awaitingCleanupOn(view, node)].filter(
-    ({ managed, blocked }) => managed || blocked,
-  );
+  const activeInstances = remainingInstances(view, node);
   if (activeInstances.length > 0) {
     const ids = activeInstances.map((instance) => instance.id).join(", ");
     context.trace(
@@ -193,25 +212,6 @@ function recordsLeftRunning(
 ): NodeStatus["operations"] {
   const active = activeInstancesOn(checkedView(currentSchedulerInput(context)), node).map(({ historyId }) => historyId);
   return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => active.includes(resource)));
-}
-
-function activeInstancesOn({ resources }: ClusterView, node: NodeName): InstanceView[] {
-  return resources
-    .flatMap(instanceViews)
-    .filter(({ agent, on }) => agent.class !== "stonith" && on.some((active) => active.node === node));
-}
-
-/** Returns the instances that have migrated away from the node, and still need their stop there. */
-function awaitingCleanupOn(
-  { resources, observation: { instances, nodes } }: ClusterView,
-  node: NodeName,
-): InstanceView[] {
-  const dangling = instances.filter(({ danglingSources }) =>
-    danglingSources.some((each) => nodes[each]?.name === node),
-  );
-  return resources
-    .flatMap(instanceViews)
-    .filter(({ historyId }) => dangling.some((each) => each.historyId === historyId));
 }
 
 /** Marks the node as `left`. The node is allowed to exit once every member has acknowledged that. */

@@ -14,6 +14,8 @@ export type StepContext = Context<NodeState>;
 export interface ShutdownSlice {
   /** Why this node is too old for the cluster's configuration, if that is the reason for stopping. */
   readonly outdated: string | undefined;
+  /** The daemon stops on request, so its supervisor does not know that the exit is wanted. */
+  readonly isRequested: boolean;
   readonly restart: RestartProgress | undefined;
 }
 
@@ -37,6 +39,6 @@ export interface ShutdownDcSlice {
   readonly restartRequests: readonly RestartRequest[];
 }
 
-export const INITIAL_SHUTDOWN_STATE: ShutdownSlice = { outdated: undefined, restart: undefined };
+export const INITIAL_SHUTDOWN_STATE: ShutdownSlice = { outdated: undefined, isRequested: false, restart: undefined };
 
 export const INITIAL_SHUTDOWN_DC_STATE: ShutdownDcSlice = { earlyShutdownRequests: [], restartRequests: [] };

@@ -11,7 +11,14 @@ import {
   handleRestartGranted,
   handleRestartRequest,
 } from "./restart.js";
-import { beginShutdown, completeShutdown, exitIfOutdated, prepareShutdown, shutDownAfterFencing } from "./shutdown.js";
+import {
+  beginShutdown,
+  completeShutdown,
+  exitIfOutdated,
+  observeOwnDeparture,
+  prepareShutdown,
+  shutDownAfterFencing,
+} from "./shutdown.js";
 import { INITIAL_SHUTDOWN_DC_STATE, INITIAL_SHUTDOWN_STATE, type NodeState } from "./state.js";
 
 export const SHUTDOWN = {
@@ -33,6 +40,7 @@ export const SHUTDOWN = {
     },
   },
   messagesFromDc: {
+    "change-status": (context, { changes }) => observeOwnDeparture(context, changes),
     "grant-shutdown"(context) {
       if (context.state.stopping) completeShutdown(context);
     },

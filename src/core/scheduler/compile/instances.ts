@@ -4,6 +4,7 @@ import { isStateless, traitsOf } from "../../cib/agent-traits.js";
 import { checksAffecting } from "../../cib/health/checks.js";
 import { compareHolders } from "../../cib/health/two-node.js";
 import { effectiveValues } from "../../cib/options/attribute-sets.js";
+import { at } from "../../model/collections.js";
 import { addScores, INFINITY, parseScore, type Score } from "../../model/score.js";
 import { hasGlobalCallIds } from "../input.js";
 import type { Activity, FailureBan, ObservedInstance } from "../observe/observation.js";
@@ -244,9 +245,26 @@ function keptWhereActive(instance: ObservedInstance, source: Source): StartRestr
   return { bans: [ban(source, (node) => !isActiveOn(instance, node)), ...noNewPromotion], startBlocked: source };
 }
 
+/**
+ * Returns the restrictions while the stopping nodes still give quorum. Quorate rule: nothing starts or is promoted only to
+ * be stopped for lack of quorum. What runs keeps running, because another node may yet join. A node with an armed watchdog
+ * is emptied at once, or it would be reset in the middle of a slow stop.
+ */
+function departureRestriction({ input, settings }: CompileContext, instance: ObservedInstance): StartRestriction {
+  const source: Source = { kind: "losing-quorum" };
+  const { requires } = instance.resource;
+  const policy = settings.options["no-quorum-policy"];
+  const outlastsQuorum =
+    requires === "nothing" || (requires !== "lease" && (policy === "ignore" || policy === "freeze"));
+  const restriction = outlastsQuorum ? UNRESTRICTED : keptWhereActive(instance, source);
+  const isArmed = (node: number) => Boolean(input.status.nodes[at(settings.nodes, node).name]?.watchdogMs);
+  return { ...restriction, bans: [...restriction.bans, ban(source, isArmed)] };
+}
+
 /** Returns the restrictions that `no-quorum-policy` puts on an instance (Pacemaker Explained, "Cluster Options"). */
 function quorumRestriction(context: CompileContext, instance: ObservedInstance): StartRestriction {
   const { requires, clone } = instance.resource;
+  if (context.input.quorate && context.input.losesQuorum) return departureRestriction(context, instance);
   if (context.input.quorate || requires === "nothing") return UNRESTRICTED;
   const policy = context.settings.options["no-quorum-policy"];
   const source: Source = { kind: "no-quorum", policy };

@@ -68,6 +68,8 @@ export type Source =
   | { readonly kind: "target-role"; readonly role: Role }
   | { readonly kind: "stop-all-resources" }
   | { readonly kind: "no-quorum"; readonly policy: Name }
+  /** The nodes that are stopping take the quorum with them. */
+  | { readonly kind: "losing-quorum" }
   /** Fencing is enabled, but no fence device is configured. */
   | { readonly kind: "no-fence-device" }
   /** `node` shut down while the instance was unmanaged, and nothing has proven a stop since. */

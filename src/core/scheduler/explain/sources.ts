@@ -3,6 +3,7 @@
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { isCliConstraint } from "../../cib/constraints/cli-constraints.js";
 import { faultsOfKind } from "../../cib/health/node-faults.js";
+import { stoppingMembers } from "../../cib/node-stops.js";
 import { setupOfConstraint } from "../../cib/setups/constraint-owner.js";
 import { cleanupCommand, clearCommand, nameInCommand } from "../../cib/setups/resource-names.js";
 import { alternativeToDevice } from "../../cib/validation/fencing.js";
@@ -240,6 +241,10 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
       return describeProperty("stop-all-resources");
     case "no-quorum":
       return { text: publicText`the partition has no quorum (no-quorum-policy=${source.policy})` };
+    case "losing-quorum": {
+      const nodes = formatList(stoppingMembers(context.model.input.status));
+      return { text: publicText`the cluster will lose quorum with the stop of ${nodes}` };
+    }
     case "no-fence-device": {
       const { text: lack, disabled } = describeLackOfDevices(context.model.input.configuration);
       if (disabled[0] !== undefined)

@@ -165,6 +165,7 @@ const GLOBAL_BANS: readonly Source["kind"][] = [
   "target-role",
   "stop-all-resources",
   "no-quorum",
+  "losing-quorum",
   "no-fence-device",
   "ticket",
   "multiple-active",

@@ -1,0 +1,105 @@
+/**
+ * When a stopping node may leave, and what keeps it from leaving. The DC, the prediction and the status share these rules.
+ *
+ * Never: a node leaves on request while another stopping node is not empty. That node may need its vote, or a fencer.
+ */
+
+import { stopPhaseOf, stoppingMembers } from "../cib/node-stops.js";
+import type { ClusterStatus } from "../cib/status.js";
+import { at } from "../model/collections.js";
+import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
+import { publicText } from "../model/public-text.js";
+import { type ClusterView, type InstanceView, instanceViews, observedView } from "../scheduler/current.js";
+import { ExplainContext, type ExplanationPoint } from "../scheduler/explain/context.js";
+import { describeNode, describeRestriction } from "../scheduler/explain/sources.js";
+import type { SchedulerRun } from "../scheduler/pipeline.js";
+
+/** A resource that cannot stop on a stopping node until an administrator acts. */
+export interface StopObstacle {
+  readonly node: NodeName;
+  readonly resource: ResourceId;
+  /** The cause, and its cure if one is known. */
+  readonly reason: string;
+}
+
+/** Returns the stopping members that may leave once the cluster is idle. */
+export function findDepartures(status: ClusterStatus, isEmpty: (node: NodeName) => boolean): NodeName[] {
+  const stopping = stoppingMembers(status);
+  const empty = stopping.filter(isEmpty);
+  // A machine that shuts down cannot wait for an administrator.
+  return empty.filter((node) => empty.length === stopping.length || stopPhaseOf(status, node) === "signalled");
+}
+
+/** Returns the instances that must stop before the node may leave. Unmanaged ones may keep running. */
+export function remainingInstances(view: ClusterView, node: NodeName): InstanceView[] {
+  return [...activeInstancesOn(view, node), ...awaitingCleanupOn(view, node)].filter(
+    ({ managed, blocked }) => managed || blocked,
+  );
+}
+
+export function activeInstancesOn({ resources }: ClusterView, node: NodeName): InstanceView[] {
+  return resources
+    .flatMap(instanceViews)
+    .filter(({ agent, on }) => agent.class !== "stonith" && on.some((active) => active.node === node));
+}
+
+/** Returns the instances that have migrated away from the node, and still need their stop there. */
+function awaitingCleanupOn(
+  { resources, observation: { instances, nodes } }: ClusterView,
+  node: NodeName,
+): InstanceView[] {
+  const dangling = instances.filter(({ danglingSources }) =>
+    danglingSources.some((each) => nodes[each]?.name === node),
+  );
+  return resources
+    .flatMap(instanceViews)
+    .filter(({ historyId }) => dangling.some((each) => each.historyId === historyId));
+}
+
+/** Returns the lasting obstacles of all stopping members. `run` must be one that leaves nothing more to do. */
+export function findStopObstacles(run: SchedulerRun): StopObstacle[] {
+  const { instances, nodes } = run.observation;
+  const context = new ExplainContext(run, false);
+  return stoppingMembers(run.input.status).flatMap((node) => {
+    const remaining = new Set(
+      remainingInstances(observedView(run), node).map(({ historyId }) => primitiveId(historyId)),
+    );
+    return instances.flatMap(({ index, resource: { id }, active }) => {
+      const resource = primitiveId(id);
+      const isHere = remaining.has(resource) && active.some((each) => at(nodes, each.node).name === node);
+      const cause = isHere ? findLastingCause(context, index, []) : undefined;
+      return cause ? { node, resource, reason: withCure(cause) } : [];
+    });
+  });
+}
+
+/** Follows the orders to the instance that holds the others up. Returns undefined if that ends by itself. */
+function findLastingCause(
+  context: ExplainContext,
+  instance: number,
+  seen: readonly number[],
+): ExplanationPoint | undefined {
+  const behind = (other: number | undefined) => {
+    if (other === undefined || seen.includes(other)) return { text: publicText`its order constraints cannot be met` };
+    const cause = findLastingCause(context, other, [...seen, instance]);
+    if (!cause || seen.length > 0) return cause;
+    return { ...cause, text: publicText`${context.name(other)} must stop first, but ${cause.text}` };
+  };
+  const { fixed } = at(context.model.instances, instance);
+  if (fixed?.kind === "immovable") return behind(fixed.waitsFor);
+  if (fixed) {
+    const isPassing = fixed.kind === "migrating" || fixed.kind === "draining" || fixed.kind === "node";
+    return isPassing ? undefined : describeRestriction(context, instance, fixed);
+  }
+  const { blocked } =
+    at(context.run.plan.steps, instance).find(({ operation }) => operation === "demote" || operation === "stop") ?? {};
+  if (blocked?.kind === "order") return behind(blocked.instance);
+  if (blocked?.kind === "cycle") return behind(undefined);
+  return blocked?.kind === "unfenced" ? describeNode(context, blocked.node, "unclean") : undefined;
+}
+
+function withCure({ text, command, needsRepair }: ExplanationPoint): string {
+  return command === undefined
+    ? text
+    : `${text}; ${needsRepair ? "repair that, and " : "to end that, "}run \`${command}\``;
+}
