@@ -11,6 +11,7 @@ import { drawForcedQuorum } from "./forced-quorum.js";
 import { drawCheck, drawHealthChanges, drawLastingFault } from "./health-checks.js";
 import { maintenanceCheck } from "./maintenance.js";
 import type { FuzzOptions } from "./options.js";
+import { plannedCheck } from "./planned.js";
 import { drawProviderCase } from "./providers.js";
 import { drawCheckedSetup, drawFailOpenSetups, drawSetups } from "./setups.js";
 import { drawSidePath } from "./side-paths.js";
@@ -58,6 +59,7 @@ const REMOVED_SHARE = 0.02;
 const SIDE_PATH_SHARE = 0.06;
 const HEALTH_CHECK_SHARE = 0.12;
 const STANDBYS_SHARE = 0.04;
+const PLANNED_SHARE = 0.05;
 const PROVIDER_SHARE = 0.04;
 const LISTENING_SHARE = 0.25;
 
@@ -76,6 +78,8 @@ export function drawTestCase({ seed, nodes, minutes, providers }: FuzzOptions): 
   if (new Random(seed, "maintenance share").chance(MAINTENANCE_SHARE)) return maintenanceCheck(random, nodeCount, seed);
   if (nodeCount > 1 && new Random(seed, "placement share").chance(PLACEMENT_SHARE))
     return placementCheck(random, nodeCount, seed);
+  if (nodeCount > 1 && new Random(seed, "planned share").chance(PLANNED_SHARE))
+    return plannedCheck(random, nodeCount, seed);
   const cables = new Random(seed, "cables share");
   if (nodeCount > 1 && cables.chance(nodeCount === 2 ? CABLES_SHARE.pair : CABLES_SHARE.larger))
     return cablesCheck(random, nodeCount, seed);

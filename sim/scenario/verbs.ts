@@ -98,6 +98,7 @@
  *   check never-fenced                        require that no node was fenced
  *   check maintenance                         begin a maintenance, drop the address, and require its return
  *   check placement                           fail checks or backends on some nodes and on all, and follow the address
+ *   check planned                             run planned commands, and compare each with its prediction and its wait
  *   check cables                              pull a cable or fail a switch, and judge the service while that lasts
  *   check slow-holder                         let the leases of one node or of all lapse, and follow the address
  *   check standbys                            damage the ports of nodes, and judge the warnings, moves and forecasts
@@ -149,6 +150,7 @@ import { checkLiveness } from "../checks/liveness.js";
 import { checkMaintenance } from "../checks/maintenance.js";
 import { checkNeverFenced } from "../checks/never-fenced.js";
 import { checkPlacement } from "../checks/placement.js";
+import { checkPlanned } from "../checks/planned.js";
 import { checkProvider, checkProviderCalls } from "../checks/provider.js";
 import { checkRecovery } from "../checks/recovery.js";
 import { checkRemovedNodes } from "../checks/removed-nodes.js";
@@ -252,6 +254,7 @@ const CHECKS = {
   "returning-nodes": checkReturningNodes,
   availability: checkAvailability,
   placement: checkPlacement,
+  planned: checkPlanned,
   cables: checkCables,
   "slow-holder": checkSlowHolder,
   standbys: checkStandbys,

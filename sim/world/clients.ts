@@ -32,10 +32,13 @@ export class Clients<State> {
     const finish = (result: AttemptResult, wasInDoubt = false) => this.#finish(node, label, result, wasInDoubt);
     // The host stores contents in order, so the request need not wait for the answers.
     for (const each of contentRequests(request)) this.#send(node, each, () => undefined);
-    if (!retries) {
-      this.#send(node, request, finish);
-      return;
-    }
+    if (retries) this.ask(node, request, finish);
+    else this.#send(node, request, finish);
+  }
+
+  /** Sends a request with the retries of the production client, and records nothing. */
+  ask(node: NodeName, request: Request, finish: (result: AttemptResult, wasInDoubt: boolean) => void): void {
+    const { world } = this;
     const since = (world.stateOf(node)?.revision ?? NO_REVISION).version;
     runClient(
       { queue: world.queue, send: (attempt, onResult) => this.#send(node, attempt, onResult), finish },

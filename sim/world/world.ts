@@ -8,6 +8,7 @@
 
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import type { MachineFacts } from "../../src/core/cib/health/conditions.js";
+import type { AttemptResult } from "../../src/core/client/retry.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import { cause } from "../../src/core/model/trace.js";
@@ -260,6 +261,11 @@ export class World<State> extends WorldState<State> {
   request(node: NodeName, label: string, request: Request): void {
     // The fuzzer boots nodes without waiting for the command, which would turn a late retry into a false confirmation.
     this.#clients.request(node, label, request, this.clientsRetry && request.kind !== "force-quorum");
+  }
+
+  /** Sends a request with retries, and passes its result to `onResult` instead of the trace. */
+  ask(node: NodeName, request: Request, onResult: (result: AttemptResult) => void): void {
+    this.#clients.ask(node, request, onResult);
   }
 
   /** Returns whether an administrator has let a deleted resource keep running on the node, outside the cluster. */
