@@ -43,10 +43,8 @@ async function run(site: Site): Promise<void> {
   const writer = new Writer(site.client);
   try {
     await writer.waitForCommits();
-    await cluster.node("lb1").agentTool("crm_resource", "--move", "--promoted", "--resource=dbs", "--node=lb2");
-    await site.waitForMove("vip", "lb2");
+    await switchOver(site, "lb2");
     await checkRows(site, writer, "switchover to lb2");
-    await cluster.crm("resource", "clear", "dbs");
     await waitForStandbys(site, ["lb1", "lb3"]);
     const { status } = (await site.waitUntilSettled()).state;
     const attributes = Object.values(status.nodes).flatMap((node) => Object.keys(node.attributes));
@@ -60,6 +58,16 @@ async function run(site: Site): Promise<void> {
   } finally {
     await writer.stop();
   }
+}
+
+/** Runs the commands of the example's README on a node that is not the DC. A wait that ends early cancels the move. */
+async function switchOver(site: Site, primary: NodeName): Promise<void> {
+  const { dc = "" } = (await site.waitUntilSettled()).state;
+  const node = site.cluster.node(site.otherNode(dc));
+  const move = ["--move", "--promoted", "--resource=dbs", `--node=${primary}`];
+  for (const args of [move, ["--wait"], ["--clear", "--resource=dbs"]])
+    site.expect(`exit code of crm_resource ${args[0]}`, (await node.agentTool("crm_resource", ...args)).code, 0);
+  site.expect("primary", await site.holder("vip"), primary);
 }
 
 /**
