@@ -18,6 +18,8 @@ import { StatusEditor } from "../planner/status-editor.js";
 import type { ClusterState, Request } from "../protocol/client-api.js";
 import { withForcedQuorum } from "../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../quorum/membership-edits.js";
+import { tryView } from "../scheduler/checked-view.js";
+import { resolveMove } from "../scheduler/move-request.js";
 import { hasQuorumAfter } from "../services/node-events.js";
 
 export type Change =
@@ -52,8 +54,9 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
     case "change-membership":
       return withMembershipEdits(state, change.edits);
     case "move": {
-      const top = revision.configuration.resources.find(({ id }) => isPartOf(state, change.resource, id));
-      return top ? withRequest(state, { ...change, resource: top.id }) : state;
+      const view = tryView(inputWithoutSecrets(state, now));
+      const move = view && resolveMove(view, change);
+      return move?.kind === "move" ? withRequest(state, move) : state;
     }
     case "restart": {
       const after = mapValues(status.nodes, ({ operations }) =>

@@ -4,13 +4,14 @@
  * Never: one of them lacks an expiry time, or replaces a constraint of the administrator.
  */
 
-import type { Configuration, Constraint, LocationConstraint } from "../cib/configuration.js";
-import { cliConstraint } from "../cib/constraints/cli-constraints.js";
+import type { Configuration, LocationConstraint } from "../cib/configuration.js";
+import { drillConstraint, isDrillConstraint, wayBack } from "../cib/constraints/drill-constraints.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import type { ClusterView } from "../scheduler/current.js";
+import { holdersOf } from "../scheduler/move-request.js";
 import type { Service } from "../scheduler/services.js";
 import { type Forecast, forecast } from "../services/forecast.js";
 import { locateService } from "../services/service-location.js";
@@ -28,17 +29,6 @@ export interface Steering {
   readonly constraints: readonly LocationConstraint[];
   /** The cluster once it has settled with these constraints. */
   readonly future: Forecast;
-}
-
-/** The ids are those of a pin or a ban with a suffix, so `crm resource clear` removes them, and no rollback restores them. */
-function drillConstraint(...args: Parameters<typeof cliConstraint>): LocationConstraint {
-  const constraint = cliConstraint(...args);
-  return { ...constraint, id: `${constraint.id}-drill` };
-}
-
-export function isDrillConstraint(constraint: Constraint): constraint is LocationConstraint {
-  if (constraint.kind !== "location" || constraint.until === undefined) return false;
-  return constraint.id === drillConstraint(constraint.resource, constraint.node, constraint.score).id;
 }
 
 /** Returns the configuration with `constraints` in place of those of any drill. `now` is in milliseconds since 1970. */
@@ -85,6 +75,23 @@ export function steer(state: ClusterState, view: ClusterView, placement: Placeme
   const hopeless = strays(steering);
   bans = bans.filter(({ service }) => !hopeless.includes(service));
   return hopeless.length > 0 ? withBans() : steering;
+}
+
+/**
+ * Returns a way back for each resource that the step from `present` to `future` moves. `initial` is the cluster before
+ * the drill. Resources that only follow a service get one too, or their stickiness would hold it on the standby.
+ */
+export function planWaysBack(initial: ClusterView, present: ClusterView, future: ClusterView): LocationConstraint[] {
+  return future.settings.resources.flatMap(({ id }) => {
+    const [home, ...others] = holdersOf(initial, id);
+    const moves = holdersOf(present, id).join() !== holdersOf(future, id).join();
+    return moves && home !== undefined && others.length === 0 ? wayBack(id, home) : [];
+  });
+}
+
+/** Returns the top-level resources that a drill constrains to place the service. */
+export function placedResources(view: ClusterView, service: Service): ResourceId[] {
+  return constrain(view, service, "", INFINITY).map(({ resource }) => resource);
 }
 
 /** Returns a constraint for each top-level resource of the service that runs, or is promoted, on only one node. */

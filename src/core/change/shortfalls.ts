@@ -7,6 +7,7 @@ import { at } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
+import { needsPromotion, topLevelOf } from "../scheduler/compile/context.js";
 import { belongsTo } from "../scheduler/compile/policy.js";
 import { compileTickets } from "../scheduler/compile/tickets.js";
 import type { ClusterView } from "../scheduler/current.js";
@@ -133,16 +134,25 @@ function unmetRequest(change: Change, outcome: Outcome, view: ClusterView): stri
   const { instance, active, running, promoted, lostTickets } = outcome;
   const request = change.kind === "edit" ? change.edit : change;
   const { targetRole, group, agent } = instance.resource;
-  const leaves = (node = "", nodes = active) => (nodes.includes(node) ? `is still active on ${node}` : undefined);
-  const arrives = (node: NodeName, nodes = running) =>
-    nodes.includes(node) || targetRole === "Stopped" ? undefined : `is not running on ${node}`;
+  const leaves = (node = "") => (active.includes(node) ? `is still active on ${node}` : undefined);
+  const stepsDown = (node = "") => (promoted.includes(node) ? `is still promoted on ${node}` : undefined);
+  const isPrimary = needsPromotion(topLevelOf(instance.resource));
+  const isMissing = (nodes: readonly NodeName[]) => nodes.length === 0 && targetRole !== "Stopped";
+  const arrives = (node: NodeName, mustBePromoted = isPrimary) => {
+    if (targetRole === "Stopped") return undefined;
+    if (!running.includes(node)) return `is not running on ${node}`;
+    return mustBePromoted && !promoted.includes(node) ? `is not promoted on ${node}` : undefined;
+  };
   switch (request.kind) {
     case "move":
       if (!belongsTo(instance, request.resource)) return undefined;
-      return request.to === undefined ? leaves(request.from) : arrives(request.to);
+      if (request.to !== undefined) return arrives(request.to);
+      if (!isPrimary) return leaves(request.from) ?? (isMissing(running) ? "is not running" : undefined);
+      return stepsDown(request.from) ?? (isMissing(promoted) ? "is not promoted" : undefined);
     case "add-location":
       if (!belongsTo(instance, request.resource) || Math.abs(request.score) < INFINITY) return undefined;
-      return (request.score > 0 ? arrives : leaves)(request.node, request.role === "Promoted" ? promoted : undefined);
+      if (request.score > 0) return arrives(request.node, isPrimary || request.role === "Promoted");
+      return request.role === "Promoted" ? stepsDown(request.node) : leaves(request.node);
     case "node-attribute":
     case "set-status-attributes":
       // A health check stays until the node's drains have ended.

@@ -7,7 +7,7 @@ import { isAddressAgent, isHelperAgent } from "../cib/agent-traits.js";
 import type { ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
 import { colocationLinks } from "./compile/colocations.js";
-import { type CompileContext, cloneOf } from "./compile/context.js";
+import { type CompileContext, needsPromotion, topLevelOf } from "./compile/context.js";
 import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "./resolve/settings.js";
 
 /**
@@ -86,22 +86,14 @@ function findDependencies(context: CompileContext): Dependency[] {
   return links
     .filter(({ score }) => score >= INFINITY)
     .flatMap(({ dependents, role, primaries, withRole }) =>
-      dependents.map(topLevel).flatMap((dependent) =>
-        primaries.map(topLevel).flatMap((primary) => {
+      dependents.map(topLevelOf).flatMap((dependent) =>
+        primaries.map(topLevelOf).flatMap((primary) => {
           const mustBePromoted = withRole === "Promoted" && primary.kind === "clone" && primary.promotable;
           const whilePromoted = role === "Promoted" && dependent.kind === "clone" && dependent.promotable;
           return primary === dependent ? [] : { dependent, primary, mustBePromoted, whilePromoted };
         }),
       ),
     );
-}
-
-function topLevel(resource: ResourceSettings): ResourceSettings {
-  return cloneOf(resource) ?? (resource.kind === "primitive" ? resource.group : undefined) ?? resource;
-}
-
-function needsPromotion(resource: ResourceSettings): boolean {
-  return resource.kind === "clone" && resource.promotedMax > 0 && resource.targetRole === "Started";
 }
 
 /** Returns the root and its direct and indirect primaries, each with whether it must be promoted. */

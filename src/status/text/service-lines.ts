@@ -9,9 +9,11 @@ import type { StatusModel } from "../model.js";
 import { buildOverview } from "../overview/overview.js";
 import type { Overview, ServiceRow } from "../overview/schema.js";
 import { abbreviateAddresses } from "../overview/service-rows.js";
+import { activeCliConstraints } from "../resources/constraints.js";
 import { listDrains, summarizeDrains } from "../resources/drains.js";
 import { maintenanceNotes } from "../resources/maintenance.js";
 import { joinSections, type Line, line, pluralize, type Span, styled } from "./lines.js";
+import { describeCliConstraint } from "./request-lines.js";
 import { levelSpan } from "./verdict-lines.js";
 
 const TITLES = ["SERVICE", "ADDRESS", "STATE", "ON"];
@@ -75,6 +77,8 @@ function problemLines({ verdict: { problems, redundancy }, services }: Overview)
 function notes(model: StatusModel, { servers }: Overview): string[] {
   return [
     ...maintenanceNotes(model),
+    // A constraint that never expires is among the problems.
+    ...activeCliConstraints(model).flatMap((each) => (each.until ? describeCliConstraint(model, each) : [])),
     ...splitRisk(model),
     ...summarizeDrains(listDrains(model.state)),
     ...servers.flatMap(({ backend, server, state, status }) =>

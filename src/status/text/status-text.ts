@@ -1,9 +1,7 @@
 /** Assembles the sections of the text status in the order that `crm_mon` prints them. */
 
 import type { LocationConstraint } from "../../core/cib/configuration.js";
-import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
 import { listPaths } from "../../core/cib/files/managed-files.js";
-import { clearCommand } from "../../core/cib/setups/resource-names.js";
 import { summarizeProtection } from "../../core/scheduler/protection-summary.js";
 import { ticketWarnings } from "../cluster/ticket-warnings.js";
 import { describeArbitration, type TicketView, ticketViews } from "../cluster/tickets.js";
@@ -23,7 +21,7 @@ import { failureBanLines, failureLines, historyLines } from "./history-lines.js"
 import { heading, item, joinSections, type Line, section, styled } from "./lines.js";
 import { failedLinkLines } from "./link-lines.js";
 import { attributeLines, nodeLabel, nodeLines, nodeStateSpan, uncleanNodeLines } from "./node-lines.js";
-import { requestLines } from "./request-lines.js";
+import { describeCliConstraint, requestLines } from "./request-lines.js";
 import { inactiveLines, nodeResourceLines, resourceLines } from "./resource-lines.js";
 import { maintenanceLines, summaryLines } from "./summary-lines.js";
 
@@ -175,16 +173,10 @@ function banText({ id, resource, node, role }: LocationConstraint): string {
  * like a cluster that does not fail over.
  */
 function cliConstraintLines(model: StatusModel): Line[] {
-  const items = activeCliConstraints(model).map((each) => item(1, styled(cliConstraintText(model, each), "warning")));
+  const items = activeCliConstraints(model).map((each) =>
+    item(1, styled(describeCliConstraint(model, each), "warning")),
+  );
   return section("Move and Ban Constraints:", items);
-}
-
-function cliConstraintText({ view }: StatusModel, constraint: LocationConstraint): string {
-  const { resource, node, score } = constraint;
-  const until = expiryTime(constraint);
-  const untilText = until === undefined ? "" : ` until ${formatDate(until)}`;
-  const hint = `to remove: ${clearCommand(view.input.configuration, resource)}`;
-  return `${resource} is ${score < 0 ? "banned from" : "pinned to"} ${node}${untilText} (${hint})`;
 }
 
 /**

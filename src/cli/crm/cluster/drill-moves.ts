@@ -4,8 +4,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import {
   DRILL_LIFETIME_MS,
   holderOf,
-  isDrillConstraint,
   type Placement,
+  placedResources,
+  planWaysBack,
   steer,
   withDrillConstraints,
 } from "../../../core/change/drill-constraints.js";
@@ -14,7 +15,9 @@ import { expectedDelays, isOnRecord } from "../../../core/change/moves.js";
 import { type Judgement, judgeEachService, newFailures } from "../../../core/change/verdict.js";
 import { includesAny, planResult } from "../../../core/change/watch.js";
 import type { LocationConstraint } from "../../../core/cib/configuration.js";
+import { isDrillConstraint, isWayBack, listDrillConstraints } from "../../../core/cib/constraints/drill-constraints.js";
 import type { ProbedPort } from "../../../core/cib/health/probe-results.js";
+import { compareVersions, type RevisionVersion } from "../../../core/cib/revisions/revision.js";
 import { whyCommand } from "../../../core/cib/setups/resource-names.js";
 import { RETRY_PAUSE_MS } from "../../../core/client/retry.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -46,6 +49,11 @@ const RETRIED_CODES: readonly number[] = [ExitCode.outdated, ExitCode.temporary,
 
 type Outcome = Pick<DrillResult, "outcome" | "reason">;
 
+const YIELDED: Outcome = {
+  outcome: "untested",
+  reason: "another command has moved it, or removed the drill's constraints",
+};
+
 /** The cluster at one poll. */
 interface Snapshot {
   readonly state: PolledState;
@@ -58,13 +66,21 @@ export interface DrillSetting extends CommandContext {
   readonly send: (request: Request) => Promise<string>;
   /** The cluster before the drill. */
   readonly view: ClusterView;
-  /** The ports of each service that answered then. */
+  /** The services that it may move. */
+  readonly services: readonly Service[];
+  /** The ports of each service that answered before the drill. */
   readonly ports: ReadonlyMap<Service, readonly ProbedPort[]>;
+  /** Whether the cluster will take the services back if the command is killed. */
+  readonly storesWayBack: boolean;
 }
 
 export class DrillMoves {
   private readonly placement = new Map<Service, NodeName>();
   private constraints: readonly LocationConstraint[] = [];
+  /** The revision that the last write has followed, and the ways back that it has stored. */
+  private written: { readonly base: RevisionVersion; readonly waysBack: readonly LocationConstraint[] } | undefined;
+  /** The services that the drill no longer moves, because somebody else has. */
+  readonly yielded = new Set<Service>();
   private writtenAt: Millis = 0;
 
   constructor(private readonly setting: DrillSetting) {}
@@ -86,7 +102,9 @@ export class DrillMoves {
     await this.place(moves);
 
     const describeWork = async (state: PolledState) => {
+      this.yieldToOthers(state);
       await this.renew();
+      for (const service of [...open.keys()].filter((each) => this.yielded.has(each))) conclude(service, YIELDED);
       const judgements = judgeEachService({ ...watch, awaitsOperations: true }, state, Date.now());
       const snapshot = { state, judgements, model: buildStatusModel(state, Date.now()) };
       const steps = await probeAll(session, [...open], async ([service, next]) => ({
@@ -120,15 +138,38 @@ export class DrillMoves {
 
   /** Asks the cluster to move the services, and returns the forecast. Those that were placed earlier stay. */
   private async place(moves: Placement): Promise<ClusterView> {
+    const { session, view, storesWayBack } = this.setting;
+    const state = await readState(session);
+    this.yieldToOthers(state);
     for (const [service, node] of moves) {
       // Where two services share a resource, the constraint of the later one counts.
       this.placement.delete(service);
-      this.placement.set(service, node);
+      if (!this.yielded.has(service)) this.placement.set(service, node);
     }
-    const { session, view } = this.setting;
-    const { constraints, future } = steer(await readState(session), view, this.placement, Date.now());
-    await this.write(constraints);
+    const { constraints, future } = steer(state, view, this.placement, Date.now());
+    const added = storesWayBack ? planWaysBack(view, future.observed, future.view) : [];
+    const waysBack = new Map([...(this.written?.waysBack ?? []), ...added].map((each) => [each.id, each]));
+    this.constraints = [...constraints, ...waysBack.values()];
+    await this.write();
     return future.view;
+  }
+
+  /** Gives up the services whose way back is gone. The DC removes it when an administrator moves the service. */
+  private yieldToOthers({ revision }: ClusterState): void {
+    const { written } = this;
+    if (!written || compareVersions(revision.version, written.base) <= 0) return;
+    const ids = new Set(revision.configuration.constraints.map(({ id }) => id));
+    const lost = new Set(written.waysBack.flatMap(({ id, resource }) => (ids.has(id) ? [] : resource)));
+    if (lost.size === 0) return;
+    for (const service of this.setting.services) {
+      const resources = placedResources(this.setting.view, service);
+      if (!resources.some((id) => lost.has(id))) continue;
+      this.yielded.add(service);
+      this.placement.delete(service);
+      for (const id of resources) lost.add(id);
+    }
+    this.constraints = this.constraints.filter(({ resource }) => !lost.has(resource));
+    this.written = { ...written, waysBack: written.waysBack.filter(({ resource }) => !lost.has(resource)) };
   }
 
   /** Returns the services that the drill has sent to another node than their home. */
@@ -139,25 +180,30 @@ export class DrillMoves {
   /** Removes the constraints of the drill. */
   async release(): Promise<void> {
     this.placement.clear();
-    await this.write([]);
+    this.constraints = [];
+    await this.write();
   }
 
   /** Keeps the constraints from expiring. */
   private async renew(): Promise<void> {
     const age = this.setting.session.clock.now() - this.writtenAt;
-    if (this.constraints.length > 0 && age > DRILL_LIFETIME_MS / 2) await this.write(this.constraints);
+    if (this.constraints.length > 0 && age > DRILL_LIFETIME_MS / 2) await this.write();
   }
 
-  private async write(constraints: readonly LocationConstraint[]): Promise<void> {
+  private async write(): Promise<void> {
     const { session, send, line: comment } = this.setting;
-    this.constraints = constraints;
     this.writtenAt = session.clock.now();
     for (let attempt = 1; ; attempt++) {
-      const { configuration: latest, version: base } = (await readState(session)).revision;
+      const state = await readState(session);
+      this.yieldToOthers(state);
+      const { constraints } = this;
+      const { configuration: latest, version: base } = state.revision;
       if (constraints.length === 0 && !latest.constraints.some(isDrillConstraint)) return;
       const configuration = withDrillConstraints(latest, constraints, Date.now());
       try {
-        return void (await send({ kind: "replace-configuration", configuration, base, comment }));
+        await send({ kind: "replace-configuration", configuration, base, comment });
+        this.written = { base, waysBack: listDrillConstraints(configuration.constraints).filter(isWayBack) };
+        return;
       } catch (error) {
         if (!RETRIED_CODES.includes(asCommandError(error).exitCode) || attempt === MAX_ATTEMPTS) throw error;
       }

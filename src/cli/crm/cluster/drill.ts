@@ -4,11 +4,12 @@
  * Never: the command ends without an attempt to take the services back, or exits with 0 although one was not tested.
  */
 
-import { holderOf, isDrillConstraint, type Placement } from "../../../core/change/drill-constraints.js";
+import { holderOf, type Placement } from "../../../core/change/drill-constraints.js";
 import { type DrillPlan, type DrillResult, planDrill } from "../../../core/change/drill-plan.js";
 import { portsToCarry } from "../../../core/change/moves.js";
 import { usesProvider } from "../../../core/change/provider-moves.js";
 import { hasExpired } from "../../../core/cib/constraints/constraint-expiry.js";
+import { listDrillConstraints } from "../../../core/cib/constraints/drill-constraints.js";
 import { whyCommand } from "../../../core/cib/setups/resource-names.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -70,13 +71,20 @@ async function drill({ args, session, line }: Invocation): Promise<void> {
   }
 
   session.print(describePlan(view, plan));
+  const outdated = nodesOfOtherVersions(state);
+  if (outdated.length > 0)
+    session.warn(
+      `if this command is killed, the cluster will not take the services back, because ${listNames(outdated)} and ${state.self} run different versions of Quorate`,
+    );
   await session.approveLocal("move the services to their standbys and back", {
     question: "Do you want to move the services to each standby and back",
     notice: ["If a standby does not work, its clients are not served for several seconds."],
   });
   const send = await session.approveSteps([], []);
   const known = findOutages(await session.journal()).outages;
-  const moves = new DrillMoves({ session, line, send, view, ports: await findAnsweringPorts(session, plan) });
+  const ports = await findAnsweringPorts(session, plan);
+  const services = [...plan.homes.keys()];
+  const moves = new DrillMoves({ session, line, send, view, services, ports, storesWayBack: outdated.length === 0 });
   const run = new Drill(session, plan, moves);
   // The administrator may be connected through an address that a standby does not serve.
   await session.interruption.ignoringHangup(() => session.interruption.catching(() => run.run()));
@@ -91,15 +99,22 @@ function viewOf(state: ClusterState): ClusterView {
   return buildStatusModel(state, Date.now()).view;
 }
 
+/** Any node may become the DC. An earlier version would neither follow a way back, nor end it after a requested move. */
+function nodesOfOtherVersions({ peers, version, status }: ClusterState): NodeName[] {
+  return peers.flatMap((peer) =>
+    peer.version !== version && status.nodes[peer.node]?.state === "member" ? peer.node : [],
+  );
+}
+
 function requireReady(state: PolledState): void {
   if (!mayRunResources(buildStatusModel(state, Date.now())))
     throw new CommandError(ExitCode.noQuorum, "this partition has no quorum; see `crm status`");
   const activity = describeActivity(state);
   if (activity)
     throw new CommandError(ExitCode.temporary, `the cluster is busy (${activity}); try again when it is idle`);
-  const other = state.revision.configuration.constraints
-    .filter(isDrillConstraint)
-    .find((each) => !hasExpired(each, Date.now()));
+  const other = listDrillConstraints(state.revision.configuration.constraints).find(
+    (each) => !hasExpired(each, Date.now()),
+  );
   if (other)
     throw new CommandError(
       ExitCode.temporary,
@@ -178,13 +193,13 @@ class Drill {
     await this.session.interruption
       .deferring(() => this.finish())
       .catch((error: unknown) => {
-        const advice = "check `crm status`; any constraint of the drill expires within a minute";
+        const advice = "check `crm status` in a minute, when the constraints of the drill have expired";
         this.errors.push(`the services may not be back: ${asCommandError(error).message}; ${advice}`);
       });
   }
 
   private async testRound(round: Placement): Promise<void> {
-    this.announce("moving", round);
+    this.announce("moving", new Map([...round].filter(([service]) => !this.moves.yielded.has(service))));
     const results = await this.moves.test(round, this.plan.homes);
     this.report(results);
     const failed = results.flatMap(({ service, outcome }) => (outcome === "failed" ? service : []));
@@ -195,7 +210,9 @@ class Drill {
   private async finish(): Promise<void> {
     const { session, plan, moves } = this;
     const displacedIn = (view: ClusterView, from: Placement) =>
-      [...from].flatMap(([service, node]) => (holderOf(service, view) === node ? [] : service));
+      [...from].flatMap(([service, node]) =>
+        holderOf(service, view) === node || moves.yielded.has(service) ? [] : service,
+      );
     try {
       // A service that is still at home may be about to leave.
       const away = displacedIn(viewOf(await readState(session)), plan.homes);

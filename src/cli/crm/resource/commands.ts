@@ -29,7 +29,7 @@ import type { ValueKind } from "../../operations/resource-values.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { EXPLAIN, WHY } from "./explain.js";
-import { onlyActiveNode, parseExpiry, parsePlacement } from "./placement-arguments.js";
+import { onlyActiveNode, onlyPrimaryNode, parseExpiry, parsePlacement } from "./placement-arguments.js";
 import { TRACING } from "./tracing.js";
 
 const PROMOTED_OPTION = { flags: "--promoted", summary: "Apply only to the promoted instance of a promotable clone." };
@@ -327,6 +327,7 @@ async function move({ args, options, session, line }: Invocation): Promise<void>
   const state = await session.state();
   const request = parseMove(args, options, state, session.options.force, Date.now());
   applyForceWord(session, parsePlacement(args, state, Date.now()));
+  (await import("./move-effect.js")).requireEffect(session, state, request);
   const claim = await (await import("./outside-owner.js")).planClaim(session, state, request.resource);
   const confirmation = claim?.confirmation;
   try {
@@ -364,14 +365,13 @@ export function parseMove(
   const until = typeof options.for === "string" ? parseExpiry(options.for, nowMs) : positionalExpiry;
   if (node === undefined && !force && !hasForceOption)
     throw usageError("Move requires either a target node or 'force'");
-  const from = node === undefined ? onlyActiveNode(resource, state, nowMs) : undefined;
+  const from = node === undefined ? currentNode(resource, state, nowMs) : undefined;
   if (options.pin !== true && until === undefined && options.promoted !== true)
     return from === undefined ? { kind: "move", resource, to: node } : { kind: "move", resource, from };
-  return locationEdit(
-    { resource, node: node ?? from ?? "", until },
-    from === undefined ? INFINITY : -INFINITY,
-    options,
-  );
+  if (node !== undefined) return locationEdit({ resource, node, until }, INFINITY, options);
+  // A primary leaves a replica behind. crm_resource always states the role, as in Pacemaker.
+  const promoted = options.promoted ?? onlyPrimaryNode(resource, state, nowMs) !== undefined;
+  return locationEdit({ resource, node: from ?? "", until }, -INFINITY, { promoted });
 }
 
 async function ban({ args, options, session, line }: Invocation): Promise<void> {
@@ -390,7 +390,11 @@ export function parseBan(
 ): LocationEdit {
   const { resource, node, until: positionalExpiry } = parsePlacement(args, state, nowMs);
   const until = typeof options.for === "string" ? parseExpiry(options.for, nowMs) : positionalExpiry;
-  return locationEdit({ resource, node: node ?? onlyActiveNode(resource, state, nowMs), until }, -INFINITY, options);
+  return locationEdit({ resource, node: node ?? currentNode(resource, state, nowMs), until }, -INFINITY, options);
+}
+
+function currentNode(resource: string, state: ClusterState, nowMs: number): string {
+  return onlyPrimaryNode(resource, state, nowMs) ?? onlyActiveNode(resource, state, nowMs);
 }
 
 type LocationEdit = Extract<Edit, { kind: "add-location" }>;

@@ -4,6 +4,9 @@ import { parseDuration } from "../../../core/model/duration.js";
 import { addMonths, fixedLengthMs, parseIsoDuration } from "../../../core/model/iso8601.js";
 import type { NodeName } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { needsPromotion, topLevelNamed } from "../../../core/scheduler/compile/context.js";
+import { holdersOf } from "../../../core/scheduler/move-request.js";
+import { buildStatusModel } from "../../../status/model.js";
 import { usageError } from "../../common/command-error.js";
 import { requireNode, requireResource } from "../../operations/object-names.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
@@ -38,6 +41,14 @@ export function parseExpiry(lifetime: string, now: number): string {
   const until = lifetimeExpiry(lifetime, now);
   if (until !== undefined) return until;
   throw usageError(`lifetime '${lifetime}' is invalid or in the past; examples: PT10M, P1D, 1h, 2026-12-24T18:00`);
+}
+
+/** Returns the node of the resource's only primary, or undefined if it is not promotable or has none or several. */
+export function onlyPrimaryNode(resource: string, state: ClusterState, now: number): NodeName | undefined {
+  const { view } = buildStatusModel(state, now);
+  const top = topLevelNamed(view, resource);
+  const nodes = top && needsPromotion(top) ? holdersOf(view, resource) : [];
+  return nodes.length === 1 ? nodes[0] : undefined;
 }
 
 /** Returns the node on which the resource is active. Throws CommandError unless there is exactly one. */

@@ -11,15 +11,14 @@ import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../../m
 import { OcfRc } from "../../model/ocf.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
-import type { OneShotMove } from "../../planner/scheduler-job.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { checkedView, tryView } from "../../scheduler/checked-view.js";
 import { compile } from "../../scheduler/compile/compile.js";
 import { belongsTo } from "../../scheduler/compile/policy.js";
-import { activeNodeNames, instanceViews } from "../../scheduler/current.js";
+import { instanceViews } from "../../scheduler/current.js";
+import { type OneShotMove, resolveMove } from "../../scheduler/move-request.js";
 import type { ObservedInstance } from "../../scheduler/observe/observation.js";
 import { describeSuspension } from "../../scheduler/suspension.js";
-import type { ResourceView } from "../../scheduler/view.js";
 import { failCountAttributes } from "../../transition/clear-history.js";
 import { isQuorate } from "../context/queries.js";
 import { abortTransition } from "../controller/abort.js";
@@ -50,7 +49,7 @@ export type MoveRequest = RequestOf<"move">;
 
 /** Starts a scheduler job that checks whether the move would have a lasting effect. `handleMoveChecked` continues. */
 export function moveResource(context: StepContext, queued: QueuedRequest, request: MoveRequest): void {
-  const move = resolveMove(context, request);
+  const move = resolveMove(checkedView(currentSchedulerInput(context)), request);
   if (move.kind === "refused") {
     if (request.validateOnly) answerValidation(context, requestClient(queued), move);
     else runJournaled(context, queued, () => move);
@@ -65,26 +64,6 @@ export function moveResource(context: StepContext, queued: QueuedRequest, reques
     correlationId,
     job: { kind: "check-move", input: currentSchedulerInput(context), move: move },
   });
-}
-
-function resolveMove(
-  context: StepContext,
-  request: MoveRequest,
-): OneShotMove | ({ readonly kind: "refused" } & Refusal) {
-  const { to, from } = request;
-  const topLevel = findTopLevel(context, request.resource);
-  if (!topLevel) return { kind: "refused", ...resourceNotFound(request.resource) };
-  const node = to ?? from;
-  if (node === undefined || !isNode(context, node)) return { kind: "refused", ...nodeNotFound(node ?? "") };
-  const activeNodes = activeNodeNames(topLevel);
-  if (to !== undefined && activeNodes.length === 1 && activeNodes[0] === to)
-    return { kind: "refused", code: "already-exists", message: `${request.resource} is already on ${to}` };
-  return {
-    kind: "move",
-    resource: topLevel.id,
-    ...(to === undefined ? {} : { to }),
-    ...(from === undefined ? {} : { from }),
-  };
 }
 
 /** Accepts or refuses a move request when its check has finished. */
@@ -245,15 +224,6 @@ export function failResource(
   const message = `${monitor.resource} on ${node} is marked as failed`;
   changeStatus(context, [], { kind: "reply", to: requestClient(queued), message });
   return undefined;
-}
-
-/** Returns the resource that is placed as a unit: the enclosing group or clone, or else the resource itself. */
-function findTopLevel(context: StepContext, id: ResourceId): ResourceView | undefined {
-  const { configuration } = context.dc.replication.revision;
-  const topLevel = configuration.resources.find((resource) =>
-    allResources({ ...configuration, resources: [resource] }).some((child) => child.id === id),
-  );
-  return checkedView(currentSchedulerInput(context)).resources.find((resource) => resource.id === topLevel?.id);
 }
 
 /** Returns the IDs under which the status records operations of a resource and its children, including orphans. */

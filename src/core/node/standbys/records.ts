@@ -14,7 +14,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn, mapValues } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
-import type { OneShotMove } from "../../planner/scheduler-job.js";
+import type { OneShotMove } from "../../scheduler/move-request.js";
 import { describeDifference } from "../../services/fault-texts.js";
 import { afterCleanup, newRecord } from "../../standbys/holder-records.js";
 import { recalledComparison } from "../../standbys/judge.js";

@@ -6,12 +6,12 @@ import type { NodeName } from "../../model/names.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { Observations } from "../../standbys/observations.js";
 import { type ComparisonPlan, NOTHING_TO_COMPARE } from "../../standbys/plan.js";
+import type { NodeState as Config } from "../config/state.js";
 import type { DcSlice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
-import type { NodeState as Controller } from "../controller/state.js";
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
-export type NodeState = Controller & DcSlice<"standbys", StandbysDcSlice>;
+export type NodeState = Config & DcSlice<"standbys", StandbysDcSlice>;
 export type StepContext = Context<NodeState>;
 
 export interface Round extends Pick<Observations, "initialStatus" | "surveys" | "firewalls" | "closed"> {

@@ -5,6 +5,7 @@
  */
 
 import type { Subsystem } from "../context/subsystem.js";
+import { removeDrillRemains } from "./drill-remains.js";
 import { handleFirewallResults, handleSurvey } from "./rounds.js";
 import { advanceComparisons, comparisonDeadline } from "./schedule.js";
 import { INITIAL_STANDBYS_DC_STATE, type NodeState } from "./state.js";
@@ -29,6 +30,9 @@ export const STANDBYS = {
     "node-surveyed": (context, message, from) => handleSurvey(context, from.node, message),
     "firewalls-tested": (context, message, from) => handleFirewallResults(context, from.node, message),
   },
-  reconcile: advanceComparisons,
+  reconcile(context) {
+    advanceComparisons(context);
+    removeDrillRemains(context);
+  },
   deadline: comparisonDeadline,
 } as const satisfies Subsystem<NodeState>;

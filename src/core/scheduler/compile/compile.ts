@@ -24,6 +24,7 @@ import { withSoundness } from "./soundness.js";
 import type { Source } from "./source.js";
 import { compileTickets, withTicketFencing } from "./tickets.js";
 import { withTwoNodeRules } from "./two-node.js";
+import { withWaysBack } from "./ways-back.js";
 
 /**
  * Returns the model of the cluster: the placement problem, and the orders between instances. Constraints that name an
@@ -42,7 +43,7 @@ export function compile(
 
   const groups = settings.resources.flatMap((resource) => groupIn(resource) ?? []);
   const clones = settings.resources.filter((resource) => resource.kind === "clone");
-  const policies = compileInstances(context, tickets)
+  const policies = withWaysBack(context, compileInstances(context, tickets))
     .map((each) => withRestoration(context, each))
     .map((each, index) => (held[index] && !each.fixed ? { ...each, fixed: held[index] } : each));
   const colocations = compileColocations({ ...context, policies });

@@ -61,6 +61,24 @@ export function cloneOf(resource: ResourceSettings): CloneSettings | undefined {
   return resource.kind === "clone" ? resource : resource.clone;
 }
 
+/** Returns the resource that is placed as a unit: the enclosing clone or group, or else the resource itself. */
+export function topLevelOf(resource: ResourceSettings): ResourceSettings {
+  return cloneOf(resource) ?? (resource.kind === "primitive" ? resource.group : undefined) ?? resource;
+}
+
+export function topLevelNamed(
+  { settings }: Pick<CompileContext, "settings">,
+  id: string,
+): ResourceSettings | undefined {
+  const resource = settings.resourcesById.get(id);
+  return resource && topLevelOf(resource);
+}
+
+/** Returns whether the resource is a clone that is meant to have a primary. */
+export function needsPromotion(resource: ResourceSettings): boolean {
+  return resource.kind === "clone" && resource.promotedMax > 0 && resource.targetRole === "Started";
+}
+
 /** Returns the group that the resource is or clones. */
 export function groupIn(resource: ResourceSettings): GroupSettings | undefined {
   const inner = resource.kind === "clone" ? resource.child : resource;

@@ -9,7 +9,7 @@ import { addScores, INFINITY, parseScore, type Score } from "../../model/score.j
 import { hasGlobalCallIds } from "../input.js";
 import type { Activity, FailureBan, ObservedInstance } from "../observe/observation.js";
 import { primitivesIn } from "../resolve/settings.js";
-import { type CompileContext, isActiveOn, isPromoted, leadsGroup } from "./context.js";
+import { type CompileContext, isActiveOn, isPromoted, leadsGroup, needsPromotion, topLevelOf } from "./context.js";
 import { assignmentCallId, describeHolder, findNodeState, lastStartCallId } from "./history.js";
 import { compileLocations, NO_LOCATIONS } from "./locations.js";
 import type { InstancePolicy } from "./model.js";
@@ -199,8 +199,10 @@ function requestedMoves({ input, settings }: CompileContext, instance: ObservedI
     if (request.kind !== "move" || !belongsTo(instance, request.resource)) continue;
     const source: Source = { kind: "move", resource: request.resource };
     if (request.to !== undefined) moves.push(preferNode(source, settings.nodesByName.get(request.to)?.index, INFINITY));
-    if (request.from !== undefined)
-      moves.push(preferNode(source, settings.nodesByName.get(request.from)?.index, -INFINITY));
+    if (request.from === undefined) continue;
+    // A primary that moves away leaves a replica behind.
+    const promotion = needsPromotion(topLevelOf(instance.resource));
+    moves.push({ ...preferNode(source, settings.nodesByName.get(request.from)?.index, -INFINITY), promotion });
   }
   return moves;
 }

@@ -5,6 +5,7 @@
 
 import type { LocationConstraint, LocationRuleConstraint, ResourceDiscovery } from "../../cib/configuration.js";
 import { hasExpired } from "../../cib/constraints/constraint-expiry.js";
+import { isWayBack } from "../../cib/constraints/drill-constraints.js";
 import { append } from "../../model/collections.js";
 import { compilePattern } from "../../model/pattern.js";
 import type { Role } from "../../model/role.js";
@@ -13,6 +14,7 @@ import { locationRuleScore, ruleHolds } from "../resolve/rules.js";
 import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "../resolve/settings.js";
 import { type CompileContext, cloneOf, expandSets, leadingPrimitives, resourcesNamed } from "./context.js";
 import { ban, type Preference, preferNode } from "./preference.js";
+import { supersededDrillConstraints } from "./superseded-drills.js";
 
 type AnyLocation = LocationConstraint | LocationRuleConstraint;
 
@@ -39,9 +41,10 @@ interface LocationSubject {
 
 export function compileLocations(context: CompileContext): ReadonlyMap<PrimitiveSettings, Locations> {
   const byPrimitive = new Map<PrimitiveSettings, LocationPreference[]>();
+  const superseded = supersededDrillConstraints(context).map(({ id }) => id);
   for (const constraint of context.input.configuration.constraints) {
     if (constraint.kind !== "location" && constraint.kind !== "location-rule") continue;
-    if (!inEffect(constraint, context.settings.now)) continue;
+    if (!inEffect(constraint, context.settings.now) || superseded.includes(constraint.id)) continue;
     for (const subject of resolveSubjects(context, constraint)) {
       for (const location of evaluateLocation(context, constraint, subject))
         addToPrimitives(byPrimitive, subject.resource, location);
@@ -72,7 +75,8 @@ export function expandLocation(context: CompileContext, constraint: LocationRule
 }
 
 function inEffect(constraint: AnyLocation, nowMs: number): boolean {
-  if (constraint.kind === "location") return constraint.until === undefined || !hasExpired(constraint, nowMs);
+  if (constraint.kind === "location")
+    return constraint.until === undefined || !(hasExpired(constraint, nowMs) || isWayBack(constraint));
   return !constraint.lifetime || ruleHolds(constraint.lifetime, { now: nowMs });
 }
 

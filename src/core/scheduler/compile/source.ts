@@ -85,6 +85,8 @@ export type Source =
   /** The next move waits until the source of an earlier live migration, or a resource on its target, has stopped. */
   | { readonly kind: "draining" }
   | { readonly kind: "orphan" }
+  /** A drill has moved the resource to a standby, and has not brought it back. */
+  | { readonly kind: "way-back" }
   /** An operator asked to move `resource`. */
   | { readonly kind: "move"; readonly resource: ResourceId };
 

@@ -170,6 +170,10 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       };
     case "awaited-score":
       return { text: publicText`moving ${name} would restart a clone that is still waiting for a promotion score` };
+    case "way-back":
+      return {
+        text: publicText`a drill did not finish, so ${name} prefers ${node} to the standby that it was left on`,
+      };
     case "rebalance":
       return { text: publicText`${node} runs fewer instances of the clone, which has no stickiness` };
     case "stickiness":

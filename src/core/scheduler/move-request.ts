@@ -1,0 +1,79 @@
+/** Resolves a request to move a resource, for the DC and for predictions. A promotable clone is where its primary is. */
+
+import { nameInCommand } from "../cib/setups/resource-names.js";
+import type { OneShotRequest } from "../cib/status.js";
+import { at } from "../model/collections.js";
+import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
+import type { Refusal } from "../model/refusal.js";
+import { shellLine } from "../model/shell.js";
+import { instancesIn, needsPromotion, topLevelNamed, topLevelOf } from "./compile/context.js";
+import type { ClusterView } from "./current.js";
+import { primitivesIn, type ResourceSettings } from "./resolve/settings.js";
+import { findServices } from "./services.js";
+
+export type OneShotMove = Extract<OneShotRequest, { kind: "move" }>;
+
+/** Returns the move as the status stores it, or why there is nothing to move. */
+export function resolveMove(
+  view: ClusterView,
+  { resource, to, from }: OneShotMove,
+): OneShotMove | ({ readonly kind: "refused" } & Refusal) {
+  const top = topLevelNamed(view, resource);
+  if (!top) return { kind: "refused", code: "no-such-object", message: `Resource '${resource}' not found` };
+  const node = to ?? from ?? "";
+  if (!view.settings.nodesByName.has(node))
+    return { kind: "refused", code: "no-such-object", message: `Node "${node}" is not a cluster node` };
+  if (to === undefined) return { kind: "move", resource: top.id, from: node };
+
+  const immobility = describeImmobileClone(view, resource, to);
+  if (immobility) return { kind: "refused", code: "unsafe", message: immobility };
+  const holders = holdersOf(view, top.id);
+  const isAnonymous = top.kind === "clone" && !top.unique;
+  if (holders.includes(to) && (holders.length === 1 || isAnonymous)) {
+    const message = `${resource} is already ${needsPromotion(top) ? "promoted " : ""}on ${to}`;
+    return { kind: "refused", code: "already-exists", message };
+  }
+  return { kind: "move", resource: top.id, to };
+}
+
+/** Returns the nodes on which the resource is or may be active. For a promotable clone, returns those of its primaries. */
+export function holdersOf(view: ClusterView, id: ResourceId): NodeName[] {
+  const resource = view.settings.resourcesById.get(id);
+  if (!resource) return [];
+  const activities = instancesIn(view, resource)
+    .flatMap(({ active }) => active)
+    .filter(({ role }) => role === "Promoted" || !needsPromotion(topLevelOf(resource)));
+  return sortedNames(new Set(activities.map(({ node }) => at(view.observation.nodes, node).name)));
+}
+
+/**
+ * Returns an error if the resource belongs to a clone, such as that of a proxy, for which a move to `node` would do
+ * nothing. The error names the commands that move its services.
+ */
+export function describeImmobileClone(view: ClusterView, id: ResourceId, node: NodeName): string | undefined {
+  const clone = topLevelNamed(view, id);
+  if (clone?.kind !== "clone" || clone.unique || clone.cloneMax <= 1 || needsPromotion(clone)) return undefined;
+  const followers = servicesOf(view, clone).filter((service) => service.id !== clone.id);
+  const fitsEverywhere = clone.cloneMax >= view.settings.nodes.length;
+  if (!fitsEverywhere && !(followers.length > 0 && holdersOf(view, clone.id).includes(node))) return undefined;
+  const names = new Set(followers.map((service) => nameInCommand(view.input.configuration, service.id, "leader")));
+  const commands = [...names].map((name) => shellLine(["crm", "resource", "move", name, node]));
+  const advice =
+    commands.length > 0
+      ? `to move the service, run: ${commands.join("; ")}`
+      : "to keep it off a node, use `crm resource ban`";
+  return `${id} is cloned to run on several nodes, so a move would change nothing; ${advice}`;
+}
+
+function servicesOf(view: ClusterView, resource: ResourceSettings) {
+  const ids = primitivesIn(resource).map(({ id }) => id);
+  return findServices(view).filter(({ parts }) => parts.some(({ id }) => ids.includes(id)));
+}
+
+/** Returns whether the resource is a promotable clone, or follows the primary of one. */
+export function movesPrimary(view: ClusterView, resource: ResourceSettings): boolean {
+  return (
+    needsPromotion(resource) ||
+    servicesOf(view, resource).some(({ parts }) => parts.some(({ mustBePromoted }) => mustBePromoted))
+  );
+}
