@@ -79,6 +79,7 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
   const input = {
     configuration,
     status,
+    deletions: state.deletions,
     nodeIds: nodeIdsByName(membership),
     quorate,
     ...leaseInput(status, membership, revision.previousMembership),
@@ -138,7 +139,7 @@ function canBeFenced<State>(world: World<State>, { revision, membership }: Clust
 /** Returns the primitives that the configuration tells the cluster to leave alone, and those that they hold up. */
 function heldUpResources(
   configuration: Configuration,
-  { membership }: ClusterState,
+  { membership, deletions = [] }: ClusterState,
   instances: readonly InstanceView[],
 ): ReadonlySet<string> {
   const idsOf = (matches: (instance: InstanceView) => boolean) =>
@@ -146,7 +147,13 @@ function heldUpResources(
   const blocked = idsOf(({ blocked, on }) => blocked || on.some(({ failureIgnored }) => failureIgnored));
   const active = idsOf(({ on }) => on.length > 0);
   const stuck = [...blocked, ...waitingForDevice({ configuration, membership })];
-  return heldUpBy(configuration, stuck, (id) => active.includes(id));
+  const deletedOrders = deletions.flatMap(({ orders }) => orders.filter(({ mandatory }) => mandatory));
+  // Iterating over a Set also visits the items that are added during the loop.
+  const held = new Set(stuck);
+  for (const id of held)
+    for (const { first, then } of deletedOrders)
+      if (first.primitives.includes(id)) for (const each of then.primitives) held.add(each);
+  return heldUpBy(configuration, [...held], (id) => active.includes(id));
 }
 
 /**

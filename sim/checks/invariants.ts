@@ -24,7 +24,7 @@
  *
  * Intent before action: no operation or fencing action starts before every member has it in its status, so the next DC
  * knows everything that could be active. Also, a node leaves only when nothing runs on it, and never runs a fence agent
- * against itself.
+ * against itself. A deletion keeps the order of stops (deletion-order.ts).
  */
 
 import {
@@ -57,6 +57,7 @@ import { parseTiming } from "../../src/core/model/timing.js";
 import { compareViewIds, formatViewId, sameViewId, type ViewId, viewKey } from "../../src/core/model/view-id.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import type { PeerMessage } from "../../src/core/protocol/peer-messages.js";
+import { DeletionOrder } from "./deletion-order.js";
 import { hasUnmanagedResource, writtenPrimitives } from "./documented-rules.js";
 import { checkStartHasDevice } from "./enabled-devices.js";
 import { Exemptions } from "./exemptions.js";
@@ -101,6 +102,7 @@ export class Invariants {
   /** The configuration in force. */
   configuration: Configuration = EMPTY_CONFIGURATION;
   readonly forcedQuorum: ForcedQuorum;
+  readonly deletionOrder: DeletionOrder;
   /** Per generation, the marks that its survivors had on their disks. */
   readonly #inheritedMarks = new Map<number, ReadonlySet<string>>();
   /** Per mark, the newest generation that has contained it. */
@@ -157,9 +159,9 @@ export class Invariants {
 
   constructor(private readonly truth: GroundTruth) {
     this.forcedQuorum = new ForcedQuorum(truth);
-    this.#exemptions = new Exemptions(truth.nodes, () =>
-      [...this.#revisions.values()].map((each) => each.configuration),
-    );
+    const history = () => [...this.#revisions.values()].map((each) => each.configuration);
+    this.#exemptions = new Exemptions(truth.nodes, history);
+    this.deletionOrder = new DeletionOrder(history);
   }
 
   /** Returns the addresses with `requires=lease`. */
@@ -246,6 +248,7 @@ export class Invariants {
    * still active.
    */
   losesPower(node: NodeName): void {
+    this.deletionOrder.powerCut(node);
     this.#beliefs.delete(node);
     const wasPaused = this.#recentPauses.delete(node);
     if (this.#falselyFenced.has(node)) return;

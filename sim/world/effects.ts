@@ -409,12 +409,15 @@ export class Effects<State> {
       // A forced operation bypasses the DC (test/scenario/maintenance/taken-down.scn).
       const isForced = daemon.forcedOperations.delete(`${operation.operation} ${operation.resource}`);
       if (!isForced && !["monitor", "notify", "reload"].includes(operation.operation)) {
-        this.world.invariants.checkIntent(daemon.node, operation, this.#memberStates(daemon));
+        const memberStates = this.#memberStates(daemon);
+        this.world.invariants.checkIntent(daemon.node, operation, memberStates);
+        this.world.invariants.deletionOrder.requested(daemon.node, operation, memberStates);
       }
     }
     this.world.operationChecks.requested(daemon.node, operation);
     machine.resources.run(operation, (result) => {
       this.world.operationChecks.finished(daemon.node, operation, result);
+      this.world.invariants.deletionOrder.finished(daemon.node, operation, result);
       if (operation.operation === "start") this.world.invariants.finishedStart(daemon.node, operation.resource);
       if (operation.interval === 0) this.world.markActivity();
       if (["start", "migrate_from"].includes(operation.operation))

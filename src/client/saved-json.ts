@@ -8,6 +8,7 @@ import type { JournalEntry } from "../core/journal/entry.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
 import { type Codec, DecodeError } from "../wire/codec.js";
 import { configuration } from "../wire/codecs/configuration.js";
+import { deletion } from "../wire/codecs/deletion.js";
 import { journalEntry } from "../wire/codecs/journal.js";
 import { clusterStatus } from "../wire/codecs/status.js";
 
@@ -34,6 +35,7 @@ const statusSchema = z.pipe(z.transform(migrateSavedStatus), codecSchema(cluster
 const schedulerInputSchema = z.strictObject({
   configuration: codecSchema(configuration),
   status: statusSchema,
+  deletions: z.exactOptional(z.array(codecSchema(deletion))),
   nodeIds: z.record(z.string(), z.number()),
   quorate: z.boolean(),
   leases: z.exactOptional(z.enum(["none", "running", "over"])),

@@ -114,7 +114,7 @@ export function projectState(state: ClusterState, projection: Projection): Publi
     reports.map((report) => ({ node: report.node, ...projectMessage(report, projection) }));
   return {
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote", "fileTokenMs"),
-    ...pick(state, "links", "stalls", "peers", "mismatches", "isJoining", "keyRotation"),
+    ...pick(state, "links", "stalls", "peers", "mismatches", "isJoining", "keyRotation", "deletions"),
     ...(faults && { faults: projectFaults(faults) }),
     ...(etcd && { etcd: { ...pick(etcd, "checked", "otherOwner"), problems: projectFaults(etcd.problems) } }),
     ...(witness && { witness: { ...witness, reason: projection.output(witness.reason) } }),

@@ -19,6 +19,7 @@ import type { ClusterState, Request } from "../protocol/client-api.js";
 import { withForcedQuorum } from "../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../quorum/membership-edits.js";
 import { tryView } from "../scheduler/checked-view.js";
+import { deletionsBetween } from "../scheduler/deletions.js";
 import { resolveMove } from "../scheduler/move-request.js";
 import { hasQuorumAfter } from "../services/node-events.js";
 
@@ -149,7 +150,9 @@ export function withConfiguration(
   configuration: Configuration,
   secrets?: SecretValues,
 ): ClusterState {
-  return { ...state, revision: { ...state.revision, configuration, ...(secrets && { secrets }) } };
+  const deletions = [...deletionsBetween(state.revision.configuration, configuration), ...(state.deletions ?? [])];
+  const revision = { ...state.revision, configuration, ...(secrets && { secrets }) };
+  return { ...state, revision, ...(deletions.length > 0 && { deletions }) };
 }
 
 function withStatus(state: ClusterState, change: Partial<ClusterStatus>): ClusterState {

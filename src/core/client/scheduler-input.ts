@@ -8,13 +8,14 @@ import { leaseInput, type ScheduleInput } from "../scheduler/input.js";
 
 /** Returns an input that may be shown or saved. `now` is in milliseconds since 1970. */
 export function inputWithoutSecrets(
-  { revision, status, membership, quorate, witness }: ClusterState,
+  { revision, status, membership, quorate, witness, deletions }: ClusterState,
   now: number,
 ): ScheduleInput {
   const { configuration } = revision;
   return {
     configuration,
     status,
+    ...(deletions && { deletions }),
     nodeIds: nodeIdsByName(membership),
     quorate,
     ...(stopsEndQuorum(status, membership, witness?.contact === "silent") && { losesQuorum: true }),

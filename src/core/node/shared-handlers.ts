@@ -18,7 +18,7 @@ import type { Handlers } from "./context/subsystem.js";
 import { handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
 import { restartFailingCheck } from "./executor/checks.js";
 import { trackIncomingMigrations } from "./executor/definitions.js";
-import { handleClearedHistory } from "./executor/deleted-resources.js";
+import { handleClearedHistory, probeDeletedResources } from "./executor/deleted-resources.js";
 import { runForcedOperation } from "./executor/forced-operations.js";
 import { executeOperation, stopClearedMonitors, withPreviousAddresses } from "./executor/operations.js";
 import { waiveOwedStops } from "./executor/owed-stops.js";
@@ -83,6 +83,8 @@ export const SHARED_HANDLERS = {
       const before = context.state.status;
       installSnapshot(context, message.status);
       onQuorumStatusReceived(context, message, before);
+      // The DC must learn of these probes before it plans, which it does after the last acknowledgement.
+      probeDeletedResources(context);
       acknowledge(context, message, "");
     },
     "change-status"(context, message) {
@@ -95,6 +97,7 @@ export const SHARED_HANDLERS = {
       handleClearedHistory(context, message.changes);
       waiveOwedStops(context, message.changes);
       trackIncomingMigrations(context, message.changes);
+      probeDeletedResources(context);
       acknowledge(context, message, "");
     },
     execute(context, message) {

@@ -9,6 +9,7 @@ import { describeTransition } from "../transition/transition.js";
 import { rotationStatus } from "./config/key-rotation.js";
 import { currentQuorum, newestRevision } from "./context/queries.js";
 import { etcdStatus } from "./etcd/status.js";
+import { currentDeletions } from "./executor/deleted-definitions.js";
 import { gateFaultReports } from "./leases/addresses.js";
 import { faultReports } from "./peers/fault-reports.js";
 import { mismatchReports } from "./peers/mismatches.js";
@@ -37,6 +38,7 @@ export function clusterState(state: NodeState): ClusterState {
     quorate: quorum?.quorate ?? false,
     quorumNote: quorum?.note ?? publicText`not evaluated yet`,
     revision: withoutCredentials(newestRevision(state)),
+    ...currentDeletions(state, newestRevision(state)),
     ...rotationStatus(state),
     status: withoutExpiredLeases(state.status, state.peers.progress.faults),
     activity: dc ? describeActivity(state) : "",

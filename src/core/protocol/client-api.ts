@@ -9,6 +9,7 @@ import type { FileUpdate, ManagedFiles, Renewal } from "../cib/files/managed-fil
 import type { JoinTokenInfo } from "../cib/membership/credentials.js";
 import type { MembershipConfig } from "../cib/membership/membership-config.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
+import type { Deletion } from "../cib/revisions/deletion.js";
 import type { AppliedFile, Revision, RevisionVersion, SecretValues } from "../cib/revisions/revision.js";
 import type { SecretChange } from "../cib/secrets/secret-values.js";
 import type { ClusterStatus, FencingAction } from "../cib/status.js";
@@ -330,6 +331,8 @@ export interface ClusterState {
   /** For display, for example `2 of 3 votes`. */
   readonly quorumNote: PublicText;
   readonly revision: Revision;
+  /** What the revisions up to this one have deleted, newest first. Absent if no stop can need it. */
+  readonly deletions?: readonly Deletion[];
   readonly status: ClusterStatus;
   /** The DC's current activity, such as `transition 7: start vip on lb2`. Empty when idle, and on other nodes. */
   readonly activity: string;

@@ -8,6 +8,7 @@ import type { ImportedCluster } from "../cib/imported-status.js";
 import type { MembershipConfig } from "../cib/membership/membership-config.js";
 import { effectiveValues } from "../cib/options/attribute-sets.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
+import type { Deletion } from "../cib/revisions/deletion.js";
 import type { ClusterStatus } from "../cib/status.js";
 import { findTicket, schedulingState, type TicketState } from "../cib/tickets.js";
 import { parseBoolean } from "../model/boolean.js";
@@ -20,6 +21,8 @@ export type LeaseExpiry = "none" | "running" | "over";
 export interface ScheduleInput {
   readonly configuration: Configuration;
   readonly status: ClusterStatus;
+  /** What earlier changes have deleted, newest first. A CIB file has no such record. */
+  readonly deletions?: readonly Deletion[];
   /** The numeric ids of the cluster's nodes. A status from a CIB file has its own list. */
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   readonly quorate: boolean;

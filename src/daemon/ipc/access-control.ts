@@ -184,13 +184,15 @@ export class AccessControl {
       return denied(user, "read the journal, which covers hidden resources", "read cib");
     const readable = projectResponse(response, this.projection(user));
     if (readable.kind !== "state" || response.kind !== "state") return readable;
-    const { revision, status } = readable.state;
+    const { revision, status, deletions } = readable.state;
     const hidden = hiddenResources(response.state.revision.configuration, revision.configuration);
     const { secrets } = referencedSecrets(revision.configuration, response.state.revision.secrets);
     const state = {
       ...readable.state,
       revision: secrets && canWriteCib(user.permissions) ? { ...revision, secrets } : revision,
       status: visibleStatus(status, hidden),
+      // They name objects of earlier revisions, which the user may not have been allowed to read.
+      ...(deletions && !canReadAll(user.permissions) && { deletions: [] }),
     };
     return { kind: "state", state };
   }

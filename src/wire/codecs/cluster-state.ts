@@ -14,6 +14,7 @@ import {
 } from "../../core/protocol/client-api.js";
 import { count, enumeration, flag, list, number, optional, optionalItems, publicText, record, text } from "../codec.js";
 import { view } from "./common.js";
+import { deletion } from "./deletion.js";
 import { membershipConfig } from "./membership-config.js";
 import { revision } from "./revision.js";
 import { clusterStatus } from "./status.js";
@@ -31,6 +32,7 @@ export const clusterState = record<ClusterState>({
   quorumNote: publicText,
   fileTokenMs: optional(number),
   revision,
+  deletions: optionalItems(list(deletion)),
   status: clusterStatus,
   activity: text,
   keyRotation: optional(record({ waitingFor: list(text) })),

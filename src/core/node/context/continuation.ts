@@ -19,7 +19,14 @@ export type Continuation =
     }
   | { readonly kind: "execute"; readonly calls: readonly { readonly action: number; readonly callId: number }[] }
   /** `isOwnAttribute`: the client has changed an attribute of its own node, which is the authority on it. */
-  | { readonly kind: "reply"; readonly to: RequestOrigin; readonly message: string; readonly isOwnAttribute?: boolean }
+  | {
+      readonly kind: "reply";
+      readonly to: RequestOrigin;
+      readonly message: string;
+      readonly isOwnAttribute?: boolean;
+      /** A cleanup or refresh while a deleted resource may be active. */
+      readonly mayClearDeleted?: boolean;
+    }
   /** In this and the next four variants, `to` is absent if the DC made the change automatically. */
   | {
       readonly kind: "commit-revision";

@@ -35,6 +35,16 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   }
   const status = context.state.status.nodes[node];
   const key = operationKey(record.resource, record.operation, record.interval);
+  if (record.outcome === "pending") {
+    // The node has begun to probe a deleted resource (executor/deleted-resources.ts).
+    broadcastResult(context, [{ kind: "operation", node, key, record }]);
+    const subject = `${record.resource}@${node}`;
+    abortTransition(
+      context,
+      cause("monitor", [subject, "pending"], `${node} probes the deleted resource ${record.resource}`),
+    );
+    return;
+  }
   const { configuration } = context.dc.replication.revision;
   const failureTimeoutMs = isFailedOperation(record) ? getFailureTimeout(context, record) : 0;
   const failures = failureChanges(configuration, node, status, record, failureTimeoutMs, context.now.wall);

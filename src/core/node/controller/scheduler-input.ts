@@ -13,6 +13,7 @@ import { memoize } from "../../model/records.js";
 import { stopsEndQuorum } from "../../quorum/stranded-members.js";
 import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
+import { currentDeletions } from "../executor/deleted-definitions.js";
 import { isOverruled } from "../peers/generations.js";
 import { isRemoved } from "../peers/removal.js";
 import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
@@ -28,6 +29,7 @@ export function currentSchedulerInput(context: StepContext): ScheduleInput {
     configuration:
       isRemoved(context.state) || yieldsToSurvivors(context) ? withStopPolicy(configuration) : configuration,
     status: withImpliedStandby(context),
+    ...currentDeletions(context.state, revision),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
     ...(stopsEndQuorum(context.state.status, currentMembershipConfig(context.state), hasWitnessFailed) && {
@@ -43,6 +45,16 @@ export function currentSchedulerInput(context: StepContext): ScheduleInput {
     ...(providerAddresses(configuration).length > 0 && { awaitsProviderReports: true }),
     now: context.now.wall,
   };
+}
+
+/**
+ * Returns whether a cleanup may have erased a deleted resource that other stops must wait for. Its node announces a new
+ * probe before it acknowledges the cleanup.
+ */
+export function mayMissDeletedResource({ dc }: StepContext): boolean {
+  return Object.values(dc.replication.pendingBroadcasts).some(
+    ({ then }) => then.kind === "reply" && then.mayClearDeleted,
+  );
 }
 
 /**

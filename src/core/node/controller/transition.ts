@@ -52,7 +52,7 @@ import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flig
 import { abortIfScoreIsMissing } from "./promotion-scores.js";
 import { publishRetries } from "./retries.js";
 import { cancelRevalidation, handleRevalidationResult, mayStartOutdated, startRevalidation } from "./revalidation.js";
-import { currentSchedulerInput } from "./scheduler-input.js";
+import { currentSchedulerInput, mayMissDeletedResource } from "./scheduler-input.js";
 import { abortIfOnlySlowActions, unfinishedRequests, waitsOnlyForSlowActions } from "./slow-actions.js";
 import { pruneStartDelays, startDelayDeadline } from "./start-delay.js";
 import type { DcState, SchedulerRequest, StepContext } from "./state.js";
@@ -75,6 +75,7 @@ export function advanceTransition(context: StepContext): void {
     } else if (
       context.dc.controller.rescheduleReason !== undefined &&
       context.dc.controller.schedulerRun === undefined &&
+      !mayMissDeletedResource(context) &&
       metadataDeadline(context.state, context.now.mono) === Number.POSITIVE_INFINITY
     ) {
       startSchedulerRun(context, context.dc.controller.rescheduleReason);

@@ -1,7 +1,7 @@
 /**
  * Remembers the definition, that is the agent and the parameters, with which each resource runs on this node.
  *
- * The DC knows only the current configuration. After a change of address, for example, the stop must remove the old
+ * The DC knows only the current parameters. After a change of address, for example, the stop must remove the old
  * one, and a deleted resource has no parameters at all. A definition therefore holds from the beginning of a start
  * until a stop has succeeded or a probe has found nothing. A failed monitor does not end it, because a stop follows.
  *
@@ -21,6 +21,7 @@ import type { OperationResult } from "../../protocol/host-io.js";
 import { computeDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import { ACTIVE_CODES, STARTS } from "./active-resources.js";
+import { knownRevisions } from "./deleted-definitions.js";
 import { findParameters, findPrimitive, operationParameterNames, parametersIn } from "./revision-lookup.js";
 import type { Call, Definition, NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -136,23 +137,24 @@ export function trackIncomingMigrations(context: StepContext, changes: readonly 
 }
 
 /**
- * Returns a stop or demote with the definition of the start, and any other operation unchanged. A resource that this
- * node has not started gets the configured definition, or that of its probe if it has been deleted or replaced.
+ * Returns a stop, a demote or the notification of a deleted resource with the definition of the start, and any other
+ * operation unchanged. A resource that this node has not started gets the configured definition, or that of its probe if
+ * it has been deleted or replaced.
  */
 export function withStartDefinition(state: NodeState, spec: OperationSpec): OperationSpec {
   const definition = definitionOf(state, spec.resource);
-  if (!definition || (spec.operation !== "stop" && spec.operation !== "demote")) return spec;
+  if (!definition || !["stop", "demote", "notify"].includes(spec.operation)) return spec;
   const configured = findPrimitive(newestRevision(state), spec.resource);
   const isConfigured = configured !== undefined && isSameAgent(configured.agent, spec.agent);
   // The DC may have planned the stop before the resource was created again.
   const hasParameters = Object.keys(spec.params).some((name) => !isMeta(name));
-  if (isConfigured && hasParameters && !mayHaveStarted(definition)) return spec;
+  if (isConfigured && hasParameters && (spec.operation === "notify" || !mayHaveStarted(definition))) return spec;
   return withDefinition(isConfigured ? spec : withLastOptions(state, spec), definition.spec);
 }
 
-/** Returns the operation of a deleted resource with its last `timeout` and `on-fail`. The DC knows only the defaults. */
-function withLastOptions({ revisions }: NodeState, spec: OperationSpec): OperationSpec {
-  for (const revision of revisions.toReversed()) {
+/** Returns the operation of a deleted resource with its last `timeout` and `on-fail`. A DC of version 0.3 or earlier sends the defaults. */
+function withLastOptions(state: NodeState, spec: OperationSpec): OperationSpec {
+  for (const revision of knownRevisions(state).toReversed()) {
     const primitive = findPrimitive(revision, spec.resource);
     if (!primitive || !isSameAgent(primitive.agent, spec.agent)) continue;
     const options = configuredOptions(revision.configuration, primitive.id, spec.operation);

@@ -4,13 +4,19 @@
  * stops them like any other deleted resource.
  */
 
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import type { Revision } from "../../cib/revisions/revision.js";
+import { compareVersions, type Revision } from "../../cib/revisions/revision.js";
+import { type OperationRecord, operationKey } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import type { NodeName, ResourceId } from "../../model/names.js";
+import { actingView } from "../../membership/membership.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
 import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
+import { recordOwnResult } from "../replication/status-replica.js";
 import { setActive } from "./active-resources.js";
 import { setDefinition } from "./definitions.js";
+import { allDeletions, runsEarlierVersion } from "./deleted-definitions.js";
 import { probeDeleted } from "./operations.js";
 import { owedStopOf } from "./owed-stops.js";
 import { findPrimitive } from "./revision-lookup.js";
@@ -21,7 +27,7 @@ import { setExecutorState } from "./writer.js";
 export function probeDeletedResources(context: StepContext): void {
   const { state } = context;
   const { specs, checkedRevision } = state.executor.unreported;
-  const revision = newestRevision(state);
+  const revision = arrivingRevision(state);
   // The quorum result arrives with the join's snapshot, which would overwrite the result of an earlier probe.
   if (revision === checkedRevision || !currentQuorum(state) || state.fenced) return;
   setExecutorState(context, { unreported: { specs, checkedRevision: revision } });
@@ -33,8 +39,48 @@ export function probeDeletedResources(context: StepContext): void {
     // A resource that no revision has ever had belongs to a cluster whose state is lost, and must keep running.
     if (isConfigured(revision, resource) || !state.revisions.some((each) => isConfigured(each, resource))) continue;
     setActive(context, resource, spec);
-    if (!reportedResources(context).has(resource)) probeDeleted(context, spec);
+    if (reportedResources(context).has(resource)) continue;
+    announceProbe(context, revision, spec);
+    probeDeleted(context, spec);
   }
+}
+
+/** Returns the newest revision, even if it is still being written. The DC plans with it as soon as it is acknowledged. */
+function arrivingRevision(state: NodeState): Revision {
+  let newest = newestRevision(state);
+  for (const write of Object.values(state.writes))
+    if ("revision" in write && compareVersions(write.revision.version, newest.version) > 0) newest = write.revision;
+  return newest;
+}
+
+/**
+ * Records the probe as pending if other stops wait for the resource. The DC would otherwise take it for stopped until the
+ * result arrives.
+ */
+function announceProbe(context: StepContext, revision: Revision, { resource, agent }: OperationSpec): void {
+  const { state } = context;
+  const view = actingView(state.membership);
+  const isAwaited = allDeletions(state, revision).some(({ orders }) =>
+    orders.some(({ first }) => first.primitives.includes(primitiveId(resource))),
+  );
+  if (!view || !isAwaited || runsEarlierVersion(state, view.id.node)) return;
+  const record: OperationRecord = {
+    resource,
+    agent,
+    operation: "monitor",
+    interval: 0,
+    callId: 0,
+    outcome: "pending",
+    rc: OcfRc.notRunning,
+    expectedRc: OcfRc.notRunning,
+    exitReason: "",
+    lastRcChange: context.now.wall,
+    execMs: 0,
+    queueMs: 0,
+    digest: "",
+  };
+  recordOwnResult(context, operationKey(resource, "monitor", 0), record);
+  context.send([view.id.node], { kind: "executed", view: view.id, record });
 }
 
 /**
@@ -64,22 +110,28 @@ export function handleClearedHistory(context: StepContext, changes: readonly Sta
     unreported: { specs: { ...unreported.specs, ...Object.fromEntries(cleared) } },
   });
   const revision = newestRevision(context.state);
-  for (const [resource] of cleared)
-    if (!isConfigured(revision, resource) && keepsDeletedResource(context.state, context.self, resource))
-      setActive(context, resource, undefined);
+  for (const [resource, spec] of cleared)
+    if (!isConfigured(revision, resource) && isReleased(context, spec)) setActive(context, resource, undefined);
+}
+
+/**
+ * Returns whether the deleted resource needs no further stop here. `spec` is its last operation. After a failed stop with
+ * `on-fail=ignore`, a probe would only lead to the same stop, forever.
+ */
+function isReleased({ state, self }: StepContext, { resource, operation, params }: OperationSpec): boolean {
+  return (operation === "stop" && params.CRM_meta_on_fail === "ignore") || keepsDeletedResource(state, self, resource);
 }
 
 /** Forgets the resources without any record that will need no stop. */
 function forgetDefinitions(context: StepContext): void {
   const { state, self } = context;
   const recorded = new Set(Object.values(state.status.nodes[self]?.operations ?? {}).map(({ resource }) => resource));
-  for (const [resource, { kind }] of Object.entries(state.executor.definitions)) {
+  for (const [resource, { kind, spec }] of Object.entries(state.executor.definitions)) {
     if (recorded.has(resource)) continue;
     // A probe of the deleted resource would only lead to the same failed stop.
     if (kind === "probe-failed" || isStopExcused(state, resource)) setActive(context, resource, undefined);
     if (isConfigured(newestRevision(state), resource)) continue;
-    if (kind === "not-started" || keepsDeletedResource(state, self, resource))
-      setDefinition(context, resource, undefined);
+    if (kind === "not-started" || isReleased(context, spec)) setDefinition(context, resource, undefined);
   }
 }
 

@@ -24,6 +24,8 @@ export interface ExecutorSlice {
    */
   readonly unreported: { readonly specs: ExecutionState["active"]; readonly checkedRevision?: Revision };
   readonly definitions: Readonly<Record<ResourceId, Definition>>;
+  /** The last revision of each deleted resource that has records, as of `checkedRevision` (deleted-definitions.ts). */
+  readonly lastDefinitions: { readonly revisions: readonly Revision[]; readonly checkedRevision?: Revision };
   readonly owedStops: Readonly<Record<ResourceId, OwedStop>>;
   /** The deleted proxies that this daemon has told the host to release (deleted-proxies.ts). */
   readonly releasedProxies: readonly ResourceId[];
@@ -165,6 +167,7 @@ export function initialExecutorState(records: readonly ActiveRecord[] = []): Exe
       records.flatMap(({ owedStop: cause, ...spec }) => (cause ? [[spec.resource, { cause, spec }]] : [])),
     ),
     inheritedAddresses: inherited.filter(({ agent }) => implementsLease(agent)).map(({ resource }) => resource),
+    lastDefinitions: { revisions: [] },
     releasedProxies: [],
     lostAddresses: {},
     forcedOperations: {},

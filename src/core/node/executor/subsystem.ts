@@ -6,6 +6,7 @@ import { OcfRc } from "../../model/ocf.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleRepairResult } from "./address-repair.js";
 import { forgetCheckResult, handleCheckChanged, updateChecks } from "./checks.js";
+import { keepLastDefinitions } from "./deleted-definitions.js";
 import { releaseDeletedProxies } from "./deleted-proxies.js";
 import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
@@ -49,6 +50,7 @@ export const EXECUTOR = {
     cancel: (context, { resource, operation, interval }) => cancelOperation(context, resource, operation, interval),
   },
   finish(context) {
+    keepLastDefinitions(context);
     probeDeletedResources(context);
     updateStartGuards(context);
     releaseDeletedProxies(context);

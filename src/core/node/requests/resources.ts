@@ -143,7 +143,8 @@ export function clearResourceHistory(
   // The missing nodes may form a cluster of their own, which keeps its failures.
   const reached = isQuorate(context.state) ? "all nodes" : memberNames(context.dc.view).join(", ");
   const scope = `${resource ?? "all resources"} on ${node ?? reached}`;
-  changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${scope}` });
+  const mayClearDeleted = instances.some(({ resource }) => resource.orphan);
+  changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${scope}`, mayClearDeleted });
   clearOperationBackoff(context);
   retestUnreadyNodes(context);
   if (request.kind === "refresh" || !request.isAutomatic) forgetOutages(context, ids, nodes);

@@ -10,6 +10,7 @@ import { Candidates } from "./candidates.js";
 import { cloneLimits, cloneScope, groupOrders, groupRelations } from "./collectives.js";
 import { compileColocations } from "./colocations.js";
 import { type CompileContext, groupIn, instanceIndexes, instancesIn, leadsGroup } from "./context.js";
+import { compileDeletedOrders, deletedCloneScopes } from "./deleted-orders.js";
 import { withDifferences } from "./differences.js";
 import { type CompiledInstance, compileInstances } from "./instances.js";
 import { withRestoration } from "./lost-addresses.js";
@@ -74,11 +75,11 @@ export function compile(
     ...context,
     instances,
     problem: { nodeCount: settings.nodes.length, variables: candidates.variables(), relations, strategy },
-    orders,
+    orders: [...orders, ...compileDeletedOrders(context)],
     served,
     recheckAt: expiries.length > 0 ? Math.min(...expiries) : undefined,
     serializations: ordering.serializations,
-    clones: clones.map((clone) => cloneScope(context, clone)),
+    clones: [...clones.map((clone) => cloneScope(context, clone)), ...deletedCloneScopes(context)],
     instancesOf(id) {
       const resource = settings.resourcesById.get(id);
       return resource ? instanceIndexes(instancesIn(context, resource)) : [];

@@ -30,14 +30,21 @@ export function resourcesNamed({ input, settings }: CompileContext, id: string):
   );
 }
 
-export interface ExpandedSet extends Omit<ResourceSet, "members"> {
-  readonly members: readonly ResourceSettings[];
+export interface ExpandedSet<R = ResourceSettings> extends Omit<ResourceSet, "members"> {
+  readonly members: readonly R[];
 }
 
 /** Replaces templates and tags by their resources, and drops the sets that end up empty. */
 export function expandSets(context: CompileContext, sets: readonly ResourceSet[]): ExpandedSet[] {
+  return expandSetsWith((id) => resourcesNamed(context, id), sets);
+}
+
+/** Returns the resources that an id in a constraint stands for. */
+export type ResourceLookup<R> = (id: string) => readonly R[];
+
+export function expandSetsWith<R>(lookUp: ResourceLookup<R>, sets: readonly ResourceSet[]): ExpandedSet<R>[] {
   return sets
-    .map((set) => ({ ...set, members: [...new Set(set.members.flatMap((id) => resourcesNamed(context, id)))] }))
+    .map((set) => ({ ...set, members: [...new Set(set.members.flatMap((id) => lookUp(id)))] }))
     .filter(({ members }) => members.length > 0);
 }
 

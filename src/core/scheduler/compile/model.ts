@@ -101,4 +101,6 @@ export interface CloneScope {
   readonly promotable: boolean;
   /** Replicas start and are promoted one at a time, and are demoted and stop in the reverse order. */
   readonly ordered: boolean;
+  /** The clone has been deleted. Its only replica lists the instances that may still be active (deleted-orders.ts). */
+  readonly isDeleted?: true;
 }

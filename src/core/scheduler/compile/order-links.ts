@@ -2,22 +2,22 @@
 import type { OrderAction, OrderConstraint, OrderSetConstraint } from "../../cib/configuration.js";
 import { adjacentPairs, firstInOrder, lastInOrder } from "../../cib/constraints/resource-set.js";
 import type { ResourceSettings } from "../resolve/settings.js";
-import { type CompileContext, cloneOf, expandSets, resourcesNamed } from "./context.js";
+import { type CompileContext, cloneOf, expandSetsWith, type ResourceLookup, resourcesNamed } from "./context.js";
 import type { Source } from "./source.js";
 
 export const OPPOSITE_ACTION = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
 
-export interface OrderLinkSide {
-  readonly resources: readonly ResourceSettings[];
+export interface OrderLinkSide<R = ResourceSettings> {
+  readonly resources: readonly R[];
   readonly action: OrderAction;
   /** `require-all=false`: when this side comes first, one of its resources is enough. */
   readonly any?: boolean;
 }
 
 /** An order between resources, in one direction. */
-export interface OrderLink {
-  readonly first: OrderLinkSide;
-  readonly then: OrderLinkSide;
+export interface OrderLink<R = ResourceSettings> {
+  readonly first: OrderLinkSide<R>;
+  readonly then: OrderLinkSide<R>;
   readonly kind: OrderConstraint["orderKind"];
   readonly symmetrical: boolean;
   readonly interleaved?: boolean;
@@ -32,18 +32,32 @@ export function orderLinks(
   context: CompileContext,
   constraints: readonly (OrderConstraint | OrderSetConstraint)[],
 ): OrderLink[] {
+  const lookUp: ResourceLookup<ResourceSettings> = (id) => resourcesNamed(context, id);
   return constraints
-    .flatMap((each) => (each.kind === "order" ? plainLink(context, each) : setLinks(context, each)))
-    .filter(({ kind }) => kind !== "Serialize")
+    .flatMap((each) => writtenLinks(lookUp, each))
     .flatMap(splitInterleaved)
-    .filter(({ first, then }) => first.resources.length > 0 && then.resources.length > 0)
-    .flatMap((link) => (link.symmetrical ? [link, reverseLink(link)] : link));
+    .flatMap(inEachDirection);
 }
 
-function plainLink(context: CompileContext, constraint: OrderConstraint): OrderLink {
+/** Returns the links of a constraint in the direction in which it is written. A side may be empty. */
+export function writtenLinks<R>(
+  lookUp: ResourceLookup<R>,
+  constraint: OrderConstraint | OrderSetConstraint,
+): OrderLink<R>[] {
+  const links = constraint.kind === "order" ? [plainLink(lookUp, constraint)] : setLinks(lookUp, constraint);
+  return links.filter(({ kind }) => kind !== "Serialize");
+}
+
+/** Returns the link, and its reverse if it is symmetrical. A link with an empty side yields none. */
+export function inEachDirection<R>(link: OrderLink<R>): OrderLink<R>[] {
+  if (link.first.resources.length === 0 || link.then.resources.length === 0) return [];
+  return link.symmetrical ? [link, reverseLink(link)] : [link];
+}
+
+function plainLink<R>(lookUp: ResourceLookup<R>, constraint: OrderConstraint): OrderLink<R> {
   const { id, orderKind: kind, symmetrical, firstAction, thenAction } = constraint;
-  const first = buildSide(resourcesNamed(context, constraint.first), firstAction, constraint.requireAll === false);
-  const then = buildSide(resourcesNamed(context, constraint.then), thenAction);
+  const first = buildSide(lookUp(constraint.first), firstAction, constraint.requireAll === false);
+  const then = buildSide(lookUp(constraint.then), thenAction);
   return { first, then, kind, symmetrical, source: { kind: "constraint", id } };
 }
 
@@ -52,16 +66,19 @@ function plainLink(context: CompileContext, constraint: OrderConstraint): OrderL
  *
  * See Pacemaker Explained, "Ordering Sets of Resources"; Pacemaker Explained, "Resource Set OR Logic".
  */
-function setLinks(context: CompileContext, { id, orderKind, symmetrical, sets }: OrderSetConstraint): OrderLink[] {
+function setLinks<R>(
+  lookUp: ResourceLookup<R>,
+  { id, orderKind, symmetrical, sets }: OrderSetConstraint,
+): OrderLink<R>[] {
   const source: Source = { kind: "constraint", id };
-  const link = (first: OrderLinkSide, then: OrderLinkSide, kind = orderKind): OrderLink => ({
+  const link = (first: OrderLinkSide<R>, then: OrderLinkSide<R>, kind = orderKind): OrderLink<R> => ({
     first,
     then,
     kind,
     symmetrical,
     source,
   });
-  const expanded = expandSets(context, sets);
+  const expanded = expandSetsWith(lookUp, sets);
   const within = expanded
     .filter(({ sequential }) => sequential !== false)
     .flatMap(({ members, action, kind }) =>
@@ -77,7 +94,7 @@ function setLinks(context: CompileContext, { id, orderKind, symmetrical, sets }:
   return [...within, ...between];
 }
 
-function buildSide(resources: readonly ResourceSettings[], action: OrderAction = "start", any = false): OrderLinkSide {
+function buildSide<R>(resources: readonly R[], action: OrderAction = "start", any = false): OrderLinkSide<R> {
   return { resources, action, any };
 }
 
@@ -107,7 +124,7 @@ function splitInterleaved(link: OrderLink): OrderLink[] {
   ];
 }
 
-export function activates({ action }: OrderLinkSide): boolean {
+export function activates({ action }: OrderLinkSide<unknown>): boolean {
   return action === "start" || action === "promote";
 }
 
@@ -116,8 +133,8 @@ export function activates({ action }: OrderLinkSide): boolean {
  * an order between stops or demotions only sorts the starts: neither resource needs the other (observed with
  * `crm_simulate`).
  */
-function reverseLink(link: OrderLink): OrderLink {
-  const opposite = ({ resources, action }: OrderLinkSide): OrderLinkSide => ({
+function reverseLink<R>(link: OrderLink<R>): OrderLink<R> {
+  const opposite = ({ resources, action }: OrderLinkSide<R>): OrderLinkSide<R> => ({
     resources,
     action: OPPOSITE_ACTION[action],
   });

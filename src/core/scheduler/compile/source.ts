@@ -26,6 +26,8 @@ export type Source =
   | { readonly kind: "constraint"; readonly id: Name }
   /** The colocation or order between the members of a group. */
   | { readonly kind: "group"; readonly id: ResourceId }
+  /** The order of a group or constraint that has been removed (deleted-orders.ts). */
+  | { readonly kind: "deleted-order"; readonly id: Name }
   | { readonly kind: "clone"; readonly id: ResourceId; readonly option: CloneOption }
   /** The constraint `id` needs a ticket that is revoked or in standby. */
   | { readonly kind: "ticket"; readonly id: Name; readonly ticket: Name }

@@ -117,10 +117,16 @@ function restartCause(
   if (!onTarget) return undefined;
   // A promotion elsewhere, or a resource that needs the promotion here, must have steps to wait for.
   if (onTarget.pending === "stop" && (onTarget.role === "Promoted" || target?.promoted)) return PLACEMENT;
+  if (onTarget.pending === "stop" && isAwaitedByDeletedOrder(model, instance)) return PLACEMENT;
   if (onTarget.drift === "restart") return { kind: "parameters-changed" };
   const { node } = onTarget;
   if (!instance.resource.isFenceDevice && needsUnfencing(model, instance, node)) return { kind: "unfencing", node };
   return demands.restart;
+}
+
+/** Returns whether an order that has been deleted makes another stop wait for that of the instance. */
+function isAwaitedByDeletedOrder({ orders }: Model, { index }: ObservedInstance): boolean {
+  return orders.some(({ source, first }) => source.kind === "deleted-order" && first.instances.includes(index));
 }
 
 /**

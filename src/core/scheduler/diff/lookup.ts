@@ -84,7 +84,8 @@ export function instanceNumbers(model: Model, placement: Placement): (number | u
   const assign = (replica: readonly number[], number: number) => {
     for (const index of replica) numbers[index] ??= number;
   };
-  for (const { replicas } of model.clones) {
+  for (const { replicas, isDeleted } of model.clones) {
+    if (isDeleted) continue;
     const active = replicas.filter(isActive);
     active.forEach(assign);
     const released = active.flatMap((replica, number) => (isPlaced(replica) ? [] : [number]));

@@ -165,6 +165,9 @@ const laterActiveMembers = memoize((model: Model) => {
  * responsibility for it.
  */
 function isStuck(model: Model, order: InstanceOrder, side: OrderSide, index: number): boolean {
+  const { kind, probing } = instanceAt(model, index);
+  // Only the probe can tell whether a deleted resource needs a stop.
+  if (kind === "orphan" && probing.length > 0) return true;
   const { fixed } = at(model.instances, index);
   if (!fixed || fixed.kind === "draining") return false;
   // The stop of a duplicate takes nothing away from the instances on the node in maintenance.

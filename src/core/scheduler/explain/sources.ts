@@ -29,6 +29,7 @@ import { type Assignment, type ExplainContext, type ExplanationPoint, formatList
 /** Returns a short name for a source, such as `constraint c-web` or `group g-web`. */
 export function describeSource(source: Source): PublicText {
   if (source.kind === "clone") return publicText`${source.option} of ${source.id}`;
+  if (source.kind === "deleted-order") return publicText`the former order of ${source.id}`;
   if (source.kind === "capacity") return publicText`${source.attribute} capacity`;
   if (source.kind === "node") return publicText`${source.state}`;
   return "id" in source ? publicText`${source.kind} ${source.id}` : publicText`${source.kind}`;

@@ -127,8 +127,8 @@ function isOutdated({ resource, nodeSettings }: InstanceReport, record: Operatio
 export function isRejectionOutdated({ report: { resource, nodeSettings }, state }: LocalStatus): boolean {
   const stop = state.failure?.record;
   if (!stop?.neverStarted || state.pending) return false;
-  if (resource.operation("stop", 0).meta["on-fail"] !== undefined) return false;
   if (resource.orphan) return !stop.isExcused;
+  if (resource.operation("stop", 0).meta["on-fail"] !== undefined) return false;
   if (isReplaced(resource, stop.agent)) return true;
   return (
     !hasHiddenValues(resource.parametersOn(nodeSettings)) && detectDrift(stop, resource, nodeSettings) !== undefined

@@ -50,7 +50,7 @@ export function observe(input: ScheduleInput, settings: Settings): Observation {
   const online = nodes.filter(({ presence }) => presence === "online").map(({ index }) => index);
   const context = { input, settings, nodes, online, cloneBans: cloneWideBans(reported) };
   const instances = reported
-    .filter((instance) => !isStoppedOrphan(instance))
+    .filter((instance) => !isStoppedOrphan(input, instance))
     .map((instance, index) => observeInstance(context, instance, index));
   return {
     nodes: decideFencing(context, instances),
@@ -129,8 +129,10 @@ function cloneWideBans(instances: readonly ReportedInstance[]): ReadonlyMap<Reso
   return bans;
 }
 
-function isStoppedOrphan({ kind, statuses }: ReportedInstance): boolean {
-  return kind === "orphan" && !statuses.some(({ activity }) => activity);
+/** Quorate rule: a deleted resource that its node is probing does not count as stopped, because others may wait for it. */
+function isStoppedOrphan({ deletions }: ScheduleInput, { kind, statuses }: ReportedInstance): boolean {
+  const isProbing = ({ state, report }: LocalStatus) => state.pending && report.node.presence === "online";
+  return kind === "orphan" && !statuses.some((status) => status.activity || (deletions && isProbing(status)));
 }
 
 function observeInstance(context: ObserveContext, instance: ReportedInstance, index: number): ObservedInstance {
@@ -189,10 +191,10 @@ function groupByResource({ primitives }: Settings, instances: readonly ObservedI
   return groups;
 }
 
-function findCleanups({ settings, nodes }: ObserveContext, instance: ReportedInstance): readonly Cleanup[] {
+function findCleanups({ input, settings, nodes }: ObserveContext, instance: ReportedInstance): readonly Cleanup[] {
   const cleanups: Cleanup[] = [];
   const { historyId: resource, statuses } = instance;
-  const obsolete = isStoppedOrphan(instance);
+  const obsolete = isStoppedOrphan(input, instance);
   for (const status of statuses) {
     const { report, penalties } = status;
     const { index: node, presence } = report.node;

@@ -1,4 +1,5 @@
 /** The first stage of the scheduler: applies templates, inheritance, defaults and rules to the configuration. */
+import { findDeletedPrimitive } from "../../cib/revisions/deletion.js";
 import { choosesAvailability } from "../../fencing/availability-mode.js";
 import { hasEnabledDevice } from "../../fencing/plan.js";
 import { unfencingAgents } from "../../fencing/profile.js";
@@ -50,7 +51,7 @@ export function resolve(input: ScheduleInput): Settings {
     runsWithoutDevice: scope.runsWithoutDevice,
     unfencing: scope.unfencing,
     nextRuleChange: nextRuleChange(configuration, now),
-    orphan: (id, agent) => resolveOrphan(id, agent, scope),
+    orphan: (id, agent) => resolveOrphan(id, agent, scope, findDeletedPrimitive(input.deletions, id)),
   };
 }
 

@@ -19,6 +19,7 @@ import type {
 } from "../../cib/configuration.js";
 import { NO_VALUES, optionsOf, override } from "../../cib/options/attribute-sets.js";
 import { CLONE_META, RESOURCE_META } from "../../cib/options/registry.js";
+import type { DeletedPrimitive } from "../../cib/revisions/deletion.js";
 import { unfencingAgents } from "../../fencing/profile.js";
 import { parseBoolean } from "../../model/boolean.js";
 import type { Role } from "../../model/role.js";
@@ -141,13 +142,23 @@ function findOptionOrigin(name: string, layers: readonly OptionLayer[]): string 
 }
 
 /**
- * Returns the settings of a resource that is no longer configured. A deleted address gets no lease by default: it may
- * have been started without one.
+ * Returns the settings of a resource that is no longer configured: the defaults, and the last options of the operations
+ * that end it. A deleted address gets no lease by default: it may have been started without one.
  */
-export function resolveOrphan(id: string, agent: Primitive["agent"], scope: ClusterScope): PrimitiveSettings {
+export function resolveOrphan(
+  id: string,
+  agent: Primitive["agent"],
+  scope: ClusterScope,
+  deleted: DeletedPrimitive | undefined,
+): PrimitiveSettings {
+  const operations = (deleted?.operations ?? []).map(({ name, timeout, onFail }) => ({
+    name,
+    interval: 0,
+    options: { ...(timeout && { timeout }), ...(onFail && { "on-fail": onFail }) },
+  }));
   const meta = implementsLease(agent) ? optionsOf({ requires: "fencing" }) : [];
   return {
-    ...resolvePrimitive({ kind: "primitive", id, agent, params: [], meta, operations: [] }, scope),
+    ...resolvePrimitive({ kind: "primitive", id, agent, params: [], meta, operations }, scope),
     orphan: true,
   };
 }

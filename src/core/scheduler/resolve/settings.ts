@@ -43,7 +43,7 @@ export interface Settings {
    * expires.
    */
   readonly nextRuleChange: number | undefined;
-  /** Returns the settings for a resource that has history but is no longer configured. Only defaults apply to it. */
+  /** Returns the settings for a resource that has history but is no longer configured. */
   orphan(id: ResourceId, agent: AgentName): PrimitiveSettings;
 }
 

@@ -3,6 +3,7 @@
 import { waitsForDrain } from "../../cib/agent-traits.js";
 import type { Values } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
+import { primitiveId } from "../../model/names.js";
 import type { CloneScope, Model } from "../compile/model.js";
 import { findSteps, instanceAt, instanceLabel, isActivation } from "../diff/lookup.js";
 import type { LifeCycleStep, Plan, StepOperation } from "../diff/plan.js";
@@ -130,7 +131,7 @@ export function variablesByInstance(model: Model, plan: Plan): Map<number, Value
     const candidates = members.flatMap((index) => at(model.problem.variables, index).candidates);
     const shared = notificationVariables({
       promotable: clone.promotable,
-      instances: notifiedInstances(model, plan, clone),
+      instances: (clone.isDeleted ? deletedInstances : notifiedInstances)(model, plan, clone),
       availableNodes: allNodes.filter((_, index) => candidates.some(({ node }) => node === index)),
       allNodes,
     });
@@ -168,5 +169,23 @@ function notifiedInstances(model: Model, plan: Plan, { replicas }: CloneScope): 
       stop: nodesOf("stop"),
       demote: nodesOf("demote"),
     };
+  });
+}
+
+/** Returns the instances of a deleted clone as notifications describe them: one for each node on which it is active. */
+function deletedInstances(model: Model, plan: Plan, { replicas }: CloneScope): NotifiedInstance[] {
+  return replicas.flat().flatMap((index) => {
+    const { historyId, active } = instanceAt(model, index);
+    return active.map(({ node, role }, number) => {
+      const { name } = at(model.settings.nodes, node);
+      const nodesOf = (operation: StepOperation) =>
+        findSteps(plan.steps, [index], operation).flatMap((step) => (step.node === node && !step.blocked ? name : []));
+      return {
+        label: historyId === primitiveId(historyId) ? `${historyId}:${number}` : historyId,
+        current: [{ node: name, promoted: role === "Promoted" }],
+        stop: nodesOf("stop"),
+        demote: nodesOf("demote"),
+      };
+    });
   });
 }

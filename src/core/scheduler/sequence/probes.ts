@@ -35,18 +35,23 @@ export function orderOwnProbes(transition: TransitionBuilder): void {
 }
 
 /**
- * Orders the probes of set-ups after the stops of deleted resources. Quorate rule: a part of a set-up is probed after
+ * Orders probes after the stops of deleted resources. Quorate rule: a part of a set-up is probed after
  * the deleted resources of the same agent have stopped on that node. A renamed set-up would otherwise find its
- * predecessor's address or unit, and fail when that stops.
+ * predecessor's address or unit, and fail when that stops. The same holds for any resource if its predecessor has to wait
+ * for another stop.
  */
 export function orderProbesAfterPredecessors(transition: TransitionBuilder): void {
   const { model, plan } = transition;
   const orphans = model.observation.instances.filter(({ resource }) => resource.orphan);
   if (orphans.length === 0) return;
+  const waiting = new Set(model.orders.flatMap(({ then }) => then.instances));
+  const waitingOrphans = orphans.filter(({ index }) => waiting.has(index));
   for (const probe of plan.probes) {
     const { agent, meta } = instanceAt(model, probe.instance).resource;
-    if (meta[SETUP_META] === undefined) continue;
-    const predecessors = orphans.filter(({ resource }) => isSameAgent(resource.agent, agent)).map(({ index }) => index);
+    const candidates = meta[SETUP_META] === undefined ? waitingOrphans : orphans;
+    const predecessors = candidates
+      .filter(({ resource }) => isSameAgent(resource.agent, agent))
+      .map(({ index }) => index);
     const stops = transition.executedSteps(predecessors).filter(({ node }) => node === probe.node);
     transition.prefer(stops, [probe]);
   }

@@ -140,7 +140,7 @@ function orderAfterNotifications(transition: TransitionBuilder): void {
   const { model, plan, graph, notified } = transition;
   if (notified.size === 0) return;
   for (const { earlier, later, origin } of plan.dependencies) {
-    if (origin.kind !== "order" || at(model.orders, origin.order).source.kind !== "constraint") continue;
+    if (origin.kind !== "order" || at(model.orders, origin.order).source.kind === "group") continue;
     graph.prefer([...new Set(earlier.flatMap((step) => notified.get(step) ?? []))], transition.vertices(later));
   }
 }
