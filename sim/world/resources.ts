@@ -19,6 +19,7 @@
 import { changesAddresses } from "../../src/core/cib/addresses/address-operations.js";
 import { isAddressAgent, isRoutedAddress, mayBeUnit } from "../../src/core/cib/agent-traits.js";
 import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
+import { MAY_RESUME, resumableStopAttribute } from "../../src/core/handover/resumable-stop.js";
 import { AGENT_WAIT_MS } from "../../src/core/lease/timing.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
@@ -63,6 +64,8 @@ interface Job {
   readonly queuedAt: Millis;
   readonly done: (result: OperationResult) => void;
   begunAt?: Millis;
+  /** Set while the job is a stop that a start can end. */
+  resume?: (() => void) | undefined;
 }
 
 /** The duration of each operation without faults. */
@@ -204,6 +207,7 @@ export class Resources {
     this.#jobs.set(spec.resource, jobs);
     jobs.push({ spec, queuedAt: this.clock.now, done });
     if (jobs.length === 1) this.#begin(jobs);
+    else if (spec.operation === "start") jobs[0]?.resume?.();
   }
 
   /** Returns the longest timeout of the operations that are running or queued; 0 without any. */
@@ -353,7 +357,36 @@ export class Resources {
       if (promotion) this.hooks.setAttribute(`master-${spec.resource}`, promotion.score, complete);
       else complete();
     };
-    this.clock.after(killed ? spec.timeoutMs : workMs, end);
+    const drainMs = Math.min(Number(spec.params.CRM_meta_drain_time ?? 0), spec.timeoutMs - workMs);
+    if (spec.params[MAY_RESUME] && drainMs > 0 && !failure && this.#active.has(spec.resource))
+      this.#drainResumably(job, drainMs, () => this.clock.after(workMs, end));
+    else this.clock.after(killed ? spec.timeoutMs : workMs, end);
+  }
+
+  /**
+   * Models the first phase of a proxy's stop in standby, if the operation has the option `drain_time`. A start
+   * ends the stop, and leaves the proxy running. Otherwise `stop` follows.
+   */
+  #drainResumably(job: Job, drainMs: Millis, stop: () => void): void {
+    const { resource } = job.spec;
+    const offer = (value: string | undefined) =>
+      this.hooks.setAttribute(resumableStopAttribute(resource), value, () => undefined);
+    const endPhase = (next: (jobs: Job[]) => void) => {
+      const jobs = this.#jobs.get(resource);
+      if (jobs?.[0] !== job || !job.resume) return;
+      job.resume = undefined;
+      offer(undefined);
+      next(jobs);
+    };
+    const keepRunning = (jobs: Job[]) => {
+      if (this.#active.has(resource)) this.#setActivity(resource, "started");
+      jobs.shift();
+      this.#begin(jobs);
+      job.done({ ...exited(OcfRc.ok), execMs: this.clock.now - (job.begunAt ?? 0), queueMs: 0 });
+    };
+    job.resume = () => this.clock.after(DEFAULT_DURATION_MS, () => endPhase(keepRunning));
+    offer("1");
+    this.clock.after(drainMs, () => endPhase(stop));
   }
 
   /**

@@ -128,6 +128,7 @@ function nodeLines(node: NodeRow, { overview, status }: ClusterData): Line[] {
   return [
     ...facts(
       ["State", labelSpan(node.state)],
+      ["Comment", node.standbyComment],
       ["Addresses", node.addresses.join(" ")],
       ["Votes", `${node.votes}${node.dc ? ", DC" : ""}`],
       ["Fencing", node.fencing && labelSpan(node.fencing)],

@@ -54,6 +54,10 @@ export interface BuiltInAgent {
 export interface AgentHost {
   /** Replaces the resource's node attributes in the background. Absent outside quorated. */
   publishAttributes?(values: Values, isProbe: boolean): void;
+  /** Sets or deletes one further node attribute in the background. Absent outside quorated. */
+  publishAttribute?(name: string, value: string | undefined): void;
+  /** Returns whether a start of the resource waits for the current action, and is certain to run. Absent outside quorated. */
+  isStartQueued?(): boolean;
   /** Reports the files that a proxy has not loaded, or that there are none. Absent outside quorated. */
   publishUnloaded?(report: UnloadedReport | undefined): void;
   /** Replicates handover data that the agent has written between actions. Absent outside quorated. */
@@ -142,6 +146,25 @@ export class AgentCall {
     return Math.max(0, this.deadline - performance.now());
   }
 
+  get isStartQueued(): boolean {
+    return this.host?.isStartQueued?.() ?? false;
+  }
+
+  /** Runs a step with a call that times out after `limitMs`, so that the action can go on without the step. */
+  async withTimeLimit(limitMs: Millis, step: (call: AgentCall) => Promise<void>): Promise<void> {
+    const timeout = new AbortController();
+    const timer = setTimeout(() => timeout.abort(), limitMs);
+    const signal = AbortSignal.any([this.signal, timeout.signal]);
+    const deadline = Math.min(this.deadline, performance.now() + limitMs);
+    const call = new AgentCall(this.type, this.action, this.environment, signal, this.host, deadline);
+    try {
+      await step(call);
+    } finally {
+      clearTimeout(timer);
+      this.stderr += call.stderr;
+    }
+  }
+
   /** Caps a wait, so that the action can still finish within the operation's timeout. */
   limitToTimeout(waitMs: Millis): Millis {
     const timeout = this.parameter("CRM_meta_timeout");
@@ -182,6 +205,10 @@ export class AgentCall {
 
   publishUnloaded(report: UnloadedReport | undefined): void {
     this.host?.publishUnloaded?.(report);
+  }
+
+  publishAttribute(name: string, value: string | undefined): void {
+    this.host?.publishAttribute?.(name, value);
   }
 
   publishAttributes(values: Values): void {

@@ -5,7 +5,7 @@ import { usageError } from "../common/command-error.js";
 import { lastCommand, type ParsedOptions } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
-import { removeAttributeRequests, standbyRequest } from "../operations/node-attributes.js";
+import { onlineRequests, standbyRequests } from "../operations/node-attributes.js";
 import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import { defineTool, targetNode } from "../operations/tool.js";
@@ -50,9 +50,9 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
   const entersStandby = command === "update" && parseStandbyValue(options.get("update") ?? "");
   const comment = `crm_standby of ${node}`;
   const lifetime = options.get("lifetime");
-  if (entersStandby) await session.request(standbyRequest(node, lifetime === "reboot", comment));
+  if (entersStandby) await session.requestAll(standbyRequests(state, node, { reboot: lifetime === "reboot" }, comment));
   else if (lifetime !== undefined) await changeAttribute(session, node, "standby", readLifetime(lifetime), undefined);
-  else for (const request of removeAttributeRequests(state, node, "standby", comment)) await session.request(request);
+  else for (const request of onlineRequests(state, node, comment)) await session.request(request);
   return ExitCode.ok;
 }
 

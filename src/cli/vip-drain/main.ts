@@ -2,6 +2,7 @@ import type { AttributeReading, AttributeStore } from "../../agents/builtin/vip/
 import { runDrainProcess } from "../../agents/builtin/vip/handover/drain-process.js";
 import { ClusterClient } from "../../client/cluster-client.js";
 import type { Values } from "../../core/cib/configuration.js";
+import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
@@ -23,7 +24,7 @@ class DaemonAttributes implements AttributeStore {
     if (!this.client) return { kind: "no-daemon" };
     const response = await this.request({ kind: "get-state" });
     if (response?.kind !== "state" || response.state.dc === undefined) return { kind: "unavailable" };
-    const { self, status } = response.state;
+    const { self, status, revision } = response.state;
     const { [self]: own, ...others } = status.nodes;
     // A lost node keeps its attributes, but forwards nothing.
     const present = Object.values(others).filter(({ state, awaited }) => state !== "lost" || awaited !== undefined);
@@ -31,6 +32,7 @@ class DaemonAttributes implements AttributeStore {
       kind: "read",
       self,
       own: own?.attributes ?? {},
+      permanent: effectiveValues(revision.configuration.nodes[self]?.attributes),
       others: present.map((node) => node.attributes),
     };
   }

@@ -74,7 +74,7 @@ const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filt
 
 /** Node attributes that the scheduler or the status display interprets. */
 const INTERPRETED_ATTRIBUTE =
-  /^(?:(?:standby|maintenance|shutdown|terminate|pingd|#node-unfenced)$|#health|master-|(?:servers-(?:up|down|backup|disabled|unused|changed|interval)|held-connections|drain-deadline|stop-limit|unloaded-files)\.)/;
+  /^(?:(?:standby|standby-drain|maintenance|shutdown|terminate|pingd|#node-unfenced)$|#health|master-|(?:servers-(?:up|down|backup|disabled|unused|changed|interval)|held-connections|drain-deadline|stop-limit|resumable-stop|unloaded-files)\.)/;
 /** The values that mean something there. Agents can store any text under those names. */
 const NUMBERS = /^[-+]?(?:[\d., ]+|INFINITY)$/i;
 const KEYWORD =

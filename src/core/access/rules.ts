@@ -11,6 +11,7 @@ import { type CibElement, selects, type XPath } from "../cib/acl/xpath.js";
 import type { Configuration } from "../cib/configuration.js";
 import { isCliConstraintId } from "../cib/constraints/cli-constraints.js";
 import { clusterProperty } from "../cib/options/registry.js";
+import { STANDBY_ATTRIBUTES } from "../cib/standby.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { keyedChildren } from "./cib-element.js";
 
@@ -26,7 +27,22 @@ export function userPermissions(user: string, configuration: Configuration): rea
   const { aclTargets = [], aclRoles = [] } = configuration;
   const { roles = [] } = aclTargets.find(({ id }) => id === user) ?? {};
   const permissionTexts = aclRoles.filter(({ id }) => roles.includes(id)).flatMap(({ permissions }) => permissions);
-  return permissionTexts.map(parsePermission).filter((each) => "kind" in each);
+  return permissionTexts
+    .map(parsePermission)
+    .filter((each) => "kind" in each)
+    .flatMap(withStandbyDetails);
+}
+
+/** Extends a permission to write the attribute `standby` to its limit and its comment, which end with it. */
+function withStandbyDetails(permission: Permission): Permission[] {
+  const { kind, xpath } = permission;
+  const last = xpath.at(-1);
+  const index = last?.conditions.findIndex(({ name, value }) => name === "name" && value === "standby") ?? -1;
+  if (kind !== "write" || !last || index < 0) return [permission];
+  return STANDBY_ATTRIBUTES.map((value) => ({
+    kind,
+    xpath: xpath.with(-1, { ...last, conditions: last.conditions.with(index, { name: "name", value }) }),
+  }));
 }
 
 const PRECEDENCE: readonly PermissionKind[] = ["deny", "write", "read"];

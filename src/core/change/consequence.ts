@@ -14,9 +14,10 @@ const CANARY_TEXTS = {
   none: "they will stay even if they lose a listener, a backend or a check",
 };
 
-/** A directive in a proxy's configuration that closes the connections of a stopping process. */
+/** What closes connections early: a directive in a proxy's configuration, or the `--drain` of a node's standby. */
 interface StopLimit {
-  readonly proxy: ResourceId;
+  /** The proxy or the node. */
+  readonly owner: string;
   readonly directive: string;
   readonly limitMs: Millis;
 }
@@ -24,7 +25,7 @@ interface StopLimit {
 /** The effect of a move on the open sessions. */
 export interface SessionOutcome {
   readonly keepsSessions: boolean;
-  /** Set if a directive in the proxy's configuration closes the sessions before the drain would end. */
+  /** Set if the sessions are closed before `drain_timeout`. */
   readonly stopLimit?: StopLimit;
 }
 
@@ -153,6 +154,8 @@ export type Consequence =
       readonly node: NodeName;
       readonly stopLimit: StopLimit;
     }
+  /** The `--drain` of a standby ends the running drain of the address `resource` after `limitMs`. */
+  | { readonly kind: "limit-drain"; readonly resource: ResourceId; readonly node: NodeName; readonly limitMs: Millis }
   /** `expiredOn` is a date, such as 2026-01-31. */
   | { readonly kind: "expired-certificate"; readonly path: string; readonly expiredOn: string }
   /** `validFrom` is a time, such as 2026-01-31 09:30 UTC. */
@@ -273,6 +276,10 @@ function describe(consequence: Consequence, subject: string): string {
       const cause = causes.length > 0 ? `: ${causes.join(", ")}` : "";
       return `no standby can test the files first, so a mistake can reach the clients of ${subject} on ${node}${cause}`;
     }
+    case "limit-drain": {
+      const time = consequence.limitMs === 0 ? "at once" : `after ${formatDuration(consequence.limitMs)}`;
+      return `the sessions that ${consequence.node} still serves for ${subject} will end ${time}`;
+    }
     case "shorten-drain":
       return `the reload will end the drain of ${subject} on ${consequence.node} early: ${describeStopLimit(consequence.stopLimit)}`;
     case "expired-certificate":
@@ -289,6 +296,6 @@ function describeSessions({ keepsSessions, stopLimit }: SessionOutcome): string 
   return describeStopLimit(stopLimit);
 }
 
-function describeStopLimit({ proxy, directive, limitMs }: StopLimit): string {
-  return `sessions will end after ${formatDuration(limitMs)} (${directive} of ${proxy})`;
+function describeStopLimit({ owner, directive, limitMs }: StopLimit): string {
+  return `sessions will end after ${formatDuration(limitMs)} (${directive} of ${owner})`;
 }

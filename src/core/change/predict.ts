@@ -30,6 +30,7 @@ import { predictReloads } from "./reloads.js";
 import { lostProtection, lostService } from "./resilience.js";
 import { deferredStops, serviceChanges, unmanagedPrimitives, withReasons } from "./services.js";
 import { deferredRequests, deferredStarts } from "./shortfalls.js";
+import { limitedDrains } from "./standby-drains.js";
 import { isActiveInSetup, redefinedChecks, redefinedPrimitives } from "./trials.js";
 
 /**
@@ -95,6 +96,7 @@ export function predictImpact(
     ...(changes.some(({ kind }) => kind === "stop-nodes") ? blockedStops(future).map(rate) : []),
     ...failedChecks,
     ...failedDrivers(failures),
+    ...limitedDrains(current.settings, next.settings),
     ...failingChecks(state, current, future, unhealthy),
     ...withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view)
       .map((each) => (isUnaskedOutage(each, changes, state, next) ? { ...each, isUnasked: true } : each))

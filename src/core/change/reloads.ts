@@ -80,7 +80,7 @@ function shortenedDrains(
     const { stopLimitDirective: directive, limitsOldWorkers } = traitsOf(agent);
     const limitMs = stopLimitOf(attributes, proxy);
     if (!directive || !limitsOldWorkers || limitMs === undefined) return [];
-    const stopLimit = { proxy, directive, limitMs };
+    const stopLimit = { owner: proxy, directive, limitMs };
     return ids
       .filter((id) => Number(attributes[HELD_CONNECTIONS_ATTRIBUTE + id]) > 0)
       .filter((id) => 1000 * Number(attributes[DRAIN_DEADLINE_ATTRIBUTE + id]) > input.now + limitMs)

@@ -1,6 +1,7 @@
 /** Reads from a forecast which services start, stop, restart or move. */
 
 import { isAddressAgent, isHelperAgent, isRoutedAddress, traitsOf, waitsForDrain } from "../cib/agent-traits.js";
+import { standbyDrainMs } from "../cib/standby.js";
 import { DEFAULT_DRAIN_TIMEOUT_MS } from "../handover/settings.js";
 import { stopLimitOf } from "../handover/stop-limit.js";
 import { at } from "../model/collections.js";
@@ -125,7 +126,8 @@ function predictSessions(
     return { keepsSessions: false };
   if (!isAddressAgent(migration.agent)) return { keepsSessions: true };
   const drainMs = parseDuration(migration.params.drain_timeout ?? "") ?? DEFAULT_DRAIN_TIMEOUT_MS;
-  if (isRoutedAddress(migration.agent) || drainMs === 0) return { keepsSessions: false };
+  const standbyMs = standbyDrainMs(at(runs, 0).settings.nodesByName.get(migration.node)?.attributes ?? {});
+  if (isRoutedAddress(migration.agent) || drainMs === 0 || standbyMs === 0) return { keepsSessions: false };
   const related = [...directDependencies(at(runs, 0).model)].flatMap(([dependent, primaries]) => {
     if (dependent.id === id) return primaries;
     return primaries.includes(id) ? dependent.id : [];
@@ -135,8 +137,10 @@ function predictSessions(
     .filter(({ operation, node }) => operation === "stop" && sources.includes(node));
   if (!stops.every(({ agent }) => isAddressAgent(agent) || isHelperAgent(agent) || waitsForDrain(agent)))
     return { keepsSessions: false };
-  const stopLimit = shortestStopLimit(stops, at(runs, 0).input.status);
-  return { keepsSessions: true, ...(stopLimit && stopLimit.limitMs < drainMs && { stopLimit }) };
+  const proxyLimit = shortestStopLimit(stops, at(runs, 0).input.status);
+  const standbyLimit = { owner: migration.node, directive: "--drain", limitMs: standbyMs };
+  const stopLimit = proxyLimit && proxyLimit.limitMs < standbyMs ? proxyLimit : standbyLimit;
+  return { keepsSessions: true, ...(stopLimit.limitMs < drainMs && { stopLimit }) };
 }
 
 function shortestStopLimit(
@@ -147,7 +151,7 @@ function shortestStopLimit(
     const proxy = primitiveId(resource);
     const directive = traitsOf(agent).stopLimitDirective;
     const limitMs = stopLimitOf(nodes[node]?.attributes ?? {}, proxy);
-    return directive && limitMs !== undefined ? { proxy, directive, limitMs } : [];
+    return directive && limitMs !== undefined ? { owner: proxy, directive, limitMs } : [];
   });
   return limits.sort((a, b) => a.limitMs - b.limitMs)[0];
 }

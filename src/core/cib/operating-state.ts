@@ -3,6 +3,7 @@
  * `crm resource ban` and `crm backend drain` write. A configuration file rarely has them, and loading one must not undo
  * them.
  */
+
 import { parseBoolean } from "../model/boolean.js";
 import { getOwn, mapValues } from "../model/records.js";
 import { allResources, type Configuration, childResources, type Options, type Resource } from "./configuration.js";
@@ -12,10 +13,11 @@ import { isHaproxy, SERVER_STATES } from "./health/server-states.js";
 import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
 import { changeUnconditionalSets } from "./options/changes.js";
 import { TRACE, TRACE_DIRECTORY } from "./options/tracing.js";
+import { STANDBY_ATTRIBUTES, STANDBY_COMMENT } from "./standby.js";
 
 const STATE_OPTIONS = {
   property: ["maintenance-mode", "stop-all-resources", "unmerged-revisions"],
-  node: ["standby", "maintenance"],
+  node: [...STANDBY_ATTRIBUTES, "maintenance"],
   meta: ["target-role", "is-managed", "maintenance", TRACE, TRACE_DIRECTORY],
   params: [SERVER_STATES],
 } as const;
@@ -174,6 +176,8 @@ function describe({ kind, owner, name, value }: Setting): string {
 /** Returns whether the setting is what a command such as `crm resource start` or `crm node online` leaves behind. */
 function isNeutral({ kind, name, value }: Setting): boolean {
   if (kind === "constraint") return false;
+  // A comment has no effect of its own.
+  if (name === STANDBY_COMMENT) return true;
   if (name === "target-role") return value.toLowerCase() === "started";
   return value === "" || parseBoolean(value) === (name === "is-managed");
 }

@@ -57,6 +57,8 @@ export interface Observation {
   readonly hasServiceFailed?: boolean;
   /** The current `drain_timeout`, if it is known. It can shorten a drain, but not prolong it. */
   readonly drainTimeoutMs?: Millis | undefined;
+  /** The limit that this node's standby sets on its holds. Infinity if it sets none, and undefined if that is unknown. */
+  readonly standbyDrainMs?: Millis;
 }
 
 /** The state that is kept between polls. Losing it only restarts the timeouts. */
@@ -64,6 +66,13 @@ export interface PollMemory {
   readonly progress: Readonly<Record<DrainId, Progress>>;
   /** The holds that ended recently. */
   readonly done: readonly { readonly id: DrainId; readonly until: Millis }[];
+  readonly standbyLimit?: StandbyLimit;
+}
+
+/** The last known `standbyDrainMs`, and when it was first seen. A drain that is already running gets that time from then on. */
+interface StandbyLimit {
+  readonly limitMs: Millis;
+  readonly since: Millis;
 }
 
 export const NO_MEMORY: PollMemory = { progress: {}, done: [] };
@@ -99,7 +108,9 @@ interface Outcome<T> {
 export function poll(previous: HandoverState, memory: PollMemory, seen: Observation, now: Millis): Poll {
   const progressOf = (id: DrainId): Progress =>
     memory.progress[id] ?? { reportedAt: now, packets: 0, aliveAt: now, round: 0, baseline: 0 };
-  const holds = previous.holds.map((hold) => pollHold(hold, progressOf(hold.id), seen, now));
+  const standbyLimit = trackStandbyLimit(memory.standbyLimit, seen, now);
+  const endOf = (hold: Hold) => deadlineOf(hold, seen, standbyLimit);
+  const holds = previous.holds.map((hold) => pollHold(hold, endOf(hold), progressOf(hold.id), seen, now));
   const forwards = previous.forwards.map((forward) => pollForward(forward, progressOf(forward.id), seen, now));
   const expired = previous.waits.filter(({ deadline }) => now >= deadline);
   const state = {
@@ -129,15 +140,29 @@ export function poll(previous: HandoverState, memory: PollMemory, seen: Observat
   return {
     state,
     effects,
-    memory: { progress: Object.fromEntries(progress), done },
+    memory: { progress: Object.fromEntries(progress), done, ...(standbyLimit && { standbyLimit }) },
     report: [...outcomes.flatMap(({ flags }) => flags ?? []), ...done.map(({ id }) => doneFlag(id))],
     heldConnections: state.holds.flatMap((hold) => liveConnections(hold, seen)).length,
-    remainingMs: Math.max(0, ...state.holds.map((hold) => deadlineOf(hold, seen) - now)),
+    remainingMs: Math.max(0, ...state.holds.map((hold) => endOf(hold) - now)),
   };
 }
 
-function deadlineOf({ since, deadline }: Hold, { drainTimeoutMs = Infinity }: Observation): Millis {
-  return Math.min(deadline, since + drainTimeoutMs);
+function trackStandbyLimit(
+  last: StandbyLimit | undefined,
+  { standbyDrainMs: limitMs }: Observation,
+  now: Millis,
+): StandbyLimit | undefined {
+  if (limitMs === undefined || limitMs === last?.limitMs) return last;
+  return limitMs === Infinity ? undefined : { limitMs, since: now };
+}
+
+function deadlineOf(
+  { since, deadline }: Hold,
+  { drainTimeoutMs = Infinity }: Observation,
+  standby: StandbyLimit | undefined,
+): Millis {
+  const standbyEnd = standby ? Math.max(since, standby.since) + standby.limitMs : Infinity;
+  return Math.min(deadline, since + drainTimeoutMs, standbyEnd);
 }
 
 function liveConnections({ id, address }: Hold, { connections, reports }: Observation): Connection[] {
@@ -145,12 +170,12 @@ function liveConnections({ id, address }: Hold, { connections, reports }: Observ
   return connections.filter((each) => addressOf(each) === address && !flags.has(resetFlag(id, clientOf(each))));
 }
 
-function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): Outcome<Hold> {
+function pollHold(hold: Hold, deadline: Millis, last: Progress, seen: Observation, now: Millis): Outcome<Hold> {
   const { id, address } = hold;
   const connections = liveConnections(hold, seen);
   // The address has moved back or the move was interrupted, so the connections are ordinary ones again.
   if (seen.active.includes(address)) return { effects: [{ kind: "remove-hold", hold }] };
-  if (now >= deadlineOf(hold, seen)) return { effects: abortHold(hold) };
+  if (now >= deadline) return { effects: abortHold(hold) };
   if (connections.length === 0 && now >= hold.since + SETTLE_MS) return { effects: abortHold(hold) };
 
   const reportedAt = lastReport(last, seen.reports?.includes(forwardingFlag(id)), now);

@@ -252,6 +252,8 @@ export type RequestBody =
       readonly remove: readonly string[];
       /** Dampening: delays the change and batches it with other nodes' changes of the same attributes. */
       readonly delayMs?: Millis;
+      /** Get the same change in the same step. It cannot be delayed. */
+      readonly otherNodes?: readonly NodeName[];
     }
   /**
    * Starts to move an automatic ticket to `site`. With `force`, which must be sent to that site, the administrator

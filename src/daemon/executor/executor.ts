@@ -176,6 +176,8 @@ export class Executor {
   private isPrepared = false;
   /** For each busy resource, the completion of its last queued operation. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
+  /** The starts that wait for an earlier operation of their resource. */
+  private readonly queuedStarts = new Set<OperationRun>();
 
   constructor(
     { runDirectory, stateDirectory, socket, ownFiles = [], node, tools }: ExecutorPaths,
@@ -247,7 +249,11 @@ export class Executor {
   /** Runs an operation after the resource's earlier ones, and returns its result. Never rejects. */
   runOperation(spec: OperationRun): Promise<OperationResult> {
     const queuedAt = performance.now();
-    return this.enqueue(spec.resource, () => this.runThrottled(spec, queuedAt));
+    if (spec.operation === "start") this.queuedStarts.add(spec);
+    return this.enqueue(spec.resource, () => {
+      this.queuedStarts.delete(spec);
+      return this.runThrottled(spec, queuedAt);
+    });
   }
 
   /** Returns the result of a task that inspects or changes this host. Never rejects. */
@@ -535,6 +541,8 @@ export class Executor {
     const { environment, timeoutMs } = run;
     const host: AgentHost = {
       publishAttributes: (values, isProbe) => this.attributes.publish(resource, values, isProbe),
+      publishAttribute: (name, value) => this.attributes.publishOne(name, value),
+      isStartQueued: () => this.queuedStarts.values().some((start) => start.resource === resource),
       publishUnloaded: (report) =>
         this.attributes.publishOne(unloadedAttributeName(primitiveId(resource)), report && formatUnloaded(report)),
       awaitCheckResult: () => this.checks.awaitResult(primitiveId(resource)),

@@ -6,7 +6,7 @@ import type { NodeName } from "../../core/model/names.js";
 import type { BaseStatusModel } from "../model.js";
 
 const INTERNAL_ATTRIBUTE =
-  /^(#|servers-(backup|disabled|unused|changed|interval)\.|standby$|shutdown$|terminate$|probe_complete$)/;
+  /^(#|servers-(backup|disabled|unused|changed|interval)\.|resumable-stop\.|standby(-comment)?$|shutdown$|terminate$|probe_complete$)/;
 
 /** Returns the attributes to list for users, omitting internal ones such as `standby` and fail counts. */
 export function userAttributes(node: NodeName, model: BaseStatusModel): Values {

@@ -96,7 +96,11 @@ export function timedActions(group: EntryGroup): TimedAction[] {
       for (const action of event.actions.filter(({ resource }) => resource !== ""))
         pending.push(actions.push({ ...action, ...timing }) - 1);
     } else if (event.kind === "operation" && hasDispatchEntry(event)) {
-      const onTarget = pending.filter((index) => actionTarget(at(actions, index)) === actionTarget(event));
+      const isStart = (index: number) => at(actions, index).operation === "start";
+      const onTarget = pending
+        .filter((index) => actionTarget(at(actions, index)) === actionTarget(event))
+        // A start that resumes a proxy is dispatched before its stop has ended, and gets a result of its own.
+        .filter((index, _, all) => event.operation !== "stop" || index !== all.at(-1) || !isStart(index));
       const isAnswered = (index: number) => at(actions, index).operation === event.operation;
       const instance = actions[onTarget.find(isAnswered) ?? onTarget[0] ?? -1]?.resource;
       // A later transition can dispatch an operation again, or replace it. A replaced one reports no result.

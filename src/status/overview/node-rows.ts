@@ -4,6 +4,7 @@ import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import { assessNodeFencing } from "../cluster/fencing-readiness.js";
 import { isUnreachable } from "../cluster/membership.js";
 import { nodeTone, plainPresence } from "../cluster/node-condition.js";
+import { standbyComment } from "../cluster/standby-comments.js";
 import type { StatusModel } from "../model.js";
 import { listDrains, summarizeDrains } from "../resources/drains.js";
 import type { Label, LinkRow, NodeRow, ResourceRow } from "./schema.js";
@@ -16,6 +17,7 @@ export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]):
     const { name, online } = node;
     const links = state.links.filter(({ peer }) => peer === name);
     const fencing = assessNodeFencing(name, model);
+    const comment = standbyComment(name, model);
     const active = instances.filter(({ on }) => on.some((location) => location.node === name));
     return {
       name,
@@ -28,6 +30,7 @@ export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]):
       resources: active.map(({ historyId }) => historyId),
       holds: addressesHeldBy(name, resources),
       drains: summarizeDrains(drains.filter((drain) => drain.node === name)),
+      ...(comment && { standbyComment: comment }),
       ...(links.length > 0 && { links: upCount(links.filter(({ up }) => up).length, links.length) }),
       ...(fencing && { fencing: { text: fencing.text, tone: fencing.style } }),
     };

@@ -46,6 +46,8 @@ export interface NodeRow {
   readonly holds: readonly string[];
   /** Sentences about the addresses that have left the node, but still have connections there. */
   readonly drains: readonly string[];
+  /** Why the node is in standby. Absent if nobody has said that, or if the reader may not see it. */
+  readonly standbyComment?: string;
   /** The links from `self`, for example `1/2 up`. Absent for that node itself. */
   readonly links?: Label;
   /** Absent if the cluster has no fence device. */

@@ -13,6 +13,7 @@ import type { NodeView } from "../../core/scheduler/current.js";
 import { userAttributes } from "../cluster/attributes.js";
 import { hasArmedWatchdog } from "../cluster/membership.js";
 import { nodeTone, plainPresence } from "../cluster/node-condition.js";
+import { standbyComment } from "../cluster/standby-comments.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
@@ -30,6 +31,7 @@ export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line
     heading("Node List:"),
     ...listedSeparately.flatMap((node) => [
       item(1, nodeLabel(node, model, options), ": ", nodeStateSpan(node), ...watchdogSpans(node, model, options)),
+      ...standbyCommentLines(node, model, 2),
       ...uncleanNodeLines(node, model, 2),
     ]),
     ...nodeList("Online", "good", online),
@@ -37,6 +39,11 @@ export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line
     ...offline.flatMap((node) => fencedNodeLines(node, model, 2)),
     ...(isLive(model) ? describeWaits(model).map((text) => item(1, styled(text, "warning"))) : []),
   ];
+}
+
+export function standbyCommentLines({ name }: NodeView, model: BaseStatusModel, depth: number): Line[] {
+  const comment = standbyComment(name, model);
+  return comment ? [item(depth, `Comment: ${comment}`)] : [];
 }
 
 /** Returns a line for each wait for absent nodes that ends by itself. */

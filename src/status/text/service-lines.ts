@@ -3,6 +3,7 @@
 import { at, sum } from "../../core/model/collections.js";
 import { isHelper } from "../../core/scheduler/services.js";
 import { listNames } from "../../core/services/faults.js";
+import { standbyNotes } from "../cluster/standby-comments.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
 import { splitAdvice } from "../health/problem.js";
 import type { StatusModel } from "../model.js";
@@ -76,6 +77,7 @@ function problemLines({ verdict: { problems, redundancy }, services }: Overview)
 /** Returns facts that are no problem, but that an administrator must know before acting. */
 function notes(model: StatusModel, { servers }: Overview): string[] {
   return [
+    ...standbyNotes(model),
     ...maintenanceNotes(model),
     // A constraint that never expires is among the problems.
     ...activeCliConstraints(model).flatMap((each) => (each.until ? describeCliConstraint(model, each) : [])),

@@ -20,7 +20,14 @@ import { failedFencingLines, fencingLines } from "./fencing-lines.js";
 import { failureBanLines, failureLines, historyLines } from "./history-lines.js";
 import { heading, item, joinSections, type Line, section, styled } from "./lines.js";
 import { failedLinkLines } from "./link-lines.js";
-import { attributeLines, nodeLabel, nodeLines, nodeStateSpan, uncleanNodeLines } from "./node-lines.js";
+import {
+  attributeLines,
+  nodeLabel,
+  nodeLines,
+  nodeStateSpan,
+  standbyCommentLines,
+  uncleanNodeLines,
+} from "./node-lines.js";
 import { describeCliConstraint, requestLines } from "./request-lines.js";
 import { inactiveLines, nodeResourceLines, resourceLines } from "./resource-lines.js";
 import { maintenanceLines, summaryLines } from "./summary-lines.js";
@@ -65,6 +72,7 @@ function nodeAndResourceSections(model: StatusModel, options: DisplayOptions): L
 function nodesWithResources(model: StatusModel, options: DisplayOptions): Line[] {
   const nodeItems = filterNodes(model, options).flatMap((node) => [
     item(1, nodeLabel(node, model, options), ": ", nodeStateSpan(node), ":"),
+    ...standbyCommentLines(node, model, 2),
     ...uncleanNodeLines(node, model, 2),
     item(2, "Resources:"),
     ...nodeResourceLines(node.name, model, options),

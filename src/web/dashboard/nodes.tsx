@@ -48,6 +48,7 @@ export function NodeFacts({ node, traffic }: { node: NodeRow; traffic?: string |
   const facts = {
     Address: addresses.join(", "),
     Holds: list(holds, "addresses"),
+    Comment: node.standbyComment,
     Draining: drains.join("; "),
     Traffic: traffic,
     Runs: list(resources, "resources") || (unreachable ? "unknown" : "nothing"),

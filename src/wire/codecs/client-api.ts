@@ -24,7 +24,7 @@ import {
   union,
 } from "../codec.js";
 import { clusterState } from "./cluster-state.js";
-import { refusalCode, revisionVersion, stringMap } from "./common.js";
+import { nameList, refusalCode, revisionVersion, stringMap } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentialChange, joinTokenInfo } from "./credentials.js";
 import { journalEntry } from "./journal.js";
@@ -110,7 +110,13 @@ const requestBody = union<RequestBody>({
   "change-ticket": { ticket: text, set: stringMap, remove: list(text), cleanup: optional(flag) },
   "clear-fencing-history": { node: optional(text) },
   "confirm-fenced": { node: text },
-  "set-status-attributes": { node: text, set: stringMap, remove: list(text), delayMs: optional(number) },
+  "set-status-attributes": {
+    node: text,
+    set: stringMap,
+    remove: list(text),
+    delayMs: optional(number),
+    otherNodes: optional(nameList),
+  },
   "change-membership": { edits: list(membershipEdit), force: flag, comment: text },
   "switch-ticket": { ticket: text, site: text, force: flag },
   "cancel-wait-for-all": {},

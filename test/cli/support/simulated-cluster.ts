@@ -58,6 +58,8 @@ export interface ClusterOptions {
   readonly later?: readonly string[];
   /** The configuration is in quorate.yaml instead of a revision, and all nodes are off until the test boots them. */
   readonly isNew?: boolean;
+  /** These nodes have feature level 1, like a released version. */
+  readonly oldNodes?: readonly string[];
   readonly mapConfiguration?: (initial: Configuration) => Configuration;
   /** Changes what the simulated hosts report to the core. `tested` is the operation of a readiness test that has finished. */
   readonly mapInput?: (input: NodeInput, tested?: OperationSpec) => NodeInput;
@@ -274,6 +276,12 @@ export class SimulatedCluster {
     const tests = new Map<string, OperationSpec | undefined>();
     return {
       ...productionCore,
+      create: (settings, disk, now) =>
+        productionCore.create(
+          this.options.oldNodes?.includes(settings.self) ? { ...settings, features: [] } : settings,
+          disk,
+          now,
+        ),
       step: (state, original, now) => {
         const keyOf = ({ correlationId }: { correlationId: number }) => `${state.settings.self} ${correlationId}`;
         const tested = original.kind === "readiness-checked" ? tests.get(keyOf(original)) : undefined;

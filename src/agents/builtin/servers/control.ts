@@ -8,6 +8,7 @@
 import { closeSync, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { MAY_RESUME } from "../../../core/handover/resumable-stop.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../../core/model/invariant.js";
 import { mapValues } from "../../../core/model/records.js";
@@ -301,6 +302,16 @@ export function isRecovery(call: AgentCall): boolean {
   return call.parameter("CRM_meta_recovery") === "true";
 }
 
+/** Returns whether the stop may become resumable (resumable-stop.ts). */
+export function mayResume(call: AgentCall): boolean {
+  return call.parameter(MAY_RESUME) === "true";
+}
+
+/** Returns whether the cluster wants the server back that this stop is ending. */
+export function isResumed(call: AgentCall): boolean {
+  return mayResume(call) && call.isStartQueued;
+}
+
 /**
  * Asks the server to stop, and waits a few seconds for open requests, or as long as the node drains an address. Then
  * sends SIGTERM, and SIGKILL. The scheduler adds the drain to the stop's timeout (docs/internals/handover.md), so that
@@ -349,11 +360,11 @@ export class Shutdown {
   async flushSockets(): Promise<void> {
     const { call } = this.server;
     if (!this.hasFinishedRequests) return;
-    await waitWhileDraining(call, this.drainDeadline, (addresses) => this.areSocketsFlushed(addresses)).catch(
-      (error) => {
-        call.log(`cannot wait for the last responses: ${errorSummary(error)}`);
-      },
-    );
+    const isFlushed = (addresses: readonly string[]) =>
+      !hasDrainedSockets(this.server, this.configuration, addresses, FLUSHING_STATES);
+    await waitWhileDraining(call, this.drainDeadline, isFlushed).catch((error) => {
+      call.log(`cannot wait for the last responses: ${errorSummary(error)}`);
+    });
   }
 
   /** Ends the processes that are left. */
@@ -393,27 +404,13 @@ export class Shutdown {
   }
 
   /**
-   * Returns whether no connection to the addresses is still sending its last data. The sockets of other services do not
-   * count, unless this server's ports are unknown.
-   */
-  private areSocketsFlushed(addresses: readonly string[]): boolean {
-    const ports = this.listenerPorts();
-    const query = remoteSocketQuery(addresses, FLUSHING_STATES);
-    return listTcpSockets(ports.length > 0 ? { ...query, ports } : query).length === 0;
-  }
-
-  private listenerPorts() {
-    return this.server.kind.listeners(this.configuration).map((listener) => listener.ports);
-  }
-
-  /**
    * Returns whether the server still has its listeners although it was told to stop. Closing the listeners is the first
    * step of a graceful stop.
    */
   private ignoresStop(): boolean {
     const { kind } = this.server;
     if (kind.delaysStop?.(this.configuration)) return false;
-    const ports = this.listenerPorts();
+    const ports = listenerPorts(this.server, this.configuration);
     const rootListeners = listTcpSockets({ states: ["listening"], ports, maxPerUser: 0 });
     if (rootListeners.length === 0) return false;
     const survivors = this.survivors();
@@ -457,15 +454,38 @@ export function wasAskedToStop({ call }: Server, main: ServerProcess): boolean {
 
 const identify = ({ pid, startTicks }: ServerProcess) => `${pid} ${startTicks}`;
 
-/** Waits until `isDone`, the deadline, or the end of this node's last drain. */
+/**
+ * Returns whether a connection to the addresses is in one of the states. The sockets of other services do not count,
+ * unless this server's ports are unknown.
+ */
+export function hasDrainedSockets(
+  server: Server,
+  configuration: string,
+  addresses: readonly string[],
+  states: readonly TcpState[],
+): boolean {
+  if (addresses.length === 0) return false;
+  const ports = listenerPorts(server, configuration);
+  const query = remoteSocketQuery(addresses, states);
+  return listTcpSockets(ports.length > 0 ? { ...query, ports } : query).length > 0;
+}
+
+function listenerPorts({ kind }: Server, configuration: string) {
+  return kind.listeners(configuration).map((listener) => listener.ports);
+}
+
+/**
+ * Waits until `isDone`, the deadline, or the end of this node's last drain. A start that came just too late to resume the
+ * server also ends the wait, because the drain's own connections had ended by then.
+ */
 async function waitWhileDraining(
-  { signal }: AgentCall,
+  call: AgentCall,
   deadline: Millis,
   isDone: (addresses: readonly string[]) => boolean | Promise<boolean>,
 ): Promise<void> {
   for (let addresses = listDrainedAddresses(); addresses.length > 0; addresses = listDrainedAddresses()) {
-    if (performance.now() >= deadline || (await isDone(addresses))) return;
-    await delay(DRAIN_POLL_MS, undefined, { signal });
+    if (performance.now() >= deadline || isResumed(call) || (await isDone(addresses))) return;
+    await delay(DRAIN_POLL_MS, undefined, { signal: call.signal });
   }
 }
 

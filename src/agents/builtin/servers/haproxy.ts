@@ -120,6 +120,7 @@ export class Haproxy implements ServerKind {
   readonly description = HAPROXY_DESCRIPTION;
   readonly packages = ["haproxy"];
   readonly stopSignal = "SIGUSR1";
+  readonly drainsInReload = true;
   readonly units = {
     names: ["haproxy.service"],
     defaultFiles: [DEFAULT_CONFIGURATIONS.haproxy],

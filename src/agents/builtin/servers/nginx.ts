@@ -62,6 +62,7 @@ export const NGINX: ServerKind = {
   description: NGINX_DESCRIPTION,
   packages: ["nginx"],
   stopSignal: "SIGQUIT",
+  drainsInReload: true,
   units: {
     names: ["nginx.service"],
     defaultFiles: [DEFAULT_CONFIGURATIONS.nginx],

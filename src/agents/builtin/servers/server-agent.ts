@@ -43,6 +43,7 @@ import { reportInputs } from "./input-report.js";
 import { type Comparison, LoadedFiles, readLoadState } from "./loaded-files.js";
 import { PortWatch } from "./ports.js";
 import { checkReadiness, checkStartAtBoot, isTestOfRunningServer } from "./readiness.js";
+import { drainResumably, endResumableStop } from "./resumable-stop.js";
 import {
   describeServer,
   type Inspection,
@@ -145,7 +146,8 @@ export class ServerAgent implements BuiltInAgent {
   private async start(server: Server): Promise<void> {
     const { call, kind } = server;
     call.makeStateDirectory();
-    const isAdopting = mayAdopt(server);
+    // The files may have changed during a stop that this start has ended.
+    const isAdopting = endResumableStop(call) || mayAdopt(server);
     const main = await this.watchMain(server);
     if (main) {
       refuseSuspended(main);
@@ -195,8 +197,9 @@ export class ServerAgent implements BuiltInAgent {
   private async stop(server: Server): Promise<void> {
     const { call, kind } = server;
     const runner = this.runnerOf(server);
+    endResumableStop(call);
     const main = await runner.findMain(server);
-    const configuration = main ? await this.configuration.activeText(server) : "";
+    let configuration = main ? await this.configuration.activeText(server) : "";
     const isWorking = main && !main.isSuspended && !isRecovery(call);
     if (isWorking && server.unit && outlastsStop(call, server.unit.name))
       return this.leaveRunning(server, server.unit, configuration);
@@ -207,6 +210,11 @@ export class ServerAgent implements BuiltInAgent {
         const health = await checkHealth(inspection).catch(() => undefined);
         return server.warnings.length === 0 && (await health?.hasServed()) === true;
       });
+    if (isWorking && !wasAskedToStop(server, main)) {
+      if (await drainResumably(server, main, configuration, (limited) => this.loadFiles(limited)))
+        return call.setExitReason(`${server.name} keeps running, because it is to start again`);
+      configuration = await this.configuration.activeText(server);
+    }
     kind.close?.();
     await runner.stop(server, configuration);
     call.tryTo("forget the stop", () => call.clearState("stopping"));
@@ -261,6 +269,7 @@ export class ServerAgent implements BuiltInAgent {
   private async monitor(server: Server): Promise<void> {
     const { call, warnings } = server;
     const level = readCheckLevel(call);
+    if (call.isProbe) endResumableStop(call);
     const isAdopting = call.isProbe && mayAdopt(server);
     await this.runnerOf(server).monitor(server, async (main) => {
       warnings.splice(0);

@@ -132,6 +132,8 @@ export interface ServerKind {
   readonly packages: readonly string[];
   /** Makes the server close its listeners, and exit when its connections have ended. */
   readonly stopSignal: NodeJS.Signals;
+  /** After a reload, the old workers finish their connections as they do after `stopSignal`, and within the same limit. */
+  readonly drainsInReload?: boolean;
   readonly traffic?: TrafficLog;
   /** How long workers get to clean up by themselves after their main process has died. */
   readonly orphanGraceMs?: number;

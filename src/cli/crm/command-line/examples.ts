@@ -5,7 +5,12 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   simulate: ["crm simulate --down lb1", "crm simulate --fail lb1 --up lb2"],
   report: ["crm report", "crm report -f 09:20 -t 10:00 failover", "crm report -f 2h -l /var/log/haproxy.log"],
   why: ["crm why", "crm why lb --full", "crm why lb lb2"],
-  "node standby": ["crm node standby lb1", "crm node standby lb1 reboot", "crm node standby --all"],
+  "node standby": [
+    "crm node standby lb1",
+    "crm node standby lb1 reboot",
+    "crm node standby --all",
+    'crm node standby lb1 --drain 30s --comment "new kernel"',
+  ],
   "node clearstate": ["crm node clearstate lb1"],
   "node attribute": ["crm node attribute lb1 set rack r1", "crm node attribute lb1 show rack"],
   "resource move": [

@@ -8,14 +8,15 @@ import type { ClusterState, Request } from "../../../core/protocol/client-api.js
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { currentValues } from "../../operations/current-values.js";
 import {
+  onlineRequests,
   permanentAttributeRequest,
   removeAttributeRequests,
-  standbyRequest,
 } from "../../operations/node-attributes.js";
 import { removeNodes } from "../../operations/node-removal.js";
 import { requireNode } from "../../operations/object-names.js";
 import { changeMembership, parseWholeNumber } from "../cluster/membership-requests.js";
 import type { Commands, Invocation } from "../command.js";
+import { enterStandby } from "./standby.js";
 
 const ALL_NODES_OPTION = [{ flags: "--all", summary: "Apply to all nodes." }];
 
@@ -23,12 +24,18 @@ export const NODE: Commands = {
   standby: {
     arguments: "[nodes...]",
     summary:
-      "Move all resources off the given nodes (default: this node). Add `reboot` to end standby when the node restarts.",
-    options: ALL_NODES_OPTION,
-    run: async ({ args, options, session, line }) => {
-      const { nodes, reboot } = parseNodeArguments(args, options.all === true, await session.state());
-      await session.requestAll(nodes.map((node) => standbyRequest(node, reboot, line)));
-      for (const node of nodes) session.info(`standby node ${node}`);
+      "Move all resources off the given nodes (default: this node). Add `reboot` to end standby when the node restarts. The status shows the text of --comment.",
+    options: [
+      ...ALL_NODES_OPTION,
+      {
+        flags: "--drain <duration>",
+        summary: "Close the sessions that are still open after this time (default: drain_timeout).",
+      },
+    ],
+    run: async (call) => {
+      const state = await call.session.state();
+      const { nodes, reboot } = parseNodeArguments(call.args, call.options.all === true, state);
+      await enterStandby(call, state, nodes, reboot);
     },
   },
   online: {
@@ -38,7 +45,7 @@ export const NODE: Commands = {
     run: async ({ args, options, session, line }) => {
       const state = await session.state();
       const { nodes } = parseNodeArguments(args, options.all === true, state);
-      await session.requestAll(nodes.flatMap((node) => removeAttributeRequests(state, node, "standby", line)));
+      await session.requestAll(nodes.flatMap((node) => onlineRequests(state, node, line)));
       for (const node of nodes) session.info(`online node ${node}`);
     },
   },

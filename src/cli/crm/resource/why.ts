@@ -24,6 +24,7 @@ import { adviseOnFaults, FAULT_TEXTS, textOf } from "../../../core/services/faul
 import { isAbsence } from "../../../core/services/faults.js";
 import type { NodeLoss } from "../../../core/services/node-loss.js";
 import { comparedServices } from "../../../core/services/standbys.js";
+import { standbyNotes } from "../../../status/cluster/standby-comments.js";
 import { affects } from "../../../status/health/affected-services.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
 import { suggestPrimaryCheck } from "../../../status/health/checks.js";
@@ -91,7 +92,7 @@ export async function explainService(
   const answer = await explainSubject(session, model, subject, await scheduleCurrentState(state), others);
   const absentLines = ofAbsent.length > 0 ? ["Absent nodes:", ...ofAbsent.map(problemItem)] : [];
   const absences = state.quorate ? absentLines : missingVotesLines(state);
-  return (detail) => [...answer(detail), absences, incidentLines(incidents, model.now, detail)];
+  return (detail) => [...answer(detail), standbyNotes(model), absences, incidentLines(incidents, model.now, detail)];
 }
 
 /** Returns the model after the standbys have been compared again. The answer about an outage does not wait for that. */
@@ -210,7 +211,8 @@ function clusterLines(model: StatusModel, explained: readonly ResourceId[]): str
     const isExplained = topic === "standbys" || (isCovered && (topic === "services" || topic === "checks"));
     return [`  * ${text}`, ...(isExplained ? [] : splitAdvice(advice).map((sentence) => `      ${sentence}`))];
   });
-  return lines.length > 0 ? ["The cluster reports:", ...lines] : ["The cluster's own monitors report no problem now."];
+  const heading = lines.length > 0 ? "The cluster reports:" : "The cluster's own monitors report no problem now.";
+  return [heading, ...lines, ...standbyNotes(model)];
 }
 
 /**

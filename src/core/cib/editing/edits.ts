@@ -19,6 +19,7 @@ import { changeOptions, OverriddenOptionError, type ValueChanges } from "../opti
 import { findOption, optionNames } from "../options/option.js";
 import { CLONE_META } from "../options/registry.js";
 import { withUpdatedCheckRules } from "../setups/check-rules.js";
+import { withEndOfStandby } from "../standby.js";
 import { mapResources, type ResourceChange } from "./map-resources.js";
 
 export type EditResult =
@@ -102,7 +103,7 @@ function editNode(
 }
 
 function withAttributes(node: NodeConfig, edit: ValueChanges): NodeConfig {
-  const attributes = changeOptions(node.attributes, edit);
+  const attributes = changeOptions(node.attributes, withEndOfStandby(edit));
   return attributes === node.attributes ? node : { ...node, attributes };
 }
 

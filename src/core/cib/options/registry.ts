@@ -699,6 +699,14 @@ export const NODE_ATTRIBUTES = [
     DELEGABLE,
   ),
   option(
+    "standby-drain",
+    DURATION,
+    "",
+    "While the node is in standby, its drains end after this time, or after drain_timeout if that comes first.",
+    DELEGABLE,
+  ),
+  option("standby-comment", TEXT, "", "The reason for the standby, which the status shows.", DELEGABLE),
+  option(
     "maintenance",
     BOOLEAN,
     "false",

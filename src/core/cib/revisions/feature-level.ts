@@ -36,6 +36,8 @@ export const FEATURES: readonly Feature[] = [
   { level: 3, name: "the question whether the DC is idle", path: ["request", "get-activity"] },
   { level: 3, name: "a stop on request", path: ["request", "stop-nodes"] },
   { level: 3, name: "the withdrawal of a stop", path: ["request", "withdraw-stop"] },
+  { level: 3, name: "the option --drain", path: ["request", "**", "set", "standby-drain"] },
+  { level: 3, name: "a transient standby of several nodes", path: ["request", "set-status-attributes", "otherNodes"] },
 ];
 
 /** Returns the level of a build that has these features. */

@@ -47,6 +47,7 @@ import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tole
 import { withOtherUnits } from "./other-units.js";
 import { beginOwedStop, inheritOwedStop, owedStopOf, trackOwedStop, withOwedStop } from "./owed-stops.js";
 import { answerRequestedStarts } from "./requested-starts.js";
+import { withResumption } from "./resumable-stops.js";
 import { updateStartGuards } from "./start-guards.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -194,7 +195,7 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
   runOperation(
     context,
     correlationId,
-    withTrace(context, withManagedState(context, withDeletion(context.state, spec))),
+    withTrace(context, withManagedState(context, withResumption(context, withDeletion(context.state, spec)))),
   );
 }
 

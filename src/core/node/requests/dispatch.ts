@@ -19,7 +19,6 @@ import { confirmCurrentRevision, findWriteObstacle, isWriting } from "../config/
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
 import { replyToClient } from "../context/reply.js";
-import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { distributeContents, needsDistribution } from "../files/distribution.js";
 import { changeFiles, reloadResource } from "../files/requests.js";
 import { checkReadiness } from "../readiness/dc.js";
@@ -28,7 +27,7 @@ import { changeStatus } from "../replication/broadcast.js";
 import { compareStandbys } from "../standbys/schedule.js";
 import { switchTicket } from "../tickets/requests.js";
 import { currentActivity } from "./activity.js";
-import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
+import { absorbAttributeUpdate, confirmAttributes, findAttributeError, setAttributes } from "./attributes.js";
 import { answerValidation, refuse, requestClient, runJournaled } from "./common.js";
 import { editConfiguration, replaceConfiguration, restoreBackup, updateSecret } from "./configuration.js";
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
@@ -61,7 +60,7 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
   const { request } = queued;
   const client = requestClient(queued);
   const earlierAttempt = findEarlierAttempt(context, request);
-  const attributeError = request.kind === "set-status-attributes" ? attributeChangeError(context, request) : undefined;
+  const attributeError = findAttributeError(context, request);
   if (earlierAttempt !== "none")
     refuse(context, client, earlierAttempt === "applied" ? confirmApplied(context, client, request) : earlierAttempt);
   else if (attributeError) refuse(context, client, { code: "invalid", message: attributeError });

@@ -11,7 +11,7 @@ import { isRequestedMove } from "../compile/readiness.js";
 import type { Solution } from "../solve/problem.js";
 import { withFixed } from "./immovable.js";
 import { isFitToMigrate } from "./life-cycle.js";
-import { activityOn, instanceAt, isActivation, relatedInstances } from "./lookup.js";
+import { activityOn, instanceAt, isActivation, keepsStopping, relatedInstances } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
 import { handoverFault } from "./service-faults.js";
 
@@ -26,7 +26,7 @@ export function holdWhileDraining(model: Model, { placement }: Solution, { steps
   );
   // These instances can start again only after their stop.
   const stopping = placement.map((target, index) =>
-    activityOn(instanceAt(model, index), target?.node)?.pending === "stop" ? target?.node : undefined,
+    target && keepsStopping(instanceAt(model, index), target.node, at(steps, index)) ? target.node : undefined,
   );
   if (stopping.every((node) => node === undefined) && !steps.some((own) => movesTooEarly(model, own)))
     return withFixed(model, sources);

@@ -1,6 +1,7 @@
 /** The path of one instance through the OCF life cycle, from its observed state to its placement. */
 
 import { traitsOf } from "../../cib/agent-traits.js";
+import { hasResumableStop } from "../../handover/resumable-stop.js";
 import { at } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
 import type { Activity, ObservedInstance } from "../observe/observation.js";
@@ -102,6 +103,11 @@ function ordinarySteps(goal: InstanceGoal): LifeCycleStep[] {
   return steps;
 }
 
+/** Returns whether the instance is a proxy that is stopping on the node, and that a start would keep. */
+function isStopResumable(model: Model, instance: ObservedInstance, node: number): boolean {
+  return hasResumableStop(at(model.settings.nodes, node).attributes, instance.resource.id);
+}
+
 /** Returns why the instance must stop everywhere, including the node on which it is placed. */
 function restartCause(
   { model, instance, target, demands }: InstanceGoal,
@@ -131,14 +137,15 @@ function isAwaitedByDeletedOrder({ orders }: Model, { index }: ObservedInstance)
 
 /**
  * Returns the steps of an instance that stays on its node. A pending start or promote is planned again so that other
- * steps can wait for it. After a pending stop, the next transition decides.
+ * steps can wait for it. A start also ends a resumable stop. After any other pending stop, the next transition decides.
  */
 function stepsInPlace(
   goal: InstanceGoal,
   { node, role, pending, failure, drift }: Activity,
   target: NodeAndRole,
 ): LifeCycleStep[] {
-  if (pending === "stop") return [];
+  if (pending === "stop")
+    return isStopResumable(goal.model, goal.instance, node) ? [buildStep(goal, "start", node, PLACEMENT)] : [];
   const steps: LifeCycleStep[] = [];
   const add = (operation: StepOperation, cause: StepCause) => steps.push(buildStep(goal, operation, node, cause));
   const repromote: StepCause | undefined = failure ? { kind: "failure", node } : goal.demands.repromote;

@@ -102,3 +102,9 @@ export function instanceLabel(model: Model, plan: Plan, index: number): string {
   const number = plan.numbers[index];
   return kind === "anonymous" && number !== undefined ? `${resource.id}:${number}` : historyId;
 }
+
+/** Returns whether the instance has a pending stop on the node, which its steps do not end with a start. */
+export function keepsStopping(instance: ObservedInstance, node: number, [first]: readonly LifeCycleStep[]): boolean {
+  const isResumed = first?.operation === "start" && first.node === node && !first.blocked;
+  return activityOn(instance, node)?.pending === "stop" && !isResumed;
+}

@@ -21,7 +21,7 @@ import type { Model } from "../compile/model.js";
 import { hasBetterBackend } from "../compile/soundness.js";
 import type { ServiceFault } from "../graph.js";
 import type { ObservedInstance } from "../observe/observation.js";
-import { activityOn, findSteps, instanceAt } from "./lookup.js";
+import { activityOn, findSteps, instanceAt, keepsStopping } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
 
 /** Returns why the service that the instance belongs to is not sound on the node. Undefined if it is sound. */
@@ -121,7 +121,7 @@ function stopsSoundProxy(model: Model, steps: Plan["steps"], node: number): bool
   return model.observation.instances.some((instance) => {
     if (!waitsForDrain(instance.resource.agent) || serviceFault(model, instance.index, node)) return false;
     const isPlanned = findSteps(steps, [instance.index], "stop").some((step) => step.node === node);
-    return isPlanned || activityOn(instance, node)?.pending === "stop";
+    return isPlanned || keepsStopping(instance, node, at(steps, instance.index));
   });
 }
 

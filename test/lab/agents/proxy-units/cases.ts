@@ -113,12 +113,12 @@ export const OCCASIONAL_CASES: Cases = {
     assert.deepEqual(await pair.mainPids(), pids);
   },
 
-  async "a draining proxy is restarted if the daemon dies after the standby has ended"(pair, holder) {
+  async "a draining proxy is restarted if the daemon dies after its ban has ended"(pair, holder) {
     const interruptStop = async () => {
       const oldPid = (await holder.sh(`systemctl show --value --property MainPID ${pair.unit}`)).trim();
-      await pair.crm(`node standby ${holder.name}`);
+      await pair.crm(`resource ban lb-proxies ${holder.name}`);
       await pair.expectOutput(holder, "ss -Hltn sport = 80 | wc -l", /^0/);
-      await pair.crm(`node online ${holder.name}`);
+      await pair.crm("resource clear lb-proxies");
       await holder.sh("systemctl kill --kill-whom=main --signal=KILL quorated");
       // A listener alone proves no restart, because `nginx -t` opens one for a moment.
       await pair.expectOutput(holder, `test -e /proc/${oldPid} || echo gone`, /gone/);
@@ -155,6 +155,34 @@ export const OCCASIONAL_CASES: Cases = {
         await assert.rejects(holder.sh(`crm file push ${siteFile} --from /root/wrong --yes`), /with the new files/);
       })
       .finally(() => pair.crm(`file remove ${siteFile} --yes`));
+  },
+};
+
+/** For the proxies whose stop is resumable. */
+export const RESUMPTION_CASES: Cases = {
+  async "the end of a standby keeps the draining proxy and its connection, and loads changed files"(pair, holder) {
+    const pids = await pair.mainPids();
+    const returnDuringDrain = async () => {
+      await pair.crm(`node standby ${holder.name}`);
+      await pair.expectOutput(holder, "crm_attribute -l reboot -n resumable-stop.lb-proxy -G", /value=1/);
+      await pair.editSite(holder);
+      await pair.crm(`--wait node online ${holder.name}`);
+      await pair.expectEditServed(holder);
+    };
+    await pair.withoutFailedRequest(() => pair.withLongConnection(returnDuringDrain));
+    assert.deepEqual(await pair.mainPids(), pids);
+    assert.notEqual((await pair.holder()).name, holder.name);
+  },
+
+  async "a draining proxy is kept if the daemon dies as the standby ends"(pair, holder) {
+    const pids = await pair.mainPids();
+    await pair.withLongConnection(async () => {
+      await pair.crm(`node standby ${holder.name}`);
+      await pair.expectOutput(holder, "crm_attribute -l reboot -n resumable-stop.lb-proxy -G", /value=1/);
+      await holder.sh(`crm node online ${holder.name}; systemctl kill --kill-whom=main --signal=KILL quorated`);
+      await pair.waitUntilHealthy();
+    });
+    assert.deepEqual(await pair.mainPids(), pids);
   },
 };
 

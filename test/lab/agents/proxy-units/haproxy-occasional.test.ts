@@ -2,7 +2,7 @@
 /** HAProxy in Debian's unit: the cases that take too long for haproxy.test.ts. */
 import assert from "node:assert/strict";
 import type { SystemdNode } from "../../../../lab/systemd/node.js";
-import { LAST_CASES, OCCASIONAL_CASES, SETUP_CASES } from "./cases.js";
+import { LAST_CASES, OCCASIONAL_CASES, RESUMPTION_CASES, SETUP_CASES } from "./cases.js";
 import { type Pair, testProxyUnit } from "./pair.js";
 import { HAPROXY } from "./proxies.js";
 
@@ -39,6 +39,7 @@ function keepsServerDisabled(pair: Pair, node: SystemdNode): Promise<void> {
 
 await testProxyUnit(import.meta.url, HAPROXY, {
   ...OCCASIONAL_CASES,
+  ...RESUMPTION_CASES,
 
   "crm backend outlasts a reload and a restart from outside": keepsServerDisabled,
 

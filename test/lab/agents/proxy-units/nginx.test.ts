@@ -2,7 +2,14 @@
 /** nginx in Debian's unit. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.js";
-import { drainAndReturn, EVERYDAY_CASES, LAST_CASES, OCCASIONAL_CASES, SETUP_CASES } from "./cases.js";
+import {
+  drainAndReturn,
+  EVERYDAY_CASES,
+  LAST_CASES,
+  OCCASIONAL_CASES,
+  RESUMPTION_CASES,
+  SETUP_CASES,
+} from "./cases.js";
 import { issueCertificate, testProxyUnit } from "./pair.js";
 import { NGINX } from "./proxies.js";
 
@@ -49,6 +56,7 @@ await testProxyUnit(import.meta.url, NGINX, {
   },
 
   ...OCCASIONAL_CASES,
+  ...RESUMPTION_CASES,
   ...SETUP_CASES,
   ...LAST_CASES,
 });

@@ -34,7 +34,7 @@ test("a plan names the proxy's limit only if it is shorter than the drain", () =
       [],
       NOW,
     ).flatMap((each) => (each.kind === "move" && each.resource === "vip" ? [each.stopLimit] : []));
-  assert.deepEqual(limitsIn(10_000), [{ proxy: "haproxy", directive: "hard-stop-after", limitMs: 10_000 }]);
+  assert.deepEqual(limitsIn(10_000), [{ owner: "haproxy", directive: "hard-stop-after", limitMs: 10_000 }]);
   assert.deepEqual(limitsIn(3_600_000), [undefined]);
 });
 

@@ -27,6 +27,18 @@ test("a drain does not wait for a client that the new holder has reset", () => {
   assert.deepEqual(pollOldHolder([local]).state, IDLE);
 });
 
+test("the limit of a standby counts from when it is first seen, and ends with the standby", () => {
+  const state = { ...IDLE, holds };
+  const seen = { ...quiet, reports: undefined, connections: [remote] };
+  const { memory, remainingMs } = poll(state, NO_MEMORY, { ...seen, standbyDrainMs: 30_000 }, 100_000);
+  assert.equal(remainingMs, 30_000);
+  assert.equal(poll(state, memory, { ...seen, standbyDrainMs: 30_000 }, 120_000).remainingMs, 10_000);
+  assert.deepEqual(poll(state, memory, seen, 130_000).state, IDLE, "it also holds while the daemon is down");
+  assert.deepEqual(poll(state, memory, { ...seen, standbyDrainMs: 0 }, 101_000).state, IDLE);
+  assert.equal(poll(state, memory, { ...seen, standbyDrainMs: Infinity }, 130_000).remainingMs, 170_000);
+  assert.equal(poll(state, memory, { ...seen, standbyDrainMs: 900_000 }, 130_000).remainingMs, 170_000);
+});
+
 for (const [side, state, seen] of [
   ["old", { ...IDLE, holds }, { ...quiet, connections: [remote] }],
   ["new", { ...IDLE, forwards }, { ...quiet, active: [drain.address] }],

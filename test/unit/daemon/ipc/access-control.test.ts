@@ -195,6 +195,7 @@ test("a nodeattr permission allows setting an attribute on a node that has none 
     return new AccessControl(() => state).authorize(joe, { kind: "edit", edit, comment: "" }).kind;
   };
   assert.deepEqual([set("standby"), set("maintenance")], ["allowed", "refused"]);
+  assert.deepEqual([set("standby-comment"), set("standby-other")], ["allowed", "refused"]);
 });
 
 /** Adds a constraint to the XML that the user sees, as cibadmin does, and returns the decision. */

@@ -1,6 +1,8 @@
 /** Reads and writes the node attributes of all drains, with one request each. See core/handover/reports.ts. */
+
 import { rmSync, writeFileSync } from "node:fs";
 import type { Values } from "../../../../core/cib/configuration.js";
+import { standbyDrainMs } from "../../../../core/cib/standby.js";
 import type { Observation } from "../../../../core/handover/drain.js";
 import {
   FAILED_FLAG,
@@ -25,12 +27,19 @@ export interface AttributeStore {
 }
 
 export type AttributeReading =
-  | { readonly kind: "read"; readonly self: NodeName; readonly own: Values; readonly others: readonly Values[] }
+  | {
+      readonly kind: "read";
+      readonly self: NodeName;
+      readonly own: Values;
+      readonly others: readonly Values[];
+      /** This node's attributes in the configuration. */
+      readonly permanent?: Values;
+    }
   /** The daemon is running, but does not answer or has no DC. */
   | { readonly kind: "unavailable" }
   | { readonly kind: "no-daemon" };
 
-export type ReceivedFlags = Pick<Observation, "reports" | "hasServiceFailed">;
+export type ReceivedFlags = Pick<Observation, "reports" | "hasServiceFailed" | "standbyDrainMs">;
 
 export interface DrainReport {
   readonly flags: readonly string[];
@@ -46,7 +55,11 @@ const ENDED: DrainReport = { flags: [], heldConnections: 0, deadline: 0, fallbac
 export function receivedFlags(reading: AttributeReading, resource: ResourceId): ReceivedFlags {
   if (reading.kind !== "read") return { reports: undefined };
   const flagsIn = (attributes: Values) => attributes[reportAttribute(resource)]?.split(",") ?? [];
-  return { reports: reading.others.flatMap(flagsIn), hasServiceFailed: flagsIn(reading.own).includes(FAILED_FLAG) };
+  return {
+    reports: reading.others.flatMap(flagsIn),
+    hasServiceFailed: flagsIn(reading.own).includes(FAILED_FLAG),
+    standbyDrainMs: standbyDrainMs({ ...reading.permanent, ...reading.own }),
+  };
 }
 
 export class DrainAttributes {

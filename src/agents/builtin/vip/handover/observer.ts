@@ -16,7 +16,7 @@ import { findMisrouted, probeNextHops, solicitPending } from "./routes.js";
 import { readCounters } from "./rules.js";
 import { listSockets, listTranslated } from "./sockets.js";
 
-type KernelObservation = Omit<Observation, "reports" | "hasServiceFailed" | "drainTimeoutMs">;
+type KernelObservation = Omit<Observation, "reports" | "hasServiceFailed" | "drainTimeoutMs" | "standbyDrainMs">;
 
 /** Reading the connection tracking table is expensive, and a held address gains no connections. */
 const holdsWithoutNat = new WeakSet<Hold>();

@@ -9,7 +9,7 @@ import {
   parseNodeArguments,
 } from "../../../../../src/cli/crm/node/commands.js";
 import { formatLastKnownState } from "../../../../../src/cli/crm/node/last-known-state.js";
-import { removeAttributeRequests, standbyRequest } from "../../../../../src/cli/operations/node-attributes.js";
+import { removeAttributeRequests, standbyRequests } from "../../../../../src/cli/operations/node-attributes.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { CONFIGURATION, clusterState, member, NOW, running, VIP } from "../../../status/cluster-states.js";
 
@@ -30,17 +30,21 @@ test("node names, --all and the lifetime are parsed", () => {
 });
 
 test("standby is permanent, or lasts until the node restarts", () => {
-  assert.deepEqual(standbyRequest("lb2", false, "crm node standby lb2"), {
-    kind: "edit",
-    edit: { kind: "node-attribute", node: "lb2", set: { standby: "on" }, remove: [] },
-    comment: "crm node standby lb2",
-  });
-  assert.deepEqual(standbyRequest("lb2", true, "x"), {
-    kind: "set-status-attributes",
-    node: "lb2",
-    set: { standby: "on" },
-    remove: [],
-  });
+  assert.deepEqual(standbyRequests(STATE, "lb2", { reboot: false }, "crm node standby lb2"), [
+    {
+      kind: "edit",
+      edit: { kind: "node-attribute", node: "lb2", set: { standby: "on" }, remove: [] },
+      comment: "crm node standby lb2",
+    },
+  ]);
+  assert.deepEqual(standbyRequests(STATE, "lb2", { reboot: true }, "x"), [
+    {
+      kind: "set-status-attributes",
+      node: "lb2",
+      set: { standby: "on" },
+      remove: [],
+    },
+  ]);
 });
 
 test("online removes both permanent and transient standby", () => {
