@@ -75,7 +75,12 @@ test("a stop that fails while the command waits is reported, and a cleanup lets 
   await cluster.crm("configure property stonith-enabled=false");
   cluster.step("op-fail app stop rc=1 on lb2");
   const cleanUp = () => cluster.requestAs("root", { kind: "cleanup", resource: "app" });
-  cluster.duringWait.push(() => undefined, () => undefined, () => undefined, cleanUp);
+  cluster.duringWait.push(
+    () => undefined,
+    () => undefined,
+    () => undefined,
+    cleanUp,
+  );
   const output = await cluster.crm("cluster stop lb2");
   assert.match(output, /WARNING: the stop of lb2 waits for app, .*`crm resource cleanup app lb2`/);
   assert.match(output, /stopped quorated on lb2/);

@@ -2,7 +2,7 @@
  * Clean shutdown of a node.
  *
  * The DC marks a node (cib/node-stops.ts) when its daemon has got a signal, or at an administrator's request. The scheduler
- * then moves its resources away. When the cluster is idle and the node may leave (planner/departures.ts), the DC records
+ * then moves its resources away. When the cluster is idle and the node may leave (scheduler/departures.ts), the DC records
  * it as `left` and grants the shutdown.
  * If a stop fails while the whole partition shuts down, the node exits without leaving, and so stays unclean.
  */
@@ -21,8 +21,8 @@ import type { StatusChange } from "../../cib/status-changes.js";
 import { actingView } from "../../membership/membership.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import { activeInstancesOn, findDepartures, remainingInstances } from "../../planner/departures.js";
 import { checkedView, tryView } from "../../scheduler/checked-view.js";
+import { activeInstancesOn, findDepartures, remainingInstances } from "../../scheduler/departures.js";
 import type { Activity } from "../../scheduler/observe/observation.js";
 import { abortTransition } from "../controller/abort.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";

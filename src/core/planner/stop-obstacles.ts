@@ -1,15 +1,11 @@
-/**
- * When a stopping node may leave, and what keeps it from leaving. The DC, the prediction and the status share these rules.
- *
- * Never: a node leaves on request while another stopping node is not empty. That node may need its vote, or a fencer.
- */
+/** What keeps a stopping node from leaving (scheduler/departures.ts) until an administrator acts. */
 
-import { stopPhaseOf, stoppingMembers } from "../cib/node-stops.js";
-import type { ClusterStatus } from "../cib/status.js";
+import { stoppingMembers } from "../cib/node-stops.js";
 import { at } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { publicText } from "../model/public-text.js";
-import { type ClusterView, type InstanceView, instanceViews, observedView } from "../scheduler/current.js";
+import { observedView } from "../scheduler/current.js";
+import { remainingInstances } from "../scheduler/departures.js";
 import { ExplainContext, type ExplanationPoint } from "../scheduler/explain/context.js";
 import { describeNode, describeRestriction } from "../scheduler/explain/sources.js";
 import type { SchedulerRun } from "../scheduler/pipeline.js";
@@ -20,40 +16,6 @@ export interface StopObstacle {
   readonly resource: ResourceId;
   /** The cause, and its cure if one is known. */
   readonly reason: string;
-}
-
-/** Returns the stopping members that may leave once the cluster is idle. */
-export function findDepartures(status: ClusterStatus, isEmpty: (node: NodeName) => boolean): NodeName[] {
-  const stopping = stoppingMembers(status);
-  const empty = stopping.filter(isEmpty);
-  // A machine that shuts down cannot wait for an administrator.
-  return empty.filter((node) => empty.length === stopping.length || stopPhaseOf(status, node) === "signalled");
-}
-
-/** Returns the instances that must stop before the node may leave. Unmanaged ones may keep running. */
-export function remainingInstances(view: ClusterView, node: NodeName): InstanceView[] {
-  return [...activeInstancesOn(view, node), ...awaitingCleanupOn(view, node)].filter(
-    ({ managed, blocked }) => managed || blocked,
-  );
-}
-
-export function activeInstancesOn({ resources }: ClusterView, node: NodeName): InstanceView[] {
-  return resources
-    .flatMap(instanceViews)
-    .filter(({ agent, on }) => agent.class !== "stonith" && on.some((active) => active.node === node));
-}
-
-/** Returns the instances that have migrated away from the node, and still need their stop there. */
-function awaitingCleanupOn(
-  { resources, observation: { instances, nodes } }: ClusterView,
-  node: NodeName,
-): InstanceView[] {
-  const dangling = instances.filter(({ danglingSources }) =>
-    danglingSources.some((each) => nodes[each]?.name === node),
-  );
-  return resources
-    .flatMap(instanceViews)
-    .filter(({ historyId }) => dangling.some((each) => each.historyId === historyId));
 }
 
 /** Returns the lasting obstacles of all stopping members. `run` must be one that leaves nothing more to do. */
