@@ -1,6 +1,6 @@
 /** `npm run fixtures`: adds the fixtures that a released commit lacks, by running that commit. It never replaces one. */
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PROJECT } from "../../lab/common/project.js";
@@ -34,7 +34,12 @@ for (const release of RELEASES) {
     const output = mkdtempSync(join(tmpdir(), "quorate-fixtures-"));
     try {
       execFileSync(process.execPath, command(release, output), { stdio: "inherit" });
-      cpSync(output, fixturesOf(release), { recursive: true, force: false, errorOnExist: true });
+      for (const entry of readdirSync(output))
+        cpSync(join(output, entry), join(fixturesOf(release), entry), {
+          recursive: true,
+          force: false,
+          errorOnExist: true,
+        });
     } finally {
       rmSync(output, { recursive: true });
     }
