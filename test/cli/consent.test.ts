@@ -31,6 +31,7 @@ test("a command that asks for the outage needs no consent", async () => {
   const lines = [
     "resource stop fs",
     "resource demote dbs",
+    "resource meta fs set target-role Stopped",
     "node standby --all",
     "cluster stop --all",
     "configure property stop-all-resources=true",

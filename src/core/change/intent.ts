@@ -2,10 +2,11 @@
 
 import { parseBoolean } from "../model/boolean.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
-import { parseRole } from "../model/role.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import type { ClusterView } from "../scheduler/current.js";
+import type { Model } from "../scheduler/compile/model.js";
 import { isAttributeSet } from "../scheduler/observe/nodes.js";
+import { directDependencies } from "../scheduler/readiness-plan.js";
+import type { Settings } from "../scheduler/resolve/settings.js";
 import { isHelper } from "../scheduler/services.js";
 import { type Change, isPartOf } from "./change.js";
 import type { Consequence } from "./consequence.js";
@@ -65,32 +66,51 @@ function nodesInStandby(change: Change): readonly NodeName[] {
 }
 
 /**
- * Returns whether the consequence leaves a running service nowhere, although nobody has asked for an outage. Whoever stops a
- * resource or gives a ticket up also means what depends on it. `next` is the cluster right after the changes.
+ * Marks the consequences that leave a running service nowhere, although nobody has asked for an outage. Whoever stops a
+ * resource or gives a ticket up also means what depends on it. `model` is that of the cluster right after the changes.
  */
-export function isUnaskedOutage(
-  consequence: Consequence,
+export function markUnaskedOutages(
+  consequences: readonly Consequence[],
   changes: readonly Change[],
   state: ClusterState,
-  { settings }: ClusterView,
-): boolean {
-  if (consequence.kind !== "stop" && consequence.kind !== "demote") return false;
-  const primitive = settings.resourcesById.get(consequence.resource);
-  // A deletion has rules of its own.
-  if (primitive?.kind !== "primitive" || isHelper(primitive)) return false;
-  const isOrdered = (role: string | undefined) =>
-    role === "Stopped" || (role === "Unpromoted" && consequence.kind === "demote");
-  if (isOrdered(primitive.targetRole) || settings.options["stop-all-resources"]) return false;
-  if (areAllNodes(changes.flatMap(nodesInStandby), state)) return false;
-  return !changes.some((change) => ordersOutage(change) || asksForInterruption(change, consequence.resource, state));
+  before: Settings,
+  model: Model,
+): readonly Consequence[] {
+  const { resourcesById, options } = model.settings;
+  const asksForAll = options["stop-all-resources"] || areAllNodes(changes.flatMap(nodesInStandby), state);
+  if (asksForAll || changes.some(givesTicketUp)) return consequences;
+  const dependents = dependentsOfLoweredRoles(before, model);
+  return consequences.map((each) => {
+    if (each.kind !== "stop" && each.kind !== "demote") return each;
+    const primitive = resourcesById.get(each.resource);
+    // A deletion has rules of its own.
+    if (primitive?.kind !== "primitive" || isHelper(primitive)) return each;
+    const isAsked =
+      primitive.targetRole === "Stopped" ||
+      (primitive.targetRole === "Unpromoted" && each.kind === "demote") ||
+      dependents.has(each.resource) ||
+      changes.some((change) => asksForInterruption(change, each.resource, state));
+    return isAsked ? each : { ...each, isUnasked: true };
+  });
 }
 
-function ordersOutage(change: Change): boolean {
-  if (change.kind === "change-ticket")
-    return (
-      change.cleanup === true || parseBoolean(change.set.granted ?? "") === false || isAttributeSet(change.set.standby)
-    );
-  if (change.kind !== "edit" || change.edit.kind !== "resource-meta") return false;
-  const role = parseRole(change.edit.set["target-role"] ?? "");
-  return role === "Stopped" || role === "Unpromoted";
+/** Returns the primitives that newly have a target role of Stopped or Unpromoted, and all that depend on them. */
+function dependentsOfLoweredRoles(before: Settings, model: Model): ReadonlySet<ResourceId> {
+  const lowered = model.settings.primitives.filter(({ id, targetRole }) => {
+    const former = before.resourcesById.get(id);
+    const isLow = targetRole === "Stopped" || targetRole === "Unpromoted";
+    return isLow && former?.kind === "primitive" && former.targetRole !== targetRole;
+  });
+  const reached = new Set(lowered.map(({ id }) => id));
+  const links = reached.size > 0 ? [...directDependencies(model)] : [];
+  for (const id of reached)
+    for (const [dependent, primaries] of links) if (primaries.includes(id)) reached.add(dependent.id);
+  return reached;
+}
+
+function givesTicketUp(change: Change): boolean {
+  if (change.kind !== "change-ticket") return false;
+  return (
+    change.cleanup === true || parseBoolean(change.set.granted ?? "") === false || isAttributeSet(change.set.standby)
+  );
 }

@@ -23,7 +23,7 @@ import { withCheckResults } from "./check-results.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
 import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
 import { failingChecks } from "./health-checks.js";
-import { asksForInterruption, asksForMove, isUnaskedOutage } from "./intent.js";
+import { asksForInterruption, asksForMove, markUnaskedOutages } from "./intent.js";
 import { movesToWorseNodes } from "./moves.js";
 import { movesWithoutAccess } from "./provider-moves.js";
 import { predictReloads } from "./reloads.js";
@@ -89,6 +89,7 @@ export function predictImpact(
     const isDangerous = causesOutage || leavesNoNode;
     return { ...check, kind: "cannot-start", severity: isDangerous ? "dangerous" : "harmful" } as const;
   });
+  const explained = withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view);
   return [
     ...(losesQuorum
       ? [{ kind: "lose-quorum", remaining, severity: interrupted.length > 0 ? "dangerous" : "harmful" } as const]
@@ -98,9 +99,7 @@ export function predictImpact(
     ...failedDrivers(failures),
     ...limitedDrains(current.settings, next.settings),
     ...failingChecks(state, current, future, unhealthy),
-    ...withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view)
-      .map((each) => (isUnaskedOutage(each, changes, state, next) ? { ...each, isUnasked: true } : each))
-      .map(rate),
+    ...markUnaskedOutages(explained, changes, state, current.settings, at(future.runs, 0).model).map(rate),
     ...movesToWorseNodes(current, services).map(rate),
     // The nodes have tested their access with the earlier token and driver.
     ...movesWithoutAccess(

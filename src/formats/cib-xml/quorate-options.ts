@@ -5,6 +5,7 @@ import type { Configuration } from "../../core/cib/configuration.js";
 import { BACKEND_EXPECT } from "../../core/cib/health/backend-expectations.js";
 import { CLIENT_PORTS } from "../../core/cib/health/client-ports.js";
 import { SETUP_META } from "../../core/cib/setups/setup-owner.js";
+import { STANDBY_COMMENT, STANDBY_DRAIN } from "../../core/cib/standby.js";
 import { getOwn } from "../../core/model/records.js";
 import type { XmlElement } from "../xml/element.js";
 import { configurationElement } from "./printer.js";
@@ -27,6 +28,8 @@ const OPTIONS: Readonly<Record<string, QuorateOption>> = {
   "failure-retry-max-delay": { consequence: "a resource that has failed everywhere waits for its failure-timeout" },
   "failure-retry-promote": { consequence: "a clone that has failed everywhere waits for its failure-timeout" },
   "daemon-restart-timeout": { consequence: "a node whose daemon exits is fenced" },
+  [STANDBY_DRAIN]: { consequence: "Pacemaker does not drain connections" },
+  [STANDBY_COMMENT]: { consequence: "the status shows it only among the node attributes" },
   timing: { consequence: "set totem.token in corosync.conf" },
   "requires=lease": {
     consequence:

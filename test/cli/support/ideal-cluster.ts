@@ -30,7 +30,7 @@ type TrialAnswer = Partial<Extract<Response, { kind: "operation" }>>;
 
 export class IdealCluster {
   state = clusterState({ configuration: initialConfiguration(undefined) });
-  /** Oldest first, without those that only ask for validation. */
+  /** Oldest first, without those that only ask for validation or for the DC's activity. */
   readonly requests: Request[] = [];
   /** The types of the agents that cannot start. A failure lasts until its cleanup. */
   readonly brokenAgents = new Set<string>();
@@ -91,6 +91,7 @@ export class IdealCluster {
 
   private respond(request: Request): Response {
     if (request.validateOnly) return DONE;
+    if (request.kind === "get-activity") return { kind: "activity", text: "", operations: [] };
     this.requests.push(request);
     switch (request.kind) {
       case "get-state":

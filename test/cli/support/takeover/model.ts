@@ -2,6 +2,7 @@
  * Machines that run Quorate beside another manager, as a takeover on lb1 sees them. Every request and every run of a tool
  * is a *call*, at which a test can inject a fault. Subclasses add the other manager.
  */
+
 import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import { CommandError, commandFailed } from "../../../../src/cli/common/command-error.js";
@@ -11,6 +12,7 @@ import { type Surroundings, THIS_MACHINE } from "../../../../src/cli/crm/setup/s
 import { Session } from "../../../../src/cli/operations/session.js";
 import { initialConfiguration } from "../../../../src/core/joining/initial-configuration.js";
 import { OcfRc } from "../../../../src/core/model/ocf.js";
+import { plannedActivity } from "../../../../src/core/protocol/activity.js";
 import type { Request, RequestOf } from "../../../../src/core/protocol/client-api.js";
 import {
   HOST_PROGRAMS,
@@ -185,6 +187,7 @@ export abstract class Model {
     );
     session.state = async () => this.call("get-state", () => this.quorate.state);
     session.liveState = session.state;
+    session.activity = async () => plannedActivity(this.quorate.state.status, undefined, []);
     session.request = async (request) => {
       const name = "task" in request ? `${request.task} ${request.subject} on ${request.node}` : request.kind;
       return JSON.stringify(this.call(name, () => this.execute(request)) ?? null);

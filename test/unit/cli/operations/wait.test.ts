@@ -18,6 +18,7 @@ const UP = stateOf(TEXT, { lb1: { runs: ["app"] } });
 const DOWN = stateOf(TEXT + ban("app"));
 const FAILED = stateOf(TEXT, { lb1: { records: [record(APP, "start", { rc: 1 })] } });
 const PENDING = { ...UP, dc: undefined };
+const IDLE = { text: "", operations: [] };
 /** Ends a test whose wait would never give up. */
 const LONGEST_WATCH_MS = 3_600_000;
 
@@ -29,6 +30,7 @@ function sessionOf(context: TestContext, stateAt: (seconds: number) => ClusterSt
   const print = (text: unknown) => void notices.push(String(text));
   const session = new Session({ isTty: false, print, printError: print, prompt: async () => undefined }, NO_OPTIONS);
   session.liveState = async () => stateAt(seconds());
+  session.activity = async () => IDLE;
   return { session, seconds, notices };
 }
 
@@ -101,7 +103,10 @@ test("a wait outlasts a restart of the daemon, and judges nothing until that has
   const { session } = sessionOf(context, () => replies.shift() ?? refuseConnection());
   const judged: ClusterState[] = [];
   await waitFor(session, (state) => (judged.push(state) === 1 ? "busy" : undefined));
-  assert.deepEqual(judged, [UP, rejoined]);
+  assert.deepEqual(judged, [
+    { ...UP, work: IDLE },
+    { ...rejoined, work: IDLE },
+  ]);
 });
 
 test("a wait fails at once if the daemon has never answered", async (context) => {
