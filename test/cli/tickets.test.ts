@@ -27,7 +27,7 @@ property stonith-enabled=false`;
 const { cluster, run } = await openFixture(CONFIGURATION);
 
 before(async () => {
-  await run("crm configure rsc_ticket db-at-site east: db loss-policy=stop");
+  await run("crm --yes configure rsc_ticket db-at-site east: db loss-policy=stop");
 });
 
 const model = () => buildStatusModel(cluster.state, Date.now());

@@ -45,7 +45,8 @@ sql 'INSERT INTO orders VALUES (2)'
 
 step standby of the primary
 on $via crm --wait node standby lb2 </dev/null
-[ -n "$(primary)" ] && [ "$(primary)" != lb2 ]
+[ -n "$(primary)" ]
+[ "$(primary)" != lb2 ]
 on lb2 test ! -e $BASE/data/postmaster.pid
 on $via crm --wait node online lb2 </dev/null
 eventually has_standbys 3

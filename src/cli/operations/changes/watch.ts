@@ -105,8 +105,9 @@ export async function requireServed(
       .amend(watch.before, state, judgeEachService(watch, state, Date.now()))
       .map(withoutWaitForQuorum);
     const verdict = firstVerdict(judgements, ["failed", "pending", "down", "inconclusive", "unserved"]);
-    // The recoveries of a service that keeps failing would never end.
-    const work = verdict.kind === "failed" ? undefined : describeWork(state);
+    // The recoveries of a service that keeps failing would never end, and neither might a wait for quorum.
+    const isFinal = verdict.kind === "failed" || (verdict.kind === "inconclusive" && state.work.text === "");
+    const work = isFinal ? undefined : describeWork(state);
     return describeDoubt(work ? { kind: "pending", reason: work } : verdict);
   };
   const state = await waitFor(session, judge, { announces: true, softTimeoutMs });
