@@ -86,6 +86,12 @@ test("a stop that fails while the command waits is reported, and a cleanup lets 
   assert.match(output, /stopped quorated on lb2/);
 });
 
+test("a stop of all nodes takes no names, and an error shows a negative value as it was typed", async (context) => {
+  const cluster = await open(context);
+  assert.match(await cluster.crm("cluster stop --all lb1", ExitCode.usage), /either --all or/);
+  assert.match(await cluster.crm("node standby lb1 --drain -5", ExitCode.usage), /--drain '-5'/);
+});
+
 test("an interrupted stop is withdrawn", async (context) => {
   const cluster = await open(context);
   cluster.step("op-slow app stop takes=10s on lb2");

@@ -14,7 +14,7 @@ import { extended, flipped, noise, truncated } from "./mutation.js";
 import type { Tally } from "./tally.js";
 
 const MAX_OPEN_REQUESTS = 64;
-const READ_ONLY_KINDS = new Set(["get-state", "get-history", "get-journal", "get-traffic"]);
+const READ_ONLY_KINDS = new Set(["get-state", "get-activity", "get-history", "get-journal", "get-traffic"]);
 
 export class ClientFrameFuzz {
   private readonly random: Random;

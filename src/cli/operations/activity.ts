@@ -40,7 +40,7 @@ export function describeActivity(state: PolledState): string | undefined {
   return state.work.text || (speaksForCluster(state) ? undefined : "this partition has no quorum");
 }
 
-function speaksForCluster({ quorate, membership, revision: { configuration } }: ClusterState): boolean {
+export function speaksForCluster({ quorate, membership, revision: { configuration } }: ClusterState): boolean {
   if (quorate || isAvailabilityMode(configuration, membership)) return true;
   return clusterProperty(configuration, "no-quorum-policy") === "ignore";
 }

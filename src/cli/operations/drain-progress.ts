@@ -1,6 +1,6 @@
 /** Tells the user why a command waits while a node drains its connections. */
 
-import { hasStandby } from "../../core/cib/standby.js";
+import { hasStandby, standbyDrainMs } from "../../core/cib/standby.js";
 import { shellLine, shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type Drain, listDrains, summarizeDrains } from "../../status/resources/drains.js";
@@ -16,19 +16,14 @@ export function awaitedDrains(state: ClusterState): Drain[] {
   );
 }
 
-/** Returns a function that prints each change of these drains. Call it with every state. */
-export function drainReporter(session: Pick<SessionServices, "info">): (state: ClusterState) => void {
-  let printed: readonly string[] = [];
-  const advised = new Set<string>();
-  return (state) => {
-    const drains = awaitedDrains(state);
-    const lines = summarizeDrains(drains);
-    for (const line of lines) if (!printed.includes(line)) session.info(line);
-    printed = lines;
-    const fresh = drains.filter(({ node, address }) => !advised.has(`${node} ${address}`));
-    for (const advice of adviseOnDrains(state, fresh)) session.info(advice);
-    for (const { node, address } of fresh) advised.add(`${node} ${address}`);
-  };
+/** Prints each change of these drains. Call it with every state. */
+export function reportDrains(session: Pick<SessionServices, "infoOnce">, state: ClusterState): void {
+  // A node needs a moment to apply a new `--drain`, and reports the former deadline until then.
+  const drains = awaitedDrains(state).filter(({ node, deadline }) => {
+    const { permanent, transient } = storedAttributes(state, node);
+    return deadline <= Date.now() + standbyDrainMs({ ...permanent, ...transient });
+  });
+  for (const line of [...summarizeDrains(drains), ...adviseOnDrains(state, drains)]) session.infoOnce(line);
 }
 
 /** Returns the commands that end the drains sooner. */

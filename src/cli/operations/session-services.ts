@@ -64,6 +64,7 @@ export interface SessionServices {
   refuseFile(): void;
   print(lines: readonly Output[]): void;
   info(text: string): void;
+  infoOnce(text: string): void;
   warn(text: string): void;
   warnOnce(text: string): void;
   confirm(question: string, notice?: readonly string[]): Promise<boolean>;

@@ -80,7 +80,7 @@ export class Session implements SessionServices {
   before: ClusterState | undefined;
   /** The command has done what `--wait` asks for, because it could not do that at its end. */
   isResultChecked = false;
-  private readonly warnings = new Set<string>();
+  private readonly printedOnce = new Set<string>();
   /** The set-ups that the current command has added or changed, and has yet to report on. */
   unreviewedSetups: string[] = [];
   /** Set by Ctrl-C in the interactive shell. The command then neither contacts the daemon nor gets a change approved. */
@@ -132,7 +132,7 @@ export class Session implements SessionServices {
     this.changes = [];
     this.before = undefined;
     this.isResultChecked = false;
-    this.warnings.clear();
+    this.printedOnce.clear();
     this.unreviewedSetups = [];
   }
 
@@ -151,8 +151,14 @@ export class Session implements SessionServices {
 
   /** Warns, unless an earlier step of the current command has passed the same text. */
   warnOnce(text: string): void {
-    if (!this.warnings.has(text)) this.warn(text);
-    this.warnings.add(text);
+    if (!this.printedOnce.has(text)) this.warn(text);
+    this.printedOnce.add(text);
+  }
+
+  /** Like `warnOnce`, for information. */
+  infoOnce(text: string): void {
+    if (!this.printedOnce.has(text)) this.info(text);
+    this.printedOnce.add(text);
   }
 
   /** Returns whether commands act on the running cluster, rather than on a shadow CIB or a file. */

@@ -96,6 +96,9 @@ function reversalOf(change: Change, node: NodeName, { revision }: ClusterState):
       ];
       return { words: ["node", "online", node], changes };
     }
+    case "stop-nodes":
+      if (!request.nodes.includes(node)) return undefined;
+      return { words: ["cluster", "start", node], changes: [{ kind: "withdraw-stop", nodes: [node] }] };
     case "add-location": {
       const edit = { kind: "clear-locations", resource: request.resource, node: request.node } as const;
       const name = nameInCommand(revision.configuration, edit.resource, "leader");

@@ -1,5 +1,5 @@
 /**
- * A proxy on a node in standby keeps listening while its stop waits for a drain. A start then ends that stop, and keeps the
+ * In a standby or a requested stop of its node, a proxy keeps listening while its stop waits for a drain. A start then ends that stop, and keeps the
  * proxy. See "Resuming a proxy" in docs/internals/handover.md.
  */
 import type { Values } from "../cib/configuration.js";

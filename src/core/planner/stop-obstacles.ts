@@ -26,11 +26,15 @@ export function findStopObstacles(run: SchedulerRun): StopObstacle[] {
     const remaining = new Set(
       remainingInstances(observedView(run), node).map(({ historyId }) => primitiveId(historyId)),
     );
+    const cures = new Set<string | undefined>();
     return instances.flatMap(({ index, resource: { id }, active }) => {
       const resource = primitiveId(id);
       const isHere = remaining.has(resource) && active.some((each) => at(nodes, each.node).name === node);
       const cause = isHere ? findLastingCause(context, index, []) : undefined;
-      return cause ? { node, resource, reason: withCure(cause) } : [];
+      // All members of a group wait for the same one, so the first stands for the others.
+      if (!cause || (cause.command !== undefined && cures.has(cause.command))) return [];
+      cures.add(cause.command);
+      return { node, resource, reason: withCure(cause) };
     });
   });
 }

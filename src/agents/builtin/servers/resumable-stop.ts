@@ -1,6 +1,6 @@
 /**
- * The first phase of a proxy's stop on a node in standby. A graceful stop cannot be taken back, so the proxy is reloaded
- * instead. Its old workers then finish their connections as they would in a stop, while new ones keep listening.
+ * The first phase of a proxy's stop for a standby or `crm cluster stop`. A graceful stop cannot be taken back, so the proxy
+ * is reloaded instead. Its old workers then finish their connections as they would in a stop, while new ones keep listening.
  *
  * Never: this phase fails the stop; the stop leaves the proxy running unless a start is queued behind it.
  */

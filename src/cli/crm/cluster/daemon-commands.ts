@@ -18,7 +18,7 @@ import { clusterName } from "../../../status/cluster/cluster-name.js";
 import { commandFailed, ignoring, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { bundledRuntime } from "../../common/installation.js";
-import { drainReporter } from "../../operations/drain-progress.js";
+import { reportDrains } from "../../operations/drain-progress.js";
 import { stateWithFreshReadiness } from "../../operations/readiness.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Commands, Invocation } from "../command.js";
@@ -162,7 +162,7 @@ async function restart({ session }: Invocation, service: Service): Promise<void>
     await requireSafeRestart(session, before);
     session.info("announcing the restart to the cluster");
     // The DC grants the restart only after the running stops, which wait for their drains.
-    drainReporter(session)(before);
+    reportDrains(session, before);
   }
   await exitDaemonForRestart();
   await service.start((message) => session.info(message));

@@ -134,7 +134,7 @@ export async function runProcess(program: string, args: readonly string[], input
   };
   const [[code], stdout, stderr] = await Promise.all([closed, collect(child.stdout), collect(child.stderr)]);
   // A program that a signal has ended has no exit code.
-  return { code: code ?? 1, stdout, stderr: stderr.toString() };
+  return { code: code ?? 1, stdout, stderr: stderr.toString().replaceAll("\r\n", "\n") };
 }
 
 /** Runs `action` for each node in turn, reporting failures without stopping. Returns the exit code. */

@@ -14,12 +14,19 @@ import type { NodeName } from "../../../core/model/names.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState, RequestOf } from "../../../core/protocol/client-api.js";
 import { forecast } from "../../../core/services/forecast.js";
-import { asCommandError, CommandError, commandFailed, Interrupted, ignoring } from "../../common/command-error.js";
+import {
+  asCommandError,
+  CommandError,
+  commandFailed,
+  Interrupted,
+  ignoring,
+  usageError,
+} from "../../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
 import { describeActivityExceptDrains, type PolledState } from "../../operations/activity.js";
 import { requireResult } from "../../operations/changes/result.js";
 import { waitFor } from "../../operations/changes/wait.js";
-import { drainReporter } from "../../operations/drain-progress.js";
+import { reportDrains } from "../../operations/drain-progress.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { machineName } from "./local-identity.js";
@@ -36,12 +43,13 @@ const SIGNAL_CODES: readonly number[] = [
 ];
 
 export async function stopNodes({ args, options, session }: Invocation): Promise<number> {
+  if (options.all === true && args.length > 0) throw usageError("give either --all or the names of nodes");
   // A daemon that does not answer must not prevent its own stop.
   const state = (await isDaemonReachable()) ? await session.liveState().catch(() => undefined) : undefined;
   const isLocal = options.all !== true && args.every((node) => node === machineName());
   const { self, includesSelf, others }: TargetNodes = isLocal
     ? { self: state?.self ?? machineName(), includesSelf: true, others: [] }
-    : await resolveTargetNodes(session, options.all === true ? [] : args);
+    : await resolveTargetNodes(session, args);
   const nodes = [...(includesSelf ? [self] : []), ...others.map(({ node }) => node)].sort();
   const request = { kind: "stop-nodes", nodes } as const;
   const description = `stop quorated on ${options.all === true ? "all nodes" : args.join(", ") || "this node"}`;
@@ -166,10 +174,9 @@ function isUnmarked({ status }: ClusterState, node: NodeName): boolean {
 
 /** Returns a function that prints the drains and the new blocks of a stop, and returns all its blocks. */
 function stopReporter(session: Session): (state: ClusterState) => string[] {
-  const reportDrains = drainReporter(session);
   const predicted = describeImpact(session.impact.filter(({ kind }) => kind === "blocked-stop"));
   return (state) => {
-    reportDrains(state);
+    reportDrains(session, state);
     if (stoppingMembers(state.status).length === 0) return [];
     const blocks = describeImpact(unlessThrown(() => blockedStops(forecast(state, [], Date.now()))) ?? []);
     for (const line of blocks) if (!predicted.includes(line)) session.warnOnce(line);

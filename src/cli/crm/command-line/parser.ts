@@ -8,6 +8,7 @@
 import type { Command as Parser } from "commander";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { isPrintable } from "../../../core/model/printable.js";
+import { mapValues } from "../../../core/model/records.js";
 import { defined } from "../../../formats/common/defined.js";
 import { refuseUnsupportedEnvironment } from "../../common/cib-environment.js";
 import { notSupported, usageError } from "../../common/command-error.js";
@@ -219,14 +220,15 @@ export function parseCommandLine(
   if (words.some((word) => word === "-h" || word === "--help"))
     return { args: [], commandOptions: {}, common: readCommonOptions({}), help: true };
   runParser(parser, words);
-  const parsed = parser.opts();
+  const withoutEscape = <Value>(word: Value) => (typeof word === "string" ? word.replace(ESCAPE, "") : word);
+  const parsed = mapValues(parser.opts(), withoutEscape);
   let position = -1;
   const asWritten = (argument: string) => {
     position = words.indexOf(argument, position + 1);
     return written?.[position] ?? argument;
   };
   return {
-    args: parser.args.map((word) => (word.startsWith(ESCAPE) ? word.slice(ESCAPE.length) : word)),
+    args: parser.args.map(withoutEscape),
     ...(written ? { written: parser.args.map(asWritten) } : {}),
     commandOptions: parsed,
     common: readCommonOptions(parsed),

@@ -15,7 +15,7 @@ import type { ClusterView } from "../../../core/scheduler/current.js";
 import { seemsDown } from "../../../core/services/assessment.js";
 import { asCommandError, commandFailed, Interrupted } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivity, describeActivityExceptDrains } from "../activity.js";
+import { describeActivity, describeActivityExceptDrains, speaksForCluster } from "../activity.js";
 import type { Session } from "../session.js";
 import { awaitArrivals } from "./arrival.js";
 import { waitUntilDelivered } from "./switches.js";
@@ -33,8 +33,8 @@ export async function requireResult(session: Session): Promise<void> {
   const view = before && impact.some(({ kind }) => kind === "move") ? viewOf(before) : undefined;
   const moves = view ? addressMoves(view, impact) : [];
   const arrivals = { ids: subjectsOf(impact, ...ARRIVALS), prefix: PREFIX };
-  // The command has announced that no view will have quorum.
-  if (impact.some(({ kind }) => kind === "lose-quorum"))
+  // The command has announced that no view will have quorum, or a DC without quorum has taken its request.
+  if (impact.some(({ kind }) => kind === "lose-quorum") || (before && !speaksForCluster(before)))
     return requireCarriedOut(session, await waitUntilQuiet(session, ({ work }) => work.text || undefined), PREFIX);
   if (!before || !view || moves.length === 0)
     return requireIdleResult(session, await waitUntilDelivered(session, describeActivity, arrivals));

@@ -5,7 +5,7 @@ import { listDrains } from "../../../status/resources/drains.js";
 import { asCommandError, CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { awaitsUnit, describeActivity, type PolledState, withActivity } from "../activity.js";
-import { drainReporter } from "../drain-progress.js";
+import { reportDrains } from "../drain-progress.js";
 import type { SessionServices } from "../session-services.js";
 
 const POLL_MS: Millis = 100;
@@ -122,10 +122,9 @@ export function waitUntilQuiet(
   describeWork: DescribeWork,
   timeoutMs?: Millis,
 ): Promise<PolledState> {
-  const reportDrains = drainReporter(session);
   const describeAndReport = async (state: PolledState) => {
     const work = await describeWork(state);
-    if (work) reportDrains(state);
+    if (work) reportDrains(session, state);
     return work;
   };
   return waitFor(session, describeAndReport, { holdMs: QUIET_MS, timeoutMs });
