@@ -68,7 +68,8 @@ on $via crm_resource --wait
 [ "$(primary)" = $last ]
 [ "$(sql 'SELECT count(*) FROM orders')" = 3 ]
 [ ! -s "$LAB/power/history" ]
-[ "$(on lb1 crm_mon --output-as=xml | grep -c '<failure ')" = 0 ]
+xml=$(on lb1 crm_mon --output-as=xml)
+[[ $xml != *'<failure '* ]]
 step done
 `;
 
