@@ -26,27 +26,36 @@ export function findStopObstacles(run: SchedulerRun): StopObstacle[] {
     const remaining = new Set(
       remainingInstances(observedView(run), node).map(({ historyId }) => primitiveId(historyId)),
     );
-    const cures = new Set<string | undefined>();
-    return instances.flatMap(({ index, resource: { id }, active }) => {
+    // All members of a group wait for the same one, so one obstacle stands for them.
+    const byOrigin = new Map<number, StopObstacle>();
+    for (const {
+      index,
+      resource: { id },
+      active,
+    } of instances) {
       const resource = primitiveId(id);
       const isHere = remaining.has(resource) && active.some((each) => at(nodes, each.node).name === node);
       const cause = isHere ? findLastingCause(context, index, []) : undefined;
-      // All members of a group wait for the same one, so the first stands for the others.
-      if (!cause || (cause.command !== undefined && cures.has(cause.command))) return [];
-      cures.add(cause.command);
-      return { node, resource, reason: withCure(cause) };
-    });
+      if (cause && (cause.origin === index || !byOrigin.has(cause.origin)))
+        byOrigin.set(cause.origin, { node, resource, reason: withCure(cause) });
+    }
+    return [...byOrigin.values()];
   });
 }
+
+/** `origin` is the instance that holds the others up. */
+type LastingCause = ExplanationPoint & { readonly origin: number };
 
 /** Follows the orders to the instance that holds the others up. Returns undefined if that ends by itself. */
 function findLastingCause(
   context: ExplainContext,
   instance: number,
   seen: readonly number[],
-): ExplanationPoint | undefined {
+): LastingCause | undefined {
+  const own = (point: ExplanationPoint) => ({ ...point, origin: instance });
   const behind = (other: number | undefined) => {
-    if (other === undefined || seen.includes(other)) return { text: publicText`its order constraints cannot be met` };
+    if (other === undefined || seen.includes(other))
+      return own({ text: publicText`its order constraints cannot be met` });
     const cause = findLastingCause(context, other, [...seen, instance]);
     if (!cause || seen.length > 0) return cause;
     return { ...cause, text: publicText`${context.name(other)} must stop first, but ${cause.text}` };
@@ -55,13 +64,13 @@ function findLastingCause(
   if (fixed?.kind === "immovable") return behind(fixed.waitsFor);
   if (fixed) {
     const isPassing = fixed.kind === "migrating" || fixed.kind === "draining" || fixed.kind === "node";
-    return isPassing ? undefined : describeRestriction(context, instance, fixed);
+    return isPassing ? undefined : own(describeRestriction(context, instance, fixed));
   }
   const { blocked } =
     at(context.run.plan.steps, instance).find(({ operation }) => operation === "demote" || operation === "stop") ?? {};
   if (blocked?.kind === "order") return behind(blocked.instance);
   if (blocked?.kind === "cycle") return behind(undefined);
-  return blocked?.kind === "unfenced" ? describeNode(context, blocked.node, "unclean") : undefined;
+  return blocked?.kind === "unfenced" ? own(describeNode(context, blocked.node, "unclean")) : undefined;
 }
 
 function withCure({ text, command, needsRepair }: ExplanationPoint): string {
