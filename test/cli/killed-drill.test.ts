@@ -4,6 +4,9 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
 import { isWayBack, listDrillConstraints } from "../../src/core/cib/constraints/drill-constraints.js";
+import { buildStatusModel } from "../../src/status/model.js";
+import { plainText } from "../../src/status/text/lines.js";
+import { serviceLines } from "../../src/status/text/service-lines.js";
 import { LOAD_BALANCER, nodeOf, openProbedCluster, setBackend } from "./support/served-cluster.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
@@ -53,9 +56,15 @@ function assertEndsOn(cluster: SimulatedCluster, node: string): void {
   assert.deepEqual(listDrillConstraints(cluster.state.revision.configuration.constraints), []);
 }
 
+function statusOf(cluster: SimulatedCluster): string {
+  return serviceLines(buildStatusModel(cluster.state, Date.now())).map(plainText).join("\n");
+}
+
 for (const [job, configuration] of Object.entries({ proxy: LOAD_BALANCER, database: DATABASE, unit: UNIT })) {
   test(`the cluster takes a ${job} back, and leaves no constraint`, async (context) => {
-    assertEndsOn(await afterKilledDrill(context, configuration), "lb1");
+    const cluster = await afterKilledDrill(context, configuration);
+    assert.match(statusOf(cluster), /^(vip|app) returns to lb1 at /m);
+    assertEndsOn(cluster, "lb1");
   });
 
   test(`a ${job} stays where an administrator has moved it since`, async (context) => {
@@ -80,6 +89,7 @@ for (const [command, reversal] of [
   test(`the service stays after ${command}, also once that has ended`, async (context) => {
     const cluster = await afterKilledDrill(context, LOAD_BALANCER);
     await cluster.crm(command);
+    assert.doesNotMatch(statusOf(cluster), /returns to/);
     assertEndsOn(cluster, "lb2");
     await cluster.crm(reversal);
     assertEndsOn(cluster, "lb2");
@@ -104,6 +114,22 @@ test("a service that no client reaches tries another standby if it cannot return
   await cluster.crm("node standby lb1");
   assertEndsOn(cluster, "lb3");
 });
+
+for (const obstacle of ["standby", "lack of servers"])
+  test(`a service with one failing port tries another standby after its former node's ${obstacle}`, async (context) => {
+    const cluster = await afterKilledDrill(context, LOAD_BALANCER);
+    cluster.step("listen 80 5432");
+    cluster.runFor(7000);
+    cluster.step("ports filtered lb2 only=80");
+    if (obstacle === "standby") await cluster.crm("node standby lb1");
+    else {
+      setBackend(cluster, "app", 1, "lb2", "lb3");
+      setBackend(cluster, "app", 0, "lb1");
+    }
+    cluster.runFor(20_000);
+    assert.match(statusOf(cluster), /^vip cannot return to lb1, and moves to lb3 at /m);
+    assertEndsOn(cluster, "lb3");
+  });
 
 test("a replica that its agent rules out is not promoted again", async (context) => {
   const cluster = await afterKilledDrill(context, DATABASE);

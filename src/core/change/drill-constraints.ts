@@ -5,7 +5,12 @@
  */
 
 import type { Configuration, LocationConstraint } from "../cib/configuration.js";
-import { drillConstraint, isDrillConstraint, wayBack } from "../cib/constraints/drill-constraints.js";
+import {
+  drillConstraint,
+  isDrillConstraint,
+  listDrillConstraints,
+  wayBack,
+} from "../cib/constraints/drill-constraints.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
@@ -87,6 +92,14 @@ export function planWaysBack(initial: ClusterView, present: ClusterView, future:
     const moves = holdersOf(present, id).join() !== holdersOf(future, id).join();
     return moves && home !== undefined && others.length === 0 ? wayBack(id, home) : [];
   });
+}
+
+/** Returns the cluster as it would settle if the drill's constraints expired now. Throws if the scheduler does. */
+export function afterAbandonedDrill(state: ClusterState, now: number): ClusterView {
+  const { revision } = state;
+  const own = listDrillConstraints(revision.configuration.constraints);
+  const configuration = withDrillConstraints(revision.configuration, own, now - DRILL_LIFETIME_MS - 1000);
+  return forecast({ ...state, revision: { ...revision, configuration } }, [], now).view;
 }
 
 /** Returns the top-level resources that a drill constrains to place the service. */

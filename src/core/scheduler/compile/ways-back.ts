@@ -9,8 +9,9 @@
 import type { LocationConstraint } from "../../cib/configuration.js";
 import { expiryTime, hasExpired } from "../../cib/constraints/constraint-expiry.js";
 import { isWayBack, listDrillConstraints } from "../../cib/constraints/drill-constraints.js";
-import { isUnreachable } from "../../cib/health/probe-results.js";
+import { isFoundByHolder, isUnreachable } from "../../cib/health/probe-results.js";
 import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { INFINITY, type Score } from "../../model/score.js";
 import { findServices } from "../services.js";
@@ -28,34 +29,41 @@ export function withWaysBack(context: CompileContext, instances: CompiledInstanc
     const home = context.settings.nodesByName.get(node)?.index;
     if (!settings || home === undefined) return [];
     const members = instancesIn(context, settings).flatMap(({ index }) => instances[index] ?? []);
-    return members.map((instance) => ({ instance, home, lead: promotionLead(context, members, home) }));
+    const worse = worseNodes(context, resource);
+    const lead = promotionLead(context, members, home);
+    return members
+      .map((instance) => ({ instance, home, lead, worse, deadEnd: failingHolder(context, instance) }))
+      .filter(({ deadEnd }) => deadEnd !== undefined || !worse.includes(home));
   });
   // Together, the scores stay below that of one pin.
   const maxScore = Math.floor(INFINITY / (returning.length + 1));
   const source = { kind: "way-back" } as const;
   const result = [...instances];
-  for (const { instance, home, lead } of returning) {
+  for (const { instance, home, lead, worse, deadEnd } of returning) {
     const { index, resource } = instance.observed;
     // The replicas of a clone stay where they are. Only the role returns.
     const staysPut = (resource.clone?.cloneMax ?? 1) > 1;
     const kept = instance.preferences.filter((each) => staysPut || each.source.kind !== "stickiness");
     // The extra point stands for the rule that a tie moves nothing.
     const score = Math.min(maxScore, (staysPut ? 0 : Math.max(0, resource.stickiness)) + lead + 1);
-    const preferences = [...kept, preferNode(source, home, score)];
+    const preferences = worse.includes(home) ? kept : [...kept, preferNode(source, home, score)];
     // If the former node cannot take it, as when it has died with the drill, any other is a better attempt.
-    const deadEnd = unreachedHolder(context, instance);
-    if (deadEnd !== undefined)
-      preferences.push({ source, promotion: false, scoreOn: (node) => (node === deadEnd ? undefined : 1) });
+    const scoreOn = (node: number) => (node === deadEnd || worse.includes(node) ? undefined : 1);
+    if (deadEnd !== undefined) preferences.push({ source, promotion: false, scoreOn });
     result[index] = { ...instance, preferences, stickiness: staysPut ? instance.stickiness : 0 };
   }
   return result;
 }
 
-/** Returns the node of the instance if no client reaches its service there. */
-function unreachedHolder({ settings }: CompileContext, { observed, current }: CompiledInstance): number | undefined {
+/**
+ * Returns the node of the instance if a port of its service fails there. One port is enough, as it is for the drill.
+ * A cause such as overload would follow the service, so it counts only if no port is left.
+ */
+function failingHolder({ settings }: CompileContext, { observed, current }: CompiledInstance): number | undefined {
   const probes = current && settings.nodes[current.node]?.conditions.probes;
   const probe = getOwn(probes, topLevelOf(observed.resource).id);
-  return probe && isUnreachable(probe) ? current?.node : undefined;
+  const fails = probe && (isUnreachable(probe) || probe.failures.some((each) => !isFoundByHolder(each)));
+  return fails ? current?.node : undefined;
 }
 
 /** Returns the score that puts `home` as far ahead of the best promotion score as it is now behind. */
@@ -72,13 +80,15 @@ function dueWaysBack(context: CompileContext): LocationConstraint[] {
   );
   if (due.length === 0) return [];
   const superseded = supersededDrillConstraints(context);
-  return due.filter((each) => !superseded.includes(each) && !leadsToWorseNode(context, each));
+  return due.filter((each) => !superseded.includes(each));
 }
 
-/** Returns whether the node lacks something of the holder. For a primary, no penalty says so (differences.ts). */
-function leadsToWorseNode(context: CompileContext, { resource, node }: LocationConstraint): boolean {
-  const comparisons = context.settings.nodesByName.get(node)?.conditions.comparisons;
-  return findServices(context)
-    .filter(({ id }) => getOwn(comparisons, id)?.differences[0])
-    .some(({ parts }) => parts.some(({ id }) => topLevelNamed(context, id)?.id === resource));
+/** Returns the nodes that lack something of the holder. For a primary, no penalty says so (differences.ts). */
+function worseNodes(context: CompileContext, resource: ResourceId): number[] {
+  const services = findServices(context).filter(({ parts }) =>
+    parts.some(({ id }) => topLevelNamed(context, id)?.id === resource),
+  );
+  return context.settings.nodes
+    .filter(({ conditions }) => services.some(({ id }) => getOwn(conditions.comparisons, id)?.differences[0]))
+    .map(({ index }) => index);
 }
