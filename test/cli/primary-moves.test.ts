@@ -100,3 +100,31 @@ test("a move of a proxy's clone is refused with the command that moves the servi
     );
   assert.equal(cluster.requestAs("root", { kind: "move", resource: "proxy", to: "lb2" })?.kind, "refused");
 });
+
+for (const line of ["dbs lb2", "vip lb2", "dbs force"])
+  test(`a failed promotion ends \`move ${line}\` after one attempt`, async (context) => {
+    const cluster = await openDatabase(context);
+    await cluster.crm("node standby lb3 --wait");
+    cluster.step("op-fail db promote rc=1 times=9 on lb2");
+    assert.match(
+      await cluster.crm(`resource move ${line} --wait`, ExitCode.error),
+      /the promotion of db failed on lb2, and the primary is now on lb1; for details, run: crm why db$/m,
+    );
+    assert.deepEqual([nodeOf(cluster, "db"), nodeOf(cluster, "vip")], ["lb1", "lb1"]);
+    assert.equal(cluster.state.status.nodes.lb2?.attributes["fail-count-db#promote_0"], "1");
+  });
+
+test("a failed start ends a move after one attempt", async (context) => {
+  const cluster = await openCluster(
+    context,
+    `primitive power stonith:fence_sim
+primitive app ocf:test:Dummy meta resource-stickiness=100
+location first app 10: lb1
+property start-failure-is-fatal=false`,
+  );
+  cluster.step("op-fail app start rc=1 times=9 on lb2");
+  assert.match(
+    await cluster.crm("resource move app lb2 --wait", ExitCode.error),
+    /the start of app failed on lb2, and app is now on lb1/,
+  );
+});

@@ -7,6 +7,7 @@ import { at } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
+import type { ClusterState } from "../protocol/client-api.js";
 import { needsPromotion, topLevelOf } from "../scheduler/compile/context.js";
 import { belongsTo } from "../scheduler/compile/policy.js";
 import { compileTickets } from "../scheduler/compile/tickets.js";
@@ -17,6 +18,7 @@ import { planReadiness } from "../scheduler/readiness-plan.js";
 import { describeSuspension, unmonitoredNodes } from "../scheduler/suspension.js";
 import type { Change } from "./change.js";
 import type { Consequence } from "./consequence.js";
+import { describeFailedMove } from "./failed-moves.js";
 
 export const ARRIVALS: readonly Consequence["kind"][] = ["start", "restart", "move", "reload", "promote"];
 
@@ -36,6 +38,8 @@ interface Outcome {
 export interface Intent {
   readonly changes: readonly Change[];
   readonly impact?: readonly Consequence[];
+  /** The cluster before the changes. Without it, a new failure cannot be told from an old one. */
+  readonly before?: ClusterState | undefined;
 }
 
 interface Shortfall {
@@ -48,7 +52,7 @@ interface Shortfall {
 }
 
 /** Returns the primitives of an idle cluster that are not as asked or as predicted. */
-export function findShortfalls({ changes, impact = [] }: Intent, view: ClusterView): Shortfall[] {
+export function findShortfalls({ changes, impact = [], before }: Intent, view: ClusterView): Shortfall[] {
   return outcomes(view).flatMap(([resource, outcome]) => {
     const predicted = impact.filter((each) => "resource" in each && each.resource === resource);
     const problem = [
@@ -57,10 +61,15 @@ export function findShortfalls({ changes, impact = [] }: Intent, view: ClusterVi
     ].find(Boolean);
     if (!problem) return [];
     const deferral = predicted.find((each) => each.kind === "deferred-start");
+    // Of several changes, only one that names the resource is known to have caused its shortfall.
+    const failure = changes
+      .filter((change) => changes.length === 1 || unmetRequest(change, outcome, view))
+      .map((change) => before && describeFailedMove(change, before.status, view))
+      .find(Boolean);
     return {
       resource,
       problem,
-      reason: deferral?.reason ?? describeSuspension(view, resource) ?? adviseWhy(view, resource),
+      reason: deferral?.reason ?? describeSuspension(view, resource) ?? failure ?? adviseWhy(view, resource),
     };
   });
 }

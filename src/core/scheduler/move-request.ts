@@ -1,12 +1,14 @@
 /** Resolves a request to move a resource, for the DC and for predictions. A promotable clone is where its primary is. */
 
+import { isFailedOperation } from "../cib/operations/operation-result.js";
 import { nameInCommand } from "../cib/setups/resource-names.js";
-import type { OneShotRequest } from "../cib/status.js";
+import type { OneShotRequest, OperationRecord } from "../cib/status.js";
 import { at } from "../model/collections.js";
-import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
+import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
 import { shellLine } from "../model/shell.js";
 import { instancesIn, needsPromotion, topLevelNamed, topLevelOf } from "./compile/context.js";
+import { tiedResources } from "./compile/tied-resources.js";
 import type { ClusterView } from "./current.js";
 import { primitivesIn, type ResourceSettings } from "./resolve/settings.js";
 import { findServices } from "./services.js";
@@ -34,6 +36,22 @@ export function resolveMove(
     return { kind: "refused", code: "already-exists", message };
   }
   return { kind: "move", resource: top.id, to };
+}
+
+const ARRIVING_OPERATIONS: readonly string[] = ["start", "migrate_from", "promote"];
+
+/** Returns whether the record shows that the moved resource, or one that must run with it, has failed to arrive on `node`. */
+export function isFailedArrival(
+  view: ClusterView,
+  move: OneShotMove,
+  node: NodeName,
+  record: OperationRecord,
+): boolean {
+  if (!ARRIVING_OPERATIONS.includes(record.operation) || !isFailedOperation(record)) return false;
+  if (move.to === undefined ? node === move.from : node !== move.to) return false;
+  const failed = topLevelNamed(view, primitiveId(record.resource));
+  const moved = topLevelNamed(view, move.resource);
+  return failed !== undefined && moved !== undefined && tiedResources(view, moved.id).includes(failed.id);
 }
 
 /** Returns the nodes on which the resource is or may be active. For a promotable clone, returns those of its primaries. */

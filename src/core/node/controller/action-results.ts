@@ -9,7 +9,8 @@ import type { Millis } from "../../model/duration.js";
 import { type NodeName, primitiveId } from "../../model/names.js";
 import { withoutKey } from "../../model/records.js";
 import { cause, storedText, type TraceFields } from "../../model/trace.js";
-import { trySettings } from "../../scheduler/checked-view.js";
+import { trySettings, tryView } from "../../scheduler/checked-view.js";
+import { isFailedArrival } from "../../scheduler/move-request.js";
 import { countFailure } from "../../transition/fail-counts.js";
 import { reprobeAndReplicate } from "../executor/interrupted-migrations.js";
 import { journalResult } from "../journal/dc-events.js";
@@ -55,6 +56,7 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
     ...clearOutdatedMonitors(node, status, record),
     ...clearOwedStop(node, status, record),
     ...endRetries(context.state.status, record),
+    ...endFailedMoves(context, node, record),
   ];
   broadcastResult(context, [{ kind: "operation", node, key, record: stored }, ...failures, ...outdated]);
 
@@ -110,6 +112,18 @@ function clearOwedStop(node: NodeName, status: NodeStatus | undefined, stop: Ope
   if (stop.operation !== "stop" || isFailedOperation(stop)) return [];
   const key = operationKey(stop.resource, "monitor", 0);
   return status?.operations[key]?.owesStop ? [{ kind: "clear-operations", node, keys: [key] }] : [];
+}
+
+/**
+ * Returns the change that drops the move requests whose attempt has failed with this result. Each further attempt would
+ * interrupt the service again, after it has recovered elsewhere.
+ */
+function endFailedMoves(context: StepContext, node: NodeName, record: OperationRecord): readonly StatusChange[] {
+  const requests = context.state.status.oneShotRequests;
+  const view = requests.length > 0 && isFailedOperation(record) ? tryView(currentSchedulerInput(context)) : undefined;
+  if (!view) return [];
+  const oneShotRequests = requests.filter((each) => each.kind !== "move" || !isFailedArrival(view, each, node, record));
+  return oneShotRequests.length < requests.length ? [{ kind: "one-shot-requests", oneShotRequests }] : [];
 }
 
 /** Returns the id of the running action that has this result, and forgets its call. Undefined if there is none. */
