@@ -128,3 +128,22 @@ property start-failure-is-fatal=false`,
     /the start of app failed on lb2, and app is now on lb1/,
   );
 });
+
+test("a refused move away names what rules out the other nodes", async (context) => {
+  const cluster = await openDatabase(context);
+  for (const node of ["lb2", "lb3"]) await cluster.crm(`node standby ${node} --wait`);
+  for (const line of ["dbs force", "dbs force --for 1h", "vip force"]) {
+    const output = await cluster.crm(`resource move ${line}`, ExitCode.unsafe);
+    assert.match(output, /cannot leave lb1 now: lb2 is in standby; lb3 is in standby\. /);
+  }
+});
+
+test("a move that a pin defeats names the pin first, and the command that removes it", async (context) => {
+  const cluster = await openDatabase(context);
+  await cluster.crm("resource move vip lb2 --for 1h --wait");
+  for (const option of ["", " --pin"]) {
+    const output = await cluster.crm(`resource move dbs lb1${option}`, ExitCode.unsafe);
+    assert.match(output, /now: constraint cli-prefer-vip .*, run: crm resource clear vip$/m);
+    assert.doesNotMatch(output, /promoted-max|stickiness/);
+  }
+});

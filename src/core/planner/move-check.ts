@@ -1,13 +1,15 @@
 /** Tries a move with the scheduler, and says what is in its way. The DC runs this as a job (scheduler-job.ts). */
 
-import { whyCommand } from "../cib/setups/resource-names.js";
+import { isCliConstraint } from "../cib/constraints/cli-constraints.js";
+import { clearCommand, whyCommand } from "../cib/setups/resource-names.js";
 import type { NodeName } from "../model/names.js";
 import { mapValues } from "../model/records.js";
 import type { Refusal } from "../model/refusal.js";
 import { needsPromotion } from "../scheduler/compile/context.js";
 import { supersededDrillConstraints } from "../scheduler/compile/superseded-drills.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
-import { placementReasons } from "../scheduler/explain/explain.js";
+import { type ExplanationPoint, fullText } from "../scheduler/explain/context.js";
+import { moveObstacles } from "../scheduler/explain/explain.js";
 import { type ScheduleInput, withStatus } from "../scheduler/input.js";
 import { holdersOf, type OneShotMove } from "../scheduler/move-request.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
@@ -41,7 +43,7 @@ export function checkMove(original: ScheduleInput, move: OneShotMove): Refusal |
   const nextRun = runScheduler(withExchangedScores(before, moved));
   const holders = holdersOf(currentView(applyGraph(nextRun.input, nextRun.graph).input), id).join(" ");
   if (holders === holdersOf(moved, id).join(" ")) return undefined;
-  const reasons = placementReasons(nextRun, id, move.to).join("; ");
+  const reasons = joinPoints(moveObstacles(nextRun, id, holdersOf(moved, id)));
   const message = `${id} would move straight back to ${holders}, which the configuration prefers${reasons && ` (${reasons})`}: add --pin to keep it on the new node`;
   return { code: "unsafe", message };
 }
@@ -55,12 +57,28 @@ export function hasMoved(before: ClusterView, after: ClusterView, { resource, to
 
 /** Returns the error for a move that does not happen. `run` must show what is in its way. */
 export function describeDefeat(run: SchedulerRun, { resource, to, from }: OneShotMove, cause?: string): string {
+  const { configuration } = run.input;
   const settings = run.settings.resourcesById.get(resource);
   const verb = settings && needsPromotion(settings) ? "be promoted" : "run";
   const goal = to === undefined ? `leave ${from}` : `${verb} on ${to}`;
-  const reason = cause ?? (placementReasons(run, resource, to).join("; ") || "no other node scores higher");
-  const details = whyCommand(run.input.configuration, resource, to);
-  return `${resource} cannot ${goal} now: ${reason}. For remedies, run: ${details}`;
+  // On the node that it must leave, the only obstacle is the request itself.
+  const targets = to === undefined ? run.settings.nodes.flatMap(({ name }) => (name === from ? [] : name)) : [to];
+  const obstacles = cause === undefined ? moveObstacles(run, resource, targets) : [];
+  const reason = cause ?? (joinPoints(obstacles) || "no other node scores higher");
+  // Only a pin or a ban is safe to remove without a closer look.
+  const clearings = configuration.constraints
+    .filter(isCliConstraint)
+    .map((each) => clearCommand(configuration, each.resource))
+    .filter((clearing) => obstacles.some(({ command }) => command === clearing));
+  const advice =
+    clearings.length > 0
+      ? `To end the earlier move or ban, run: ${[...new Set(clearings)].join("; ")}`
+      : `For remedies, run: ${whyCommand(configuration, resource, to)}`;
+  return `${resource} cannot ${goal} now: ${reason}. ${advice}`;
+}
+
+function joinPoints(points: readonly ExplanationPoint[]): string {
+  return [...new Set(points.map(fullText))].join("; ");
 }
 
 /**

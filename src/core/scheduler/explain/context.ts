@@ -30,6 +30,8 @@ export interface ExplanationPoint {
   readonly command?: string | undefined;
   /** The command helps only after the administrator has repaired what failed. */
   readonly needsRepair?: boolean;
+  /** The point explains the present placement, but a requested move would overcome it. */
+  readonly yieldsToMove?: boolean;
   /** Set if the cause lies with another instance. */
   readonly next?: FollowUp | undefined;
 }

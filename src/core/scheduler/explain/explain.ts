@@ -6,12 +6,11 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { shellQuote } from "../../model/shell.js";
 import { summarizeProtection } from "../protection-summary.js";
-import type { Reason } from "../reason.js";
 import { primitivesIn } from "../resolve/settings.js";
 import { findServices } from "../services.js";
 import { describeCheckResult } from "./attribute-setters.js";
 import { CHANGE_VERBS, type InstanceChange, instanceChanges, whyChanged, whyPlaced } from "./changes.js";
-import { ExplainContext, type ExplainedRun, type ExplanationPoint, fullText, withRootCauses } from "./context.js";
+import { ExplainContext, type ExplainedRun, type ExplanationPoint, withRootCauses } from "./context.js";
 import { topLevelId } from "./sources.js";
 import { whyLeftAlone } from "./stuck.js";
 import { whyHere } from "./why-here.js";
@@ -99,10 +98,11 @@ export function explainPlacement(run: ExplainedRun, resource: ResourceId): Parag
   return [...explainState(run, resource), ...absences];
 }
 
-/** Returns why a resource is placed where it is or, with `notOn`, why it is not placed on that node. */
-export function placementReasons(run: ExplainedRun, resource: ResourceId, notOn?: NodeName): Reason[] {
-  const paragraphs = notOn === undefined ? explainState(run, resource) : explainNode(run, resource, notOn);
-  return [...new Set(paragraphs.flatMap(({ points }) => points.map(fullText)))];
+/** Returns what keeps a resource from these nodes, even if a move is requested. */
+export function moveObstacles(run: ExplainedRun, resource: ResourceId, nodes: readonly NodeName[]): ExplanationPoint[] {
+  const points = nodes.flatMap((node) => explainNode(run, resource, node)).flatMap(({ points }) => points);
+  const obstacles = points.filter(({ yieldsToMove }) => !yieldsToMove);
+  return obstacles.length > 0 ? obstacles : points;
 }
 
 /** Returns the instances that `id` names. It may also name an orphan, or a single instance of a unique clone. */

@@ -180,6 +180,7 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
     case "stickiness":
       return {
         text: publicText`${name} is already ${subject.promoted ? "promoted" : "running"} on ${node} (stickiness ${amount})`,
+        yieldsToMove: score < INFINITY,
       };
     case "promotion-score":
       if (banned) return { text: publicText`the promotion score of ${name} on ${node} is missing or negative` };

@@ -51,7 +51,8 @@ export function whyNot(
   if (!limit) return points();
   const immovable = new Trial(context).matching(limit.members).filter((each) => context.variable(each).fixed);
   return [
-    describeLimit(limit),
+    // A move takes the place of another instance, if there is one that can give way.
+    { ...describeLimit(limit), yieldsToMove: limit.total !== 0 && immovable.length === 0 },
     ...immovable.flatMap((instance) => describeBans(context, { ...candidate, instance })),
     ...points(),
   ];

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
-import { placementReasons } from "../../../../src/core/scheduler/explain/explain.js";
+import { fullText } from "../../../../src/core/scheduler/explain/context.js";
+import { explainNode, explainState } from "../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
 import { converged } from "./run-transitions.js";
 import {
@@ -34,7 +35,9 @@ const NODES = ["lb1", "lb2", "lb3"];
 const vip = primitive("vip");
 
 function explainReasons(before: Cluster, instance: string, notOn?: string): string {
-  return placementReasons(runScheduler(toSnapshot(before)), instance, notOn).join("\n");
+  const run = runScheduler(toSnapshot(before));
+  const paragraphs = notOn === undefined ? explainState(run, instance) : explainNode(run, instance, notOn);
+  return [...new Set(paragraphs.flatMap(({ points }) => points.map(fullText)))].join("\n");
 }
 
 describe("location", () => {

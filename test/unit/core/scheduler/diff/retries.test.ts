@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
-import { placementReasons } from "../../../../../src/core/scheduler/explain/explain.js";
+import { fullText } from "../../../../../src/core/scheduler/explain/context.js";
+import { explainState } from "../../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { converged } from "../run-transitions.js";
 import {
@@ -68,7 +69,9 @@ test("a retry that moves a running service has a higher cap, but one that moves 
 
 test("the explanation says when the retry is due", () => {
   assert.match(
-    placementReasons(run(proxyDown("Dummy", [2, 5]), "20s"), "proxy").join("\n"),
+    explainState(run(proxyDown("Dummy", [2, 5]), "20s"), "proxy")
+      .flatMap(({ points }) => points.map(fullText))
+      .join("\n"),
     /lb1 .*; retry 3 is due in 8 s/,
   );
 });
