@@ -72,6 +72,13 @@ for (const [job, configuration] of Object.entries({ proxy: LOAD_BALANCER, databa
     await cluster.crm("resource move vip lb3 --wait");
     assertEndsOn(cluster, "lb3");
   });
+
+  test(`a move to its present node keeps a ${job} there`, async (context) => {
+    const cluster = await afterKilledDrill(context, configuration);
+    assert.match(await cluster.crm("resource move vip lb2 --wait"), /stays on lb2, and the drill no longer moves it/);
+    assertEndsOn(cluster, "lb2");
+    await cluster.crm("resource move vip lb2", ExitCode.alreadyExists);
+  });
 }
 
 test("a pin outweighs the way back", async (context) => {

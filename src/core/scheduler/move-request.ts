@@ -8,8 +8,10 @@ import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../mod
 import type { Refusal } from "../model/refusal.js";
 import { shellLine } from "../model/shell.js";
 import { instancesIn, needsPromotion, topLevelNamed, topLevelOf } from "./compile/context.js";
+import { supersededDrillConstraints } from "./compile/superseded-drills.js";
 import { tiedResources } from "./compile/tied-resources.js";
 import type { ClusterView } from "./current.js";
+import { withStatus } from "./input.js";
 import { primitivesIn, type ResourceSettings } from "./resolve/settings.js";
 import { findServices } from "./services.js";
 
@@ -31,11 +33,18 @@ export function resolveMove(
   if (immobility) return { kind: "refused", code: "unsafe", message: immobility };
   const holders = holdersOf(view, top.id);
   const isAnonymous = top.kind === "clone" && !top.unique;
-  if (holders.includes(to) && (holders.length === 1 || isAnonymous)) {
+  const move: OneShotMove = { kind: "move", resource: top.id, to };
+  if (holders.includes(to) && (holders.length === 1 || isAnonymous) && !endsDrill(view, move)) {
     const message = `${resource} is already ${needsPromotion(top) ? "promoted " : ""}on ${to}`;
     return { kind: "refused", code: "already-exists", message };
   }
-  return { kind: "move", resource: top.id, to };
+  return move;
+}
+
+/** Returns whether the move ends a drill's hold on the resource. It then has an effect even if nothing moves. */
+function endsDrill(view: ClusterView, move: OneShotMove): boolean {
+  const input = withStatus(view.input, { oneShotRequests: [move] });
+  return supersededDrillConstraints({ ...view, input }).some(({ resource }) => resource === move.resource);
 }
 
 const ARRIVING_OPERATIONS: readonly string[] = ["start", "migrate_from", "promote"];

@@ -16,7 +16,7 @@ import { checkedView, tryView } from "../../scheduler/checked-view.js";
 import { compile } from "../../scheduler/compile/compile.js";
 import { belongsTo } from "../../scheduler/compile/policy.js";
 import { instanceViews } from "../../scheduler/current.js";
-import { type OneShotMove, resolveMove } from "../../scheduler/move-request.js";
+import { holdersOf, type OneShotMove, resolveMove } from "../../scheduler/move-request.js";
 import type { ObservedInstance } from "../../scheduler/observe/observation.js";
 import { describeSuspension } from "../../scheduler/suspension.js";
 import { failCountAttributes } from "../../transition/clear-history.js";
@@ -78,13 +78,16 @@ export function handleMoveChecked(context: StepContext, correlationId: number, r
   }
   runJournaled(context, queued, () => {
     if (refusal) return refusal;
-    addOneShotRequest(context, requestClient(queued), move, describeMove(move), recordRequest(queued.request));
+    addOneShotRequest(context, requestClient(queued), move, describeMove(context, move), recordRequest(queued.request));
     noteRequestedMove(context, move);
     return undefined;
   });
 }
 
-function describeMove({ resource, to, from }: OneShotMove): string {
+function describeMove(context: StepContext, { resource, to, from }: OneShotMove): string {
+  const view = tryView(currentSchedulerInput(context));
+  if (view && holdersOf(view, resource).join() === to)
+    return `${resource} stays on ${to}, and the drill no longer moves it`;
   return `${resource} moves ${to === undefined ? `away from ${from}` : `to ${to}`}`;
 }
 
