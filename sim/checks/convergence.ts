@@ -147,6 +147,7 @@ function heldUpResources(
   const blocked = idsOf(({ blocked, on }) => blocked || on.some(({ failureIgnored }) => failureIgnored));
   const active = idsOf(({ on }) => on.length > 0);
   const stuck = [...blocked, ...waitingForDevice({ configuration, membership })];
+  // A blocked stop also holds the resources that a deleted order put after it (deletion/blocked-stop-converges.scn).
   const deletedOrders = deletions.flatMap(({ orders }) => orders.filter(({ mandatory }) => mandatory));
   // Iterating over a Set also visits the items that are added during the loop.
   const held = new Set(stuck);
