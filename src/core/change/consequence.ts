@@ -14,7 +14,7 @@ const CANARY_TEXTS = {
   none: "they will stay even if they lose a listener, a backend or a check",
 };
 
-/** What closes connections early: a directive in a proxy's configuration, or the `--drain` of a node's standby. */
+/** A limit that closes connections early: a directive in a proxy's configuration, or the `--drain` of a node's standby. */
 interface StopLimit {
   /** The proxy or the node. */
   readonly owner: string;

@@ -1,4 +1,4 @@
-/** What a change asks for in its own words, as opposed to what follows from it. */
+/** Distinguishes the consequences that a change requests from its side effects. */
 
 import { parseBoolean } from "../model/boolean.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";

@@ -61,7 +61,7 @@ export function findShortfalls({ changes, impact = [], before }: Intent, view: C
     ].find(Boolean);
     if (!problem) return [];
     const deferral = predicted.find((each) => each.kind === "deferred-start");
-    // Of several changes, only one that names the resource is known to have caused its shortfall.
+    // If there are several changes, a change is blamed only if it names the resource.
     const failure = changes
       .filter((change) => changes.length === 1 || unmetRequest(change, outcome, view))
       .map((change) => before && describeFailedMove(change, before.status, view))

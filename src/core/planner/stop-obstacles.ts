@@ -1,4 +1,4 @@
-/** What keeps a stopping node from leaving (scheduler/departures.ts) until an administrator acts. */
+/** Finds the resources that block a node's stop (scheduler/departures.ts) until an administrator acts. */
 
 import { stoppingMembers } from "../cib/node-stops.js";
 import { at } from "../model/collections.js";

@@ -1,4 +1,4 @@
-/** What the cluster is working on. Only the DC knows that, so a client asks for it with `get-activity`. */
+/** The cluster's work in progress. Only the DC knows it, so a client asks for it with `get-activity`. */
 
 import { type ClusterStatus, describeSchedulerError, type OneShotRequest } from "../cib/status.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";

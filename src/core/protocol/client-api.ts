@@ -333,7 +333,7 @@ export interface ClusterState {
   /** For display, for example `2 of 3 votes`. */
   readonly quorumNote: PublicText;
   readonly revision: Revision;
-  /** What the revisions up to this one have deleted, newest first. Absent if no stop can need it. */
+  /** The deletions of the revisions up to this one, newest first. Absent if no stop can need them. */
   readonly deletions?: readonly Deletion[];
   readonly status: ClusterStatus;
   /** The DC's current activity, such as `transition 7: start vip on lb2`. Empty when idle, and on other nodes. */

@@ -21,7 +21,7 @@ export type LeaseExpiry = "none" | "running" | "over";
 export interface ScheduleInput {
   readonly configuration: Configuration;
   readonly status: ClusterStatus;
-  /** What earlier changes have deleted, newest first. A CIB file has no such record. */
+  /** The deletions of earlier changes, newest first. A CIB file has no such record. */
   readonly deletions?: readonly Deletion[];
   /** The numeric ids of the cluster's nodes. A status from a CIB file has its own list. */
   readonly nodeIds: Readonly<Record<NodeName, number>>;

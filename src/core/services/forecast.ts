@@ -46,7 +46,7 @@ export interface Forecast {
   readonly actions: readonly Action[];
   /** The checks that made an action fail. */
   readonly failures: readonly TrialFailure[];
-  /** What keeps stopping nodes from leaving. */
+  /** The resources that block the stop of a node. */
   readonly obstacles: readonly StopObstacle[];
 }
 

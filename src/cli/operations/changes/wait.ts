@@ -12,7 +12,7 @@ const POLL_MS: Millis = 100;
 /** A pause is this many times as long as the poll before it, which leaves the CPU to the work that is awaited. */
 const PAUSE_FACTOR = 9;
 const SOFT_TIMEOUT_MS: Millis = 300_000;
-/** What has just started may still report something that causes more work, such as the first result of a check. */
+/** A resource that has just started can still cause more work, for example with the first result of its check. */
 const QUIET_MS: Millis = 1000;
 /** Long enough for the local daemon to restart and rejoin. */
 const RECONNECT_MS: Millis = 30_000;

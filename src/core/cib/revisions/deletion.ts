@@ -1,6 +1,6 @@
 /**
- * What a change has removed from the configuration, as far as the stops of the affected resources still need it. It is
- * derived from two revisions (scheduler/deletions.ts), and has no parameters: each node remembers those itself.
+ * The definitions that a change has removed and that later stops still need. They are derived from two revisions
+ * (scheduler/deletions.ts). They omit the parameters, because each node remembers those itself.
  */
 
 import { type Name, primitiveId, type ResourceId } from "../../model/names.js";
