@@ -13,10 +13,17 @@ export interface Release {
 export const FIRST_RELEASE: Release = { commit: "84332516", version: "0.1.0" };
 const SECOND_RELEASE: Release = { commit: "4ff90db33", version: "0.1.0" };
 export const THIRD_RELEASE: Release = { commit: "1206b27fe", version: "0.2.0" };
-export const PREVIOUS_RELEASE: Release = { commit: "37499cdb5", version: "0.3.0" };
+const FOURTH_RELEASE: Release = { commit: "37499cdb5", version: "0.3.0" };
+export const PREVIOUS_RELEASE: Release = { commit: "89eec79fe", version: "0.4.0" };
 
 /** Oldest first. */
-export const RELEASES: readonly Release[] = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, PREVIOUS_RELEASE];
+export const RELEASES: readonly Release[] = [
+  FIRST_RELEASE,
+  SECOND_RELEASE,
+  THIRD_RELEASE,
+  FOURTH_RELEASE,
+  PREVIOUS_RELEASE,
+];
 
 export function fixturesOf({ commit }: Release): string {
   return join(PROJECT, "test/fixtures/releases", commit);
