@@ -2,9 +2,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { addressBytes, addressText } from "./inet.js";
 import { bind, close, getsockopt, receive, SOCK_CLOEXEC, SOCK_DGRAM, socket } from "./libc.js";
-import { AF_PACKET } from "./neighbour.js";
 import { LOOPBACK_INDEX } from "./netlink/links.js";
 import type { Endpoint } from "./netlink/tcp-sockets.js";
+import { AF_PACKET, ETH_P_IP, ETH_P_IPV6 } from "./packet-socket.js";
 import {
   attachFilter,
   type Instruction,
@@ -16,8 +16,6 @@ import {
 import { ACK, IPPROTO_TCP, SYN } from "./tcp-header.js";
 
 const ETH_P_ALL = 0x0003;
-const ETH_P_IP = 0x0800;
-const ETH_P_IPV6 = 0x86dd;
 const IPPROTO_UDP = 17;
 const SOL_PACKET = 263;
 const PACKET_STATISTICS = 6;

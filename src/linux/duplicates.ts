@@ -5,15 +5,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { AF_INET, AF_INET6, addressBytes, addressText, familyOf, RawSocket } from "./inet.js";
 import { close, receive, SOCK_CLOEXEC, SOCK_DGRAM, SOL_SOCKET, setSocketOption, socket } from "./libc.js";
-import {
-  ADVERTISEMENT,
-  AF_PACKET,
-  askForAddress,
-  ETH_P_ARP,
-  IPPROTO_ICMPV6,
-  TARGET_LINK_LAYER_ADDRESS,
-} from "./neighbour.js";
+import { ADVERTISEMENT, askForAddress, IPPROTO_ICMPV6, TARGET_LINK_LAYER_ADDRESS } from "./neighbour.js";
 import type { Link } from "./netlink/links.js";
+import { AF_PACKET, ETH_P_ARP } from "./packet-socket.js";
 import { acceptOnly } from "./socket-filter.js";
 
 const SO_BINDTOIFINDEX = 62;

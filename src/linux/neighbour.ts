@@ -1,7 +1,7 @@
 /** ARP and NDP: finds out whether another host has an address, and announces that this host has it. */
 import { setTimeout as delay } from "node:timers/promises";
 import { AF_INET, AF_INET6, addressBytes, addressText, familyOf, RawSocket } from "./inet.js";
-import { MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, sendto, setSocketOption, socket } from "./libc.js";
+import { setSocketOption } from "./libc.js";
 import { ADDRESSES } from "./netlink/addresses.js";
 import { LINKS, type Link, type LinkHardware } from "./netlink/links.js";
 import {
@@ -13,6 +13,7 @@ import {
   useNeighbour,
 } from "./netlink/neighbours.js";
 import { NETLINK_ROUTE, sharedSocket } from "./netlink/socket.js";
+import { ETH_P_ARP, ETH_P_IP, linkAddress, sendFrame } from "./packet-socket.js";
 import { readSetting } from "./sysctl.js";
 
 /**
@@ -105,14 +106,8 @@ export function announceAddresses(link: Link, addresses: readonly string[]): unk
   return errors;
 }
 
-export const AF_PACKET = 17;
-const ETH_P_IP = 0x0800;
-export const ETH_P_ARP = 0x0806;
 const ARP_REQUEST = 1;
 const ARP_REPLY = 2;
-
-/** Stays open, because closing a packet socket takes many milliseconds. With protocol 0 it receives nothing. */
-let packetSocket: number | undefined;
 
 /** Sends both a reply and a request (RFC 5227, section 3), because some hosts accept only one form. */
 function sendGratuitousArp(index: number, hardware: LinkHardware, address: string): void {
@@ -129,15 +124,7 @@ export function askForAddress(index: number, hardware: LinkHardware, address: st
 }
 
 function broadcastArp(index: number, hardware: LinkHardware, packet: Buffer): void {
-  packetSocket ??= socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  // struct sockaddr_ll, extended for the longer addresses of InfiniBand.
-  const destination = Buffer.alloc(12 + Math.max(8, hardware.broadcast.length));
-  destination.writeUInt16LE(AF_PACKET);
-  destination.writeUInt16BE(ETH_P_ARP, 2);
-  destination.writeUInt32LE(index, 4);
-  destination.writeUInt8(hardware.broadcast.length, 11);
-  hardware.broadcast.copy(destination, 12);
-  sendto(packetSocket, packet, packet.length, MSG_DONTWAIT, destination, destination.length);
+  sendFrame(linkAddress(index, ETH_P_ARP, hardware.broadcast), packet);
 }
 
 /** Returns an ARP packet (RFC 826). Linux takes a reply for gratuitous only if both hardware addresses are the same. */

@@ -1,4 +1,4 @@
-/** Tracks what the lease gate should contain, what it does contain, and when it must next be updated. No I/O. */
+/** Tracks what the lease gate should contain, and when it must next be updated. No I/O. */
 import { isIP, SocketAddress } from "node:net";
 import { removedAfterMs } from "../../core/lease/timing.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
@@ -16,7 +16,28 @@ export interface GateLease {
 }
 
 /** The keys are `ADDRESS`, for all interfaces, and `ADDRESS%INTERFACE`. */
-export type GateContents = ReadonlyMap<string, GateLease>;
+type GateContents = ReadonlyMap<string, GateLease>;
+
+/** What the kernel has confirmed for one key. */
+export interface AppliedLease {
+  readonly lease: GateLease;
+  /** The gate closes a little before the deadline, because its timeouts are rounded down. */
+  readonly closesAt: Millis;
+  /** The time at which another renewal would close the gate nearer to the same deadline, or Infinity. */
+  readonly topUpAt: Millis;
+}
+
+export type AppliedContents = ReadonlyMap<string, AppliedLease>;
+
+export interface GateChanges {
+  readonly renewed: readonly (readonly [key: string, lease: GateLease])[];
+  /** To be applied after `renewed`. */
+  readonly released: readonly string[];
+  /** False if a change is left out, because the rules do not cover its key. */
+  readonly isComplete: boolean;
+  /** The time at which the next change is due without a new lease, or Infinity. */
+  readonly nextAt: Millis;
+}
 
 /** The monotonic time at which the gate closed, by resource. */
 export type Closures = Readonly<Record<ResourceId, Millis>>;
@@ -35,7 +56,7 @@ export class GatedAddresses {
 
   /** Ignores words that are not IP addresses, which the agent refuses. */
   setAddresses(resource: ResourceId, placements: readonly Placement[]): void {
-    const valid = placements.filter(({ address }) => isIP(address) !== 0 && !address.includes("%")).map(canonical);
+    const valid = validPlacements(placements);
     if (deepEqual(valid, this.placements.get(resource) ?? [])) return;
     if (valid.length > 0) this.placements.set(resource, valid);
     else this.placements.delete(resource);
@@ -77,32 +98,46 @@ export class GatedAddresses {
   }
 
   /**
-   * Returns the resources that the gate silences although they were renewed, each with the time of the closure. The gate
-   * contains `applied`, and closes `earlyMs` before those deadlines. A closure in `known` lasts until the gate is open,
-   * because an update can come too late to open it.
+   * Returns the resources that the gate silences although they were renewed, each with the time of the closure. A
+   * closure in `known` lasts until the gate is open, because an update can come too late to open it.
    */
-  lateRenewals(applied: GateContents, earlyMs: Millis, known: Closures, now: Millis): Closures {
+  lateRenewals(applied: AppliedContents, known: Closures, now: Millis): Closures {
     this.keys ??= assignKeys(this.placements);
     const closedSince: Record<ResourceId, Millis> = {};
     for (const [resource, { openUntil }] of this.leases) {
       const since = getOwn(known, resource);
       for (const key of this.keys.get(resource) ?? []) {
-        const lease = applied.get(key);
-        const isClosed = lease !== undefined && lease.openUntil - earlyMs <= now && now < lease.guardedUntil;
-        if (isClosed && (since !== undefined || lease.openUntil < openUntil))
-          closedSince[resource] = since ?? lease.openUntil - earlyMs;
+        const state = applied.get(key);
+        if (!state || now < state.closesAt || now >= state.lease.guardedUntil) continue;
+        const hasMissedTopUp = state.topUpAt <= now && now < openUntil;
+        if (since !== undefined || state.lease.openUntil < openUntil || hasMissedTopUp)
+          closedSince[resource] = since ?? state.closesAt;
       }
     }
     return closedSince;
   }
 
-  /** Returns the time at which a gate that contains `applied` must be updated, or Infinity. */
-  nextUpdateAt(applied: GateContents, now: Millis): Millis {
+  /** Returns the changes that a gate needs which contains `applied`, and has rules only for the keys that `isCovered`. */
+  changes(applied: AppliedContents, isCovered: (key: string) => boolean, now: Millis): GateChanges {
     const wanted = this.wanted(now);
-    if (wanted.size !== applied.size || [...wanted].some(([address, lease]) => applied.get(address) !== lease))
-      return now;
-    return Math.min(...[...this.leases.values()].map(({ releaseAt }) => releaseAt ?? Number.POSITIVE_INFINITY));
+    const renewed: [string, GateLease][] = [];
+    let isComplete = true;
+    let nextAt = Math.min(...[...this.leases.values()].map(({ releaseAt }) => releaseAt ?? Number.POSITIVE_INFINITY));
+    for (const [key, lease] of wanted) {
+      const state = applied.get(key);
+      if (state?.lease === lease && state.topUpAt > now) nextAt = Math.min(nextAt, state.topUpAt);
+      else if (isCovered(key)) renewed.push([key, lease]);
+      else isComplete = false;
+    }
+    // A key can take the place of another, as when the interface of a link-local address becomes known.
+    const released = isComplete ? [...applied.keys()].filter((key) => !wanted.has(key)) : [];
+    return { renewed, released, isComplete, nextAt };
   }
+}
+
+/** Returns the keys that a resource with these addresses has while no other resource shares one. */
+export function gateKeys(placements: readonly Placement[]): readonly string[] {
+  return assignKeys(new Map([["", validPlacements(placements)]])).get("") ?? [];
 }
 
 /**
@@ -120,6 +155,10 @@ function assignKeys(placements: ReadonlyMap<ResourceId, readonly Placement[]>): 
     return nics.get(address)?.size === 1 ? [address] : [address, `${address}%${nic}`];
   };
   return new Map([...placements].map(([resource, each]) => [resource, each.flatMap(keysOf)]));
+}
+
+function validPlacements(placements: readonly Placement[]): Placement[] {
+  return placements.filter(({ address }) => isIP(address) !== 0 && !address.includes("%")).map(canonical);
 }
 
 function canonical({ address, nic }: Placement): Placement {

@@ -2,33 +2,40 @@
  * The lease gate: nftables rules that silence a leased address at its deadline, without any action by the daemon.
  * docs/internals/lease-gate.md has the design.
  *
- * Never: an update opens the gate beyond its deadline, however late the kernel executes it; the main loop waits for
- * the kernel.
+ * Never: an update opens the gate beyond its deadline, however late the kernel executes it; an update waits for a
+ * transaction; the main loop waits for a lock of the kernel.
  */
 
-import { randomInt } from "node:crypto";
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
 import { addsAddress, possibleAddresses } from "../../core/cib/addresses/address-operations.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
+import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult } from "../../core/protocol/host-io.js";
-import type { Message } from "../../linux/netlink/message.js";
-import { NftablesSession } from "../system/nftables-session.js";
-import { type Closures, type GateContents, GatedAddresses, type Placement } from "./gated-addresses.js";
+import { isOverdue } from "../system/nftables-session.js";
+import { covers, type GateElement, parseElement } from "./coverage.js";
+import { GateSession, type RenewalResult } from "./gate-session.js";
+import {
+  type Closures,
+  type GateChanges,
+  GatedAddresses,
+  type GateLease,
+  gateKeys,
+  type Placement,
+} from "./gated-addresses.js";
 import { ATTEMPTS, NonceLifetimes } from "./nonce-lifetimes.js";
-import { addNonceCommands, installCommands, uninstallCommands, updateCommands } from "./rules.js";
+import { planRenewal, RELEASE, type Renewal, unconfirmed } from "./timeouts.js";
 
-const RESPONSE_TIMEOUT_MS: Millis = 200;
-/**
- * No call times out this soon after an update has become due. A new session would keep the gate closed for longer than
- * a slow call does. The core allows at least 2.4 s for an update (`settledAt` in core/lease/holder.ts).
- */
+/** The core allows at least 2.4 s for an update, or for the report that it is overdue (`settledAt` in core/lease/holder.ts). */
 const UPDATE_TIMEOUT_MS: Millis = 1500;
 /** The first transaction may have to load kernel modules. */
 const SETUP_TIMEOUT_MS: Millis = 5000;
+const UNINSTALL_TIMEOUT_MS: Millis = 200;
+/** The frames of this many addresses take a small part of the shortest nonce. */
+const KEYS_PER_NONCE = 64;
 /** The delays before a new session is opened after successive failures. */
 const BACKOFF_MS: readonly Millis[] = [0, 0, 100, 1000, 2000, 5000, 10_000];
 /** The backoff is reset after this long without a failure. */
@@ -36,9 +43,10 @@ const STABLE_MS: Millis = 30_000;
 
 const REQUIREMENTS = "the lease gate needs root, and Linux 5.13 or later with nftables";
 const OVERLOAD = "check the load of the machine, and whether another program changes the tables";
+const LOOPBACK = "check the load of the machine, and that the interface lo is up and that no filter on it drops frames";
 
-/** Executes the commands in one transaction, and resolves with the error, if any. */
-type Transaction = (commands: readonly Message[]) => Promise<string | undefined>;
+/** The lease of a key, or none to release it. */
+type Change = readonly [key: string, lease?: GateLease];
 
 export interface LeaseGateHost {
   /** Returns the time on the clock that the deadlines use. */
@@ -54,27 +62,32 @@ export interface LeaseGateHost {
 export class LeaseGate {
   private readonly gated = new GatedAddresses();
   private readonly nonceLifetimes = new NonceLifetimes();
-  private applied: GateContents = new Map();
-  /** The gate closes at least this long before the deadlines in `applied`. */
-  private earlyMs: Millis = 0;
+  /** All keys that this node has had or may get. The rules must cover them. */
+  private readonly elements = new Map<string, GateElement>();
+  private readonly applied = new Map<string, Renewal>();
   private closedSince: Closures = {};
   private isEnabled = false;
   /** The kernel has accepted the rules, so a missing privilege or feature cannot explain a later failure. */
   private isSupported = false;
-  private session: NftablesSession | undefined;
+  private session: GateSession | undefined;
   /** Resolves when the previous session has ended. */
   private sessionClosed: Promise<unknown> = Promise.resolve();
+  /** The session that is loading its rules. */
+  private installing: GateSession | undefined;
   private status: "off" | "confirmed" | { readonly problem: string } = "off";
-  /** All transactions are serialized on this promise. */
+  /** Updates, and the beginning and end of a session, are serialized on this promise. */
   private queue: Promise<void> = Promise.resolve();
   private isUpdateQueued = false;
+  /** Called when an update that began later has left nothing out, or when the gate has a problem. */
+  private readonly waiting: (() => void)[] = [];
   /** Operations that wait for an update. Later ones must not overtake them. */
-  private heldOperations: Promise<void> | undefined;
+  private heldOperations: Promise<unknown> | undefined;
   private timer: NodeJS.Timeout | undefined;
   private restartTimer: NodeJS.Timeout | undefined;
+  /** Repairs of the ordinary tables since they last worked. */
+  private repairs = 0;
   private failures = 0;
   private failedAt: Millis = 0;
-  private nonce = randomInt(2 ** 31);
 
   constructor(private readonly host: LeaseGateHost) {}
 
@@ -91,7 +104,7 @@ export class LeaseGate {
   /** Applies a `lease` effect. */
   setLease(resource: ResourceId, seconds: number | undefined, gateUntil: Millis | undefined): void {
     this.gated.setLease(resource, seconds, gateUntil, this.host.now());
-    // An unconfirmed gate runs no update that would notice a closure.
+    // An unconfirmed gate may run no update that would notice a closure.
     if (!this.isConfirmed) this.reportLateRenewals(this.host.now());
     this.schedule();
   }
@@ -104,10 +117,12 @@ export class LeaseGate {
   /** Calls `run` once the gate covers the addresses that the operation adds, and releases those that it removes. */
   async around(spec: OperationSpec, run: () => Promise<OperationResult>): Promise<OperationResult> {
     const { resource, params } = spec;
-    if (addsAddress(spec) && params.CRM_meta_requires === "lease") {
+    if (params.CRM_meta_requires === "lease" && spec.interval === 0) {
       const placements = possibleAddresses(spec).map((address) => ({ address, nic: params.nic }));
-      this.setAddresses(resource, placements);
-      if (this.isConfirmed) this.holdOperations();
+      // A probe thus loads the rules for the address, so that a takeover needs no transaction.
+      for (const key of gateKeys(placements)) this.cover(key);
+      if (addsAddress(spec)) this.setAddresses(resource, placements);
+      if (addsAddress(spec) && this.isConfirmed) this.holdOperations();
     }
     if (this.heldOperations) await this.heldOperations;
     const result = await run();
@@ -117,13 +132,11 @@ export class LeaseGate {
   }
 
   /** Stops maintaining the gate. Addresses that outlive the daemon stay gated until their latest deadline. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.isEnabled = false;
-    return this.enqueue(async () => {
-      const isEmpty = this.gated.wanted(this.host.now()).size === 0;
-      if (!isEmpty) await this.update(this.host.now());
-      await this.stop(isEmpty);
-    });
+    const isEmpty = this.gated.wanted(this.host.now()).size === 0;
+    if (!isEmpty && this.session) await this.requestUpdate();
+    await this.enqueue(() => this.stop(isEmpty));
   }
 
   private setAddresses(resource: ResourceId, placements: readonly Placement[]): void {
@@ -132,56 +145,25 @@ export class LeaseGate {
   }
 
   private holdOperations(): void {
-    const held = this.queue.then(() => {
+    const held: Promise<unknown> = Promise.all([this.heldOperations, this.requestUpdate()]).then(() => {
       if (this.heldOperations === held) this.heldOperations = undefined;
     });
     this.heldOperations = held;
   }
 
-  private enqueue(task: () => Promise<void>): Promise<void> {
+  private enqueue(task: () => void | Promise<void>): Promise<void> {
     this.queue = this.queue.then(task);
     return this.queue;
   }
 
-  private schedule(): void {
-    clearTimeout(this.timer);
-    if (!this.isEnabled || !this.isConfirmed || this.isUpdateQueued) return;
-    const delayMs = this.msUntilUpdate();
-    if (delayMs > 0) {
-      if (Number.isFinite(delayMs)) this.timer = setTimeout(() => this.schedule(), Math.ceil(delayMs));
-      return;
-    }
-    this.isUpdateQueued = true;
-    const dueAt = this.host.now();
-    this.enqueue(async () => {
-      this.isUpdateQueued = false;
-      if (this.msUntilUpdate() <= 0) await this.update(dueAt);
-      this.schedule();
-    });
-  }
+  // --- The session and its rules ---
 
-  private msUntilUpdate(): Millis {
-    const now = this.host.now();
-    return this.gated.nextUpdateAt(this.applied, now) - now;
-  }
-
-  private async start(): Promise<void> {
+  private start(): void {
     if (!this.isEnabled || this.session) return;
-    const session = new NftablesSession(this.sessionClosed, (reason) => this.fail(session, reason));
-    this.session = session;
-    const error = await session.run(installCommands(session.id), SETUP_TIMEOUT_MS);
-    if (error !== undefined) return this.fail(session, `the kernel refused the rules: ${error}`);
-    this.isSupported = true;
-    // An address may be added during an update, and must be covered before the gate is confirmed.
-    do await this.update(this.host.now());
-    while (
-      this.session === session &&
-      [...this.gated.wanted(this.host.now()).keys()].some((each) => !this.applied.has(each))
-    );
-    if (this.session !== session) return;
-    this.status = "confirmed";
-    this.host.report(undefined);
-    this.schedule();
+    this.session = new GateSession(this.host.now, this.sessionClosed);
+    this.repairs = 0;
+    void this.expectUpdate(SETUP_TIMEOUT_MS);
+    void this.install(this.session);
   }
 
   private async stop(uninstall: boolean): Promise<void> {
@@ -190,83 +172,185 @@ export class LeaseGate {
     const { session } = this;
     this.session = undefined;
     this.status = "off";
-    if (uninstall) await session?.run(uninstallCommands(session.id), RESPONSE_TIMEOUT_MS);
-    if (session) this.sessionClosed = session.close();
-  }
-
-  private async update(dueAt: Millis): Promise<void> {
-    const { session } = this;
+    for (const resume of this.waiting.splice(0)) resume();
     if (!session) return;
-    const run: Transaction = (commands) => {
-      const timeoutMs = Math.max(RESPONSE_TIMEOUT_MS, Math.ceil(dueAt + UPDATE_TIMEOUT_MS - this.host.now()));
-      return session.run(commands, timeoutMs);
-    };
-    let error: string | undefined;
-    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      const startedAt = this.host.now();
-      const nonceMs = this.nonceLifetimes.choose(attempt, this.host.tokenMs());
-      error = (await this.addNonce(run, session.id, nonceMs)) ?? (await this.applyLeases(run, session.id, nonceMs));
-      const elapsedMs = this.host.now() - startedAt;
-      this.nonceLifetimes.record(elapsedMs);
-      if (error === undefined) return;
-      // The nonce has not expired, so somebody may have changed the tables.
-      if (elapsedMs < nonceMs) await run(installCommands(session.id));
+    const uninstalled = uninstall ? session.uninstall() : Promise.resolve();
+    this.sessionClosed = session.close();
+    await isOverdue(uninstalled, UNINSTALL_TIMEOUT_MS);
+  }
+
+  /** Returns whether the rules cover the key. Otherwise begins to load rules that do. */
+  private cover(key: string): boolean {
+    const element = this.elementOf(key);
+    const { session } = this;
+    if (session?.coverage && covers(session.coverage, element)) return true;
+    if (session) void this.install(session);
+    return false;
+  }
+
+  private elementOf(key: string): GateElement {
+    return this.elements.getOrInsertComputed(key, parseElement);
+  }
+
+  /** Loads the rules, unless that is in progress, and then renews all keys. Updates continue meanwhile. */
+  private async install(session: GateSession): Promise<void> {
+    if (this.installing === session) return;
+    this.installing = session;
+    try {
+      do await session.install([...this.elements.values()]);
+      while (!this.elements.values().every((each) => covers(session.coverage ?? [], each)));
+    } catch (error) {
+      return this.fail(session, `the kernel refused the rules: ${errorSummary(error)}`);
+    } finally {
+      if (this.installing === session) this.installing = undefined;
     }
-    this.fail(session, `the kernel refused ${ATTEMPTS} renewals in a row: ${error}`);
-  }
-
-  private async addNonce(run: Transaction, owner: string, nonceMs: Millis): Promise<string | undefined> {
-    this.nonce = (this.nonce + 1) % 2 ** 31;
-    const commands = addNonceCommands(this.nonce, nonceMs);
-    if ((await run(commands)) === undefined) return undefined;
-    const error = await run([...installCommands(owner), ...commands]);
-    if (error === undefined)
-      this.host.warn("restored the tables of the lease gate, which were removed, probably by a firewall reload");
-    return error;
-  }
-
-  /**
-   * Updates the gate in one transaction, and returns the error, if any. The kernel has just confirmed the nonce, which
-   * therefore expires within `nonceMs`. It executes the transaction before then or not at all. The timeouts count from
-   * that execution, so they are shortened by `nonceMs`.
-   */
-  private async applyLeases(run: Transaction, owner: string, nonceMs: Millis): Promise<string | undefined> {
-    const now = this.host.now();
-    const wanted = this.gated.wanted(now);
-    const timeouts = [...wanted].map(([address, { openUntil, guardedUntil }]) => {
-      return { address, openMs: openUntil - (now + nonceMs), guardedMs: guardedUntil - now };
+    this.isSupported = true;
+    await this.enqueue(() => {
+      for (const [key, renewal] of this.applied) this.applied.set(key, unconfirmed(renewal));
     });
-    const released = [...this.applied.keys()].filter((address) => !wanted.has(address));
-    const refusal = await run(updateCommands(owner, timeouts, released, this.nonce));
-    // A report runs a step of the core. Before the transaction, that step would use up the nonce.
-    this.reportLateRenewals(now);
-    if (refusal === undefined) {
-      this.applied = wanted;
-      this.earlyMs = Math.max(0, now + nonceMs - this.host.now());
+    if (this.session === session) void this.requestUpdate();
+  }
+
+  private repair(session: GateSession): void {
+    if (this.installing === session) return;
+    if (++this.repairs > ATTEMPTS) {
+      this.fail(session, `its tables were changed ${ATTEMPTS} times in a row`);
+      return;
     }
-    this.reportLateRenewals(this.host.now());
-    return refusal;
+    this.host.warn("restoring the tables of the lease gate, which were changed, probably by a firewall reload");
+    void this.install(session);
   }
 
-  private reportLateRenewals(time: Millis): void {
-    const closedSince = this.gated.lateRenewals(this.applied, this.earlyMs, this.closedSince, time);
-    if (deepEqual(closedSince, this.closedSince)) return;
-    this.closedSince = closedSince;
-    this.host.reportLateRenewals(closedSince);
-  }
-
-  private fail(session: NftablesSession, reason: string): void {
+  private fail(session: GateSession, reason: string, advice = this.isSupported ? OVERLOAD : REQUIREMENTS): void {
     if (this.session !== session) return;
     this.session = undefined;
     this.sessionClosed = session.close();
-    const problem = `${reason} (${this.isSupported ? OVERLOAD : REQUIREMENTS})`;
-    const isNew = typeof this.status === "string" || this.status.problem !== problem;
-    this.status = { problem };
     const now = this.host.now();
     if (now - this.failedAt > STABLE_MS) this.failures = 0;
     this.failedAt = now;
     const delayMs = BACKOFF_MS[Math.min(this.failures++, BACKOFF_MS.length - 1)];
     if (this.isEnabled) this.restartTimer = setTimeout(() => this.enqueue(() => this.start()), delayMs);
+    this.reportProblem(`${reason} (${advice})`);
+  }
+
+  private reportProblem(problem: string): void {
+    const isNew = typeof this.status === "string" || this.status.problem !== problem;
+    this.status = { problem };
     if (isNew) this.host.report(problem);
+    for (const resume of this.waiting.splice(0)) resume();
+  }
+
+  // --- Updates ---
+
+  private changes(): GateChanges {
+    return this.gated.changes(this.applied, (key) => this.cover(key), this.host.now());
+  }
+
+  private schedule(): void {
+    clearTimeout(this.timer);
+    if (!this.session?.coverage || this.isUpdateQueued) return;
+    const { renewed, released, isComplete, nextAt } = this.changes();
+    if (renewed.length + released.length > 0) return void this.requestUpdate();
+    if (!isComplete) void this.expectUpdate(UPDATE_TIMEOUT_MS);
+    if (Number.isFinite(nextAt)) this.timer = setTimeout(() => this.schedule(), Math.ceil(nextAt - this.host.now()));
+  }
+
+  /** Queues an update, even without a change, and resolves like `expectUpdate`. */
+  private requestUpdate(): Promise<void> {
+    if (!this.isUpdateQueued)
+      this.enqueue(async () => {
+        this.isUpdateQueued = false;
+        await this.update();
+        this.schedule();
+      });
+    this.isUpdateQueued = true;
+    return this.expectUpdate(UPDATE_TIMEOUT_MS);
+  }
+
+  /**
+   * Resolves when an update that begins later has left nothing out, or when the gate has a problem. An overdue update is
+   * such a problem, but the session continues, because its owned tables may still let the addresses answer.
+   */
+  private expectUpdate(timeoutMs: Millis): Promise<void> {
+    const updated = new Promise<void>((resolve) => this.waiting.push(resolve));
+    void isOverdue(updated, timeoutMs).then((isLate) => {
+      if (isLate) this.reportProblem(`the kernel did not answer within ${timeoutMs} ms (${OVERLOAD})`);
+    });
+    return updated;
+  }
+
+  private async update(): Promise<void> {
+    const { session } = this;
+    if (!session?.coverage) return;
+    const served = this.waiting.slice();
+    const { renewed, released, isComplete } = this.changes();
+    const changes: readonly Change[] = [...renewed, ...released.map((key) => [key] as const)];
+    let isDamaged = false;
+    let refusals = 0;
+    try {
+      // Without a change, one attempt still tests the tables.
+      for (let done = 0; done === 0 || done < changes.length;) {
+        const result = await this.attempt(session, changes.slice(done, done + KEYS_PER_NONCE), refusals);
+        isDamaged ||= result === "owned-only";
+        if (result !== "refused") done += KEYS_PER_NONCE;
+        else if (++refusals === ATTEMPTS) throw new Error(session.sendError ?? "its frames did not arrive in time");
+      }
+    } catch (error) {
+      return this.fail(session, `the kernel refused a renewal: ${errorSummary(error)}`, LOOPBACK);
+    }
+    if (this.session !== session) return;
+    if (isDamaged) return this.repair(session);
+    this.repairs = 0;
+    if (isComplete) this.confirm(served);
+  }
+
+  private async attempt(session: GateSession, changes: readonly Change[], refusals: number): Promise<RenewalResult> {
+    const startedAt = this.host.now();
+    const nonceMs = this.nonceLifetimes.choose(refusals, this.host.tokenMs());
+    let renewals: readonly (readonly [string, Renewal | undefined])[] = [];
+    let sentAt = startedAt;
+    const result = await session.renew(nonceMs, (now) => {
+      sentAt = now;
+      // A refused attempt may have changed the elements.
+      const previous = (key: string) => (refusals === 0 ? this.applied.get(key) : undefined);
+      renewals = changes.map(([key, lease]) => [key, lease && planRenewal(lease, previous(key), now, nonceMs)]);
+      return renewals.map(([key, renewal]) => ({ ...(renewal ?? RELEASE), element: this.elementOf(key) }));
+    });
+    const now = this.host.now();
+    this.nonceLifetimes.record(now - startedAt);
+    // A report runs a step of the core. Before the frames are sent, that step would use up the nonce.
+    this.reportLateRenewals(result === "refused" ? now : sentAt);
+    if (result === "refused") return result;
+    for (const [key, renewal] of renewals) {
+      if (renewal) this.applied.set(key, renewal);
+      else this.applied.delete(key);
+    }
+    this.reportLateRenewals(now);
+    return result;
+  }
+
+  private confirm(served: readonly (() => void)[]): void {
+    if (!this.isConfirmed) {
+      // An address may have been added during the update, and must be covered first.
+      if (
+        this.gated
+          .wanted(this.host.now())
+          .keys()
+          .some((key) => !this.applied.has(key))
+      )
+        return;
+      this.status = "confirmed";
+      this.host.report(undefined);
+    }
+    const later = this.waiting.splice(0).filter((each) => !served.includes(each));
+    this.waiting.push(...later);
+    for (const resume of served) resume();
+  }
+
+  private reportLateRenewals(time: Millis): void {
+    const closedSince = this.gated.lateRenewals(this.applied, this.closedSince, time);
+    if (deepEqual(closedSince, this.closedSince)) return;
+    this.closedSince = closedSince;
+    this.host.reportLateRenewals(closedSince);
   }
 }

@@ -1,15 +1,16 @@
 /**
- * Chooses the lifetime of the nonce that protects an update of the lease gate (docs/internals/lease-gate.md). No I/O.
+ * Chooses the lifetime of the nonce that protects a renewal of the lease gate (docs/internals/lease-gate.md). No I/O.
  *
- * The gate closes early by up to that lifetime, so it should be short. But the kernel refuses an update whose nonce has
- * expired, and a refusal takes much longer than a success. A slow machine therefore needs a longer nonce at once.
+ * The gate closes early by up to that lifetime, so it should be short. But the kernel refuses a renewal whose nonce has
+ * expired. A machine that has been slow therefore begins with a longer nonce.
  */
 import { at } from "../../core/model/collections.js";
 import type { Millis } from "../../core/model/duration.js";
 
-/** The shortest lifetimes in successive attempts at one update. */
-const MIN_LIFETIMES_MS = [14, 20, 40, 80, 160] as const;
-export const ATTEMPTS = MIN_LIFETIMES_MS.length;
+/** The lifetimes that a renewal can select. Each is the constant of a rule. */
+export const NONCE_STEPS_MS: readonly Millis[] = [12, 20, 40, 80, 160, 320, 640, 1280];
+/** Successive attempts at one update use at least the successive steps. */
+export const ATTEMPTS = 5;
 
 /** The lifetime exceeds the recent delay by this factor. */
 const HEADROOM = 1.5;
@@ -25,8 +26,9 @@ export class NonceLifetimes {
   choose(attempt: number, tokenMs: Millis): Millis {
     // The longest delay may have been a single pause.
     const [, delayMs = 0] = this.recentDelaysMs.toSorted((a, b) => b - a);
-    const wantedMs = Math.min(HEADROOM * delayMs, MAX_LIFETIME_TOKENS * tokenMs);
-    return Math.max(at(MIN_LIFETIMES_MS, attempt), Math.floor(wantedMs));
+    const allowed = NONCE_STEPS_MS.filter((step) => step <= MAX_LIFETIME_TOKENS * tokenMs);
+    const wantedMs = allowed.find((step) => step >= HEADROOM * delayMs) ?? allowed.at(-1) ?? 0;
+    return Math.max(at(NONCE_STEPS_MS, attempt), wantedMs);
   }
 
   /** Records how long an attempt took, whether or not it succeeded. */

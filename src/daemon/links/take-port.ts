@@ -7,15 +7,16 @@
  */
 import type { EventEmitter } from "node:events";
 import { type AddressInfo, isIPv6 } from "node:net";
+import { errorSummary } from "../../core/model/invariant.js";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 import { shellQuote } from "../../core/model/shell.js";
 import type { Message } from "../../linux/netlink/message.js";
-import { addTable, setFilterChain } from "../../linux/netlink/nftables.js";
+import { addChain, addTable } from "../../linux/netlink/nftables.js";
 import { hasAddress, hasLocalDestination, rewritePort } from "../../linux/netlink/nftables-rules.js";
 import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
 import { isRoot } from "../../linux/programs.js";
 import type { Logger } from "../log.js";
-import { NftablesSession } from "../system/nftables-session.js";
+import { isOverdue, NftablesSession } from "../system/nftables-session.js";
 
 /** No service is registered for these ports. */
 const SPARE_PORTS = [1002, 1003, 1004, 1005, 1006, 1007, 1009, 1011, 1012, 1013, 1014, 1015];
@@ -97,10 +98,12 @@ function hasTrustedHolder({ protocol, address, port }: Endpoint): boolean {
 }
 
 /** Resolves with the error, or undefined on success. */
-function redirect(endpoint: Endpoint, spare: number, socket: EventEmitter): Promise<string | undefined> {
+async function redirect(endpoint: Endpoint, spare: number, socket: EventEmitter): Promise<string | undefined> {
   const session = new NftablesSession();
   socket.once("close", () => void session.close());
-  return session.run(redirectionRules(`quorate_port_${session.id}`, endpoint, spare), TIMEOUT_MS);
+  const call = session.run(redirectionRules(`quorate_port_${session.id}`, endpoint, spare));
+  if (await isOverdue(call, TIMEOUT_MS)) return `the kernel did not answer within ${TIMEOUT_MS} ms`;
+  return call.then(() => undefined, errorSummary);
 }
 
 /**
@@ -124,7 +127,7 @@ function redirectionRules(name: string, { protocol, address, port }: Endpoint, s
   return [
     addTable(table, true),
     ...chains.flatMap(([hook, priority, rule], index) =>
-      setFilterChain(table, { name: `step${index}`, hook, priority, rules: [rule] }),
+      addChain(table, { name: `step${index}`, filter: { hook, priority }, rules: [rule] }),
     ),
   ];
 }

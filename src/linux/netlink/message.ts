@@ -24,11 +24,11 @@ export const NLM_F_ACK = 4;
 const NLM_F_REQUEST = 1;
 
 const HEADER_BYTES = 16;
-export const NLA_F_NESTED = 0x8000;
+const NLA_F_NESTED = 0x8000;
 const NLA_TYPE_MASK = 0x3fff;
 
 /** struct nlattr: the length, which includes this header, and the type. */
-export const ATTRIBUTE_HEADER_BYTES = 4;
+const ATTRIBUTE_HEADER_BYTES = 4;
 
 const align = (length: number) => (length + 3) & ~3;
 
@@ -69,14 +69,9 @@ export function decodeMessages(datagram: Buffer): ReceivedMessage[] {
   return messages;
 }
 
-/** Returns the size of an attribute with its header and padding. */
-export function attributeBytes(valueBytes: number): number {
-  return ATTRIBUTE_HEADER_BYTES + align(valueBytes);
-}
-
 /** Throws RangeError if the value has more than 65,531 bytes. */
 export function attribute(type: number, value: Buffer): Buffer {
-  const encoded = Buffer.allocUnsafe(attributeBytes(value.length));
+  const encoded = Buffer.allocUnsafe(ATTRIBUTE_HEADER_BYTES + align(value.length));
   encoded.writeUInt16LE(ATTRIBUTE_HEADER_BYTES + value.length, 0);
   encoded.writeUInt16LE(type, 2);
   value.copy(encoded, ATTRIBUTE_HEADER_BYTES);

@@ -2,59 +2,120 @@
  * The matches and statements from which nftables rules are composed. Each is a list of the kernel's expressions, whose
  * attributes are numbered as in their `enum nft_NAME_attributes` (linux/netfilter/nf_tables.h).
  */
-import { AF_INET, AF_INET6, addressBytes, type Family, familyOf } from "../inet.js";
+import { AF_INET6, addressBytes, type Family, familyOf } from "../inet.js";
 import { attribute, bigEndian, cString, nested, uint32 } from "./message.js";
 
 export type Rule = readonly Buffer[];
 
-/** Every value passes through this register. */
+/** Loads a value into a register. A key is a list of values, all but the last of 16 bytes. */
+export type Value = (register: Buffer) => Buffer;
+
+/** Every value passes through this register. The next one holds the second part of a key. */
 const REGISTER = bigEndian(1);
-/** Follows the 16 bytes of the first, and so holds the second part of a key. */
-const NEXT_REGISTER = bigEndian(2);
 const NETWORK_HEADER = 1;
 const TRANSPORT_HEADER = 2;
-const META_INTERFACE_NAME = { in: 6, out: 7 };
-const META_NFPROTO = 15;
-const META_L4PROTO = 16;
+/** enum nft_meta_keys */
+const META = { mark: 3, iif: 4, iifname: 6, oifname: 7, nfproto: 15, l4proto: 16, pkttype: 19 };
 
-type Direction = "source" | "destination";
+export type Direction = "source" | "destination";
 
-/** An address in a packet. `family` selects the packets that have the field, in an `inet` table. */
-export interface AddressField {
-  readonly family?: Family;
+export interface Field {
+  /** From the start of the network header. */
   readonly offset: number;
   readonly length: number;
 }
 
 /** RFC 826, with Ethernet addresses. */
-export const ARP_SENDER: AddressField = { offset: 14, length: 4 };
+export const ARP_SENDER: Field = { offset: 14, length: 4 };
 
 /** Returns the position of the source or destination address in an IP header (RFC 791 and RFC 8200). */
-export function ipField(family: Family, direction: Direction): AddressField {
+export function ipField(family: Family, direction: Direction): Field {
   const [source, length] = family === AF_INET6 ? [8, 16] : [12, 4];
-  return { family, offset: direction === "source" ? source : source + length, length };
+  return { offset: direction === "source" ? source : source + length, length };
 }
 
+export function field({ offset, length }: Field): Value {
+  return (register) => load(NETWORK_HEADER, offset, length, register);
+}
+
+export function metadata(key: keyof typeof META): Value {
+  return (register) => expression("meta", { 1: register, 2: bigEndian(META[key]) });
+}
+
+export function constant(bytes: Buffer): Value {
+  return (register) => expression("immediate", { 1: register, 2: data(bytes) });
+}
+
+/** Returns the match `VALUE BYTES`. */
+export function is(value: Value, bytes: Buffer): Rule {
+  return [value(REGISTER), equals(bytes)];
+}
+
+/** Returns the match `VALUE FIRST-LAST`. The kernel is faster at testing for a single value. */
+export function isInRange(value: Value, first: Buffer, last: Buffer): Rule {
+  if (first.equals(last)) return is(value, first);
+  return [value(REGISTER), expression("range", { 1: REGISTER, 2: bigEndian(0), 3: data(first), 4: data(last) })];
+}
+
+/** Returns the match `meta nfproto FAMILY`, which must precede a field of an IP header in an `inet` table. */
+export function hasFamily(family: Family): Rule {
+  return is(metadata("nfproto"), Buffer.of(family));
+}
+
+/** Returns the match `KEY @SET`. */
+export function isIn(set: string, key: readonly Value[]): Rule {
+  return [...loadKey(key), expression("lookup", { 1: cString(set), 2: REGISTER })];
+}
+
+/** Returns the match `KEY != @SET`. */
+export function isNotIn(set: string, key: readonly Value[]): Rule {
+  return [...loadKey(key), expression("lookup", { 1: cString(set), 2: REGISTER, 5: bigEndian(1) })];
+}
+
+/** enum nft_dynset_ops */
+const SET_OPERATIONS = { add: 0, update: 1, delete: 2 };
+
 /**
- * Returns the rule `KEY @INCLUDED KEY != @EXCLUDED drop`. The key is the field, or with `side`, `iifname . FIELD` or
- * `oifname . FIELD`.
+ * Returns the statement `OPERATION @SET { KEY timeout TIMEOUT }`, which changes a set without a transaction. Only
+ * `update` restarts the timeout of an existing element. The kernel rounds the timeout down to clock ticks, and an
+ * element with 0 ticks never expires. The rule ends here if the set is full.
  */
-export function dropDifference(field: AddressField, included: string, excluded: string, side?: "in" | "out"): Rule {
-  const { family, offset, length } = field;
-  const lookUp = (set: string, isInverted: boolean) => [
-    ...(side ? [expression("meta", { 1: REGISTER, 2: bigEndian(META_INTERFACE_NAME[side]) })] : []),
-    load(NETWORK_HEADER, offset, length, side ? NEXT_REGISTER : REGISTER),
-    expression("lookup", { 1: cString(set), 2: REGISTER, 5: bigEndian(Number(isInverted)) }),
-  ];
-  // Register 0 is the verdict, and code 0 is "drop".
-  const drop = expression("immediate", { 1: bigEndian(0), 2: [nested(2, attribute(1, bigEndian(0)))] });
-  return [...(family ? meta(META_NFPROTO, family) : []), ...lookUp(included, false), ...lookUp(excluded, true), drop];
+export function changeSet(
+  operation: keyof typeof SET_OPERATIONS,
+  set: string,
+  key: readonly Value[],
+  timeoutMs?: number,
+): Rule {
+  const timeout: Record<number, Buffer> =
+    timeoutMs === undefined ? {} : { 6: Buffer.concat([bigEndian(0), bigEndian(timeoutMs)]) };
+  const attributes = { 1: cString(set), 3: bigEndian(SET_OPERATIONS[operation]), 4: REGISTER, ...timeout };
+  return [...loadKey(key), expression("dynset", attributes)];
+}
+
+function loadKey(key: readonly Value[]): Rule {
+  return key.map((value, index) => value(bigEndian(1 + index)));
+}
+
+/** Returns the statement `counter name COUNTER`. */
+export function count(counter: string): Rule {
+  const NFT_OBJECT_COUNTER = 1;
+  return [expression("objref", { 1: bigEndian(NFT_OBJECT_COUNTER), 2: cString(counter) })];
+}
+
+/** NF_DROP and enum nft_verdicts */
+const VERDICTS = { drop: 0, jump: -3, return: -5 };
+
+/** Returns the statement `drop`, `return` or `jump CHAIN`. */
+export function verdict(name: keyof typeof VERDICTS, chain?: string): Rule {
+  const parts = [attribute(1, bigEndian(VERDICTS[name])), ...(chain ? [attribute(2, cString(chain))] : [])];
+  // Register 0 holds the verdict.
+  return [expression("immediate", { 1: bigEndian(0), 2: [nested(2, ...parts)] })];
 }
 
 /** Returns the match `ip saddr ADDRESS`, and likewise for the destination and for IPv6. */
 export function hasAddress(direction: Direction, address: string): Rule {
-  const { family = AF_INET, offset, length } = ipField(familyOf(address), direction);
-  return [...meta(META_NFPROTO, family), load(NETWORK_HEADER, offset, length), equals(addressBytes(address))];
+  const family = familyOf(address);
+  return [...hasFamily(family), ...is(field(ipField(family, direction)), addressBytes(address))];
 }
 
 /** Returns the match `fib daddr type local`. */
@@ -76,10 +137,10 @@ export function rewritePort(protocol: keyof typeof TRANSPORTS, direction: Direct
   const INTERNET_CHECKSUM = 1;
   const checksum = { 6: bigEndian(INTERNET_CHECKSUM), 7: bigEndian(checksumOffset) };
   return [
-    ...meta(META_L4PROTO, number),
+    ...is(metadata("l4proto"), Buffer.of(number)),
     load(TRANSPORT_HEADER, offset, 2),
     equals(port(from)),
-    expression("immediate", { 1: REGISTER, 2: data(port(to)) }),
+    constant(port(to))(REGISTER),
     expression("payload", {
       2: bigEndian(TRANSPORT_HEADER),
       3: bigEndian(offset),
@@ -88,10 +149,6 @@ export function rewritePort(protocol: keyof typeof TRANSPORTS, direction: Direct
       ...checksum,
     }),
   ];
-}
-
-function meta(key: number, value: number): Rule {
-  return [expression("meta", { 1: REGISTER, 2: bigEndian(key) }), equals(Buffer.from([value]))];
 }
 
 function load(header: number, offset: number, length: number, register = REGISTER): Buffer {

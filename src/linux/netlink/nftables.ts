@@ -1,13 +1,11 @@
 /**
  * The part of nftables that the daemon needs without delay or in tables that it owns (linux/netfilter/nf_tables.h):
- * tables, sets with timeouts, filter chains and counters. Other rules are loaded with nft(8).
+ * tables, sets with timeouts, chains and counters. Other rules are loaded with nft(8).
  */
 
-import { AttributeWriter, textBytes, UINT64_BYTES } from "./attribute-writer.js";
 import {
   Attributes,
   attribute,
-  attributeBytes,
   attributeList,
   bigEndian,
   cString,
@@ -20,7 +18,7 @@ import {
   nested,
 } from "./message.js";
 import type { Rule } from "./nftables-rules.js";
-import type { Dump } from "./socket.js";
+import type { Dump, Query } from "./socket.js";
 
 /** NFPROTO_* (linux/netfilter.h) */
 const FAMILIES = { inet: 1, arp: 3, netdev: 5 } as const;
@@ -45,9 +43,8 @@ const MESSAGES = {
   newSet: 9,
   getSet: 10,
   deleteSet: 11,
-  newElements: 12,
   getElements: 13,
-  deleteElements: 14,
+  newObject: 18,
   getObject: 19,
   deleteObject: 20,
 } as const;
@@ -57,11 +54,11 @@ type Command = keyof typeof MESSAGES;
 /** The attribute numbers, by the prefix of their NFTA_ names. Attribute 1 of every object is the name of its table. */
 const TABLE = { name: 1, flags: 2 };
 const CHAIN = { name: 3, hook: 4, type: 7 };
-const HOOK = { number: 1, priority: 2 };
+const HOOK = { number: 1, priority: 2, device: 3 };
 const RULE = { chain: 2, expressions: 4 };
 const SET = { name: 2, flags: 3, keyType: 4, keyLength: 5, id: 10 };
 const ELEMENT_LIST = { set: 2, elements: 3 };
-const ELEMENT = { key: 1, timeout: 4 };
+const ELEMENT = { key: 1 };
 const OBJECT = { name: 2, type: 3, data: 4 };
 const LIST_ELEMENT = 1;
 const DATA_VALUE = 1;
@@ -83,20 +80,20 @@ const KEY_TYPES = {
 /** The type number of a concatenation has this many bits for each part. */
 const KEY_TYPE_BITS = 6;
 
-/** enum nf_inet_hooks, and NF_ARP_OUT */
-const HOOKS = { prerouting: 0, input: 1, output: 3, postrouting: 4, "arp output": 1 } as const;
-/** The list of elements is one attribute, which holds at most 64 KiB. */
-const ELEMENTS_PER_MESSAGE = 1000;
+/** enum nf_inet_hooks, NF_ARP_IN and NF_ARP_OUT */
+const HOOKS = {
+  prerouting: 0,
+  input: 1,
+  output: 3,
+  postrouting: 4,
+  ingress: 5,
+  "arp input": 0,
+  "arp output": 1,
+} as const;
 
 export interface Table {
   readonly family: keyof typeof FAMILIES;
   readonly name: string;
-}
-
-export interface SetElement {
-  readonly key: Buffer;
-  /** The kernel rounds it down to clock ticks, and 0 ticks mean that the element never expires. */
-  readonly timeoutMs?: number;
 }
 
 /** Makes the commands one transaction, for `requestAtOnce` or `requestInThread`. If one fails, none has an effect. */
@@ -162,106 +159,40 @@ export function addTimeoutSet(table: Table, set: string, types: readonly (keyof 
   return command("newSet", NLM_F_CREATE, table, textAttribute(SET.name, set), ...key, ...options);
 }
 
-export function addElements(table: Table, set: string, elements: readonly SetElement[]): Message[] {
-  return elementCommands("newElements", NLM_F_CREATE, table, set, elements);
+export function addCounter(table: Table, name: string): Message {
+  return command("newObject", NLM_F_CREATE, table, ...counterAttributes(name), nested(OBJECT.data));
 }
 
-/** Fails with ENOENT if an element does not exist or has expired. */
-export function deleteElements(table: Table, set: string, elements: readonly SetElement[]): Message[] {
-  return elementCommands("deleteElements", NO_FLAGS, table, set, elements);
+function counterAttributes(name: string): Buffer[] {
+  return [textAttribute(OBJECT.name, name), numberAttribute(OBJECT.type, NFT_OBJECT_COUNTER)];
 }
 
-function elementCommands(type: Command, flags: number, table: Table, set: string, elements: readonly SetElement[]) {
-  return encodeLists(elements).map(
-    (list): Message => ({ type: messageType(type), flags, payload: encodeElements(table, set, list) }),
-  );
+/** Returns the message that deletes the rules of all chains in a table. */
+export function flushRules(table: Table): Message {
+  return command("deleteRule", NO_FLAGS, table);
 }
 
-/** One update of the lease gate has the same elements in up to twelve commands, and must beat its nonce. */
-const encodedLists = new WeakMap<readonly SetElement[], readonly Buffer[]>();
-
-/** Returns the content of ELEMENT_LIST.elements for each message. */
-function encodeLists(elements: readonly SetElement[]): readonly Buffer[] {
-  const cached = encodedLists.get(elements);
-  if (cached) return cached;
-  const lists: Buffer[] = [];
-  for (let start = 0; start < elements.length; start += ELEMENTS_PER_MESSAGE) {
-    const part = elements.slice(start, start + ELEMENTS_PER_MESSAGE);
-    const list = Buffer.allocUnsafe(part.reduce((sum, each) => sum + attributeBytes(elementBytes(each)), 0)).fill(0);
-    const writer = new AttributeWriter(list, 0);
-    for (const element of part) writeElement(writer, element);
-    lists.push(list);
-  }
-  encodedLists.set(elements, lists);
-  return lists;
-}
-
-/**
- * Returns the payload of a message about set elements. It is written in one piece, because the lease gate sends up to a
- * thousand of these messages per second, and allocating a buffer for each attribute would be most of their cost. The
- * names must be ASCII.
- *
- *     header
- *     TABLE.name
- *     ELEMENT_LIST.set
- *     ELEMENT_LIST.elements
- *       LIST_ELEMENT           for each element
- *         ELEMENT.key
- *           DATA_VALUE
- *         ELEMENT.timeout      optional
- */
-function encodeElements({ family, name }: Table, set: string, list: Buffer): Buffer {
-  const namesBytes = attributeBytes(textBytes(name)) + attributeBytes(textBytes(set));
-  const payload = Buffer.allocUnsafe(HEADER_BYTES + namesBytes + attributeBytes(list.length)).fill(0);
-  payload.writeUInt8(FAMILIES[family]);
-  const writer = new AttributeWriter(payload, HEADER_BYTES);
-  writer.writeText(TABLE.name, name);
-  writer.writeText(ELEMENT_LIST.set, set);
-  writer.beginNested(ELEMENT_LIST.elements, list.length);
-  payload.set(list, payload.length - list.length);
-  return payload;
-}
-
-function writeElement(writer: AttributeWriter, element: SetElement): void {
-  const { key, timeoutMs } = element;
-  writer.beginNested(LIST_ELEMENT, elementBytes(element));
-  writer.beginNested(ELEMENT.key, attributeBytes(key.length));
-  writer.writeBytes(DATA_VALUE, key);
-  if (timeoutMs !== undefined) writer.writeBigEndian64(ELEMENT.timeout, Math.floor(timeoutMs));
-}
-
-/** Returns the size of the content of a LIST_ELEMENT. */
-function elementBytes({ key, timeoutMs }: SetElement): number {
-  const dataBytes = attributeBytes(key.length);
-  const timeoutBytes = timeoutMs === undefined ? 0 : attributeBytes(UINT64_BYTES);
-  return attributeBytes(dataBytes) + timeoutBytes;
-}
-
-export interface FilterChain {
+export interface Chain {
   readonly name: string;
-  readonly hook: keyof typeof HOOKS;
-  readonly priority: number;
+  /** Without it, packets enter the chain only from a rule. The hook `ingress` needs a device. */
+  readonly filter?: { readonly hook: keyof typeof HOOKS; readonly priority: number; readonly device?: string };
   readonly rules: readonly Rule[];
 }
 
-/** Adds the chain, and replaces any rules that it has. */
-export function setFilterChain(table: Table, { name, hook, priority, rules }: FilterChain): Message[] {
-  const attachment = nested(
-    CHAIN.hook,
-    numberAttribute(HOOK.number, HOOKS[hook]),
-    numberAttribute(HOOK.priority, priority),
-  );
+/** Adds the chain, and appends the rules. */
+export function addChain(table: Table, { name, filter, rules }: Chain): Message[] {
+  const attachment = filter && [
+    nested(
+      CHAIN.hook,
+      numberAttribute(HOOK.number, HOOKS[filter.hook]),
+      numberAttribute(HOOK.priority, filter.priority),
+      ...(filter.device === undefined ? [] : [textAttribute(HOOK.device, filter.device)]),
+    ),
+    textAttribute(CHAIN.type, "filter"),
+  ];
   const chain = textAttribute(RULE.chain, name);
   return [
-    command(
-      "newChain",
-      NLM_F_CREATE,
-      table,
-      textAttribute(CHAIN.name, name),
-      attachment,
-      textAttribute(CHAIN.type, "filter"),
-    ),
-    command("deleteRule", NO_FLAGS, table, chain),
+    command("newChain", NLM_F_CREATE, table, textAttribute(CHAIN.name, name), ...(attachment ?? [])),
     ...rules.map((rule) =>
       command("newRule", NLM_F_CREATE | NLM_F_APPEND, table, chain, nested(RULE.expressions, ...rule)),
     ),
@@ -286,6 +217,13 @@ export function setKeys(table: Table, set: string): Dump<Buffer[]> {
   };
 }
 
+/** Returns a query whose result is 1 if the set has the key, and the element has not expired. */
+export function elementCount(table: Table, set: string, key: Buffer): Query<number> {
+  const element = nested(LIST_ELEMENT, nested(ELEMENT.key, attribute(DATA_VALUE, key)));
+  const list = [textAttribute(ELEMENT_LIST.set, set), nested(ELEMENT_LIST.elements, element)];
+  return { request: command("getElements", NO_FLAGS, table, ...list), decode: () => 1 };
+}
+
 function decodeKeys(payload: Buffer): Buffer[] {
   const list = new Attributes(payload, HEADER_BYTES).require(ELEMENT_LIST.elements);
   return attributeList(list).map(([, element]) => {
@@ -300,11 +238,22 @@ export const COUNTERS: Dump<{ readonly table: string; readonly name: string; rea
   decode: (payload) => {
     const attributes = new Attributes(payload, HEADER_BYTES);
     if (attributes.require(OBJECT.type).readUInt32BE() !== NFT_OBJECT_COUNTER) return undefined;
-    const packets = attributes.nested(OBJECT.data).require(COUNTER_PACKETS).readBigUInt64BE();
     const name = decodeString(attributes.require(OBJECT.name));
-    return { table: decodeString(attributes.require(TABLE.name)), name, packets: Number(packets) };
+    return { table: decodeString(attributes.require(TABLE.name)), name, packets: decodePackets(attributes) };
   },
 };
+
+/** Returns a query for the value of a named counter. */
+export function packetCount(table: Table, counter: string): Query<number> {
+  return {
+    request: command("getObject", NO_FLAGS, table, ...counterAttributes(counter)),
+    decode: (payload) => decodePackets(new Attributes(payload, HEADER_BYTES)),
+  };
+}
+
+function decodePackets(counter: Attributes): number {
+  return Number(counter.nested(OBJECT.data).require(COUNTER_PACKETS).readBigUInt64BE());
+}
 
 function command(type: Command, flags: number, { family, name }: Table, ...attributes: readonly Buffer[]): Message {
   const header = netfilterHeader(FAMILIES[family]);

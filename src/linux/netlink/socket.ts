@@ -61,6 +61,9 @@ export interface Dump<T> {
   readonly decode: (payload: Buffer) => T | undefined;
 }
 
+/** A request for one object, which the kernel refuses with ENOENT if the object does not exist. */
+export type Query<T> = Dump<T>;
+
 export class NetlinkSocket {
   private sequence = 1;
   /** The kernel fills at most 32 KiB per datagram, unless a single message is larger. */
@@ -107,6 +110,22 @@ export class NetlinkSocket {
     const datagram = this.encode(requests);
     await sendto.inThread(this.fd, datagram, datagram.length, 0, null, 0);
     return this.receiveErrors(requests.length);
+  }
+
+  /** Reads the objects in order, with a single datagram. An object that does not exist is undefined. */
+  query<T>(queries: readonly Query<T>[]): (T | undefined)[] {
+    const datagram = this.encode(queries.map(({ request }) => request));
+    const objects = new Array<T | undefined>(queries.length).fill(undefined);
+    sendto(this.fd, datagram, datagram.length, 0, null, 0);
+    this.receiveEach((reply) => {
+      const position = reply.sequence - (this.sequence - queries.length);
+      const query = queries[position];
+      if (!query) return;
+      const error = reply.type === NLMSG_ERROR ? decodeError(reply) : undefined;
+      if (!error) objects[position] = query.decode(reply.payload);
+      else if (error.code !== "ENOENT") throw error;
+    });
+    return objects;
   }
 
   /** Returns a consistent list. Throws EAGAIN if the objects keep changing while they are listed. */

@@ -7,7 +7,9 @@ import { fileURLToPath } from "node:url";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import type { LabNode } from "../../../lab/cluster/node.js";
+import { blockList } from "../../../lab/common/block-list.js";
 import { HeldConnections } from "../../../lab/measure/held-connections.js";
+import { startLoad } from "../../../lab/measure/load.js";
 import { WireWatch } from "../../../lab/measure/wire-watch.js";
 import { signalProcess } from "../../../lab/namespaces/processes.js";
 import { SITE_ADDRESS, SITE_PORT } from "../../../lab/services/site.js";
@@ -32,7 +34,7 @@ const CONFIGURATION = stringify({
 async function isGuarded({ machine }: LabNode): Promise<boolean> {
   const { stdout } = await machine.run(["nft", "list", "ruleset", "arp"]);
   const owned = stdout.split(/^table /m).find((table) => table.includes("flags owner"));
-  return owned?.includes(SITE_ADDRESS) ?? false;
+  return owned?.includes(`elements = { ${SITE_ADDRESS}`) ?? false;
 }
 
 /** Signals the daemon and all its descendants. */
@@ -102,6 +104,19 @@ await inLab(import.meta.url, () => {
       await cluster.waitUntilSettled();
       await machine.runOrFail(["umount", "-l", "/usr/local/sbin"]);
       assert.match(await machine.runOrFail(["cat", "/run/seen"]), / 198\.18\.0\.100\//);
+    });
+
+    test("reloading and listing a firewall with 100,000 networks fails no request", async () => {
+      const machine = await lab().startClient("load");
+      const stop = startLoad({ machine, host: SITE_ADDRESS, port: SITE_PORT, rate: 100, keepAlive: 0, timeoutMs: 900 });
+      const changesBefore = wire.history.length;
+      writeFileSync(holder.machine.pathInside("/run/site.nft"), `flush ruleset\n${blockList(100_000)}`);
+      const script = "for i in 1 2 3; do nft -f /run/site.nft; timeout 60 nft list ruleset >/dev/null; done";
+      await holder.machine.runOrFail(["sh", "-ec", `${script}; nft delete table inet site`]);
+      assert.equal((await stop()).firstError, "");
+      assert.ok(
+        wire.history.slice(changesBefore).every(({ machines }) => machines.every((name) => name === holder.name)),
+      );
     });
 
     test("two nodes never answer after a silent cut that follows a firewall reload", async () => {

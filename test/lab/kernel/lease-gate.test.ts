@@ -177,16 +177,20 @@ await inLab(import.meta.url, () => {
 
     test("a renewal that was computed before a freeze does not reopen the gate", async () => {
       await start(0);
-      const deadline = performance.now() + 2000;
-      gate.setLease("vip", 600, deadline);
-      // The update reads the clock once to see that it is due, and then to compute the timeouts.
-      let reads = 0;
-      now = () => {
-        const time = performance.now();
-        if (++reads === 2) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, deadline + 10 - time);
-        return time;
-      };
-      await eventually("the freeze is over", () => assert.ok(reads >= 2));
+      // One of the update's readings of the clock is the one from which it computes the timeouts.
+      for (let frozenRead = 1; frozenRead <= 5; frozenRead++) {
+        const deadline = performance.now() + 500;
+        gate.setLease("vip", 600, deadline);
+        let reads = 0;
+        now = () => {
+          const time = performance.now();
+          if (++reads === frozenRead)
+            Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, deadline + 10 - time);
+          return time;
+        };
+        await eventually("the freeze is over", () => assert.ok(reads >= frozenRead));
+        assert.deepEqual(await Promise.all([ping(VIP4), ping(VIP6)]), [false, false], `at reading ${frozenRead}`);
+      }
       await assertSilent();
     });
 
@@ -201,6 +205,76 @@ await inLab(import.meta.url, () => {
       now = () => performance.now();
       await untilOpen();
       assert.deepEqual(reports, [undefined]);
+    });
+
+    test("renewals, a takeover after a probe, and a stop make no transaction", async (context) => {
+      const spec = operation("monitor");
+      const other = { ...spec, resource: "other", params: { ...spec.params, ip: "198.18.0.7" } };
+      await gate.around(other, async () => SUCCESS);
+      await eventually("the rules cover the address", async () =>
+        assert.match(await runOrFail(["nft", "list", "chain", "inet quorate-lease prerouting"]), /198\.18\.0\.7/),
+      );
+      const monitor = spawn("stdbuf", ["-oL", "nft", "monitor"], { stdio: ["ignore", "pipe", "inherit"] });
+      context.after(() => monitor.kill());
+      let events = "";
+      monitor.stdout.on("data", (chunk) => (events += chunk));
+      const untilSeen = (table: string) =>
+        eventually("the monitor reports a transaction", async () => {
+          await runOrFail(["nft", `add table ip ${table}; delete table ip ${table}`]);
+          assert.ok(events.includes(`delete table ip ${table}`));
+        });
+      await untilSeen("first");
+      for (const ms of [300, 20_000, 0, 700]) await start(ms);
+      gate.setLease("other", 2, performance.now() + 700);
+      for (const name of ["start", "stop"]) await gate.around({ ...other, operation: name }, async () => SUCCESS);
+      await start(700);
+      await untilSeen("last");
+      assert.doesNotMatch(events, /quorate|by process \d+ \((?!nft)/);
+    });
+
+    test("a ruleset that is saved after a lease has grown can be loaded", async () => {
+      await start(0, 1);
+      await start(700, 2);
+      await start(20_000, 22);
+      await runOrFail(["unshare", "--net", "nft", "-f", "-"], { input: await runOrFail(["nft", "list", "ruleset"]) });
+    });
+
+    test("a new daemon keeps the deadline of an address that it does not know yet, and renews it without a gap", async () => {
+      await gate.close();
+      // These are the sets and rules of a released daemon that matter for IPv4.
+      const rule = (field: string) => `ip ${field} @guarded4 ip ${field} != @open4 drop`;
+      const set = (name: string, timeout: string) =>
+        `set ${name} { type ipv4_addr; flags timeout; elements = { ${VIP4} timeout ${timeout} }; }`;
+      const load = (timeout: string) =>
+        runOrFail(["nft", "-f", "-"], {
+          input: `flush ruleset
+            table inet quorate-lease { ${set("guarded4", "10m")}; ${set("open4", timeout)}
+              chain prerouting { type filter hook prerouting priority -500; ${rule("daddr")}; }
+              chain postrouting { type filter hook postrouting priority 500; ${rule("saddr")}; }; }`,
+        });
+      await load("100ms");
+      await openGate();
+      await delay(110);
+      assert.equal(await ping(VIP4), false);
+      await gate.close();
+      await load("5m");
+      const pings = client.runOrFail(["ping", "-q", "-c200", "-i0.005", VIP4]);
+      await delay(200);
+      await openGate();
+      await start(LONG_MS);
+      assert.match(await pings, / 0% packet loss/);
+      await start(0);
+      await assertSilent();
+    });
+
+    test("a loopback interface that is down is reported, and the gate recovers", async () => {
+      await runOrFail(["ip", "link", "set", "lo", "down"]);
+      renew(LONG_MS);
+      await eventually("it is reported", () => assert.match(reports.at(-1) ?? "", /ENETDOWN.* lo is up/)).finally(() =>
+        runOrFail(["ip", "link", "set", "lo", "up"]),
+      );
+      await eventually("the gate is confirmed", () => assert.ok(isConfirmed()));
+      await untilOpen();
     });
 
     test("a table that somebody has deleted is restored by the next renewal", async () => {
@@ -268,6 +342,8 @@ await inLab(import.meta.url, () => {
       await untilOpen();
       await openGate();
       await runOrFail(["nft", "-f", "-"], { input: `flush ruleset\n${saved}` });
+      await start(LONG_MS);
+      assert.deepEqual([await ping(VIP4), reports], [true, [undefined]], "the daemon takes over the restored tables");
     });
 
     test("nothing is left when leases are no longer used", async () => {

@@ -27,12 +27,19 @@ export function gateSet(set: "guarded" | "open", { family, hasNic }: GateScope):
   return `${set}${family === AF_INET ? 4 : 6}${hasNic ? "_nic" : ""}`;
 }
 
-/** Returns the key of an element: the name of the interface, if any, padded to IFNAMSIZ bytes, and then the address. */
-export function gateKey(address: string, nic?: string): Buffer {
+/** Returns the key of an element: the name of the interface, if any, and then the address. */
+function gateKey(address: string, nic?: string): Buffer {
   if (nic === undefined) return addressBytes(address);
-  const name = Buffer.alloc(16);
+  return Buffer.concat([interfaceKey(nic), addressBytes(address)]);
+}
+
+/** IFNAMSIZ */
+export const INTERFACE_KEY_BYTES = 16;
+
+export function interfaceKey(nic: string): Buffer {
+  const name = Buffer.alloc(INTERFACE_KEY_BYTES);
   name.write(nic);
-  return Buffer.concat([name, addressBytes(address)]);
+  return name;
 }
 
 /** Returns whether the lease of one of the addresses has ended, so that another node may have it. */

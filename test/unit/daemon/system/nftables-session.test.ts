@@ -1,29 +1,27 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { NftablesSession } from "../../../../src/daemon/system/nftables-session.js";
+import { isOverdue, NftablesSession } from "../../../../src/daemon/system/nftables-session.js";
 import { NetlinkSocket } from "../../../../src/linux/netlink/socket.js";
 
-test("a session behind a call that hangs in the kernel times out once, and stays failed", async () => {
-  let finishCall = () => {};
-  const timeouts: string[] = [];
-  const session = new NftablesSession(new Promise<void>((resolve) => (finishCall = resolve)), (reason) =>
-    timeouts.push(reason),
-  );
-  const problem = "the kernel did not answer within 50 ms";
-  assert.deepEqual([await session.run([], 50), await session.run([], 50)], [problem, problem]);
-  finishCall();
-  assert.equal(await session.close(), undefined);
-  assert.deepEqual(timeouts, [problem]);
+test("a session makes no call before the previous session has ended, and accepts none after its own end", async (context) => {
+  const socket = { requestInThread: context.mock.fn(async () => []), closeInThread: async () => undefined };
+  context.mock.method(NetlinkSocket, "openInThread", async () => socket);
+  const previous = Promise.withResolvers<void>();
+  const session = new NftablesSession(previous.promise);
+  const call = session.run([]);
+  assert.equal(await isOverdue(call, 20), true);
+  const closed = session.close();
+  await assert.rejects(session.run([]), /closed/);
+  previous.resolve();
+  await Promise.all([call, closed]);
+  assert.equal(socket.requestInThread.mock.callCount(), 1);
 });
 
 test("an answer counts if the daemon was too busy to see it before the timeout", async (context) => {
-  let answer = (_errors: []) => {};
-  const socket = { requestInThread: () => new Promise((resolve) => (answer = resolve)) };
-  context.mock.method(NetlinkSocket, "openInThread", async () => socket);
+  const answer = Promise.withResolvers<void>();
   context.mock.timers.enable({ apis: ["setTimeout"] });
-  const result = new NftablesSession(undefined, assert.fail).run([], 60_000);
-  await new Promise(setImmediate);
+  const result = isOverdue(answer.promise, 60_000);
   context.mock.timers.tick(60_000);
-  answer([]);
-  assert.equal(await result, undefined);
+  answer.resolve();
+  assert.equal(await result, false);
 });
