@@ -12,6 +12,9 @@ elif [[ ${1:-} =~ ^(etcd|routed|sites)$ ]]; then
 elif [ "${1:-}" = provider ]; then
   scripts/setup.sh --cloud
   bench=main.js
+elif [ "${1:-}" = gate ]; then
+  scripts/setup.sh --bench
+  bench=main.js
 elif [ "${1:-}" = unit ]; then
   scripts/setup.sh --systemd
   bench=main.js

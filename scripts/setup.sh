@@ -14,7 +14,7 @@
 #   setup.sh --build   only the npm packages
 #   setup.sh --package only binutils, to put Node.js into a package
 #   setup.sh --peer    only Pacemaker, corosync and keepalived, for comparisons
-#   setup.sh --bench   those of the lab and of --peer, plus curl, perl and wrk, for `npm run bench -- peers`
+#   setup.sh --bench   those of the lab and of --peer, plus curl, perl and wrk, for the benchmarks `peers` and `gate`
 #   setup.sh --import  only keepalived, whose sample configurations test the importer
 #   setup.sh --kubernetes  only Kubernetes, from conda-forge, for `npm run test:nightly`. Needs micromamba in PATH
 set -euo pipefail

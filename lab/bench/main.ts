@@ -16,6 +16,7 @@ import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "..
 import type { Bench, BenchResult } from "./bench.js";
 import { detection } from "./detection.js";
 import { etcd } from "./etcd.js";
+import { gate } from "./gate.js";
 import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
 import { leaks } from "./leaks.js";
@@ -32,6 +33,7 @@ import { unit } from "./unit.js";
 
 const BENCHES: Readonly<Record<string, Bench>> = {
   detection,
+  gate,
   handover,
   soak,
   leaks,

@@ -29,7 +29,7 @@ export interface BatchSettings {
   /** The batch creates the file `ready` here once its service is up, and then waits for the file `go`. */
   readonly directory: string;
   readonly contender: Contender;
-  /** One entry for each run. With one address, `soak` and `throughput` cannot be mixed with others, and `idle` only as the last. */
+  /** One entry for each run. With one address, `soak` cannot be mixed with others, and `idle` only as the last. */
   readonly scenarios: readonly ScenarioName[];
   readonly soakMs: Millis;
   /** No run starts after this time on the monotonic clock. */

@@ -131,7 +131,6 @@ async function compareServices(counts: readonly number[]): Promise<void> {
     if (count > FEW_SERVICES) await runStage([keepalivedWithServices(count)], scenarios);
     await runStage([quorateWithServices(count)], scenarios);
   }
-  if (!options.faults) await runStage([QUORATE], repeat(["throughput"]));
 }
 
 /**

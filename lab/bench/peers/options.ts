@@ -21,7 +21,7 @@ export interface PeersOptions {
   readonly scale?: true;
   /** Compares these numbers of services with keepalived instead. In ascending order. */
   readonly services?: readonly number[];
-  /** The faults for `services`. If given, the throughput is not measured. */
+  /** The faults for `services`. */
   readonly faults?: readonly ServiceFault[];
   readonly soakSeconds: number;
   readonly publish?: true;
@@ -56,7 +56,7 @@ export function parseOptions(args: readonly string[]): PeersOptions {
       ]),
     )
     .addOption(
-      new Option("--services [count,...]", "instead, compare many services with keepalived, and measure throughput")
+      new Option("--services [count,...]", "instead, compare many services with keepalived")
         .preset("1,10,30,100")
         .argParser(parseCounts)
         .conflicts(["pair", "checks", "scale", "tokens"]),

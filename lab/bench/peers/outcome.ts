@@ -30,8 +30,7 @@ export const SERVICE_FAULTS = [
 export type ServiceFault = (typeof SERVICE_FAULTS)[number]["scenario"];
 export type CableFault = keyof typeof CABLE_FAULTS;
 export type PairFault = keyof typeof PAIR_FAULTS;
-export type ScenarioName =
-  PairFault | CableFault | "planned-move" | "crash-between-checks" | "idle" | "soak" | "throughput";
+export type ScenarioName = PairFault | CableFault | "planned-move" | "crash-between-checks" | "idle" | "soak";
 
 /** Each scenario reports a subset. */
 export interface Metrics {
@@ -63,11 +62,6 @@ export interface Metrics {
   readonly memoryGrowth?: number;
   /** The most that ran on one node at once. */
   readonly drainProcesses?: number;
-  /** Requests per second over keep-alive connections, and over new ones. A plain proxy runs without a stack. */
-  readonly keepAliveRate?: number;
-  readonly plainKeepAliveRate?: number;
-  readonly connectionRate?: number;
-  readonly plainConnectionRate?: number;
   /** The phases of a failover (phases.ts), which add up to the outage. */
   readonly detectionMs?: number;
   readonly viewChangeMs?: number;

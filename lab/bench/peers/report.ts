@@ -298,7 +298,7 @@ export function formatErrors(outcomes: Outcomes): readonly string[] {
   );
 }
 
-export function formatRange(summary: Summary | undefined): string {
+function formatRange(summary: Summary | undefined): string {
   if (!summary) return "";
   const [median, min, max] = [summary.median, summary.min, summary.max].map(round);
   return min === max ? `${median}` : `${median} (${min} to ${max})`;

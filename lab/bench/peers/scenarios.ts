@@ -11,7 +11,6 @@ import { measureIdleCost } from "./idle-cost.js";
 import type { Metrics, ScenarioName } from "./outcome.js";
 import { INNER_LINK, OUTER_LINK, waitUntil } from "./stack.js";
 import type { Testbed } from "./testbed.js";
-import { measureThroughput } from "./throughput.js";
 
 const HELD_CONNECTIONS = 10;
 const HELD_TIMEOUT_MS: Millis = 1500;
@@ -50,7 +49,6 @@ export const SCENARIOS: Record<ScenarioName, (testbed: Testbed, settings: RunSet
   "planned-move": plannedMove,
   idle: (testbed) => measureIdleCost(testbed.holder(), testbed.standbys()),
   soak,
-  throughput: measureThroughput,
 };
 
 /**

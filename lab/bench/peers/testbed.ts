@@ -143,7 +143,7 @@ export class Testbed {
  * Starts a web server on a new machine, and returns the machine. HAProxy serves the page, because the lab's own web
  * server takes several times as much CPU from the stacks.
  */
-async function startBackend(lab: Lab, name: string, layout: Layout): Promise<Machine> {
+export async function startBackend(lab: Lab, name: string, layout: Layout): Promise<Machine> {
   const machine = lab.addMachine(name, "web", countLinks(layout));
   const file = join(machine.disk, "backend.cfg");
   writeFileSync(
@@ -166,7 +166,7 @@ frontend page
  * Returns a configuration that reaches the servers over their innermost network. It keeps idle connections open for ten
  * minutes, so that only the stack can break them.
  */
-function haproxyConf(servers: readonly Machine[]): string {
+export function haproxyConf(servers: readonly Machine[]): string {
   return `defaults
   mode http
   option redispatch

@@ -1,7 +1,7 @@
 /** Formats the outcomes with many services as Markdown tables, and checks them against the project's goals. Pure. */
 import { sum } from "../../../../src/core/model/collections.js";
 import { formatMarkdownTable } from "../../series.js";
-import { keepalivedWithServices, QUORATE, quorateWithServices } from "../contenders.js";
+import { keepalivedWithServices, quorateWithServices } from "../contenders.js";
 import { type Metrics, type Outcome, SERVICE_FAULTS, type ServiceFault } from "../outcome.js";
 import {
   type Columns,
@@ -9,7 +9,6 @@ import {
   type Figure,
   formatErrors,
   formatGoal,
-  formatRange,
   formatScenario,
   GOAL_HEADER,
   summarizeFigure,
@@ -38,10 +37,6 @@ const IDLE_COLUMNS: Columns = {
   leaseLapses: "Lease lapses",
   needlessMoves: "Moves without a cause",
 };
-const THROUGHPUT_ROWS = [
-  ["Keep-alive connections", "plainKeepAliveRate", "keepAliveRate"],
-  ["A new connection for each request", "plainConnectionRate", "connectionRate"],
-] as const;
 
 export function formatServices(outcomes: readonly Outcome[]): string {
   return [
@@ -49,7 +44,6 @@ export function formatServices(outcomes: readonly Outcome[]): string {
     ...SERVICE_FAULTS.map(({ scenario, title }) => formatScenario(outcomes, scenario, title, FAULT_COLUMNS)),
     formatScenario(outcomes, "planned-move", "Cost of the standby", STANDBY_COLUMNS),
     formatScenario(outcomes, "idle", "Set-up, and idle", IDLE_COLUMNS),
-    formatThroughput(outcomes),
     ...formatErrors(outcomes),
   ].join("\n\n");
 }
@@ -93,14 +87,4 @@ function checkHundred(outcomes: readonly Outcome[]): string[][] {
     formatGoal("100 services: lease lapses", total("leaseLapses"), 0),
     formatGoal("100 services: moves without a cause", total("needlessMoves"), 0),
   ];
-}
-
-function formatThroughput(outcomes: readonly Outcome[]): string {
-  const figure = (metric: keyof Metrics): Figure => [QUORATE, "throughput", metric];
-  const rows = THROUGHPUT_ROWS.map(([title, plain, managed]) => [
-    title,
-    ...[plain, managed].map((metric) => formatRange(summarizeFigure(outcomes, figure(metric)))),
-    divide(outcomes, figure(managed), figure(plain))?.toFixed(2) ?? "",
-  ]);
-  return formatMarkdownTable(["HAProxy, requests per second", "Without Quorate", "With Quorate", "Ratio"], rows);
 }

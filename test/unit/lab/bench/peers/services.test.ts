@@ -4,7 +4,6 @@ import { DOMParser } from "@xmldom/xmldom";
 import {
   type Contender,
   keepalivedWithServices,
-  QUORATE,
   quorateWithServices,
 } from "../../../../../lab/bench/peers/contenders.js";
 import { parseOptions } from "../../../../../lab/bench/peers/options.js";
@@ -29,11 +28,10 @@ const CRASHES = [
 
 test("ratios compare medians, and are not judged without both figures", () => {
   assertRows(
-    [...CRASHES, ...runs(QUORATE, "throughput", { plainKeepAliveRate: 1000, keepAliveRate: 900 })],
+    CRASHES,
     "crash: outage / keepalived's | 0.25 | 0.33 | met",
     "crashes: 100 services / 30 | 5 | 4 | **missed**",
     "Power cut: 30 services / one |  | 1.2 | not measured",
-    "Keep-alive connections | 1000 | 900 | 0.90",
   );
 });
 
