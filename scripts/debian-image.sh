@@ -34,9 +34,9 @@ case "$*" in
   vm)
     base=$("$0" systemd)
     suite=${base##*/}
-    packages=cpio,drbd-utils,e2fsprogs,fence-agents-sbd,fence-agents-scsi,ipvsadm,keepalived,klibc-utils,kmod,ldirectord
+    packages=auditd,cpio,drbd-utils,e2fsprogs,fence-agents-sbd,fence-agents-scsi,ipvsadm,keepalived,klibc-utils,kmod,ldirectord
     packages+=,linux-image-amd64,open-iscsi,psmisc,python3-minimal,resource-agents,sbd,sg3-utils,tcpdump,udev,xz-utils
-    disabled_units=(iscsid open-iscsi)
+    disabled_units=(audit-rules auditd iscsid open-iscsi)
     ;;
   pacemaker)
     base=$("$0" systemd)

@@ -6,6 +6,8 @@
 #   base, layer      the root file system of a native node, as two layers of an overlay
 #   root.img         the same files as an ext4 disk, for an emulated node
 #   vmlinuz, initrd  its kernel, and a RAM disk that only mounts root.img
+#
+# $QUORATE_LAB_KERNEL can name the file of another linux-image package, such as Debian 12's.
 set -euo pipefail
 [ $$ = 1 ] || exec unshare --mount --pid --fork --kill-child --mount-proc "$0" "$@"
 output=$(realpath "${1:?usage: vm-image.sh DIRECTORY}")
@@ -41,6 +43,17 @@ install_quorate() {
   : >"$root/etc/resolv.conf"
 }
 
+install_kernel() {
+  local files=$root/tmp/kernel
+  dpkg-deb --extract "$1" "$files"
+  kernel=$(basename "$files"/boot/vmlinuz-*)
+  kernel=${kernel#vmlinuz-}
+  mv "$(find "$files" -type d -path "*/lib/modules/$kernel")" "$root/usr/lib/modules"
+  cp --remove-destination "$files/boot/vmlinuz-$kernel" "$output/vmlinuz"
+  rm -r "$files"
+  chroot "$root" depmod "$kernel"
+}
+
 make_initrd() {
   local tree=$root/tmp/initrd module
   mkdir -p "$tree"/{bin,dev,root,usr/lib}
@@ -52,7 +65,7 @@ make_initrd() {
   chroot "$root" modprobe -S "$kernel" -a --show-depends virtio_pci virtio_blk virtio_net crc32c_generic ext4 i6300esb |
     awk '$1 == "insmod" && !seen[$2]++ { print $2 }' |
     while read -r module; do
-      xz -dc "$root$module" >"$tree/$(basename "$module" .xz)"
+      xz -dcf "$root$module" >"$tree/$(basename "$module" .xz)"
       # shellcheck disable=SC2016 # a variable from the kernel's command line
       echo "insmod /$(basename "$module" .xz)$([[ $module != *i6300esb* ]] || echo ' heartbeat=$LAB_WATCHDOG')"
     done >>"$tree/init"
@@ -73,6 +86,7 @@ ln -s "$base/boot/vmlinuz-$kernel" "$output/vmlinuz"
 mount -t overlay overlay -o "lowerdir=$base,upperdir=$output/layer,workdir=$output/work" "$root"
 mount -t proc proc "$root/proc"
 install_quorate
+[ -z "${QUORATE_LAB_KERNEL:-}" ] || install_kernel "$QUORATE_LAB_KERNEL"
 umount "$root/proc"
 make_initrd
 mke2fs -q -t ext4 -E lazy_itable_init=0 -d "$root" "$output/root.img" 3G >/dev/null

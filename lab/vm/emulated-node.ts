@@ -21,6 +21,8 @@ export interface EmulationSettings {
   readonly architecture?: Architecture;
   /** Boot systemd instead of lab-init. That takes several times as long. */
   readonly systemd?: boolean;
+  /** Enable the kernel's auditing, which slows every system call. The test starts auditd. */
+  readonly audit?: boolean;
   /** The timeout of the emulated i6300esb watchdog, in seconds; default 30. */
   readonly watchdogSeconds?: number;
   /** A block device of the host. */
@@ -40,7 +42,7 @@ const EXIT_DISCONNECTED = 255;
 /** They turn off protections that are slow to emulate. */
 const KERNEL_OPTIONS =
   "quiet panic=0 net.ifnames=0 mitigations=off norandmaps nokaslr init_on_alloc=0 lsm=capability " +
-  "audit=0 tsc=reliable no_timer_check cryptomgr.notests";
+  "tsc=reliable no_timer_check cryptomgr.notests";
 
 /** Pointer authentication, which the newer arm64 models have, is slow to emulate. */
 const MACHINES = {
@@ -162,7 +164,7 @@ export class EmulatedNode extends VmNode {
 }
 
 function qemuCommand({ name, addresses }: Machine, host: string, settings: EmulationSettings): string[] {
-  const { architecture = "x64", systemd, watchdogSeconds = 30, sharedDisk } = settings;
+  const { architecture = "x64", systemd, audit = false, watchdogSeconds = 30, sharedDisk } = settings;
   const init = systemd ? "/usr/lib/systemd/systemd" : "/usr/local/sbin/lab-init";
   const identity = `hostname=${name} LAB_HOST=${host} LAB_INIT=${init} LAB_WATCHDOG=${watchdogSeconds}`;
   const disk = (id: string, options: string) => [
@@ -172,7 +174,7 @@ function qemuCommand({ name, addresses }: Machine, host: string, settings: Emula
   return [
     ...`${MACHINES[architecture].qemu} -nodefaults -display none -accel tcg -smp 1 -m 1024`.split(" "),
     ...["-kernel", join(vmImage(architecture), "vmlinuz"), "-initrd", join(vmImage(architecture), "initrd")],
-    ...["-append", `console=${MACHINES[architecture].console} ${KERNEL_OPTIONS} ${identity}`],
+    ...["-append", `console=${MACHINES[architecture].console} ${KERNEL_OPTIONS} audit=${Number(audit)} ${identity}`],
     // A flush would only wait for the host's disk: the host's page cache survives a power cut of the guest.
     ...disk("root", "file=root.qcow2,cache=unsafe"),
     ...disk("data", "file=data.img,format=raw,cache=unsafe"),
