@@ -99,9 +99,10 @@ export class GateSession {
     const nonces = this.tables.flatMap((table) =>
       table.isOwned ? elementCount(table, NONCES, uint32(this.nonce)) : [],
     );
+    const startedAt = this.now();
     this.sendAll(nonceFrames(this.secret, nonceMs));
     const hasNonce = (counts: Counts) => nonces.every((_, index) => counts[index] !== undefined);
-    const first = await this.poll([...nonces, ...this.receipts], hasNonce, this.now() + nonceMs);
+    const first = await this.poll([...nonces, ...this.receipts], hasNonce, startedAt + nonceMs);
     if (!first) return "refused";
 
     const confirmedAt = this.now();

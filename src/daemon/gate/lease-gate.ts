@@ -9,7 +9,6 @@
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
 import { addsAddress, possibleAddresses } from "../../core/cib/addresses/address-operations.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
-import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -18,24 +17,15 @@ import type { OperationResult } from "../../core/protocol/host-io.js";
 import { isOverdue } from "../system/nftables-session.js";
 import { covers, type GateElement, parseElement } from "./coverage.js";
 import { GateSession, type RenewalResult } from "./gate-session.js";
-import {
-  type Closures,
-  type GateChanges,
-  GatedAddresses,
-  type GateLease,
-  gateKeys,
-  type Placement,
-} from "./gated-addresses.js";
-import { ATTEMPTS, NonceLifetimes } from "./nonce-lifetimes.js";
-import { planRenewal, RELEASE, type Renewal, unconfirmed } from "./timeouts.js";
+import { GateUpdater, type UpdaterHost } from "./gate-updater.js";
+import { type GateChanges, GatedAddresses, gateKeys, type Placement } from "./gated-addresses.js";
 
 /** The core allows at least 2.4 s for an update, or for the report that it is overdue (`settledAt` in core/lease/holder.ts). */
 const UPDATE_TIMEOUT_MS: Millis = 1500;
 /** The first transaction may have to load kernel modules. */
 const SETUP_TIMEOUT_MS: Millis = 5000;
 const UNINSTALL_TIMEOUT_MS: Millis = 200;
-/** The frames of this many addresses take a small part of the shortest nonce. */
-const KEYS_PER_NONCE = 64;
+const MAX_REPAIRS = 5;
 /** The delays before a new session is opened after successive failures. */
 const BACKOFF_MS: readonly Millis[] = [0, 0, 100, 1000, 2000, 5000, 10_000];
 /** The backoff is reset after this long without a failure. */
@@ -43,29 +33,19 @@ const STABLE_MS: Millis = 30_000;
 
 const REQUIREMENTS = "the lease gate needs root, and Linux 5.13 or later with nftables";
 const OVERLOAD = "check the load of the machine, and whether another program changes the tables";
-const LOOPBACK = "check the load of the machine, and that the interface lo is up and that no filter on it drops frames";
+const LOOPBACK = "check the load of the machine, and that the interface lo is up and does not filter the frames";
 
-/** The lease of a key, or none to release it. */
-type Change = readonly [key: string, lease?: GateLease];
-
-export interface LeaseGateHost {
-  /** Returns the time on the clock that the deadlines use. */
-  readonly now: () => Millis;
-  readonly tokenMs: () => Millis;
+export interface LeaseGateHost extends UpdaterHost {
   /** Called when the gate is confirmed (without a problem), and whenever the problem changes. */
   readonly report: (problem: string | undefined) => void;
-  /** Called when the set of addresses changes that are silent because a renewal is late. */
-  readonly reportLateRenewals: (closedSince: Closures) => void;
   readonly warn: (message: string) => void;
 }
 
 export class LeaseGate {
   private readonly gated = new GatedAddresses();
-  private readonly nonceLifetimes = new NonceLifetimes();
+  private readonly updater: GateUpdater;
   /** All keys that this node has had or may get. The rules must cover them. */
   private readonly elements = new Map<string, GateElement>();
-  private readonly applied = new Map<string, Renewal>();
-  private closedSince: Closures = {};
   private isEnabled = false;
   /** The kernel has accepted the rules, so a missing privilege or feature cannot explain a later failure. */
   private isSupported = false;
@@ -89,7 +69,9 @@ export class LeaseGate {
   private failures = 0;
   private failedAt: Millis = 0;
 
-  constructor(private readonly host: LeaseGateHost) {}
+  constructor(private readonly host: LeaseGateHost) {
+    this.updater = new GateUpdater(host, this.gated, (key) => this.elementOf(key));
+  }
 
   get isConfirmed(): boolean {
     return this.status === "confirmed";
@@ -105,7 +87,7 @@ export class LeaseGate {
   setLease(resource: ResourceId, seconds: number | undefined, gateUntil: Millis | undefined): void {
     this.gated.setLease(resource, seconds, gateUntil, this.host.now());
     // An unconfirmed gate may run no update that would notice a closure.
-    if (!this.isConfirmed) this.reportLateRenewals(this.host.now());
+    if (!this.isConfirmed) this.updater.reportLateRenewals(this.host.now());
     this.schedule();
   }
 
@@ -205,16 +187,14 @@ export class LeaseGate {
       if (this.installing === session) this.installing = undefined;
     }
     this.isSupported = true;
-    await this.enqueue(() => {
-      for (const [key, renewal] of this.applied) this.applied.set(key, unconfirmed(renewal));
-    });
+    await this.enqueue(() => this.updater.distrustAll());
     if (this.session === session) void this.requestUpdate();
   }
 
   private repair(session: GateSession): void {
     if (this.installing === session) return;
-    if (++this.repairs > ATTEMPTS) {
-      this.fail(session, `its tables were changed ${ATTEMPTS} times in a row`);
+    if (++this.repairs > MAX_REPAIRS) {
+      this.fail(session, `its tables were changed ${MAX_REPAIRS} times in a row`);
       return;
     }
     this.host.warn("restoring the tables of the lease gate, which were changed, probably by a firewall reload");
@@ -243,7 +223,7 @@ export class LeaseGate {
   // --- Updates ---
 
   private changes(): GateChanges {
-    return this.gated.changes(this.applied, (key) => this.cover(key), this.host.now());
+    return this.gated.changes(this.updater.applied, (key) => this.cover(key), this.host.now());
   }
 
   private schedule(): void {
@@ -283,74 +263,29 @@ export class LeaseGate {
     const { session } = this;
     if (!session?.coverage) return;
     const served = this.waiting.slice();
-    const { renewed, released, isComplete } = this.changes();
-    const changes: readonly Change[] = [...renewed, ...released.map((key) => [key] as const)];
-    let isDamaged = false;
-    let refusals = 0;
+    const changes = this.changes();
+    let result: RenewalResult;
     try {
-      // Without a change, one attempt still tests the tables.
-      for (let done = 0; done === 0 || done < changes.length;) {
-        const result = await this.attempt(session, changes.slice(done, done + KEYS_PER_NONCE), refusals);
-        isDamaged ||= result === "owned-only";
-        if (result !== "refused") done += KEYS_PER_NONCE;
-        else if (++refusals === ATTEMPTS) throw new Error(session.sendError ?? "its frames did not arrive in time");
-      }
+      result = await this.updater.apply(session, changes);
     } catch (error) {
       return this.fail(session, `the kernel refused a renewal: ${errorSummary(error)}`, LOOPBACK);
     }
     if (this.session !== session) return;
-    if (isDamaged) return this.repair(session);
+    if (result === "owned-only") return this.repair(session);
     this.repairs = 0;
-    if (isComplete) this.confirm(served);
-  }
-
-  private async attempt(session: GateSession, changes: readonly Change[], refusals: number): Promise<RenewalResult> {
-    const startedAt = this.host.now();
-    const nonceMs = this.nonceLifetimes.choose(refusals, this.host.tokenMs());
-    let renewals: readonly (readonly [string, Renewal | undefined])[] = [];
-    let sentAt = startedAt;
-    const result = await session.renew(nonceMs, (now) => {
-      sentAt = now;
-      // A refused attempt may have changed the elements.
-      const previous = (key: string) => (refusals === 0 ? this.applied.get(key) : undefined);
-      renewals = changes.map(([key, lease]) => [key, lease && planRenewal(lease, previous(key), now, nonceMs)]);
-      return renewals.map(([key, renewal]) => ({ ...(renewal ?? RELEASE), element: this.elementOf(key) }));
-    });
-    const now = this.host.now();
-    this.nonceLifetimes.record(now - startedAt);
-    // A report runs a step of the core. Before the frames are sent, that step would use up the nonce.
-    this.reportLateRenewals(result === "refused" ? now : sentAt);
-    if (result === "refused") return result;
-    for (const [key, renewal] of renewals) {
-      if (renewal) this.applied.set(key, renewal);
-      else this.applied.delete(key);
-    }
-    this.reportLateRenewals(now);
-    return result;
+    if (changes.isComplete) this.confirm(served);
   }
 
   private confirm(served: readonly (() => void)[]): void {
     if (!this.isConfirmed) {
       // An address may have been added during the update, and must be covered first.
-      if (
-        this.gated
-          .wanted(this.host.now())
-          .keys()
-          .some((key) => !this.applied.has(key))
-      )
-        return;
+      const wanted = [...this.gated.wanted(this.host.now()).keys()];
+      if (wanted.some((key) => !this.updater.applied.has(key))) return;
       this.status = "confirmed";
       this.host.report(undefined);
     }
     const later = this.waiting.splice(0).filter((each) => !served.includes(each));
     this.waiting.push(...later);
     for (const resume of served) resume();
-  }
-
-  private reportLateRenewals(time: Millis): void {
-    const closedSince = this.gated.lateRenewals(this.applied, this.closedSince, time);
-    if (deepEqual(closedSince, this.closedSince)) return;
-    this.closedSince = closedSince;
-    this.host.reportLateRenewals(closedSince);
   }
 }

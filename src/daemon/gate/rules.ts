@@ -68,6 +68,7 @@ export function receiptsFor({ openMs, guardedMs }: Order): number {
 const RENEWAL_PRIORITY = -1_000_000;
 const PACKET_OTHERHOST = 3;
 const NONCE = [metadata("mark")];
+const RECEIPT = count(RECEIPTS);
 
 /**
  * Returns the messages that give a table its rules. They keep the elements of a previous daemon, whose addresses may
@@ -120,7 +121,11 @@ function gateChains(table: GateTable, ranges: Coverage): Chain[] {
 
 /** Returns the chains that execute the daemon's frames, each before the chain that jumps to it. */
 function renewalChains(table: GateTable, ranges: Coverage, secret: Buffer): Chain[] {
-  const chains = ranges.map((range, index) => ({ range, name: `renew${index}`, rules: orderRules(table, range) }));
+  const chains = ranges.map((range, index) => ({
+    range,
+    name: `renew${index}`,
+    rules: cachedOrderRules(table, range),
+  }));
   const addNonce = NONCE_STEPS_MS.map((ms) => [
     ...has("nonceMs", ms),
     ...changeSet("add", NONCES, NONCE, ms),
@@ -152,6 +157,16 @@ function renewalChains(table: GateTable, ranges: Coverage, secret: Buffer): Chai
   ];
 }
 
+/** These are most of the rules. Encoding them again for a repair would take a large part of a short lease. */
+const orderRulesByKind = new Map<string, readonly Rule[]>();
+
+function cachedOrderRules(table: GateTable, range: AddressRange): readonly Rule[] {
+  const kind = [table.family, table.isOwned, range.family, range.nic].join();
+  return orderRulesByKind.getOrInsertComputed(kind, () =>
+    orderRules(table, range).map((rule) => [Buffer.concat(rule)]),
+  );
+}
+
 /** Returns the rules that execute an `Order` whose nonce has just been found. */
 function orderRules(table: GateTable, range: AddressRange): Rule[] {
   const { address, isOfFamily, guarded, open } = partsOf(table, range, "destination");
@@ -161,12 +176,12 @@ function orderRules(table: GateTable, range: AddressRange): Rule[] {
     ...changeSet(operation, set, key, timeoutMs),
   ];
   const steps = (name: "openMs" | "guardedMs", set: string, stepsMs: readonly number[]) =>
-    stepsMs.map((ms) => [...has(name, ms), ...change("update", set, ms), ...count(RECEIPTS)]);
+    stepsMs.map((ms) => [...has(name, ms), ...change("update", set, ms), ...RECEIPT]);
   // Only the guard of an ordinary table expires, because nobody may be left to release its address.
   const unguard = table.isOwned ? has("guardedMs", 0) : has("isFresh", 1);
   const isGuarded = isInRange(field(FIELDS.guardedMs), bigEndian(1), bigEndian(Math.max(...GUARD_STEPS_MS)));
   const guard = table.isOwned
-    ? [[...isGuarded, ...change("add", guarded), ...count(RECEIPTS)]]
+    ? [[...isGuarded, ...change("add", guarded), ...RECEIPT]]
     : steps("guardedMs", guarded, GUARD_STEPS_MS);
   return [
     [...unguard, ...change("delete", guarded)],
@@ -174,7 +189,7 @@ function orderRules(table: GateTable, range: AddressRange): Rule[] {
     ...steps("openMs", open, OPEN_STEPS_MS),
     ...guard,
     // A hypervisor may have paused the processor since the first test of the nonce.
-    [...isIn(NONCES, NONCE), ...count(RECEIPTS), ...verdict("return")],
+    [...isIn(NONCES, NONCE), ...RECEIPT, ...verdict("return")],
     change("delete", open),
   ];
 }

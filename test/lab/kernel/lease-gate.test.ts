@@ -178,7 +178,7 @@ await inLab(import.meta.url, () => {
     test("a renewal that was computed before a freeze does not reopen the gate", async () => {
       await start(0);
       // One of the update's readings of the clock is the one from which it computes the timeouts.
-      for (let frozenRead = 1; frozenRead <= 5; frozenRead++) {
+      for (let frozenRead = 1; frozenRead <= 6; frozenRead++) {
         const deadline = performance.now() + 500;
         gate.setLease("vip", 600, deadline);
         let reads = 0;
