@@ -13,7 +13,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { sum } from "../../src/core/model/collections.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import { TIMING_PROFILES } from "../../src/core/model/timing.js";
-import { LeaseGate } from "../../src/daemon/gate/lease-gate.js";
+import { LeaseGate, type LeaseGateHost } from "../../src/daemon/gate/lease-gate.js";
 import { blockList } from "../common/block-list.js";
 import { LabError, runOrFail } from "../common/command.js";
 import type { Machine } from "../namespaces/machine.js";
@@ -33,7 +33,14 @@ const LISTING_TIMEOUT_MS: Millis = 20_000;
 const RENEWAL_MS: Millis = 200;
 const LEASE_MS: Millis = 640;
 
-type Role = "without Quorate" | "standby" | "holder";
+/** A gate that knows no address has its chains, but no rule in them. */
+type Role = "without Quorate" | "without an address" | "standby" | "holder";
+
+const LOADS: readonly (readonly [title: string, connection: string, role: Role])[] = [
+  ["HAProxy, requests per second over keep-alive connections", "keep-alive", "holder"],
+  ["The same, if the gate's chains are empty", "keep-alive", "without an address"],
+  ["HAProxy, requests per second with a new connection for each", "close", "holder"],
+];
 
 export const gate = {
   publishable: true,
@@ -55,16 +62,16 @@ export const gate = {
       const problems: string[] = [];
       const become = startGate(problems);
       const rows = [];
-      for (const connection of ["keep-alive", "close"] as const) {
+      for (const [title, connection, role] of LOADS) {
         const stop = startWrk(client, connection, 2 * turns * (TURN_MS + SWITCH_MS));
-        const rates = await alternate(become, "without Quorate", turns, () => measureRate(socket));
+        const rates = await alternate(become, ["without Quorate", role], turns, () => measureRate(socket));
         await stop();
-        rows.push(formatRow(`HAProxy with \`Connection: ${connection}\`, requests per second`, rates));
+        rows.push(formatRow(title, rates));
       }
       await runOrFail(["nft", "-f", "-"], { input: blockList(networks) });
-      const times = await alternate(become, "standby", LISTINGS, measureListing);
+      const times = await alternate(become, ["standby", "holder"], LISTINGS, measureListing);
       rows.push(formatRow(`\`nft list ruleset\` with ${networks.toLocaleString("en")} networks, ms`, times));
-      const header = ["", "Baseline", "Holder", "Ratio", "95 % confidence"];
+      const header = ["", "Baseline", "With the gate", "Ratio", "95 % confidence"];
       return { series: [], problems, report: formatMarkdownTable(header, rows) };
     },
   ),
@@ -72,19 +79,22 @@ export const gate = {
 
 /** Returns a function that gives this process a role. */
 function startGate(problems: string[]): (role: Role) => void {
-  const leaseGate = new LeaseGate({
+  const host: LeaseGateHost = {
     now: () => performance.now(),
     tokenMs: () => TIMING_PROFILES.default,
     report: (problem) => problem && problems.push(problem),
     reportLateRenewals: () => undefined,
     warn: (message) => problems.push(message),
-  });
+  };
+  const leaseGate = new LeaseGate(host);
+  const emptyGate = new LeaseGate(host);
   const renew = () => leaseGate.setLease("vip", 2, performance.now() + LEASE_MS);
   let timer: NodeJS.Timeout | undefined;
   leaseGate.track("vip", [{ address: SITE_ADDRESS }]);
   return (role) => {
     clearInterval(timer);
-    leaseGate.setEnabled(role !== "without Quorate");
+    emptyGate.setEnabled(role === "without an address");
+    leaseGate.setEnabled(role === "holder" || role === "standby");
     if (role === "holder") {
       renew();
       timer = setInterval(renew, RENEWAL_MS);
@@ -94,16 +104,21 @@ function startGate(problems: string[]): (role: Role) => void {
   };
 }
 
-type Pair = readonly [baseline: number, holder: number];
+type Pair = readonly [baseline: number, gated: number];
 
-async function alternate(become: (role: Role) => void, baseline: Role, count: number, measure: () => Promise<number>) {
+async function alternate(
+  become: (role: Role) => void,
+  [baseline, gated]: readonly [Role, Role],
+  count: number,
+  measure: () => Promise<number>,
+): Promise<Pair[]> {
   const turn = async (role: Role) => {
     become(role);
     await delay(SWITCH_MS);
     return measure();
   };
   const pairs: Pair[] = [];
-  while (pairs.length < count) pairs.push([await turn(baseline), await turn("holder")]);
+  while (pairs.length < count) pairs.push([await turn(baseline), await turn(gated)]);
   return pairs;
 }
 
@@ -141,8 +156,8 @@ async function measureListing(): Promise<Millis> {
 function formatRow(title: string, pairs: readonly Pair[]): string[] {
   const mean = (value: (pair: Pair) => number) => sum(pairs.map(value)) / pairs.length;
   const baseline = mean(([first]) => first);
-  const holder = mean(([, second]) => second);
-  const variance = mean(([first, second]) => (second - first - (holder - baseline)) ** 2);
+  const gated = mean(([, second]) => second);
+  const variance = mean(([first, second]) => (second - first - (gated - baseline)) ** 2);
   const error = (2 * Math.sqrt(variance / (pairs.length - 1))) / baseline;
-  return [title, baseline.toFixed(0), holder.toFixed(0), (holder / baseline).toFixed(3), `± ${error.toFixed(3)}`];
+  return [title, baseline.toFixed(0), gated.toFixed(0), (gated / baseline).toFixed(3), `± ${error.toFixed(3)}`];
 }
