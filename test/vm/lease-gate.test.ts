@@ -79,6 +79,17 @@ await inVmLab(import.meta.url, () => {
       await holder.sh("nft list ruleset >/run/saved.nft; unshare --net nft -f /run/saved.nft");
     });
 
+    test("a rule can shorten the timeout of an element, as the end of an extended lease requires", async () => {
+      const output = await holder.sh(`unshare --net bash -e <<END
+ip link set lo up
+nft 'table ip t { set s { type ipv4_addr; flags timeout; }; chain c { type filter hook output priority 0;
+  udp dport 1 update @s { ip daddr timeout 1h }; udp dport 2 update @s { ip daddr timeout 50s }; }; }'
+for port in 1 2; do echo >/dev/udp/127.0.0.1/\\$port; done
+nft list set ip t s
+END`);
+      assert.match(output, /127\.0\.0\.1 timeout 1h expires \d+s/);
+    });
+
     // The addresses are made permanent, so that only the gate can silence them.
     const keepAddresses = `for a in $(ip -o address show dev eth0 dynamic | grep -o '[0-9a-f.:]*100/[0-9]*'); do
       ip address change $a dev eth0 valid_lft forever preferred_lft forever; done`;
