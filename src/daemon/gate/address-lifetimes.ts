@@ -8,6 +8,7 @@
  * Never: a renewal is in progress after `track` has resolved for an empty list; the main loop waits for the kernel.
  */
 import { isIPv6 } from "node:net";
+import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -39,6 +40,8 @@ interface Change {
 export class AddressLifetimes {
   private socket: NetlinkSocket | undefined;
   private readonly addresses = new Map<ResourceId, readonly InterfaceAddress[]>();
+  /** The lists in `addresses` that the last request has given a limited lifetime. Any other may be permanent. */
+  private readonly limited = new WeakSet<readonly InterfaceAddress[]>();
   /** All requests are serialized on this promise, which never rejects. */
   private queue: Promise<void> = Promise.resolve();
   /** The changes for the next call to the kernel, which is already in `queue`. */
@@ -49,8 +52,9 @@ export class AddressLifetimes {
 
   /** Replaces the addresses that `set` applies to. Resolves when the kernel has executed all earlier requests. */
   track(resource: ResourceId, addresses: readonly InterfaceAddress[]): Promise<void> {
-    if (addresses.length > 0) this.addresses.set(resource, addresses);
-    else this.addresses.delete(resource);
+    if (addresses.length === 0) this.addresses.delete(resource);
+    // Every monitor reports the addresses again.
+    else if (!deepEqual(addresses, this.addresses.get(resource))) this.addresses.set(resource, addresses);
     return this.queue;
   }
 
@@ -93,6 +97,7 @@ export class AddressLifetimes {
       if (!error || hasExpiredAlready) return [];
       return `cannot set the lifetime of the addresses of ${resource}: ${errorSummary(error)}`;
     });
+    if (problem !== undefined) for (const { addresses } of changes) this.limited.delete(addresses);
     if (problem !== undefined && problem !== this.lastProblem) this.host.warn(problem);
     this.lastProblem = problem;
   }
@@ -103,12 +108,19 @@ export class AddressLifetimes {
     const lifetimeSeconds = seconds - Math.ceil(lateMs / 1000);
     if (lifetimeSeconds <= 0) return [];
     // When a permanent IPv6 address gets a lifetime, Linux 6.18 marks its route as expired. A second request repairs that.
-    const routeOwners = addresses.filter(({ address, isRouteShared }) => isIPv6(address) && !isRouteShared);
-    return [...addresses, ...routeOwners].map((each) => setAddress(each, { lifetimeSeconds }));
+    // Later renewals omit it, because each request wakes every program that watches the addresses.
+    const repeated = this.limited.has(addresses) ? [] : addresses.filter(ownsIpv6Route);
+    if (Number.isFinite(seconds)) this.limited.add(addresses);
+    else this.limited.delete(addresses);
+    return [...addresses, ...repeated].map((each) => setAddress(each, { lifetimeSeconds }));
   }
 
   private open(): NetlinkSocket {
     this.socket ??= NetlinkSocket.open(NETLINK_ROUTE);
     return this.socket;
   }
+}
+
+function ownsIpv6Route({ address, isRouteShared }: InterfaceAddress): boolean {
+  return isIPv6(address) && !isRouteShared;
 }

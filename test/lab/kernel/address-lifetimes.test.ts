@@ -8,6 +8,7 @@ import { runOrFail } from "../../../lab/common/command.js";
 import { readWatchFile } from "../../../src/daemon/executor/watch-file.js";
 import { AddressLifetimes } from "../../../src/daemon/gate/address-lifetimes.js";
 import { linkIndex } from "../../../src/linux/netlink/links.js";
+import { NetlinkSocket } from "../../../src/linux/netlink/socket.js";
 import { temporaryDirectory } from "../../unit/daemon/temporary-directory.js";
 import { inLab } from "../support/in-lab.js";
 
@@ -70,6 +71,21 @@ await inLab(import.meta.url, () => {
       lifetimes.set("vip", 0);
       await read();
       assert.match(await ip("-6 route show 2001:2::/64"), /dev front(?!.*expires)/);
+    });
+
+    test("a renewal is one request for each address, unless an IPv6 address may be permanent", async (context) => {
+      const { mock } = context.mock.method(NetlinkSocket.prototype, "requestInThread");
+      const index = linkIndex("front") ?? 0;
+      const countRequests = async (seconds: number, address = "2001:2::100") => {
+        await lifetimes.track("vip", [{ index, address, prefix: 64 }]);
+        lifetimes.set("vip", seconds);
+        await read();
+        return mock.calls.at(-1)?.arguments[0]?.length;
+      };
+      assert.deepEqual([await countRequests(6000), await countRequests(6000)], [2, 1]);
+      await countRequests(Number.POSITIVE_INFINITY);
+      assert.deepEqual([await countRequests(6000), await countRequests(6000)], [2, 1]);
+      assert.equal(await countRequests(6000, "2001:2::101"), 2);
     });
 
     test("a renewal does not bring back addresses whose lease has ended", async () => {
