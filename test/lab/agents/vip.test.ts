@@ -1,11 +1,13 @@
 /** The `vip` agent on one machine, with a second machine to observe its announcements. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
+import { temporaryDirectory } from "../../unit/daemon/temporary-directory.js";
 import { AGENTS, type Params } from "../../unit/resource-agents/agent-under-test.js";
 import { Announcements } from "../support/announcements.js";
 import { eventually } from "../support/eventually.js";
@@ -356,6 +358,18 @@ await inLab(import.meta.url, () => {
     }
     assert.equal((await propose("198.18.0.254")).code, 0);
     assert.equal((await propose("198.18.0.255", { cidr_netmask: "23" })).code, 0);
+  });
+
+  test("a proposal tests nft without a command that reads the host's rules and sets", async (context) => {
+    const directory = temporaryDirectory(context);
+    writeFileSync(join(directory, "nft"), '#!/bin/sh\ntee "$0.input" | /usr/sbin/nft "$@"\n', { mode: 0o755 });
+    const env = {
+      PATH: `${directory}:${process.env.PATH}`,
+      OCF_RESKEY_ip: "198.18.0.100",
+      OCF_RESKEY_CRM_meta_proposed: "true",
+    };
+    await node.runOrFail([join(AGENTS, "vip"), "ready"], { env });
+    assert.equal(readFileSync(join(directory, "nft.input"), "utf8"), "list flowtables");
   });
 
   for (const { name, ip } of FAMILIES) {

@@ -51,7 +51,8 @@ async function checkProposal(call: AgentCall, settings: VipSettings, network: Ne
         `${address} is in the network of ${other.name}, not of ${link.name}: check nic`,
       );
   }
-  await runNft("list tables", call.environment, call.signal).catch((error) => {
+  // For `list tables`, nft 1.0.6 reads every rule and set element of the host. Few hosts have a flowtable.
+  await runNft("list flowtables", call.environment, call.signal).catch((error) => {
     throw new AgentFailure(OcfRc.degraded, `moves will close connections, because ${errorSummary(error)}`);
   });
 }
