@@ -69,9 +69,8 @@ export class UnitGraph {
   async read(name: string): Promise<Unit> {
     const known = this.known.get(name);
     if (known) return known;
-    const state = await this.units.state(name, this.deadline);
-    const unit = { name, state, service: await this.units.service(state, this.deadline) };
-    for (const alias of [name, ...state.relations.names]) this.known.set(alias, unit);
+    const unit = { name, ...(await this.units.stateAndService(name, this.deadline)) };
+    for (const alias of [name, ...unit.state.relations.names]) this.known.set(alias, unit);
     return unit;
   }
 

@@ -95,6 +95,10 @@ export interface ServiceState {
   readonly kind?: "daemon" | "task" | "script" | "empty";
 }
 
+const NO_SERVICE: ServiceState = { mainPid: 0, result: "", leavesProcesses: true };
+
+type Properties = Readonly<Record<string, unknown>>;
+
 /** Returns whether the unit is neither activating nor deactivating. A job may still be queued. */
 function isSteady({ active }: UnitState): boolean {
   return active !== "activating" && active !== "deactivating";
@@ -134,7 +138,7 @@ export class SystemdUnits {
 
   /** Returns the cgroup of the unit with this object path. It is empty unless the unit is a service that runs. */
   async controlGroup(path: string, deadline: number): Promise<string> {
-    return path.endsWith("_2eservice") ? String(await this.property(path, "Service", "ControlGroup", deadline)) : "";
+    return isService(path) ? String(await this.property(path, "Service", "ControlGroup", deadline)) : "";
   }
 
   /** Returns the units that are `PartOf=` the unit with this object path. */
@@ -158,45 +162,19 @@ export class SystemdUnits {
   }
 
   async state(unit: string, deadline: number): Promise<UnitState> {
-    const path = String(await this.bus.call({ member: "LoadUnit", signature: "s", body: [unit] }, deadline));
-    const properties = await this.properties(path, "Unit", deadline);
-    const text = (name: string) => String(properties[name] ?? "");
-    const list = (name: string) => (properties[name] ?? []) as readonly string[];
-    const [job] = Array.isArray(properties.Job) ? properties.Job : [0];
-    return {
-      path,
-      description: text("Description"),
-      load: text("LoadState"),
-      active: text("ActiveState"),
-      sub: text("SubState"),
-      fileState: text("UnitFileState"),
-      hasJob: Number(job) !== 0,
-      jobId: Number(job),
-      after: list("After"),
-      before: list("Before"),
-      dependents: ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf"].flatMap(list),
-      needsReload: properties.NeedDaemonReload === true,
-      dropIns: list("DropInPaths").map((file) => basename(file)),
-      assertedPaths: parseAssertedPaths(properties),
-      activatedAt: Number(properties.ActiveEnterTimestampMonotonic ?? 0),
-      conditions: parseConditions(properties),
-      relations: parseRelations(properties),
-    };
+    const { path, properties } = await this.readUnit(unit, "Unit", deadline);
+    return parseState(path, properties);
   }
 
   async service({ path }: UnitState, deadline: number): Promise<ServiceState> {
-    if (!path.endsWith("_2eservice")) return { mainPid: 0, result: "", leavesProcesses: true };
-    const properties = await this.properties(path, "Service", deadline);
-    const startMs = toMillis(properties.TimeoutStartUSec);
-    const declaresStart = properties.Type !== "oneshot" || startMs !== Infinity;
-    return {
-      mainPid: Number(properties.MainPID ?? 0),
-      result: String(properties.Result ?? ""),
-      leavesProcesses: properties.KillMode === "process" || properties.KillMode === "none",
-      timeouts: { ...(declaresStart && { startMs }), stopMs: toMillis(properties.TimeoutStopUSec) },
-      kind: parseServiceKind(properties),
-      ...(properties.PIDFile ? { pidFile: String(properties.PIDFile) } : {}),
-    };
+    return isService(path) ? parseService(await this.properties(path, "Service", deadline)) : NO_SERVICE;
+  }
+
+  /** Returns the results of `state` and `service`, with one call if possible. */
+  async stateAndService(unit: string, deadline: number): Promise<{ state: UnitState; service: ServiceState }> {
+    const { path, properties } = await this.readUnit(unit, unit.endsWith(".service") ? "all" : "Unit", deadline);
+    const state = parseState(path, properties);
+    return { state, service: "MainPID" in properties ? parseService(properties) : await this.service(state, deadline) };
   }
 
   /** Returns whether the socket unit starts an instance for each connection (Accept=yes). */
@@ -349,30 +327,94 @@ export class SystemdUnits {
     }
   }
 
+  /**
+   * Returns the unit's object path, and at least the properties of the interface `Unit`. systemd loads a stopped unit
+   * from its files for every call, and announces that on the system bus, so this makes only one call if it can.
+   */
+  private async readUnit(unit: string, kind: "Unit" | "all", deadline: number) {
+    try {
+      const path = unitPath(unit);
+      return { path, properties: await this.properties(path, kind, deadline) };
+    } catch (error) {
+      if (!(error instanceof BusFailure) || error.kind !== "refused") throw error;
+    }
+    // Only LoadUnit says why systemd refuses a name.
+    const path = String(await this.bus.call({ member: "LoadUnit", signature: "s", body: [unit] }, deadline));
+    return { path, properties: await this.properties(path, "Unit", deadline) };
+  }
+
   private property(path: string, kind: string, name: string, deadline: number): Promise<unknown> {
     const body = [`org.freedesktop.systemd1.${kind}`, name];
     const method = { member: "Get", interface: "org.freedesktop.DBus.Properties", path, signature: "ss", body };
     return this.bus.call(method, deadline);
   }
 
-  private async properties(path: string, kind: string, deadline: number): Promise<Readonly<Record<string, unknown>>> {
-    const body = [`org.freedesktop.systemd1.${kind}`];
+  private async properties(path: string, kind: string, deadline: number): Promise<Properties> {
+    const body = [kind === "all" ? "" : `org.freedesktop.systemd1.${kind}`];
     const method = { member: "GetAll", interface: "org.freedesktop.DBus.Properties", path, signature: "s", body };
     return Object(await this.bus.call(method, deadline));
   }
 }
 
-function parseConditions(properties: Readonly<Record<string, unknown>>): UnitState["conditions"] {
+/** Returns the object path, in the encoding of sd_bus_path_encode(3). An alias has a path of its own. */
+function unitPath(unit: string): string {
+  const label = unit.replace(/^\d|[^A-Za-z\d]/g, (char) => `_${Buffer.from(char).toString("hex")}`);
+  return `/org/freedesktop/systemd1/unit/${label}`;
+}
+
+function isService(path: string): boolean {
+  return path.endsWith("_2eservice");
+}
+
+function parseState(path: string, properties: Properties): UnitState {
+  const text = (name: string) => String(properties[name] ?? "");
+  const list = (name: string) => (properties[name] ?? []) as readonly string[];
+  const [job] = Array.isArray(properties.Job) ? properties.Job : [0];
+  return {
+    path,
+    description: text("Description"),
+    load: text("LoadState"),
+    active: text("ActiveState"),
+    sub: text("SubState"),
+    fileState: text("UnitFileState"),
+    hasJob: Number(job) !== 0,
+    jobId: Number(job),
+    after: list("After"),
+    before: list("Before"),
+    dependents: ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf"].flatMap(list),
+    needsReload: properties.NeedDaemonReload === true,
+    dropIns: list("DropInPaths").map((file) => basename(file)),
+    assertedPaths: parseAssertedPaths(properties),
+    activatedAt: Number(properties.ActiveEnterTimestampMonotonic ?? 0),
+    conditions: parseConditions(properties),
+    relations: parseRelations(properties),
+  };
+}
+
+function parseService(properties: Properties): ServiceState {
+  const startMs = toMillis(properties.TimeoutStartUSec);
+  const declaresStart = properties.Type !== "oneshot" || startMs !== Infinity;
+  return {
+    mainPid: Number(properties.MainPID ?? 0),
+    result: String(properties.Result ?? ""),
+    leavesProcesses: properties.KillMode === "process" || properties.KillMode === "none",
+    timeouts: { ...(declaresStart && { startMs }), stopMs: toMillis(properties.TimeoutStopUSec) },
+    kind: parseServiceKind(properties),
+    ...(properties.PIDFile ? { pidFile: String(properties.PIDFile) } : {}),
+  };
+}
+
+function parseConditions(properties: Properties): UnitState["conditions"] {
   if (properties.ConditionResult === true) return "met";
   return Number(properties.ConditionTimestampMonotonic ?? 0) > 0 ? "unmet" : "untested";
 }
 
-function parseAssertedPaths(properties: Readonly<Record<string, unknown>>): string[] {
+function parseAssertedPaths(properties: Properties): string[] {
   const asserts = (properties.Asserts ?? []) as [type: string, isTrigger: boolean, isNegated: boolean, path: string][];
   return asserts.flatMap(([type, , isNegated, path]) => (type === "AssertPathExists" && !isNegated ? path : []));
 }
 
-function parseServiceKind(properties: Readonly<Record<string, unknown>>): NonNullable<ServiceState["kind"]> {
+function parseServiceKind(properties: Properties): NonNullable<ServiceState["kind"]> {
   const commands = ["ExecStart", "ExecStop"].flatMap((name) => (properties[name] ?? []) as [program: string][]);
   const remains = properties.RemainAfterExit === true;
   if (remains && commands.every(([program]) => basename(program) === "true")) return "empty";

@@ -48,6 +48,10 @@ await inSystemdLab(import.meta.url, () => {
     await expectReason("own-runs", "the unit is failed");
     await node.sh("systemctl start own");
     await expectReason("own-runs", "the unit is active");
+    await node.sh("systemctl stop own");
+    await expectReason("own-runs", "the unit is inactive");
+    await node.sh("systemctl start own");
+    await expectReason("own-runs", "the unit is active");
 
     await expectReason("proxy", "HTTP status 200");
     assert.doesNotMatch(await node.sh("crm status full || true"), /outside the cluster's control/);

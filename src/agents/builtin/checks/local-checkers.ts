@@ -37,6 +37,8 @@ const USER_AGE_MS: Millis = 10_000;
 const EXIT_MS: Millis = 100;
 /** How long the main process stands in for an answer of systemd, which is silent while it reloads or restarts. */
 const SYSTEMD_SILENCE_MS: Millis = 10_000;
+/** How long the reason for an unloaded unit is reused. It only says whether the unit exists. */
+const UNLOADED_REASON_MS: Millis = 60_000;
 const SCAN_SLICE = 100;
 /** A search that has found no process is repeated only after this multiple of its duration. */
 const SCAN_PAUSE_FACTOR = 20;
@@ -73,6 +75,8 @@ export class UnitChecker implements Checker {
   private path: string | undefined;
   private mainProcess: { readonly pid: number; readonly startTime: string } | undefined;
   private silentSince: Millis | undefined;
+  /** The last reading, if the unit was inactive. */
+  private inactive: { readonly attempt: CheckAttempt; readonly at: Millis } | undefined;
 
   constructor(
     private readonly target: Target<"systemd">,
@@ -108,6 +112,10 @@ export class UnitChecker implements Checker {
     const unit = unitName(this.target.unit) ?? "";
     const path = this.path ?? (await this.bus.watchUnit(unit, deadline));
     this.path = path;
+    const { inactive } = this;
+    const isRecent = inactive && performance.now() - inactive.at < UNLOADED_REASON_MS;
+    if (isRecent && (await this.isUnloaded(unit, deadline))) return inactive.attempt;
+    this.inactive = undefined;
     const get = async (kind: string, name: string): Promise<Name> => {
       const body = [`org.freedesktop.systemd1.${kind}`, name];
       const method = { member: "Get", interface: "org.freedesktop.DBus.Properties", path, signature: "ss", body };
@@ -117,12 +125,28 @@ export class UnitChecker implements Checker {
     if (!["active", "reloading", "refreshing"].includes(state)) {
       this.mainProcess = undefined;
       const isMissing = (await get("Unit", "LoadState")) === "not-found";
-      return failed(isMissing ? publicText`the unit does not exist` : publicText`the unit is ${state}`);
+      const attempt = failed(isMissing ? publicText`the unit does not exist` : publicText`the unit is ${state}`);
+      if (state === "inactive") this.inactive = { attempt, at: performance.now() };
+      return attempt;
     }
     const pid = unit.endsWith(".service") ? Number(await get("Service", "MainPID")) : 0;
     const startTime = pid > 0 ? processStartTime(pid) : undefined;
     this.mainProcess = startTime === undefined ? undefined : { pid, startTime };
     return passed(publicText`the unit is active`);
+  }
+
+  /**
+   * Returns whether systemd has unloaded the unit, which is then certainly inactive. Reading a property would make systemd
+   * load the unit's files again, and announce that on the system bus.
+   */
+  private async isUnloaded(unit: string, deadline: number): Promise<boolean> {
+    try {
+      await this.bus.call({ member: "GetUnit", signature: "s", body: [unit] }, deadline);
+      return false;
+    } catch (error) {
+      if (error instanceof BusFailure && error.kind === "refused") return error.errorName.endsWith(".NoSuchUnit");
+      throw error;
+    }
   }
 }
 

@@ -59,6 +59,11 @@ export class ScriptedUnit extends SystemdUnits {
     return state as UnitState;
   }
 
+  override async stateAndService(unit: string, deadline: number) {
+    const state = await this.state(unit);
+    return { state, service: await this.service(state, deadline) };
+  }
+
   override async acceptsConnections() {
     return false;
   }

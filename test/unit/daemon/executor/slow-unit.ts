@@ -1,5 +1,6 @@
 /** Replies to the calls of SystemdBus, so that a test of a slow unit needs no D-Bus. */
 import type { SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
+import { unitOfPath } from "../../agents/systemd/unit-path.js";
 
 /** By their names in org.freedesktop.systemd1(5). */
 type Properties = Readonly<Record<string, unknown>>;
@@ -21,7 +22,7 @@ export function slowUnitReplies({ during, after = {}, awaited }: SlowUnit, polls
   let hasJob = false;
   let pollCount = 0;
   const propertiesOf = (path: string | undefined) => {
-    if (path === "db_2eservice") return awaited;
+    if (unitOfPath(path) === "db.service") return awaited;
     if (!hasJob) return {};
     return pollCount > polls ? after : during;
   };
@@ -32,10 +33,8 @@ export function slowUnitReplies({ during, after = {}, awaited }: SlowUnit, polls
       case "ReloadUnit":
         hasJob = true;
         return "/";
-      case "LoadUnit":
-        if (hasJob && argument === "web.service") pollCount++;
-        return String(argument).replace(".", "_2e");
       case "GetAll":
+        if (hasJob && unitOfPath(path) === "web.service" && !String(argument).endsWith(".Service")) pollCount++;
         return { ...DEFAULTS, ...propertiesOf(path) };
       case "GetJobBefore":
         return awaited && argument === 1 ? [[2, "db.service", "start"]] : [];

@@ -10,6 +10,7 @@ import { exitReason } from "../../../../src/daemon/executor/exit-reason.js";
 import { GUARD_DROP_IN, GuardFiles } from "../../../../src/daemon/executor/guard-files.js";
 import { StartGuards } from "../../../../src/daemon/executor/start-guards.js";
 import { SystemdExecutor } from "../../../../src/daemon/executor/systemd-unit.js";
+import { unitOfPath } from "../../agents/systemd/unit-path.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 const DEFAULTS = { LoadState: "loaded", ActiveState: "inactive", TimeoutStartUSec: 90e6, TimeoutStopUSec: 90e6 };
@@ -34,9 +35,10 @@ function openHost(context: TestContext, units = UNITS) {
     if (member === "Reload") reloads++;
     const DropInPaths = reloads > 0 ? [GUARD_DROP_IN] : [];
     if (member !== "GetAll") return body[0];
-    const owners = (reloads > 0 && files.readDropIns().get(path)) || [];
+    const name = unitOfPath(path);
+    const owners = (reloads > 0 && files.readDropIns().get(name)) || [];
     const Asserts = owners.map((owner) => ["AssertPathExists", false, false, join(directory, "may-start", owner), 0]);
-    return { ...DEFAULTS, Names: [path], DropInPaths, Asserts, ...units[path] };
+    return { ...DEFAULTS, Names: [name], DropInPaths, Asserts, ...units[name] };
   };
   const { mock: bus } = context.mock.method(SystemdBus.prototype, "call", reply);
   const guards = new StartGuards(directory, () => undefined);

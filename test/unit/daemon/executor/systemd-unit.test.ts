@@ -48,7 +48,9 @@ function unitIn(context: TestContext, situation: Situation) {
   mock.method(units, "start", job("active"));
   mock.method(units, "reload", situation.reloadError ? () => Promise.reject(situation.reloadError) : job("active"));
   mock.method(units, "stop", job("inactive"));
-  mock.method(units, "service", async () => ({ mainPid: process.pid, result: "success", leavesProcesses: false }));
+  const service = { mainPid: process.pid, result: "success", leavesProcesses: false };
+  mock.method(units, "service", async () => service);
+  mock.method(units, "stateAndService", async () => ({ state, service }));
   mock.method(units, "processes", async () => survivors);
   mock.method(units, "isAfterDaemon", async () => false);
   const reloads = mock.method(units, "reloadIfNeeded", async () => undefined).mock;

@@ -7,6 +7,7 @@ import { SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { exitReason } from "../../../../src/daemon/executor/exit-reason.js";
 import { SystemdExecutor } from "../../../../src/daemon/executor/systemd-unit.js";
+import { unitOfPath } from "../../agents/systemd/unit-path.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 /** The properties of each unit, by their names in org.freedesktop.systemd1(5). The first unit is the resource's. */
@@ -55,9 +56,8 @@ async function run(context: TestContext, operation: string, initial: Units, para
   const units: Units = { ...initial, "multi-user.target": SPECIAL };
   const jobs: string[] = [];
   const reply: SystemdBus["call"] = async ({ member, path = "", body = [] }) => {
-    const name = member === "GetAll" ? path.replace("_2e", ".") : String(body[0]);
+    const name = member === "GetAll" ? unitOfPath(path) : String(body[0]);
     const unit = units[name] ?? {};
-    if (member === "LoadUnit") return name.replace(".", "_2e");
     if (member === "GetAll") return { ...DEFAULTS, Names: [name], ...unit };
     if (member === "ListUnitsByPatterns") return [["app@0.service"]];
     if (member !== "StartUnit" && member !== "StopUnit") return [];
