@@ -77,6 +77,10 @@ async function checkBalancing(site: Site): Promise<void> {
     for (let attempt = 0; attempt < 6; attempt++) responses.push(await site.get(`http://${VIP}:${port}/`));
     return responses;
   };
+  // About a second after HAProxy has started, the survey requests `/`. This command waits for that.
+  await site.cluster.crm("why", "vip");
+  const statistics = new Statistics(site, `http://${VIP}:8088/status`);
+  const before = await statistics.sessions("static");
   const roundRobin = await requestSixTimes(80);
   const [server2Count, server3Count] = ["server2", "server3"].map(
     (name) => roundRobin.filter((each) => each === name).length,
@@ -84,8 +88,9 @@ async function checkBalancing(site: Site): Promise<void> {
   site.expect("requests served by server2 (weight 2) and server3", [server2Count, server3Count], [4, 2]);
   site.expect("servers used by one client (balance source)", new Set(await requestSixTimes(81)).size, 1);
 
-  const sessionCounts = await new Statistics(site, `http://${VIP}:8088/status`).sessions("static");
-  site.expect("sessions on the statistics page", Object.values(sessionCounts), [4, 2]);
+  const after = Object.entries(await statistics.sessions("static"));
+  const sessionCounts = after.map(([server, count]) => count - (before[server] ?? 0));
+  site.expect("new sessions on the statistics page", sessionCounts, [4, 2]);
 }
 
 async function checkUpload(site: Site): Promise<void> {
