@@ -15,7 +15,7 @@ elif [ "${1:-}" = provider ]; then
 elif [ "${1:-}" = gate ]; then
   scripts/setup.sh --bench
   bench=main.js
-elif [ "${1:-}" = unit ]; then
+elif [[ ${1:-} =~ ^(idle|unit)$ ]]; then
   scripts/setup.sh --systemd
   bench=main.js
 elif [ "${1:-}" = peers ]; then

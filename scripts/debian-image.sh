@@ -9,6 +9,7 @@
 #   debian-image.sh certbot     the same as systemd, plus certbot, and nginx, which is not enabled
 #   debian-image.sh host-tools  the same as systemd, plus Docker, NetworkManager, firewalld and ufw, which are not enabled.
 #                               apt has downloaded ifupdown2, which conflicts with ifupdown
+#   debian-image.sh idle        the same as systemd, plus BIND, NetworkManager and nginx, which are not enabled
 #   debian-image.sh mail        the same as systemd, plus Exim and ntfy, which are not enabled. apt has downloaded Postfix,
 #                               which conflicts with Exim
 #   debian-image.sh arm64       Debian 13 for arm64 with a kernel, only unpacked, for the VM lab
@@ -67,6 +68,12 @@ case "$*" in
     # Otherwise Docker and NetworkManager would start firewalld through D-Bus.
     disabled_units+=(dbus-org.fedoraproject.FirewallD1)
     ;;
+  idle)
+    base=$("$0" systemd)
+    suite=${base##*/}
+    packages=bind9,network-manager,nginx
+    disabled_units=(named NetworkManager NetworkManager-wait-online nginx)
+    ;;
   mail)
     base=$("$0" systemd)
     suite=${base##*/}
@@ -93,7 +100,7 @@ case "$*" in
     downloads=haproxy,iproute2,iputils-ping,libatomic1,nftables,passwd,procps
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|pacemaker|services|certbot|host-tools|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|services|certbot|host-tools|idle|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac

@@ -19,6 +19,7 @@ import { etcd } from "./etcd.js";
 import { gate } from "./gate.js";
 import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
+import { idle } from "./idle.js";
 import { leaks } from "./leaks.js";
 import { type BenchOptions, parseOptions } from "./options.js";
 import { provider } from "./provider.js";
@@ -45,6 +46,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   provider,
   heartbeat,
   etcd,
+  idle,
 };
 const DIRECTORY_VARIABLE = "QUORATE_BENCH_DIRECTORY";
 const GRACE_MS = 5000;

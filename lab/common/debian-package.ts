@@ -28,6 +28,7 @@ export type DebianImage =
   | "services"
   | "certbot"
   | "host-tools"
+  | "idle"
   | "mail"
   | "ansible"
   | "container"
