@@ -32,6 +32,7 @@ const LISTED_JOB = 7;
 const INFINITE_MICROSECONDS = 2n ** 64n - 1n;
 
 export interface UnitState {
+  /** The object path, which is the same for all names of the unit. */
   readonly path: string;
   readonly description: string;
   /** `loaded`, `not-found`, `masked`, `bad-setting`, `error`... */
@@ -371,7 +372,7 @@ function parseState(path: string, properties: Properties): UnitState {
   const list = (name: string) => (properties[name] ?? []) as readonly string[];
   const [job] = Array.isArray(properties.Job) ? properties.Job : [0];
   return {
-    path,
+    path: properties.Id === undefined ? path : unitPath(text("Id")),
     description: text("Description"),
     load: text("LoadState"),
     active: text("ActiveState"),

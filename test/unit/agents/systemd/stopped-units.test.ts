@@ -24,6 +24,12 @@ test("a service is read with one call", async (context) => {
   assert.deepEqual([state.active, service.result], ["inactive", "success"]);
 });
 
+test("an alias has the path of its unit, by which the start guards tell units apart", async (context) => {
+  mockCalls(context, () => ({ Id: "mariadb.service" }));
+  const { path } = await new SystemdUnits().state("mysql.service", Infinity);
+  assert.equal(path, "/org/freedesktop/systemd1/unit/mariadb_2eservice");
+});
+
 test("a check does not load an unloaded unit again, and notices its start at once", async (context) => {
   let state = "inactive";
   context.mock.method(SystemdBus.prototype, "watchUnit", async () => "/unit");
