@@ -232,16 +232,17 @@ function decodeKeys(payload: Buffer): Buffer[] {
   });
 }
 
-/** The named counters of all tables. */
-export const COUNTERS: Dump<{ readonly table: string; readonly name: string; readonly packets: number }> = {
-  request: dumpRequest("getObject", NFPROTO_UNSPEC),
-  decode: (payload) => {
-    const attributes = new Attributes(payload, HEADER_BYTES);
-    if (attributes.require(OBJECT.type).readUInt32BE() !== NFT_OBJECT_COUNTER) return undefined;
-    const name = decodeString(attributes.require(OBJECT.name));
-    return { table: decodeString(attributes.require(TABLE.name)), name, packets: decodePackets(attributes) };
-  },
-};
+/** Returns a dump of the named counters in the tables with this name, of all families. */
+export function counters(tableName: string): Dump<{ readonly name: string; readonly packets: number }> {
+  return {
+    request: dumpRequest("getObject", NFPROTO_UNSPEC, textAttribute(TABLE.name, tableName)),
+    decode: (payload) => {
+      const attributes = new Attributes(payload, HEADER_BYTES);
+      if (attributes.require(OBJECT.type).readUInt32BE() !== NFT_OBJECT_COUNTER) return undefined;
+      return { name: decodeString(attributes.require(OBJECT.name)), packets: decodePackets(attributes) };
+    },
+  };
+}
 
 /** Returns a query for the value of a named counter. */
 export function packetCount(table: Table, counter: string): Query<number> {
@@ -260,8 +261,8 @@ function command(type: Command, flags: number, { family, name }: Table, ...attri
   return message(messageType(type), flags, header, textAttribute(TABLE.name, name), ...attributes);
 }
 
-function dumpRequest(type: Command, family: number): Message {
-  return message(messageType(type), NLM_F_DUMP, netfilterHeader(family));
+function dumpRequest(type: Command, family: number, ...filter: readonly Buffer[]): Message {
+  return message(messageType(type), NLM_F_DUMP, netfilterHeader(family), ...filter);
 }
 
 /** Returns the netlink message type of a command. The high byte selects the subsystem of netfilter. */

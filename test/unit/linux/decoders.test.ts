@@ -8,7 +8,7 @@ import { TRANSLATED_CONNECTIONS } from "../../../src/linux/netlink/conntrack.js"
 import { LINKS } from "../../../src/linux/netlink/links.js";
 import { attribute, decodeMessages, encodeMessages, message } from "../../../src/linux/netlink/message.js";
 import { NEIGHBOURS } from "../../../src/linux/netlink/neighbours.js";
-import { COUNTERS, setKeys, tableNames } from "../../../src/linux/netlink/nftables.js";
+import { counters, setKeys, tableNames } from "../../../src/linux/netlink/nftables.js";
 import { RULES, routes } from "../../../src/linux/netlink/routes.js";
 import { decodeError } from "../../../src/linux/netlink/socket.js";
 import { tcpSockets } from "../../../src/linux/netlink/tcp-sockets.js";
@@ -26,7 +26,7 @@ const DECODERS: Readonly<Record<string, readonly [(payload: Buffer) => unknown, 
   connection: [TRANSLATED_CONNECTIONS.decode, Array(4).fill(0)],
   table: [tableNames("inet").decode, Array(4).fill(0)],
   elements: [setKeys({ family: "inet", name: "t" }, "s").decode, Array(4).fill(0)],
-  counter: [COUNTERS.decode, Array(4).fill(0)],
+  counter: [counters("t").decode, Array(4).fill(0)],
 };
 
 const bytes = (length?: number) =>

@@ -16,7 +16,7 @@ import {
 } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import {
-  COUNTERS,
+  counters,
   deleteEmptyTable,
   type Table,
   type TableMember,
@@ -58,9 +58,7 @@ function listMembers(table: Table): TableMember[] {
 
 /** Returns the packet counter of each hold and forward whose rules are loaded. */
 export function readCounters(): Record<DrainId, number> {
-  const own = sharedSocket(NETLINK_NETFILTER)
-    .dump(COUNTERS)
-    .filter(({ table }) => table === TABLE_NAME);
+  const own = sharedSocket(NETLINK_NETFILTER).dump(counters(TABLE_NAME));
   return Object.fromEntries(own.map(({ name, packets }) => [idOf(name), packets]));
 }
 
