@@ -99,7 +99,9 @@ function readCounters({ machine }: SystemdNode): Counters {
     return Number(/usage_usec (\d+)/.exec(statistics)?.[1]) / 1000;
   };
   const logged = (name: string) => countLines(machine.pathInside(`/var/log/${name}.log`));
+  const interfaces = readFileSync(`/proc/${machine.initPid}/net/dev`, "utf8");
   return {
+    "Packets on lo": Number(/ lo: *\d+ +(\d+)/.exec(interfaces)?.[1]),
     "nginx: lines of the access log": logged("nginx/access"),
     "nginx: lines of the error log": logged("nginx/error"),
     ...Object.fromEntries(Object.keys(SERVERS).map((name) => [`Requests to the server ${name}`, logged(name)])),
