@@ -11,7 +11,14 @@ import { GATE_MARGIN_MS } from "../../core/lease/timing.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { uint32 } from "../../linux/netlink/message.js";
-import { deleteTable, elementCount, packetCount, setKeys, tableMembers } from "../../linux/netlink/nftables.js";
+import {
+  activateTable,
+  deleteTable,
+  elementCount,
+  packetCount,
+  setKeys,
+  tableMembers,
+} from "../../linux/netlink/nftables.js";
 import { NETLINK_NETFILTER, type Query, sharedSocket } from "../../linux/netlink/socket.js";
 import { sendMarkedFrame } from "../../linux/packet-socket.js";
 import { NftablesSession } from "../system/nftables-session.js";
@@ -74,6 +81,8 @@ export class GateSession {
         coverage = keys.map((key) => decodeElement(key, scope.hasNic)).reduce(widen, coverage);
       }
     }
+    const existing = [...existingSets].flatMap(([table, sets]) => (sets.length > 0 ? table : []));
+    if (existing.length > 0) await this.nftables.run(existing.map(activateTable));
     await this.nftables.run(
       this.tables.flatMap((table) => installCommands(table, this.secret, coverage, existingSets.get(table) ?? [])),
     );

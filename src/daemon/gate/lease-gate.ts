@@ -194,7 +194,7 @@ export class LeaseGate {
   private repair(session: GateSession): void {
     if (this.installing === session) return;
     if (++this.repairs > MAX_REPAIRS) {
-      this.fail(session, `its tables were changed ${MAX_REPAIRS} times in a row`);
+      this.fail(session, `its tables did not work after ${MAX_REPAIRS} repairs`);
       return;
     }
     this.host.warn("restoring the tables of the lease gate, which were changed, probably by a firewall reload");
@@ -268,7 +268,7 @@ export class LeaseGate {
     try {
       result = await this.updater.apply(session, changes);
     } catch (error) {
-      return this.fail(session, `the kernel refused a renewal: ${errorSummary(error)}`, LOOPBACK);
+      return this.fail(session, `a renewal failed: ${errorSummary(error)}`, LOOPBACK);
     }
     if (this.session !== session) return;
     if (result === "owned-only") return this.repair(session);

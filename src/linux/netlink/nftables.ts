@@ -111,6 +111,11 @@ export function addTable(table: Table, isOwned = false): Message {
   return command("newTable", NLM_F_CREATE, table, ...ownership);
 }
 
+/** Returns the message that wakes a dormant ordinary table. Its transaction must add no chain. */
+export function activateTable(table: Table): Message {
+  return command("newTable", NLM_F_CREATE, table, numberAttribute(TABLE.flags, NO_FLAGS));
+}
+
 /** Returns the messages that delete a table. Adding the table first makes the deletion succeed if it does not exist. */
 export function deleteTable(table: Table): Message[] {
   return [addTable(table), command("deleteTable", NO_FLAGS, table)];

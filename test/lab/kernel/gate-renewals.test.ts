@@ -156,11 +156,13 @@ await inLab(import.meta.url, () => {
       assert.equal(await renew(OPEN_MS), "applied");
     });
 
-    test("ordinary tables whose rules were removed are noticed", async () => {
-      await nft("flush table arp quorate-lease");
-      assert.equal(await renew(OPEN_MS), "owned-only");
-      await session.install([]);
-      assert.equal(await renew(OPEN_MS), "applied");
-    });
+    for (const damage of ["flush table arp quorate-lease", "add table inet quorate-lease { flags dormant; }"]) {
+      test(`the ordinary tables are found damaged and are repaired after "${damage}"`, async () => {
+        await nft(damage);
+        assert.equal(await renew(OPEN_MS), "owned-only");
+        await session.install([]);
+        assert.equal(await renew(OPEN_MS), "applied");
+      });
+    }
   });
 });
