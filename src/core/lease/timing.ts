@@ -16,7 +16,7 @@ const MARGIN_MS: Millis = 100;
 /**
  * A confirmed gate is closed this long after `gateUntil`. The host accounts for its own delays, and the kernel rounds
  * timeouts down, so this covers only one late tick of the kernel's clock at the lowest rate, 100 Hz.
- * Normally the gate closes up to 30 ms before `gateUntil`.
+ * Normally the gate closes up to 50 ms before `gateUntil`.
  */
 export const GATE_MARGIN_MS: Millis = 10;
 

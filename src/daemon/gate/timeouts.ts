@@ -12,8 +12,11 @@ const series = (length: number, term: (index: number) => number) => Array.from({
  * a clock tick at 100 Hz, because the kernel would round less than that down to "never". All are whole ticks at 250 Hz.
  */
 export const OPEN_STEPS_MS: readonly Millis[] = [
-  ...series(23, (index) => 4 * Math.floor((19_500 * 0.8 ** index) / 4)),
-  ...series(16, (index) => 132 - 8 * index),
+  ...series(14, (index) => 4 * Math.floor((19_500 * 0.8 ** index) / 4)),
+  // These cover the leases of the default profile, and the last series those of the fast one. Neither needs a top-up.
+  ...series(16, (index) => 880 - 32 * index),
+  ...[328, 264, 212, 172],
+  ...series(17, (index) => 140 - 8 * index),
 ];
 
 /** The timeouts of `guarded`, shortest first. The longest covers the lifetime of an address at the longest token. */
@@ -21,8 +24,11 @@ export const GUARD_STEPS_MS: readonly Millis[] = series(11, (index) => 500 * Mat
 
 /** A top-up that is later than this selects the next shorter step. */
 const TOP_UP_SLACK_MS: Millis = 4;
-/** A smaller gain is not worth waking the daemon. */
-const MIN_TOP_UP_MS: Millis = 8;
+
+/** Returns the smallest gain that is worth a second renewal. */
+function minTopUpMs(openMs: Millis): Millis {
+  return openMs < 400 ? 8 : 28;
+}
 
 /** The timeouts of an address's elements. 0 means that the set has no such element. */
 interface Timeouts {
@@ -53,7 +59,8 @@ export function planRenewal(lease: GateLease, previous: Renewal | undefined, now
   const guardedMs = GUARD_STEPS_MS.find((step) => step >= lease.guardedUntil - now) ?? Math.max(...GUARD_STEPS_MS);
   // After this long, the same step ends at the deadline.
   const waitMs = leftMs - openMs - TOP_UP_SLACK_MS;
-  const topUpAt = openMs > 0 && waitMs >= MIN_TOP_UP_MS ? now + Math.min(waitMs, openMs / 2) : Number.POSITIVE_INFINITY;
+  const topUpAt =
+    openMs > 0 && waitMs >= minTopUpMs(openMs) ? now + Math.min(waitMs, openMs / 2) : Number.POSITIVE_INFINITY;
   const timeouts = { openMs, guardedMs };
   const isFresh =
     !previous || openMs === 0 || openMs > previous.created.openMs || guardedMs > previous.created.guardedMs;

@@ -9,14 +9,14 @@ import { planRenewal, unconfirmed } from "../../../../src/daemon/gate/timeouts.j
 const NONCE_MS = 12;
 const until = (openUntil: number) => ({ openUntil, guardedUntil: openUntil + 3100 });
 
-test("the gate closes by the deadline, and after its top-ups at most 24 ms before it", () => {
+test("the gate closes by the deadline, and after its top-ups at most 44 ms before it", () => {
   for (let deadline = 0; deadline < 125_000; deadline += 1 + deadline / 50) {
     const lease = until(deadline);
     for (let now = 0, renewal = planRenewal(lease, undefined, now, NONCE_MS); ;) {
       assert.ok(renewal.openMs === 0 || (renewal.openMs >= 10 && now + NONCE_MS + renewal.openMs <= deadline));
       assert.ok(now + renewal.guardedMs >= lease.guardedUntil);
       if (!Number.isFinite(renewal.topUpAt)) {
-        assert.ok(deadline - renewal.closesAt <= 24, `${deadline}: ${renewal.closesAt}`);
+        assert.ok(deadline - renewal.closesAt <= (deadline < 400 ? 24 : 44), `${deadline}: ${renewal.closesAt}`);
         break;
       }
       assert.ok(renewal.topUpAt <= now + renewal.openMs / 2);
@@ -24,6 +24,11 @@ test("the gate closes by the deadline, and after its top-ups at most 24 ms befor
       renewal = planRenewal(lease, renewal, now, NONCE_MS);
     }
   }
+});
+
+test("the leases of the default and the fast profile need no top-up", () => {
+  for (let deadline = 0; deadline <= 850; deadline = deadline === 120 ? 420 : deadline + 1)
+    assert.equal(planRenewal(until(deadline), undefined, 0, NONCE_MS).topUpAt, Number.POSITIVE_INFINITY, `${deadline}`);
 });
 
 test("the longest lease of the longest token is guarded to its end", () => {
