@@ -24,7 +24,7 @@ import { type GateChanges, GatedAddresses, gateKeys, type Placement } from "./ga
 const UPDATE_TIMEOUT_MS: Millis = 1500;
 /** The first transaction may have to load kernel modules. */
 const SETUP_TIMEOUT_MS: Millis = 5000;
-const UNINSTALL_TIMEOUT_MS: Millis = 200;
+const RESPONSE_TIMEOUT_MS: Millis = 200;
 const MAX_REPAIRS = 5;
 /** The delays before a new session is opened after successive failures. */
 const BACKOFF_MS: readonly Millis[] = [0, 0, 100, 1000, 2000, 5000, 10_000];
@@ -158,7 +158,7 @@ export class LeaseGate {
     if (!session) return;
     const uninstalled = uninstall ? session.uninstall() : Promise.resolve();
     this.sessionClosed = session.close();
-    await isOverdue(uninstalled, UNINSTALL_TIMEOUT_MS);
+    await isOverdue(uninstalled, RESPONSE_TIMEOUT_MS);
   }
 
   /** Returns whether the rules cover the key. Otherwise begins to load rules that do. */
@@ -247,16 +247,20 @@ export class LeaseGate {
     return this.expectUpdate(UPDATE_TIMEOUT_MS);
   }
 
-  /**
-   * Resolves when an update that begins later has left nothing out, or when the gate has a problem. An overdue update is
-   * such a problem, but the session continues, because its owned tables may still let the addresses answer.
-   */
+  /** Resolves when an update that begins later has left nothing out, or when the gate has a problem. */
   private expectUpdate(timeoutMs: Millis): Promise<void> {
     const updated = new Promise<void>((resolve) => this.waiting.push(resolve));
-    void isOverdue(updated, timeoutMs).then((isLate) => {
-      if (isLate) this.reportProblem(`the kernel did not answer within ${timeoutMs} ms (${OVERLOAD})`);
-    });
+    void this.watch(updated, timeoutMs);
     return updated;
+  }
+
+  /**
+   * Reports an update that is overdue because it waits for a transaction. The session continues, because its owned
+   * tables may still let the addresses answer. Renewals need no such watch, because their attempts are limited.
+   */
+  private async watch(updated: Promise<void>, timeoutMs: Millis): Promise<void> {
+    for (let waitMs = timeoutMs; await isOverdue(updated, waitMs); waitMs = RESPONSE_TIMEOUT_MS)
+      if (this.installing) return this.reportProblem(`the kernel did not answer within ${timeoutMs} ms (${OVERLOAD})`);
   }
 
   private async update(): Promise<void> {
