@@ -24,10 +24,8 @@ const nft = (script: string) => runOrFail(["nft", "-f", "-"], { input: script })
 
 /** Returns the number of elements in the sets of all tables whose names begin with this word. */
 async function countElements(kind: "open" | "guarded"): Promise<number> {
-  const { nftables } = JSON.parse(await runOrFail(["nft", "--json", "list", "ruleset"])) as {
-    nftables: { set?: { name: string; elem?: unknown[] } }[];
-  };
-  return nftables.flatMap(({ set }) => (set?.name.startsWith(kind) ? (set.elem ?? []) : [])).length;
+  const sets = (await runOrFail(["nft", "list", "ruleset"])).matchAll(/set (\w+) \{[^}]*elements = \{([^}]*)\}/g);
+  return [...sets].flatMap(([, name = "", elements = ""]) => (name.startsWith(kind) ? elements.split(",") : [])).length;
 }
 /** Each IPv4 key is in four tables, and each IPv6 key in two. */
 const ALL = 12;
