@@ -27,10 +27,10 @@ import { NOTIFY_AGENT } from "./notify/notify-agent.js";
 import { PROCESS_AGENT } from "./process/process-agent.js";
 import { PROVIDER_VIP_AGENT } from "./provider-vip/provider-vip-agent.js";
 import { ROUTED_VIP_AGENT } from "./routed-vip/routed-vip-agent.js";
-import { Haproxy } from "./servers/haproxy.js";
-import { HTTPD } from "./servers/httpd.js";
-import { Lvs } from "./servers/lvs.js";
-import { NGINX } from "./servers/nginx.js";
+import { Haproxy } from "./servers/haproxy/haproxy.js";
+import { HTTPD } from "./servers/httpd/httpd.js";
+import { Lvs } from "./servers/lvs/lvs.js";
+import { NGINX } from "./servers/nginx/nginx.js";
 import { ServerAgent } from "./servers/server-agent.js";
 import { VipAgent } from "./vip/vip-agent.js";
 

@@ -1,7 +1,7 @@
 /** The holder's half of the address probe: its listeners, its proxy's limits, and other hosts that have its addresses. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { type Bind, listBinds } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { type Bind, listBinds } from "../../agents/builtin/servers/haproxy/configuration.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import { Network } from "../../agents/builtin/vip/network.js";
 import type { Inspection, InspectionRequest, Listener, ProbedServer } from "../../core/address-probe/tasks.js";

@@ -3,8 +3,8 @@
 import { realpath } from "node:fs/promises";
 import { isAbsolute, join } from "node:path";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
-import { listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
-import { findUnusedBackends } from "../../agents/builtin/servers/haproxy-routes.js";
+import { listStatements } from "../../agents/builtin/servers/haproxy/configuration.js";
+import { findUnusedBackends } from "../../agents/builtin/servers/haproxy/routes.js";
 import type { ServerUnit } from "../../agents/builtin/servers/server.js";
 import { scopePrefix } from "../../agents/systemd/scopes.js";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";

@@ -31,7 +31,7 @@ import {
 } from "../../agents/agent-process.js";
 import { type AgentHost, replaceRunFile } from "../../agents/builtin/agent.js";
 import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
-import { releaseUnits } from "../../agents/builtin/servers/found-units.js";
+import { releaseUnits } from "../../agents/builtin/servers/units/found-units.js";
 import { removeOrphanedDrains } from "../../agents/builtin/vip/handover/leftovers.js";
 import { type NodeDrains, nodeDrains } from "../../agents/builtin/vip/handover/node-drains.js";
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";

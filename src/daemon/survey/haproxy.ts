@@ -13,10 +13,10 @@ import {
   parseServerTable,
   parseStatistics,
   type ServerStatistics,
-} from "../../agents/builtin/servers/haproxy-replies.js";
-import { findUnusedBackends } from "../../agents/builtin/servers/haproxy-routes.js";
-import { classifyServers, nameOf } from "../../agents/builtin/servers/haproxy-servers.js";
-import { masterSocketOf } from "../../agents/builtin/servers/haproxy-states.js";
+} from "../../agents/builtin/servers/haproxy/replies.js";
+import { findUnusedBackends } from "../../agents/builtin/servers/haproxy/routes.js";
+import { classifyServers, nameOf } from "../../agents/builtin/servers/haproxy/servers.js";
+import { masterSocketOf } from "../../agents/builtin/servers/haproxy/states.js";
 import { querySocket } from "../../agents/builtin/servers/requests.js";
 import { countServers } from "../../agents/builtin/servers/server-attributes.js";
 import type { Inspection, ProbedServer } from "../../core/address-probe/tasks.js";

@@ -1,6 +1,6 @@
 /** Reads from a proxy's configuration which protocol each port speaks, and for which sites and paths. */
 
-import { listBinds, listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { listBinds, listStatements } from "../../agents/builtin/servers/haproxy/configuration.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import type { Listener } from "../../agents/builtin/servers/server.js";
 import type { PortProtocol } from "../../core/cib/files/canary-report.js";

@@ -1,6 +1,6 @@
 /** Finds the ports of virtual addresses that get no new clients. An automatic move depends on it, so a doubt means "not idle". */
 import { readFile } from "node:fs/promises";
-import { parseIpvsTable } from "../../agents/builtin/servers/ipvs-table.js";
+import { parseIpvsTable } from "../../agents/builtin/servers/lvs/ipvs-table.js";
 import { Network } from "../../agents/builtin/vip/network.js";
 import { formatClientPort } from "../../core/cib/health/client-ports.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";

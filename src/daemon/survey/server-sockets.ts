@@ -3,7 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
 import { listChildren } from "../../agents/builtin/processes.js";
-import { listBinds, listStatisticsSections } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { listBinds, listStatisticsSections } from "../../agents/builtin/servers/haproxy/configuration.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import type { SystemdUnits } from "../../agents/systemd/units.js";

@@ -17,7 +17,7 @@ import { promisify } from "node:util";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { readIfPresent } from "../../agents/builtin/agent.js";
 import { readProcess, sendSignal } from "../../agents/builtin/processes.js";
-import { isWantedUnit } from "../../agents/builtin/servers/competitors.js";
+import { isWantedUnit } from "../../agents/builtin/servers/units/competitors.js";
 import { findHostProcesses, findMainProcesses, readCommand } from "../../agents/host-programs.js";
 import { pacemakerSecretPath } from "../../agents/pacemaker-secrets.js";
 import type { SecretValues } from "../../core/cib/revisions/revision.js";

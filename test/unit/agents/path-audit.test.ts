@@ -21,10 +21,10 @@ import { findUnprotected } from "../../../src/agents/builtin/checks/local-checke
 import { readPidFile } from "../../../src/agents/builtin/processes.js";
 import { readConfiguration } from "../../../src/agents/builtin/servers/configuration.js";
 import { findMain, saveMain, startDaemon } from "../../../src/agents/builtin/servers/control.js";
-import { Haproxy } from "../../../src/agents/builtin/servers/haproxy.js";
-import { HTTPD } from "../../../src/agents/builtin/servers/httpd.js";
-import { NGINX } from "../../../src/agents/builtin/servers/nginx.js";
-import { listWrittenPaths } from "../../../src/agents/builtin/servers/nginx-paths.js";
+import { Haproxy } from "../../../src/agents/builtin/servers/haproxy/haproxy.js";
+import { HTTPD } from "../../../src/agents/builtin/servers/httpd/httpd.js";
+import { NGINX } from "../../../src/agents/builtin/servers/nginx/nginx.js";
+import { listWrittenPaths } from "../../../src/agents/builtin/servers/nginx/paths.js";
 import { describeServer, type ServerUnit } from "../../../src/agents/builtin/servers/server.js";
 import { ServerAgent } from "../../../src/agents/builtin/servers/server-agent.js";
 import { describeExposures, findRedirection } from "../../../src/agents/path-audit.js";

@@ -24,7 +24,7 @@ import { readParameters, timeToMs } from "../parameters.js";
 import { noteChildren, ProcessGroup } from "../process-group.js";
 import { listChildren, readProcess, sessionSerialOf } from "../processes.js";
 import { DISK_PROBLEM, findUser, runProgram, SAFE_FILE, safeFile, startDetached } from "../programs.js";
-import { checkUnit } from "../servers/competitors.js";
+import { checkUnit } from "../servers/units/competitors.js";
 import { PROCESS_DESCRIPTION } from "./description.js";
 
 const NO_LOG = "/dev/null";

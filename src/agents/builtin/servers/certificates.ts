@@ -8,7 +8,7 @@ import type { AgentCall } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
 import { managedFiles } from "./configuration.js";
 import { listDirectory, readText, statFile } from "./files.js";
-import { findLastLoad, isSameLoad } from "./last-load.js";
+import { findLastLoad, isSameLoad } from "./inputs/last-load.js";
 import { type Load, type Server, trySaveState } from "./server.js";
 import { resourceCommand } from "./server-attributes.js";
 

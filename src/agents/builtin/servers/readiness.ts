@@ -12,7 +12,6 @@ import { type AgentCall, failure, waitUntil } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
 import { refuseExposedPaths } from "../proposed-paths.js";
 import { checkCertificates } from "./certificates.js";
-import { checkUnit, isWantedUnit } from "./competitors.js";
 import {
   findExposedOutput,
   findExposedPath,
@@ -24,11 +23,12 @@ import {
   seesFiles,
 } from "./configuration.js";
 import { advisory, canAccess, onDisk, SourceReader, statFile } from "./files.js";
-import { isNewUnit, listFoundUnits } from "./found-units.js";
-import { readLoadState } from "./loaded-files.js";
+import { readLoadState } from "./inputs/loaded-files.js";
 import { findPortConflict } from "./ports.js";
 import { type Configuration, isClone, problemOf, type Server, type ServerRunner } from "./server.js";
-import { refuseSharedUnit } from "./unit-runner.js";
+import { checkUnit, isWantedUnit } from "./units/competitors.js";
+import { isNewUnit, listFoundUnits } from "./units/found-units.js";
+import { refuseSharedUnit } from "./units/unit-runner.js";
 import { skipValidation } from "./validation.js";
 
 /** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Leaves the server alone. */

@@ -35,12 +35,11 @@ import {
 } from "./configuration.js";
 import { isRecovery, listWorkers, wasAskedToStop } from "./control.js";
 import { DIRECT_RUNNER } from "./direct-runner.js";
-import { EditValidation } from "./edit-validation.js";
 import { advisory, canAccess } from "./files.js";
-import { isNewUnit, outlastsStop } from "./found-units.js";
 import { checkHealth, FULL_CHECK_LEVEL } from "./health.js";
-import { reportInputs } from "./input-report.js";
-import { type Comparison, LoadedFiles, readLoadState } from "./loaded-files.js";
+import { EditValidation } from "./inputs/edit-validation.js";
+import { reportInputs } from "./inputs/input-report.js";
+import { type Comparison, LoadedFiles, readLoadState } from "./inputs/loaded-files.js";
 import { PortWatch } from "./ports.js";
 import { checkReadiness, checkStartAtBoot, isTestOfRunningServer } from "./readiness.js";
 import { drainResumably, endResumableStop } from "./resumable-stop.js";
@@ -54,8 +53,9 @@ import {
   type ServerRunner,
   type ServerUnit,
 } from "./server.js";
-import { findUnit, parseSavedUnit, withUnit } from "./unit-lookup.js";
-import { UnitRunner } from "./unit-runner.js";
+import { isNewUnit, outlastsStop } from "./units/found-units.js";
+import { findUnit, parseSavedUnit, withUnit } from "./units/unit-lookup.js";
+import { UnitRunner } from "./units/unit-runner.js";
 
 export class ServerAgent implements BuiltInAgent {
   private readonly configuration = new ConfigurationWatch();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { AgentCall } from "../../../../src/agents/builtin/agent.js";
-import { outlastsStop, releaseUnits, rememberUnit } from "../../../../src/agents/builtin/servers/found-units.js";
+import { outlastsStop, releaseUnits, rememberUnit } from "../../../../src/agents/builtin/servers/units/found-units.js";
 import { temporaryDirectory } from "../../daemon/temporary-directory.js";
 
 const UNIT = "never-enabled.service";

@@ -1,8 +1,8 @@
 /** The way from HAProxy's statistics to the reason why a server is down. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DownReasonWatch } from "../../../../src/agents/builtin/servers/haproxy-down-reasons.js";
-import { parseStatistics } from "../../../../src/agents/builtin/servers/haproxy-replies.js";
+import { DownReasonWatch } from "../../../../src/agents/builtin/servers/haproxy/down-reasons.js";
+import { parseStatistics } from "../../../../src/agents/builtin/servers/haproxy/replies.js";
 import { stateAttributes } from "../../../../src/agents/builtin/servers/server-attributes.js";
 import { publicAttributes } from "../../../../src/core/access/public-configuration.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";

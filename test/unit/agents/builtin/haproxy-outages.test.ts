@@ -1,8 +1,8 @@
 /** The times at which HAProxy lost its last server or regained its first. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ServerOutageWatch } from "../../../../src/agents/builtin/servers/haproxy-outages.js";
-import type { ServerStatistics } from "../../../../src/agents/builtin/servers/haproxy-replies.js";
+import { ServerOutageWatch } from "../../../../src/agents/builtin/servers/haproxy/outages.js";
+import type { ServerStatistics } from "../../../../src/agents/builtin/servers/haproxy/replies.js";
 import { countAttributes } from "../../../../src/agents/builtin/servers/server-attributes.js";
 import { checkIntervalOf } from "../../../../src/core/cib/health/backend-attributes.js";
 

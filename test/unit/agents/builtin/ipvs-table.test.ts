@@ -1,7 +1,7 @@
 /** The states of real servers, from a configuration and a table that Linux 6.12 has printed. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compareWithTable, parseIpvsTable } from "../../../../src/agents/builtin/servers/ipvs-table.js";
+import { compareWithTable, parseIpvsTable } from "../../../../src/agents/builtin/servers/lvs/ipvs-table.js";
 import { readStatements } from "../../../../src/formats/keepalived/statements.js";
 import { readVirtualServers } from "../../../../src/formats/keepalived/virtual-servers.js";
 

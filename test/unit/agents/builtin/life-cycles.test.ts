@@ -9,8 +9,8 @@ import { type AgentHost, type BuiltInAgent, failure, readIfPresent } from "../..
 import { PROCESS_AGENT } from "../../../../src/agents/builtin/process/process-agent.js";
 import { readProcess } from "../../../../src/agents/builtin/processes.js";
 import { startDaemon } from "../../../../src/agents/builtin/servers/control.js";
-import { Haproxy } from "../../../../src/agents/builtin/servers/haproxy.js";
-import { NGINX } from "../../../../src/agents/builtin/servers/nginx.js";
+import { Haproxy } from "../../../../src/agents/builtin/servers/haproxy/haproxy.js";
+import { NGINX } from "../../../../src/agents/builtin/servers/nginx/nginx.js";
 import type { ServerKind } from "../../../../src/agents/builtin/servers/server.js";
 import { ServerAgent } from "../../../../src/agents/builtin/servers/server-agent.js";
 import { CANDIDATE_MOUNTS } from "../../../../src/agents/candidate-mounts.js";

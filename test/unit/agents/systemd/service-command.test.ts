@@ -1,7 +1,7 @@
 // Tags: computation
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Haproxy } from "../../../../src/agents/builtin/servers/haproxy.js";
+import { Haproxy } from "../../../../src/agents/builtin/servers/haproxy/haproxy.js";
 import { readServiceCommand } from "../../../../src/agents/systemd/service-command.js";
 
 test("an environment file overrides the unit's variables, and can name further configuration files", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { listStatisticsSections } from "../../../../src/agents/builtin/servers/haproxy-configuration.js";
+import { listStatisticsSections } from "../../../../src/agents/builtin/servers/haproxy/configuration.js";
 import {
   type ConfiguredPort,
   haproxyHosts,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findUnusedBackends } from "../../../../../src/agents/builtin/servers/haproxy-routes.js";
+import { findUnusedBackends } from "../../../../../src/agents/builtin/servers/haproxy/routes.js";
 
 const BACKENDS = "\nbackend app\nbackend vote\n";
 

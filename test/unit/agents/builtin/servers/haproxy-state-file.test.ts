@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { listOverridableChanges } from "../../../../../src/agents/builtin/servers/haproxy-state-file.js";
+import { listOverridableChanges } from "../../../../../src/agents/builtin/servers/haproxy/state-file.js";
 
 const OLD = "server s1 198.18.0.1:80 check port 90";
 

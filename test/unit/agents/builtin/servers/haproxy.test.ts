@@ -7,15 +7,15 @@ import {
   listPaths,
   listServers,
   withOverrides,
-} from "../../../../../src/agents/builtin/servers/haproxy-configuration.js";
+} from "../../../../../src/agents/builtin/servers/haproxy/configuration.js";
 import {
   countSessions,
   isBackendKnownUp,
   isUp,
   parseServerTable,
   parseStatistics,
-} from "../../../../../src/agents/builtin/servers/haproxy-replies.js";
-import { classifyServers } from "../../../../../src/agents/builtin/servers/haproxy-servers.js";
+} from "../../../../../src/agents/builtin/servers/haproxy/replies.js";
+import { classifyServers } from "../../../../../src/agents/builtin/servers/haproxy/servers.js";
 import {
   countAttributes,
   resourceOf,

@@ -1,13 +1,13 @@
 /** Validates the files that a running server has not loaded. A slow validation outlasts the monitor, and cannot fail it. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import type { UnloadedReport } from "../../../core/cib/files/unloaded-files.js";
-import type { Millis } from "../../../core/model/duration.js";
-import { parseSkipCause } from "../../skipped-validation.js";
-import { AgentCall } from "../agent.js";
-import { findInvalidity, readConfiguration } from "./configuration.js";
+import type { UnloadedReport } from "../../../../core/cib/files/unloaded-files.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { parseSkipCause } from "../../../skipped-validation.js";
+import { AgentCall } from "../../agent.js";
+import { findInvalidity, readConfiguration } from "../configuration.js";
+import type { Server } from "../server.js";
 import type { InputScan } from "./input-scan.js";
-import type { Server } from "./server.js";
 
 const WAIT_MS: Millis = 1000;
 const TIMEOUT_MS: Millis = 30_000;

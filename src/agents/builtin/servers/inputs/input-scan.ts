@@ -2,10 +2,10 @@
 import { createHash } from "node:crypto";
 import type { Stats } from "node:fs";
 import { lstat, realpath } from "node:fs/promises";
-import type { AgentCall } from "../agent.js";
-import { readText, SourceReader, stampOf, tryOnDisk } from "./files.js";
+import type { AgentCall } from "../../agent.js";
+import { readText, SourceReader, stampOf, tryOnDisk } from "../files.js";
+import type { Server, ServerInput } from "../server.js";
 import { listInputs } from "./inputs.js";
-import type { Server, ServerInput } from "./server.js";
 
 /** Beyond this amount in one scan, a file is known by its size and modification time. */
 const MAX_HASHED_BYTES = 64 * 2 ** 20;

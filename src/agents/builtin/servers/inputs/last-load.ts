@@ -1,8 +1,8 @@
 /** Determines when a running server last read its files, even if it was started or reloaded outside the cluster. */
-import { unlessThrown } from "../../../core/model/invariant.js";
-import { readProcessFile, type ServerProcess, startedAt } from "../processes.js";
-import { listWorkers, servingMain } from "./control.js";
-import type { Load, Server } from "./server.js";
+import { unlessThrown } from "../../../../core/model/invariant.js";
+import { readProcessFile, type ServerProcess, startedAt } from "../../processes.js";
+import { listWorkers, servingMain } from "../control.js";
+import type { Load, Server } from "../server.js";
 
 /** Returns the latest start or successful reload. Both start new workers. */
 export async function findLastLoad(server: Server, main: ServerProcess): Promise<Load> {

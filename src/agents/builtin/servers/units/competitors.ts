@@ -3,7 +3,7 @@
  * package is installed. Reads systemd's files instead of asking it, which would block whenever systemd is busy.
  */
 import { existsSync, lstatSync, readdirSync, statSync } from "node:fs";
-import { shellQuote } from "../../../core/model/shell.js";
+import { shellQuote } from "../../../../core/model/shell.js";
 
 const UNITS = "/etc/systemd/system";
 

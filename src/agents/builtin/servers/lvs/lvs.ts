@@ -8,19 +8,18 @@
 import { existsSync, readdirSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, isAbsolute } from "node:path";
-import type { Millis } from "../../../core/model/duration.js";
-import { canonicalAddress } from "../../../core/model/ip-address.js";
-import { readStatements, type Statement } from "../../../formats/keepalived/statements.js";
-import { readVirtualServers, type VirtualServer } from "../../../formats/keepalived/virtual-servers.js";
-import { readSetting } from "../../../linux/sysctl.js";
-import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
-import { runProgram } from "../programs.js";
-import { requireCopy } from "./configuration.js";
-import { listWorkers, signalMain, startDaemon, stopServer } from "./control.js";
-import { LVS_DESCRIPTION } from "./descriptions.js";
-import { fromPath, readText, type SourceReader, toPath } from "./files.js";
-import { backendName, compareWithTable, parseIpvsTable, type TableComparison } from "./ipvs-table.js";
-import { checkCreatable, enableSetting } from "./readiness.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { canonicalAddress } from "../../../../core/model/ip-address.js";
+import { readStatements, type Statement } from "../../../../formats/keepalived/statements.js";
+import { readVirtualServers, type VirtualServer } from "../../../../formats/keepalived/virtual-servers.js";
+import { readSetting } from "../../../../linux/sysctl.js";
+import { type AgentCall, failure, notConfigured, waitUntil } from "../../agent.js";
+import { runProgram } from "../../programs.js";
+import { requireCopy } from "../configuration.js";
+import { listWorkers, signalMain, startDaemon, stopServer } from "../control.js";
+import { LVS_DESCRIPTION } from "../descriptions.js";
+import { fromPath, readText, type SourceReader, toPath } from "../files.js";
+import { checkCreatable, enableSetting } from "../readiness.js";
 import {
   type Configuration,
   type Inspection,
@@ -28,8 +27,9 @@ import {
   type Server,
   type ServerHealth,
   type ServerKind,
-} from "./server.js";
-import { countAttributes, resourceOf, type ServerState, stateAttributes } from "./server-attributes.js";
+} from "../server.js";
+import { countAttributes, resourceOf, type ServerState, stateAttributes } from "../server-attributes.js";
+import { backendName, compareWithTable, parseIpvsTable, type TableComparison } from "./ipvs-table.js";
 
 const IPVS_TABLE = "/proc/net/ip_vs";
 /** keepalived may have to load kernel modules first. */

@@ -1,9 +1,9 @@
 /** Says why HAProxy's servers are down, in a form that rarely changes: every new value is a cluster-wide update. */
-import type { DownReason } from "../../../core/cib/health/server-attributes.js";
-import type { Millis } from "../../../core/model/duration.js";
-import type { ServerStatistics } from "./haproxy-replies.js";
-import { nameOf } from "./haproxy-servers.js";
-import type { ServerState } from "./server-attributes.js";
+import type { DownReason } from "../../../../core/cib/health/server-attributes.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import type { ServerState } from "../server-attributes.js";
+import type { ServerStatistics } from "./replies.js";
+import { nameOf } from "./servers.js";
 
 /** While a server stays down, another reason is published only after it has lasted this long. */
 const SETTLE_MS: Millis = 30_000;

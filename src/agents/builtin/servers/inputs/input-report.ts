@@ -1,11 +1,11 @@
 /** Describes a server's inputs for the commands that manage them. */
 import { realpath } from "node:fs/promises";
-import type { ProxyInput, ProxyInputs } from "../../../core/protocol/file-tasks.js";
-import { findExposure } from "../../path-audit.js";
-import { seesFiles } from "./configuration.js";
-import { onDisk, SourceReader } from "./files.js";
+import type { ProxyInput, ProxyInputs } from "../../../../core/protocol/file-tasks.js";
+import { findExposure } from "../../../path-audit.js";
+import { seesFiles } from "../configuration.js";
+import { onDisk, SourceReader } from "../files.js";
+import type { Server } from "../server.js";
 import { listInputs } from "./inputs.js";
-import type { Server } from "./server.js";
 
 /** The report travels in one message. */
 const MAX_PATH_CHARACTERS = 256 * 1024;

@@ -9,23 +9,49 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import { serverChangeAttribute, unusedBackendAttributes } from "../../../core/cib/health/backend-attributes.js";
-import { parseServerStates } from "../../../core/cib/health/server-states.js";
-import type { Millis } from "../../../core/model/duration.js";
-import { shellQuote } from "../../../core/model/shell.js";
-import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
-import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
-import { listThreads, type ServerProcess } from "../processes.js";
-import { runProgram, SAFE_FILE } from "../programs.js";
-import { requireCopy, writeCopy } from "./configuration.js";
-import { findMain, listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./control.js";
-import { HAPROXY_DESCRIPTION } from "./descriptions.js";
-import { fromPath, SourceReader, statFile, toPath } from "./files.js";
-import { listPaths, listStatements, numericOption } from "./haproxy-configuration.js";
-import { DownReasonWatch } from "./haproxy-down-reasons.js";
-import { listCertificates, listReferencedFiles } from "./haproxy-inputs.js";
-import { ServerOutageWatch } from "./haproxy-outages.js";
-import { ReloadWatch } from "./haproxy-reloads.js";
+import { serverChangeAttribute, unusedBackendAttributes } from "../../../../core/cib/health/backend-attributes.js";
+import { parseServerStates } from "../../../../core/cib/health/server-states.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { shellQuote } from "../../../../core/model/shell.js";
+import { DEFAULT_CONFIGURATIONS, optionValues } from "../../../host-programs.js";
+import { type AgentCall, failure, notConfigured, waitUntil } from "../../agent.js";
+import { listThreads, type ServerProcess } from "../../processes.js";
+import { runProgram, SAFE_FILE } from "../../programs.js";
+import { requireCopy, writeCopy } from "../configuration.js";
+import { findMain, listWorkers, makeDirectory, replaceWorkers, startDaemon } from "../control.js";
+import { HAPROXY_DESCRIPTION } from "../descriptions.js";
+import { fromPath, SourceReader, statFile, toPath } from "../files.js";
+import { RESPONSE_CHECK_LEVEL } from "../health.js";
+import { hasLoadedAllFiles } from "../inputs/loaded-files.js";
+import { parseListener } from "../ports.js";
+import { checkCreatable } from "../readiness.js";
+import { MAX_SOCKET_REPLY_MIB, type NoReply, querySocket } from "../requests.js";
+import {
+  type Configuration,
+  errorIn,
+  type Inspection,
+  problemOf,
+  type Server,
+  type ServerHealth,
+  type ServerKind,
+  type ThreadGroup,
+  unitTestCommand,
+} from "../server.js";
+import {
+  countAttributes,
+  publishProxyAttributes,
+  resourceCommand,
+  resourceOf,
+  stateAttributes,
+} from "../server-attributes.js";
+import { TrafficLog } from "../traffic-log.js";
+import { runValidation, skipValidation } from "../validation.js";
+import { areWorkersRunning, eventLoops } from "../worker-threads.js";
+import { listPaths, listStatements, numericOption } from "./configuration.js";
+import { DownReasonWatch } from "./down-reasons.js";
+import { listCertificates, listReferencedFiles } from "./inputs.js";
+import { ServerOutageWatch } from "./outages.js";
+import { ReloadWatch } from "./reloads.js";
 import {
   countSessions,
   countTraffic,
@@ -33,10 +59,10 @@ import {
   isBackendKnownUp,
   parseStatistics,
   type ServerStatistics,
-} from "./haproxy-replies.js";
-import { findUnusedBackends } from "./haproxy-routes.js";
-import { classifyServers } from "./haproxy-servers.js";
-import { findIgnoredChange } from "./haproxy-state-file.js";
+} from "./replies.js";
+import { findUnusedBackends } from "./routes.js";
+import { classifyServers } from "./servers.js";
+import { findIgnoredChange } from "./state-file.js";
 import {
   type Enforcement,
   enforceStates,
@@ -48,33 +74,7 @@ import {
   readServerTable,
   storedStates,
   storeStates,
-} from "./haproxy-states.js";
-import { RESPONSE_CHECK_LEVEL } from "./health.js";
-import { hasLoadedAllFiles } from "./loaded-files.js";
-import { parseListener } from "./ports.js";
-import { checkCreatable } from "./readiness.js";
-import { MAX_SOCKET_REPLY_MIB, type NoReply, querySocket } from "./requests.js";
-import {
-  type Configuration,
-  errorIn,
-  type Inspection,
-  problemOf,
-  type Server,
-  type ServerHealth,
-  type ServerKind,
-  type ThreadGroup,
-  unitTestCommand,
-} from "./server.js";
-import {
-  countAttributes,
-  publishProxyAttributes,
-  resourceCommand,
-  resourceOf,
-  stateAttributes,
-} from "./server-attributes.js";
-import { TrafficLog } from "./traffic-log.js";
-import { runValidation, skipValidation } from "./validation.js";
-import { areWorkersRunning, eventLoops } from "./worker-threads.js";
+} from "./states.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 4: servers), and all servers. */
 const SHOW_SERVERS = "show stat -1 4 -1";

@@ -6,18 +6,18 @@
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Millis } from "../../../core/model/duration.js";
-import { unlessThrown } from "../../../core/model/invariant.js";
-import { primitiveId, type ResourceId } from "../../../core/model/names.js";
-import { shellQuote } from "../../../core/model/shell.js";
-import type { ProxyRelease } from "../../../core/protocol/host-io.js";
-import { TimeLimit } from "../../systemd/time-limit.js";
-import { removeDropIns } from "../../systemd/unit-drop-in.js";
-import { SystemdUnits } from "../../systemd/units.js";
-import { type AgentCall, readIfPresent } from "../agent.js";
-import { readProcess } from "../processes.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { unlessThrown } from "../../../../core/model/invariant.js";
+import { primitiveId, type ResourceId } from "../../../../core/model/names.js";
+import { shellQuote } from "../../../../core/model/shell.js";
+import type { ProxyRelease } from "../../../../core/protocol/host-io.js";
+import { TimeLimit } from "../../../systemd/time-limit.js";
+import { removeDropIns } from "../../../systemd/unit-drop-in.js";
+import { SystemdUnits } from "../../../systemd/units.js";
+import { type AgentCall, readIfPresent } from "../../agent.js";
+import { readProcess } from "../../processes.js";
+import { isClone } from "../server.js";
 import { isWantedUnit } from "./competitors.js";
-import { isClone } from "./server.js";
 
 const RECORDS = "units";
 /** Holds the pid of the package's removal script, so that an interrupted removal has no lasting effect. */

@@ -3,9 +3,9 @@
  *
  * Never: a backend that may get clients is called unused, because that would hide its outage.
  */
-import type { UnusedKind } from "../../../core/survey/survey.js";
-import { listStatements, SECTIONS } from "./haproxy-configuration.js";
-import type { ServerUnit } from "./server.js";
+import type { UnusedKind } from "../../../../core/survey/survey.js";
+import type { ServerUnit } from "../server.js";
+import { listStatements, SECTIONS } from "./configuration.js";
 
 /** Begins an expression or a variable, which may stand for any text. */
 const DYNAMIC = /[%$\\]/;

@@ -1,7 +1,7 @@
 /** Finds the files and directories that nginx's master process creates or writes, at a start and in `nginx -t`. */
 import { isAbsolute } from "node:path";
-import { optionValues } from "../../host-programs.js";
-import { fromPath, toPath } from "./files.js";
+import { optionValues } from "../../../host-programs.js";
+import { fromPath, toPath } from "../files.js";
 
 /**
  * A comment, a quoted word, a delimiter or a bare word. Within a bare word, `#`, `}`, quotes and the brace after a `$` are

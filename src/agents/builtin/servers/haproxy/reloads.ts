@@ -5,7 +5,7 @@
  * so the commands reach that worker at once, instead of at the next monitor.
  */
 import { connect, type Socket } from "node:net";
-import type { Millis } from "../../../core/model/duration.js";
+import type { Millis } from "../../../../core/model/duration.js";
 
 const RETRY_MS: Millis = 5;
 /** Bounds the work for a master that is gone. Each monitor renews the attempts. */

@@ -3,18 +3,18 @@
  * `Restart=`. Others may reload and restart it at any time.
  */
 
-import type { Millis } from "../../../core/model/duration.js";
-import { errorSummary } from "../../../core/model/invariant.js";
-import { OcfRc } from "../../../core/model/ocf.js";
-import { shellQuote } from "../../../core/model/shell.js";
-import { ServiceStop, type StopResult } from "../../systemd/service-stop.js";
-import { BusFailure } from "../../systemd/systemd-bus.js";
-import { TimeLimit } from "../../systemd/time-limit.js";
-import { addDropIn, drainTimeout, hasDropIn, removeDropIns, SHUTDOWN_ORDER } from "../../systemd/unit-drop-in.js";
-import { whyUnstoppable } from "../../systemd/unit-hazards.js";
-import { startEnabledTriggers, UnitGraph } from "../../systemd/unit-parts.js";
-import type { SystemdUnits, UnitSummary } from "../../systemd/units.js";
-import { type AgentCall, AgentFailure, failure, waitUntil } from "../agent.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { errorSummary } from "../../../../core/model/invariant.js";
+import { OcfRc } from "../../../../core/model/ocf.js";
+import { shellQuote } from "../../../../core/model/shell.js";
+import { ServiceStop, type StopResult } from "../../../systemd/service-stop.js";
+import { BusFailure } from "../../../systemd/systemd-bus.js";
+import { TimeLimit } from "../../../systemd/time-limit.js";
+import { addDropIn, drainTimeout, hasDropIn, removeDropIns, SHUTDOWN_ORDER } from "../../../systemd/unit-drop-in.js";
+import { whyUnstoppable } from "../../../systemd/unit-hazards.js";
+import { startEnabledTriggers, UnitGraph } from "../../../systemd/unit-parts.js";
+import type { SystemdUnits, UnitSummary } from "../../../systemd/units.js";
+import { type AgentCall, AgentFailure, failure, waitUntil } from "../../agent.js";
 import {
   handlesSignal,
   isOwnProcess,
@@ -22,9 +22,9 @@ import {
   readProcess,
   type ServerProcess,
   sendSignal,
-} from "../processes.js";
-import { listDrainedAddresses } from "../vip/handover/routes.js";
-import { findInvalidity, readConfiguration, setActiveCopy } from "./configuration.js";
+} from "../../processes.js";
+import { listDrainedAddresses } from "../../vip/handover/routes.js";
+import { findInvalidity, readConfiguration, setActiveCopy } from "../configuration.js";
 import {
   findSavedMain,
   hasName,
@@ -35,12 +35,12 @@ import {
   Shutdown,
   saveMain,
   servingMain,
-} from "./control.js";
-import { statFile } from "./files.js";
+} from "../control.js";
+import { statFile } from "../files.js";
+import { hasLoadedAllFiles } from "../inputs/loaded-files.js";
+import { findPortConflict, SHARED_SERVER_ADVICE } from "../ports.js";
+import { isClone, isRecurring, type Server, type ServerRunner, type ServerUnit } from "../server.js";
 import { isPackageRemoval, rememberUnit } from "./found-units.js";
-import { hasLoadedAllFiles } from "./loaded-files.js";
-import { findPortConflict, SHARED_SERVER_ADVICE } from "./ports.js";
-import { isClone, isRecurring, type Server, type ServerRunner, type ServerUnit } from "./server.js";
 import { askSystemd, findOtherOwner, readUnit, saveUnit } from "./unit-lookup.js";
 
 /** A restart that takes longer moves the address. */

@@ -7,21 +7,21 @@
 
 import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
-import { programsOf } from "../../../core/model/shell-programs.js";
-import { SEARCH_PATH } from "../../agent-files.js";
-import { optionValues } from "../../host-programs.js";
-import { findExposure } from "../../path-audit.js";
-import { readPidFile } from "../processes.js";
-import { runProgram, SAFE_FILE } from "../programs.js";
-import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "./control.js";
-import { HTTPD_DESCRIPTION } from "./descriptions.js";
-import { fromPath, onDisk, statFile, toPath } from "./files.js";
-import { parseListener } from "./ports.js";
-import { checkCreatable } from "./readiness.js";
-import { errorIn, type Server, type ServerInput, type ServerKind, unitTestCommand } from "./server.js";
-import { publishProxyAttributes } from "./server-attributes.js";
-import { runValidation } from "./validation.js";
-import { threadPool } from "./worker-threads.js";
+import { programsOf } from "../../../../core/model/shell-programs.js";
+import { SEARCH_PATH } from "../../../agent-files.js";
+import { optionValues } from "../../../host-programs.js";
+import { findExposure } from "../../../path-audit.js";
+import { readPidFile } from "../../processes.js";
+import { runProgram, SAFE_FILE } from "../../programs.js";
+import { listWorkers, makeDirectory, replaceWorkers, startDaemon } from "../control.js";
+import { HTTPD_DESCRIPTION } from "../descriptions.js";
+import { fromPath, onDisk, statFile, toPath } from "../files.js";
+import { parseListener } from "../ports.js";
+import { checkCreatable } from "../readiness.js";
+import { errorIn, type Server, type ServerInput, type ServerKind, unitTestCommand } from "../server.js";
+import { publishProxyAttributes } from "../server-attributes.js";
+import { runValidation } from "../validation.js";
+import { threadPool } from "../worker-threads.js";
 
 /** Debian's, and Red Hat's. */
 const DEFAULT_FILES = ["/etc/apache2/apache2.conf", "/etc/httpd/conf/httpd.conf"] as const;

@@ -4,11 +4,11 @@
  */
 
 import { isIP } from "node:net";
-import type { DownReason } from "../../../core/cib/health/server-attributes.js";
-import { isServerName, type ServerOverrides } from "../../../core/cib/health/server-states.js";
-import { canonicalAddress } from "../../../core/model/ip-address.js";
-import type { ServerState } from "./server-attributes.js";
-import type { TrafficCounters } from "./traffic-log.js";
+import type { DownReason } from "../../../../core/cib/health/server-attributes.js";
+import { isServerName, type ServerOverrides } from "../../../../core/cib/health/server-states.js";
+import { canonicalAddress } from "../../../../core/model/ip-address.js";
+import type { ServerState } from "../server-attributes.js";
+import type { TrafficCounters } from "../traffic-log.js";
 
 /** The reply to `show stat`. Its counters start when HAProxy loads a configuration. */
 export interface HaproxyStatistics {

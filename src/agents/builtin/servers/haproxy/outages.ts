@@ -2,11 +2,11 @@
  * Estimates when HAProxy lost its last server, or regained its first. Clients fail from the moment when the servers do,
  * which is several health checks before HAProxy marks them down. They succeed again only once it has marked one up.
  */
-import type { EstimatedTime } from "../../../core/cib/health/backend-attributes.js";
-import type { Millis } from "../../../core/model/duration.js";
-import { listServers, numericOption } from "./haproxy-configuration.js";
-import { isUp, type ServerStatistics } from "./haproxy-replies.js";
-import type { CheckIntervals } from "./server-attributes.js";
+import type { EstimatedTime } from "../../../../core/cib/health/backend-attributes.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import type { CheckIntervals } from "../server-attributes.js";
+import { listServers, numericOption } from "./configuration.js";
+import { isUp, type ServerStatistics } from "./replies.js";
 
 /** The defaults of `inter` and `fall` (HAProxy Configuration Manual, "Server and default-server options"). */
 const DEFAULT_INTERVAL_MS: Millis = 2000;

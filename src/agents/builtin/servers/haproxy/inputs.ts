@@ -1,9 +1,9 @@
 /** Finds the files that a haproxy.cfg refers to (Configuration Manual). */
 import { isAbsolute, join, resolve } from "node:path";
-import { optionValues } from "../../host-programs.js";
-import { type SourceReader, toPath } from "./files.js";
-import { listStatements } from "./haproxy-configuration.js";
-import { type Server, type ServerInput, unlessFailed } from "./server.js";
+import { optionValues } from "../../../host-programs.js";
+import { type SourceReader, toPath } from "../files.js";
+import { type Server, type ServerInput, unlessFailed } from "../server.js";
+import { listStatements } from "./configuration.js";
 
 /** The statements that take TLS options. `load` belongs to a `crt-store`. */
 const TLS_STATEMENT = /^(bind|server|default-server|server-template|ssl-f-use|load)$/;

@@ -6,16 +6,16 @@
  */
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { LoadState, UnloadedChange } from "../../../core/cib/files/unloaded-files.js";
-import type { Millis } from "../../../core/model/duration.js";
-import { unlessThrown } from "../../../core/model/invariant.js";
-import { type AgentCall, replaceRunFile } from "../agent.js";
-import { readProcessFile, type ServerProcess } from "../processes.js";
-import { findFallbackTime, seesFiles, setActiveCopy } from "./configuration.js";
-import { readText } from "./files.js";
+import type { LoadState, UnloadedChange } from "../../../../core/cib/files/unloaded-files.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { unlessThrown } from "../../../../core/model/invariant.js";
+import { type AgentCall, replaceRunFile } from "../../agent.js";
+import { readProcessFile, type ServerProcess } from "../../processes.js";
+import { findFallbackTime, seesFiles, setActiveCopy } from "../configuration.js";
+import { readText } from "../files.js";
+import { type Load, type Server, type ServerInput, trySaveState } from "../server.js";
 import { fingerprintOf, type InputScan, scanInputs } from "./input-scan.js";
 import { findLastLoad, isSameLoad } from "./last-load.js";
-import { type Load, type Server, type ServerInput, trySaveState } from "./server.js";
 
 /** The start of a process is known only in clock ticks. */
 const CLOCK_ERROR_MS: Millis = 10;

@@ -1,7 +1,7 @@
 /** Lists the *inputs* of a server: every file that it reads for its configuration. */
 import { isAbsolute, normalize } from "node:path";
-import { SourceReader } from "./files.js";
-import { type Server, type ServerInput, unlessFailed } from "./server.js";
+import { SourceReader } from "../files.js";
+import { type Server, type ServerInput, unlessFailed } from "../server.js";
 
 /** Each name costs a look-up and an audit of its path. */
 const MAX_NAMES = 10_000;

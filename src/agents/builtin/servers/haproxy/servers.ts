@@ -1,7 +1,7 @@
 /** Decides which of HAProxy's servers are reported, and how each is counted. */
-import type { ServerOverrides } from "../../../core/cib/health/server-states.js";
-import { type HaproxyServer, isUp, type ServerStatistics } from "./haproxy-replies.js";
-import type { ServerCategory, ServerState } from "./server-attributes.js";
+import type { ServerOverrides } from "../../../../core/cib/health/server-states.js";
+import type { ServerCategory, ServerState } from "../server-attributes.js";
+import { type HaproxyServer, isUp, type ServerStatistics } from "./replies.js";
 
 interface ClassifiedServers {
   readonly counted: readonly { readonly backend: string; readonly category: ServerCategory }[];

@@ -6,16 +6,16 @@
  * Never: a setting that the configuration has not changed is reported. The runtime API or DNS may have set it.
  */
 import { isIP } from "node:net";
-import type { Millis } from "../../../core/model/duration.js";
-import { canonicalAddress } from "../../../core/model/ip-address.js";
-import { type AgentCall, waitUntil } from "../agent.js";
-import { runProgram } from "../programs.js";
-import { readCopy, writeCopy } from "./configuration.js";
-import { type ConfiguredServer, listServers, listStatements } from "./haproxy-configuration.js";
-import type { HaproxyServer, ServerTarget } from "./haproxy-replies.js";
-import { nameOf } from "./haproxy-servers.js";
-import { findCommandSocket, readServerTable } from "./haproxy-states.js";
-import type { Server } from "./server.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { canonicalAddress } from "../../../../core/model/ip-address.js";
+import { type AgentCall, waitUntil } from "../../agent.js";
+import { runProgram } from "../../programs.js";
+import { readCopy, writeCopy } from "../configuration.js";
+import type { Server } from "../server.js";
+import { type ConfiguredServer, listServers, listStatements } from "./configuration.js";
+import type { HaproxyServer, ServerTarget } from "./replies.js";
+import { nameOf } from "./servers.js";
+import { findCommandSocket, readServerTable } from "./states.js";
 
 /** The copy of the last configuration that was fully in force. It exists only while a later one is not. */
 const IN_FORCE = "active.in-force";

@@ -3,21 +3,21 @@
  *
  * A running HAProxy is changed through the master CLI, which also reaches the workers from before a reload. It forgets
  * these changes at every reload. A direct start therefore reads the launch file, which is the active configuration with the
- * overrides added to the server lines. A unit reads its own files, so haproxy-reloads.ts repeats the commands.
+ * overrides added to the server lines. A unit reads its own files, so reloads.ts repeats the commands.
  *
  * Monitor and reload enforce the value that the last start, reload-agent or probe has stored, not their own parameter:
  * an operation with the previous parameters may still run after reload-agent.
  */
 import { existsSync } from "node:fs";
-import { parseServerStates } from "../../../core/cib/health/server-states.js";
-import type { Millis } from "../../../core/model/duration.js";
-import { optionValues } from "../../host-programs.js";
-import { type AgentCall, waitUntil } from "../agent.js";
-import { configuredSettings, listPaths, listServers, withOverrides } from "./haproxy-configuration.js";
-import { type HaproxyServer, parseServerTable } from "./haproxy-replies.js";
-import { querySocket } from "./requests.js";
-import { type Server, type ServerUnit, trySaveState } from "./server.js";
-import { resourceCommand } from "./server-attributes.js";
+import { parseServerStates } from "../../../../core/cib/health/server-states.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { optionValues } from "../../../host-programs.js";
+import { type AgentCall, waitUntil } from "../../agent.js";
+import { querySocket } from "../requests.js";
+import { type Server, type ServerUnit, trySaveState } from "../server.js";
+import { resourceCommand } from "../server-attributes.js";
+import { configuredSettings, listPaths, listServers, withOverrides } from "./configuration.js";
+import { type HaproxyServer, parseServerTable } from "./replies.js";
 
 /** The master drops its connections when it executes itself again, shortly after every start and reload. */
 const MASTER_WAIT_MS: Millis = 500;

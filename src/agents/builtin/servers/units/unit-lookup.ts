@@ -7,14 +7,14 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Millis } from "../../../core/model/duration.js";
-import { readServiceCommand, type ServiceProperties } from "../../systemd/service-command.js";
-import { BusFailure } from "../../systemd/systemd-bus.js";
-import { isSystemdRunning, unitName } from "../../systemd/unit-name.js";
-import type { SystemdUnits } from "../../systemd/units.js";
-import { type AgentCall, notConfigured, notInstalled, readIfPresent } from "../agent.js";
-import { readText, toPath } from "./files.js";
-import { isPrediction, programNames, type Server, type ServerUnit, trySaveState } from "./server.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { readServiceCommand, type ServiceProperties } from "../../../systemd/service-command.js";
+import { BusFailure } from "../../../systemd/systemd-bus.js";
+import { isSystemdRunning, unitName } from "../../../systemd/unit-name.js";
+import type { SystemdUnits } from "../../../systemd/units.js";
+import { type AgentCall, notConfigured, notInstalled, readIfPresent } from "../../agent.js";
+import { readText, toPath } from "../files.js";
+import { isPrediction, programNames, type Server, type ServerUnit, trySaveState } from "../server.js";
 
 /** Bounds an action that is run by hand, which has no timeout. */
 const MAX_WAIT_MS: Millis = 600_000;

@@ -1,6 +1,6 @@
 /** Reads what the agent needs from a haproxy.cfg, and adds the overrides of `server_states` (Configuration Manual). */
-import type { ServerOverrides } from "../../../core/cib/health/server-states.js";
-import { toPath } from "./files.js";
+import type { ServerOverrides } from "../../../../core/cib/health/server-states.js";
+import { toPath } from "../files.js";
 
 export const SECTIONS =
   /^(global|defaults|frontend|backend|listen|peers|ring|resolvers|userlist|mailers|program|cache|http-errors|fcgi-app|log-forward|crt-store|traces|acme)$/;

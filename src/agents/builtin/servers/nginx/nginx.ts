@@ -6,21 +6,20 @@
  */
 
 import { dirname, isAbsolute, resolve } from "node:path";
-import { sum } from "../../../core/model/collections.js";
-import type { Millis } from "../../../core/model/duration.js";
-import { userOf } from "../../../linux/programs.js";
-import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
-import { findExposure } from "../../path-audit.js";
-import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
-import { listChildren, readProcessFile, type ServerProcess } from "../processes.js";
-import { runProgram } from "../programs.js";
-import { readCopy } from "./configuration.js";
-import { listWorkers, preparePidFile, replaceWorkers, startDaemon } from "./control.js";
-import { NGINX_DESCRIPTION } from "./descriptions.js";
-import { advisory, fromPath, onDisk, readText, stampOf, statFile, toPath } from "./files.js";
-import { findInLine, listWrittenPaths, withoutComment } from "./nginx-paths.js";
-import { parseListener } from "./ports.js";
-import { requestUrl } from "./requests.js";
+import { sum } from "../../../../core/model/collections.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { userOf } from "../../../../linux/programs.js";
+import { DEFAULT_CONFIGURATIONS, optionValues } from "../../../host-programs.js";
+import { findExposure } from "../../../path-audit.js";
+import { type AgentCall, failure, notConfigured, waitUntil } from "../../agent.js";
+import { listChildren, readProcessFile, type ServerProcess } from "../../processes.js";
+import { runProgram } from "../../programs.js";
+import { readCopy } from "../configuration.js";
+import { listWorkers, preparePidFile, replaceWorkers, startDaemon } from "../control.js";
+import { NGINX_DESCRIPTION } from "../descriptions.js";
+import { advisory, fromPath, onDisk, readText, stampOf, statFile, toPath } from "../files.js";
+import { parseListener } from "../ports.js";
+import { requestUrl } from "../requests.js";
 import {
   type Configuration,
   errorIn,
@@ -28,10 +27,11 @@ import {
   type ServerInput,
   type ServerKind,
   unitTestCommand,
-} from "./server.js";
-import { publishProxyAttributes } from "./server-attributes.js";
-import { runValidation, skipValidation } from "./validation.js";
-import { eventLoops } from "./worker-threads.js";
+} from "../server.js";
+import { publishProxyAttributes } from "../server-attributes.js";
+import { runValidation, skipValidation } from "../validation.js";
+import { eventLoops } from "../worker-threads.js";
+import { findInLine, listWrittenPaths, withoutComment } from "./paths.js";
 
 /** Another user may write the text, so the patterns in this file must take linear time. */
 const INCLUDE = /^(.*?[;{}])??[ \t]*include[ \t]([^;{}]+);/s;

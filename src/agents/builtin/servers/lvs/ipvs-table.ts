@@ -1,8 +1,8 @@
 /** Compares the kernel's IPVS table with the virtual servers that keepalived was given. */
 import { isIP } from "node:net";
-import { canonicalAddress } from "../../../core/model/ip-address.js";
-import type { Endpoint, ServiceKey, VirtualServer } from "../../../formats/keepalived/virtual-servers.js";
-import type { ServerState } from "./server-attributes.js";
+import { canonicalAddress } from "../../../../core/model/ip-address.js";
+import type { Endpoint, ServiceKey, VirtualServer } from "../../../../formats/keepalived/virtual-servers.js";
+import type { ServerState } from "../server-attributes.js";
 
 interface Destination extends Endpoint {
   /** Only NAT changes the port. Otherwise the kernel lists that of the service, whatever the configuration says. */
