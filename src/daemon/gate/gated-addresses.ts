@@ -18,7 +18,7 @@ export interface GateLease {
 /** The keys are `ADDRESS`, for all interfaces, and `ADDRESS%INTERFACE`. */
 type GateContents = ReadonlyMap<string, GateLease>;
 
-/** What the kernel has confirmed for one key. */
+/** The lease of one key, as the kernel has confirmed it. */
 export interface AppliedLease {
   readonly lease: GateLease;
   /** The gate closes a little before the deadline, because its timeouts are rounded down. */
