@@ -42,12 +42,10 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "fencing.md": "needs a fence device",
   "install.md": "apt-install.test.ts",
   "live-screen.md": "live-screen.test.ts",
-  "lvs.md": "needs IPVS: test/vm/lvs.test.ts",
   "migrate-from-keepalived.md": "keepalived-takeover.test.ts",
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
   "address-probe.md": "address-probe.test.ts",
   "nodes.md": "the last step of this test",
-  "proxy-unit.md": "needs systemd: test/lab/agents/proxy-units",
   "two-sites.md": "two-sites.test.ts",
   "work-offline.md": "needs no cluster",
 };
