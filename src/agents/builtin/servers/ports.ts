@@ -23,7 +23,7 @@ const MAX_OWN_LISTENERS = 4000;
 const PARENT_UNITS = ["quorated.service", "ssh.service", "sshd.service", "cron.service", "crond.service"];
 
 export const SHARED_SERVER_ADVICE =
-  "add the address to that service, use a configuration file with other ports, or see docs/how-to/two-active-nodes.md";
+  "add the address to that service, use a configuration file with other ports, or see docs/how-to/load-balancer.md#run-two-active-nodes";
 
 /** Parses `[ADDRESS:]PORT[-PORT]`. The result is empty if the endpoint has a host name or a variable. */
 export function parseListener(endpoint: string, isTransparent = false): Listener[] {

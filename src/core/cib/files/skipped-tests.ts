@@ -1,7 +1,7 @@
 /** The tests of a rollout that a node could not run. A skipped test does not fail the rollout, but has not passed either. */
 import type { NodeName, ResourceId } from "../../model/names.js";
 
-/** Why an agent has not run its server's own test (docs/reference/proxy-units.md#validation). */
+/** Why an agent has not run its server's own test (docs/how-to/load-balancer.md#validation). */
 export const VALIDATION_SKIP_CAUSES = [
   "exposed-path",
   "no-sandbox",

@@ -26,7 +26,10 @@ test("the advice for a port conflict never stops a server of the cluster", async
   assert.ok(main);
 
   saveMain(serverOf("lb-proxy"), main);
-  assert.match(await conflict(), /in use by the cluster's resource lb-proxy: add the address.*two-active-nodes.md$/);
+  assert.match(
+    await conflict(),
+    /in use by the cluster's resource lb-proxy: add the address.*load-balancer.md#run-two-active-nodes$/,
+  );
   saveMain(serverOf("lb-proxy"), { ...main, startTicks: main.startTicks - 1 });
   assert.doesNotMatch(await conflict(), /lb-proxy/, "the pid has been reused");
 });
