@@ -9,6 +9,7 @@ export interface DrawnPrimitive {
   /** Only an `address` can be leased, and only a `stateful` resource promoted. */
   readonly kind: "plain" | "address" | "stateful";
   readonly hasCheck?: boolean;
+  readonly isProxy?: boolean;
 }
 
 /** A top-level resource. */
@@ -138,13 +139,14 @@ export function drawPrimitive(
     ...sometimes(random, 0.1, `priority=${1 + random.integer(3)}`),
   ];
   const onFail = sometimes(random, 0.15, `on-fail=${random.pick(ON_FAIL)}`);
+  const agent = drawAgent(random, kind, isCloned, suffix);
   const words = [
-    `primitive ${id} ${drawAgent(random, kind, isCloned, suffix)}`,
+    `primitive ${id} ${agent}`,
     ...section("meta", meta),
     ...(kind === "stateful" ? ["op monitor interval=4s role=Promoted", `${MONITOR} role=Unpromoted`] : [MONITOR]),
     ...onFail,
   ];
-  return { primitive: { id, kind, hasCheck }, line: words.join(" ") };
+  return { primitive: { id, kind, hasCheck, isProxy: agent === "ocf:quorate:haproxy" }, line: words.join(" ") };
 }
 
 function drawRequires(random: Random, isAddress: boolean, fencing: Fencing): readonly string[] {

@@ -59,7 +59,7 @@ export const REQUEST_GENERATORS: readonly Weighted<RequestGenerator>[] = [
   [
     1,
     ({ random, primitive, number }) => [
-      `resource param ${primitive.id} set ${random.pick(["file", "level"])} ${number}`,
+      `resource param ${primitive.id} set ${random.pick(primitive.isProxy ? ["conf", "url"] : ["file", "level"])} ${number}`,
     ],
   ],
   [1, ({ primitive, number }) => [`resource secret ${primitive.id} set password ${number}`]],

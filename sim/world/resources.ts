@@ -6,7 +6,7 @@
  * promotion until a demotion or stop succeeds. The operations of one resource run in sequence, and are killed with
  * their daemon.
  *
- * Agents of type `Reloadable`, `vip` and `provider-vip` reload. Agents of type `Stateful` set a promotion score through their daemon, and
+ * Quorate's proxies, and agents of type `Reloadable`, `vip` and `provider-vip`, reload. Agents of type `Stateful` set a promotion score through their daemon, and
  * exit when the daemon has answered. With `score=monitor`, a start sets none.
  * Agents of type `Recovering` report what a failed start has left running as stopped, like a database that cannot answer yet.
  * Units, and agents of type `vip` and `Checked`, have a `ready` action; the others only have `validate-all`.
@@ -17,7 +17,7 @@
  */
 
 import { changesAddresses } from "../../src/core/cib/addresses/address-operations.js";
-import { isAddressAgent, isRoutedAddress, mayBeUnit } from "../../src/core/cib/agent-traits.js";
+import { isAddressAgent, isRoutedAddress, mayBeUnit, traitsOf } from "../../src/core/cib/agent-traits.js";
 import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import { MAY_RESUME, resumableStopAttribute } from "../../src/core/handover/resumable-stop.js";
 import { AGENT_WAIT_MS } from "../../src/core/lease/timing.js";
@@ -349,7 +349,7 @@ export class Resources {
         queued.shift();
         this.#begin(queued);
         const times = { execMs: this.clock.now - beganAt, queueMs: beganAt - job.queuedAt };
-        const restartNames = RESTART_NAMES.get(spec.agent.type);
+        const restartNames = RESTART_NAMES.get(spec.agent.type) ?? traitsOf(spec.agent).startParameters;
         job.done({ ...outcome, ...times, ...(restartNames && { restartNames }) });
       };
       this.#reportServers(spec.resource);

@@ -44,3 +44,37 @@ test("a node whose daemon restarts has lost its baseline, and does not pass", as
   const output = await cluster.crm("resource restart proxies", ExitCode.error);
   assert.match(output, /starting proxy on lb2.*lb2 has left the cluster or restarted its daemon.*on lb1 lb3/s);
 });
+
+test("a reload stops at the node that is worse, unless the loss is intended", async (context) => {
+  const { cluster, crm, health } = await open(context);
+  const output = await cluster.crm("resource reload proxies", ExitCode.error);
+  assert.match(
+    output,
+    /on lb2, proxy is worse after its reload \(nothing listens .*not attempted on lb3, lb1.*--no-undo/,
+  );
+  assert.match(health(), /worse after a reload: proxies on lb2/);
+
+  assert.match(await crm("--yes --no-undo resource reload proxies"), /Reloaded proxy on lb2, lb3, lb1/);
+  cluster.runFor(1000);
+  assert.doesNotMatch(health(), /worse after/);
+});
+
+test("a change of parameters that makes a standby worse is undone before it reaches the holder", async (context) => {
+  const { cluster } = await open(context);
+  const holderStarts = () => cluster.state.status.nodes.lb1?.operations.proxy_start_0?.callId;
+  const before = holderStarts();
+  const output = await cluster.crm("resource param proxy set conf /other", ExitCode.undone);
+  assert.match(output, /proxy is worse on lb2 after its restart \(nothing listens .*the change was undone/s);
+  assert.ok(before !== undefined && holderStarts() === before);
+});
+
+test("a change of parameters that stands reaches all nodes only with --no-undo", async (context) => {
+  const { cluster, crm, health } = await open(context);
+  cluster.step("crm resource param proxy set conf /other");
+  cluster.runFor(30_000);
+  assert.match(health(), /proxies keeps its earlier parameters on lb1 lb3/);
+  assert.doesNotMatch(await crm("--wait status"), /Pending Requests/);
+
+  await crm("--yes --no-undo --wait resource param proxy set conf /third");
+  assert.doesNotMatch(health(), /earlier parameters|worse after/);
+});

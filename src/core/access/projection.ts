@@ -233,7 +233,7 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
     }),
     ...(conditions.restarts && {
       restarts: mapValues(conditions.restarts, (result) => ({
-        ...pick(result, "test", "state", "skippedTests"),
+        ...pick(result, "test", "state", "skippedTests", "isReload"),
         ...(result.loss !== undefined && { loss: output(result.loss) }),
       })),
     }),

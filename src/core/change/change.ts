@@ -6,19 +6,20 @@ import { withoutNode } from "../cib/editing/node-references.js";
 import { requestStops, withdrawStops } from "../cib/node-stops.js";
 import type { SecretValues } from "../cib/revisions/revision.js";
 import { addSecrets, changeSecret } from "../cib/secrets/secret-values.js";
-import type { ClusterStatus, OneShotRequest } from "../cib/status.js";
+import { type ClusterStatus, type OneShotRequest, withRestartRequest } from "../cib/status.js";
 import { applyChanges } from "../cib/status-changes.js";
 import { applyTicketChange, findTicket, type TicketChange } from "../cib/tickets.js";
 import { inputWithoutSecrets } from "../client/scheduler-input.js";
 import { memberNames } from "../membership/view.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
-import { getOwn, mapValues } from "../model/records.js";
+import { getOwn } from "../model/records.js";
 import { StatusEditor } from "../planner/status-editor.js";
 import type { ClusterState, Request } from "../protocol/client-api.js";
 import { withForcedQuorum } from "../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../quorum/membership-edits.js";
 import { tryView } from "../scheduler/checked-view.js";
+import { planRestartRequest } from "../scheduler/compile/changed-proxies.js";
 import { deletionsBetween } from "../scheduler/deletions.js";
 import { resolveMove } from "../scheduler/move-request.js";
 import { hasQuorumAfter } from "../services/node-events.js";
@@ -60,10 +61,11 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
       return move?.kind === "move" ? withRequest(state, move) : state;
     }
     case "restart": {
-      const after = mapValues(status.nodes, ({ operations }) =>
-        Math.max(0, ...Object.values(operations).map(({ callId }) => callId)),
-      );
-      return withRequest(state, { kind: "restart", resource: change.resource, after });
+      const view = tryView(inputWithoutSecrets(state, now));
+      const request = view && planRestartRequest(view, change.resource);
+      return request
+        ? withStatus(state, { oneShotRequests: withRestartRequest(status.oneShotRequests, request) })
+        : state;
     }
     case "set-status-attributes": {
       const node = getOwn(status.nodes, change.node);
@@ -159,7 +161,7 @@ function withStatus(state: ClusterState, change: Partial<ClusterStatus>): Cluste
   return { ...state, status: { ...state.status, ...change } };
 }
 
-function withRequest(state: ClusterState, request: Exclude<OneShotRequest, { kind: "fence" }>): ClusterState {
+function withRequest(state: ClusterState, request: Extract<OneShotRequest, { kind: "move" }>): ClusterState {
   const others = state.status.oneShotRequests.filter(
     (other) => other.kind !== request.kind || other.resource !== request.resource,
   );

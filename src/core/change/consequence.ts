@@ -40,6 +40,8 @@ export type Consequence =
       readonly successor?: string;
       /** The new primitive that takes the place of a deleted one outside a set-up. */
       readonly renamedTo?: ResourceId;
+      /** The instances of a proxy restart one after another. An address that cannot avoid them has a consequence of its own. */
+      readonly isRolling?: boolean;
       /** An unmanaged address stops because nothing renews its lease. */
       readonly endsLease?: boolean;
       /** The resource stops because the change deletes it, and it is not a helper such as a check. */
@@ -200,7 +202,7 @@ function describe(consequence: Consequence, subject: string): string {
     case "stop-instances":
       return `${subject} will stop on ${nodes}, and keep running on other nodes`;
     case "restart":
-      return `${subject} will restart on ${nodes}; sessions will end`;
+      return `${subject} will restart on ${nodes}${consequence.isRolling ? ", one node at a time" : "; sessions will end"}`;
     case "stop":
     case "demote": {
       if (consequence.releasesUnit)

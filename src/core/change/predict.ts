@@ -204,7 +204,9 @@ function severityOf(
       if (consequence.endsLease) return "dangerous";
       return changes.some((change) => asksForInterruption(change, consequence.resource, state))
         ? "requested"
-        : "harmful";
+        : consequence.isRolling
+          ? "expected"
+          : "harmful";
     case "blocked-stop":
     case "reassign-address":
       return "dangerous";

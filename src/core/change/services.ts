@@ -50,11 +50,23 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
       const changes = primitiveChanges(id, from, after.get(id) ?? NOWHERE, own, () =>
         predictSessions(id, from.serving, operations, future),
       );
-      return changes.map((each) =>
-        each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS, endsLease: true } : each,
-      );
+      return changes.map((each) => {
+        if (each.kind === "restart" && each.nodes.length > 1 && restartsInTurn(id, future))
+          return { ...each, isRolling: true };
+        return each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS, endsLease: true } : each;
+      });
     }),
   ];
+}
+
+/** Returns whether the primitive is a cloned proxy, and no transition stops more than one of its instances. */
+function restartsInTurn(id: ResourceId, { runs }: Forecast): boolean {
+  const stops = runs.map(({ graph }) =>
+    graph.actions
+      .filter((each) => each.kind === "resource")
+      .filter((each) => each.operation === "stop" && primitiveId(each.resource) === id),
+  );
+  return stops.every((each) => each.length <= 1 && each.every(({ agent }) => traitsOf(agent).role === "proxy"));
 }
 
 /** Returns the deleted resources that keep running only because of maintenance. */
@@ -105,7 +117,9 @@ function primitiveChanges(
   if (to.serving.length === 0) return on("demote", from.serving);
   const undisturbed = without(from.serving, nodesOf(operations, "stop", "demote", "migrate_to"));
   if (undisturbed.some((node) => to.serving.includes(node))) return instanceChanges;
-  if (without(to.serving, from.serving).length === 0) return on("restart", from.serving);
+  // An address may leave for the restart of its proxy, and come back.
+  if (without(to.serving, from.serving).length === 0)
+    return sessions().keepsSessions ? instanceChanges : on("restart", from.serving);
   return [{ kind: "move", resource, from: from.serving, to: to.serving, ...sessions() }];
 }
 

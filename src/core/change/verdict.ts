@@ -18,6 +18,7 @@ import { assessServices, type ServiceAssessment, seemsDown } from "../services/a
 import { describeFaults, subjectOf } from "../services/fault-texts.js";
 import { checksOf, type Fault, isAbsence } from "../services/faults.js";
 import { locations } from "../services/forecast.js";
+import { judgeRollingRestart } from "./changed-parameters.js";
 import { includesAny, type Watch, type WatchedService } from "./watch.js";
 
 export type ServiceVerdict =
@@ -87,6 +88,8 @@ function judgeService(
   const failure = failures.find(({ resource, mayBeDueToLoss }) => includesAny(service, [resource]) && !mayBeDueToLoss);
   const advice = adviseOnUsers(service, state, run);
   if (isDown && failure) return { kind: "failed", reason: `${service.id} is down: ${failure.description}${advice}` };
+  const restart = awaitsOperations ? judgeRollingRestart(service, before, run, failure?.description) : undefined;
+  if (restart) return restart;
   const ids = [...service.parts, ...checksOf(run, service.parts)].map(({ id }) => id);
   const work =
     (awaitsOperations ? describeWork : describeAwaitedCheck)(run, ids) ?? describeSilentHolder(service, state);

@@ -52,6 +52,8 @@ interface AgentTraits {
   readonly detectsConflicts?: true;
   /** The agent watches one process that lives exactly as long as the resource, so its exit needs no monitor to confirm it. */
   readonly watchesMainProcess?: true;
+  /** The parameters that only a start applies. A clone takes new values on one node at a time. */
+  readonly startParameters?: readonly string[];
   /** The agent adopts a running systemd unit, and leaves it running when the resource is deleted. */
   readonly adoptsUnit?: true;
   /** The `ready` action warns about certificates. They also expire while the resource runs. */
@@ -68,9 +70,16 @@ const APPLICATION: AgentTraits = { role: "application" };
 const OBSERVER: AgentTraits = { role: "observer" };
 const PROXY: AgentTraits = { role: "proxy" };
 const ADDRESS: AgentTraits = { role: "address", addressParameter: "ip" };
-const OWN_PROXY: AgentTraits = { ...PROXY, requires: "quorum", hasDefaultMonitor: true, listsInputs: true };
+const OWN_PROXY: AgentTraits = {
+  ...PROXY,
+  requires: "quorum",
+  hasDefaultMonitor: true,
+  listsInputs: true,
+  startParameters: ["conf", "binary", "pidfile"],
+};
 const OWN_HTTP_PROXY: AgentTraits = {
   ...OWN_PROXY,
+  startParameters: ["conf", "binary", "pidfile", "envfile", "unit"],
   adoptsUnit: true,
   checksCertificates: true,
   supportsHandover: true,

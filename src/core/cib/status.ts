@@ -10,6 +10,7 @@ import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
+import { mapValues } from "../model/records.js";
 import type { ViewId } from "../model/view-id.js";
 import type { AddressHolder } from "./addresses/address-holders.js";
 import type { Values } from "./configuration.js";
@@ -206,6 +207,37 @@ export interface RestartRequest {
     /** The daemon of each node that is tested. Only that daemon has the node's baseline. */
     readonly incarnations: Readonly<Record<NodeName, number>>;
   };
+  /** Present for the clone of a proxy. `digest` identifies the parameters that the restart applies. */
+  readonly parameters?: { readonly clone: ResourceId; readonly digest: Name };
+  /**
+   * Present if only the instances with earlier parameters restart. A `halted` request restarts none. It keeps them as they
+   * are until the parameters change again, or an administrator asks for a restart.
+   */
+  readonly change?: "running" | "halted";
+}
+
+/** Returns the `after` of a new restart request. */
+export function lastCallIds({ nodes }: ClusterStatus): RestartRequest["after"] {
+  return mapValues(nodes, ({ operations }) => Math.max(0, ...Object.values(operations).map(({ callId }) => callId)));
+}
+
+/** Returns the requests with `added` in the place of one for the same resource, or for the same clone of a proxy. */
+export function withRestartRequest(
+  requests: readonly OneShotRequest[],
+  added: RestartRequest,
+): readonly OneShotRequest[] {
+  const isReplaced = ({ resource, parameters }: RestartRequest) =>
+    resource === added.resource || (parameters !== undefined && parameters.clone === added.parameters?.clone);
+  return [...requests.filter((each) => each.kind !== "restart" || !isReplaced(each)), added];
+}
+
+export function isHaltedChange(request: OneShotRequest): boolean {
+  return request.kind === "restart" && request.change === "halted";
+}
+
+/** Returns the requests that the cluster has yet to carry out. */
+export function pendingRequests({ oneShotRequests }: ClusterStatus): OneShotRequest[] {
+  return oneShotRequests.filter((each) => !isHaltedChange(each));
 }
 
 /** Returns Pacemaker's key for an operation in a node's history, such as `vip_monitor_10000`. */

@@ -1,6 +1,6 @@
 /** The cluster's work in progress. Only the DC knows it, so a client asks for it with `get-activity`. */
 
-import { type ClusterStatus, describeSchedulerError, type OneShotRequest } from "../cib/status.js";
+import { type ClusterStatus, describeSchedulerError, type OneShotRequest, pendingRequests } from "../cib/status.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 
 export interface Activity {
@@ -32,7 +32,9 @@ export function plannedActivity(
   return { text: describeRecordedWork(status) ?? transition ?? operation ?? describeWait(status) ?? "", operations };
 }
 
-function describeRecordedWork({ schedulerError, oneShotRequests: [request], fencing }: ClusterStatus) {
+function describeRecordedWork(status: ClusterStatus) {
+  const { schedulerError, fencing } = status;
+  const [request] = pendingRequests(status);
   if (schedulerError !== undefined) return describeSchedulerError(schedulerError);
   if (request) return describeRequest(request);
   const pending = fencing.find(({ state }) => state === "pending");

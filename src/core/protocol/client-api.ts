@@ -156,9 +156,10 @@ export type RequestBody =
   | { readonly kind: "restart"; readonly resource: ResourceId; readonly skipsCanary?: boolean }
   /**
    * Runs the agent's `reload` action and then a monitor on each active instance, or only on `node`: one node at a time,
-   * standbys first. Answered when all have finished, or refused with the exit reason of the first that fails.
+   * standbys first. Answered when all have finished, or refused with the reason of the first that fails. Without
+   * `skipsCanary`, a node also fails if a proxy or unit no longer serves what it did.
    */
-  | { readonly kind: "reload"; readonly resource: ResourceId; readonly node?: NodeName }
+  | { readonly kind: "reload"; readonly resource: ResourceId; readonly node?: NodeName; readonly skipsCanary?: boolean }
   /**
    * Starts a rollout, and is answered when that is stored. `rolloutProgress` (cib/files/file-status.ts) then gives the steps
    * and the outcome. `id` is random: up to 32 letters, digits and hyphens.

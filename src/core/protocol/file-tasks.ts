@@ -48,20 +48,29 @@ export type FileTask =
   | { readonly kind: "list-inputs"; readonly operation: OperationSpec }
   /**
    * Puts back the edits that a `write` has set aside, and returns `record` and `drift`. There may be no `files`. With
-   * `isSettled`, the node has installed and loaded all of them.
+   * `isSettled`, the node has installed and loaded all of them, and sets aside the edits of the rollouts that have failed.
+   * `rollout` is the one in progress.
    */
-  | { readonly kind: "inspect"; readonly files: readonly ManagedFile[]; readonly isSettled?: boolean }
+  | {
+      readonly kind: "inspect";
+      readonly files: readonly ManagedFile[];
+      readonly isSettled?: boolean;
+      readonly rollout?: string | undefined;
+    }
   /**
    * Checks that `files` could be installed (safe path, known owner and group), and that the resources would accept
    * them, without changing what a running or starting resource sees. `operations` has the `ready` operation of each
    * resource that uses the files and may run on this node. It must not wait for their operations or delay them.
    * Fails if a change in `scope` forbids a reload, and validates without the edits that a `write` would set aside.
+   * Afterwards it saves the node's edits that `files` contain, and takes the unloaded ones out of their files.
    */
   | {
       readonly kind: "validate";
       readonly files: readonly ManagedFile[];
       readonly operations: readonly OperationSpec[];
       readonly scope?: ReloadScope;
+      /** The current versions of the paths of `files`. */
+      readonly replaced?: readonly ManagedFile[];
     }
   /** Performs the steps in the order of the fields, each synced to disk before the next, and stops at an error. */
   | {

@@ -109,8 +109,11 @@ export type PeerMessage =
   | InView<"contents-obtained", { id: number; error: string }>
   /** Every member has this revision on disk, and it is in effect. Contents that only older ones name may be erased. */
   | InView<"files-committed", { version: RevisionVersion }>
-  /** Reloads and monitors the receiver's instances of a primitive. Answered by `reloaded`; `error` is empty on success. */
-  | InView<"reload", { id: number; resource: ResourceId }>
+  /**
+   * Reloads and monitors the receiver's instances of a primitive. With `isTested`, they must also serve what they did before.
+   * Answered by `reloaded`; `error` is empty on success.
+   */
+  | InView<"reload", { id: number; resource: ResourceId; isTested?: boolean }>
   | InView<"reloaded", { id: number; error: string }>
 
   // Join: a new view synchronises the configuration and status of all members.

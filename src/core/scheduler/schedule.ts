@@ -5,6 +5,7 @@ import { at } from "../model/collections.js";
 import { errorSummary } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { addressHolders } from "./address-holders.js";
+import type { ChangedProxy } from "./compile/changed-proxies.js";
 import { instanceLabel } from "./diff/lookup.js";
 import { type Drain, failedDrains } from "./diff/service-faults.js";
 import { summarize } from "./explain/summary.js";
@@ -24,6 +25,7 @@ export interface Schedule {
   readonly failedDrains: readonly Drain[];
   readonly repairableFailures: readonly RepairableFailure[];
   readonly addressHolders: readonly AddressHolder[];
+  readonly changedProxies: readonly ChangedProxy[];
   /** Where each instance should run, by instance label. */
   readonly placements: Readonly<Record<string, Placement>>;
   /**
@@ -68,6 +70,7 @@ export function toSchedule(run: SchedulerRun): Schedule {
     failedDrains: failedDrains(run.model, run.plan),
     repairableFailures: repairableFailures(run),
     addressHolders: addressHolders(run),
+    changedProxies: run.model.changedProxies,
     placements: collectPlacements(run),
     recheckAt,
   };

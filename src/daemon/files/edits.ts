@@ -5,7 +5,9 @@
  * For the time of a reload, a *stand-in* takes the place of such an edit: the content that the proxy has loaded, or else
  * the cluster's version. Never: an edit is put back over anything but its stand-in.
  */
+
 import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { findFile, type ManagedFile } from "../../core/cib/files/managed-files.js";
 import {
   describeUnmanaged,
@@ -17,26 +19,14 @@ import {
   type UnloadedChange,
   unmanagedChanges,
 } from "../../core/cib/files/unloaded-files.js";
-import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import type { InstallationPurpose, ReloadScope } from "../../core/protocol/file-tasks.js";
+import type { EditHost } from "./edit-host.js";
 import { EditStore, identify, type SavedEdit } from "./edit-store.js";
 import type { LocalFile } from "./install.js";
-
-export interface EditHost {
-  /** Resolves with undefined if the resource's agent cannot tell. */
-  loadState(spec: OperationSpec): Promise<LoadState | undefined>;
-  /** Resolves with undefined if there is no file. Rejects if the path is unsafe. */
-  read(path: string): Promise<LocalFile | undefined>;
-  /** Installs the file, or removes the path. */
-  replace(path: string, file: LocalFile | undefined): Promise<void>;
-  /** Returns the cluster's version as this node installs it. */
-  render(file: ManagedFile): Promise<LocalFile>;
-  /** Saves a copy for the administrator, and returns its path. */
-  keepCopy(file: LocalFile): Promise<string>;
-  warn(message: string): void;
-}
+import { type PushedEdit, RejectedEdits } from "./rejected-edits.js";
 
 interface Substitution {
   readonly path: string;
@@ -47,14 +37,16 @@ interface Substitution {
 
 export class Edits {
   private readonly store: EditStore;
+  readonly rejected: RejectedEdits;
   /** By path, what the candidates of the last validation were to overwrite (`identify`). */
   private readonly validated = new Map<string, string>();
 
   constructor(
-    directory: string,
+    stateDirectory: string,
     private readonly host: EditHost,
   ) {
-    this.store = new EditStore(directory);
+    this.store = new EditStore(join(stateDirectory, "files", "edits"));
+    this.rejected = new RejectedEdits(stateDirectory, host);
   }
 
   /** Returns what each resource has loaded at this moment. Rejects if a proxy's files cannot be examined. */
@@ -70,16 +62,58 @@ export class Edits {
     return states;
   }
 
-  /** Returns the stand-ins with which the candidates are validated. Rejects if another change forbids the rollout. */
-  async prepareValidation(scope: ReloadScope, candidates: readonly string[]): Promise<LocalFile[]> {
+  /**
+   * Returns the stand-ins with which the candidates are validated, and the edits that they come from. `replaced` are the
+   * current versions of their paths. Rejects if another change forbids the rollout.
+   */
+  async prepareValidation(scope: ReloadScope, candidates: readonly LocalFile[], replaced: readonly ManagedFile[]) {
+    const paths = candidates.map(({ path }) => path);
     this.validated.clear();
-    for (const path of candidates) this.validated.set(path, identify(await this.host.read(path)));
+    for (const path of paths) this.validated.set(path, identify(await this.host.read(path)));
     const states = await this.readStates(scope);
     const substitutions = await this.substituteManaged(scope.others, states);
     const edited = substitutions.flatMap(({ path }) => findFile(scope.others, path) ?? []);
-    const obstacle = findEditObstacle(states, [...candidates, ...scope.others.map(({ path }) => path)], edited);
+    const obstacle = findEditObstacle(states, [...paths, ...scope.others.map(({ path }) => path)], edited);
     if (obstacle) throw new Error(obstacle);
-    return substitutions.flatMap(({ standIn }) => standIn ?? []);
+    const pushed: PushedEdit[] = [];
+    for (const candidate of states.length > 0 ? candidates : []) {
+      const edit = await this.findPushed(candidate, findFile(replaced, candidate.path), states);
+      if (edit) pushed.push(edit);
+    }
+    return { standIns: substitutions.flatMap(({ standIn }) => standIn ?? []), pushed };
+  }
+
+  /** Returns this node's edit if the candidate has its content. Rejects if a rollback could not take the edit back. */
+  private async findPushed(
+    candidate: LocalFile,
+    current: ManagedFile | undefined,
+    states: readonly ReaderState[],
+  ): Promise<PushedEdit | undefined> {
+    const { path } = candidate;
+    const change = findChange(states, path);
+    const loaded = change && (await this.substituteLoaded(change));
+    if (!current && change?.kind === "changed" && !loaded) {
+      const reader = states.find((each) => findChange([each], path));
+      const reload = `crm resource reload ${shellQuote(reader?.name ?? reader?.resource ?? "")}`;
+      throw new Error(
+        `${path} has changed since it was loaded, and a rollback could not bring the loaded content back: first load it with \`${reload}\`, or undo the change and use --from`,
+      );
+    }
+    if (this.validated.get(path) !== identify(candidate)) return undefined;
+    const edit = await this.host.read(path);
+    if (!current) return loaded && { ...loaded, base: undefined, state: "unloaded" };
+    // If the node has lost the cluster's version, the push is the repair.
+    const version = await this.host.render(current).catch(() => undefined);
+    if (!version || identify(version) === identify(edit)) return undefined;
+    const isLoaded = states.some(({ state }) => state.kind === "known" && state.loaded.includes(path));
+    const standIn = (change?.kind === "changed" && loaded?.standIn) || version;
+    return { path, base: current.rollout, edit, standIn, state: isLoaded ? "loaded" : change ? "unloaded" : "unknown" };
+  }
+
+  /** Takes the edits that `prepareValidation` has found out of their files. */
+  async setAsidePushed(rollout: string, edits: readonly PushedEdit[]): Promise<void> {
+    await this.rejected.begin(rollout, edits);
+    for (const { path, standIn, state } of edits) if (state === "unloaded") this.validated.set(path, identify(standIn));
   }
 
   /** Returns the states before an installation. An undo or a catch-up cannot be rejected, so it goes on without them. */
@@ -137,17 +171,19 @@ export class Edits {
   ): Promise<void> {
     if (purpose.kind === "catch-up") return;
     const saved = await this.store.list();
+    const pushed = await this.rejected.pushedIn(purpose.kind === "candidates" ? purpose.rollout : undefined);
     for (const [path, replacement] of replacements) {
       const file = await this.host.read(path);
       const earlier = saved.find((each) => each.path === path);
       const isEdited = file !== undefined && identify(file) !== knownHashes.get(path);
       if (purpose.kind === "candidates") {
-        const isDeleted = !file && replacement?.special?.kind === "deleted";
+        // The pushed edit has a copy already, and must not return.
+        if (pushed.get(path) === identify(file)) continue;
         // The administrator has agreed to overwrite only what was there when the rollout began.
         const expected = [this.validated.get(path) ?? identify(file), identify(replacement)];
         if (isEdited && !expected.includes(identify(file)))
           await this.store.save({ path, file, standIn: identify(replacement) });
-        else if (isEdited || isDeleted) await this.store.save({ path, file, rollout: purpose.rollout });
+        else if (isEdited) await this.store.save({ path, file, rollout: purpose.rollout });
         else if (earlier && earlier.rollout !== purpose.rollout) await this.store.delete(path);
         continue;
       }

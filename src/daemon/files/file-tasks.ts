@@ -26,7 +26,8 @@ import { groupId, userIds } from "../system/accounts.js";
 import { type InView, withCandidates } from "./candidate-view.js";
 import { ContentStore } from "./content-store.js";
 import { checkDestination, describeUnexpectedLink } from "./destination.js";
-import { type EditHost, Edits } from "./edits.js";
+import type { EditHost } from "./edit-host.js";
+import { Edits } from "./edits.js";
 import { FileHashes } from "./file-hashes.js";
 import { FileStore } from "./file-store.js";
 import { installFiles, type LocalFile, removeLeftovers } from "./install.js";
@@ -73,7 +74,7 @@ export class FileTasks {
     this.contents = new ContentStore(join(host.stateDirectory, "files", "contents"), host.warn);
     this.reserved = [host.runDirectory, host.stateDirectory, ...host.reserved];
     this.workDirectory = join(host.runDirectory, "candidates");
-    this.edits = new Edits(join(host.stateDirectory, "files", "edits"), {
+    this.edits = new Edits(host.stateDirectory, {
       loadState: async (spec) => host.loadState?.(spec),
       read: (path) => this.read(path),
       replace: (path, file) => (file ? installFiles([file], this.reserved) : this.remove(path)),
@@ -128,9 +129,14 @@ export class FileTasks {
     return { stored: [...stored] };
   }
 
-  private async inspect({ files, isSettled = false }: Extract<FileTask, { kind: "inspect" }>): Promise<FileTaskResult> {
+  private async inspect({
+    files,
+    isSettled = false,
+    rollout,
+  }: Extract<FileTask, { kind: "inspect" }>): Promise<FileTaskResult> {
     this.managed = files;
     await this.edits.putBack(files, isSettled);
+    if (isSettled) await this.edits.rejected.conclude(files, rollout);
     // A worker that was killed during a validation has left its candidates behind.
     await rm(this.workDirectory, { recursive: true, force: true }).catch(() => undefined);
     const drift: [string, string][] = [];
@@ -186,6 +192,7 @@ export class FileTasks {
     files,
     operations,
     scope,
+    replaced = [],
   }: Extract<FileTask, { kind: "validate" }>): Promise<FileTaskResult> {
     const candidates = await this.toLocalFiles(files);
     const secrets = candidates.filter((_, index) => files[index]?.secret);
@@ -194,15 +201,24 @@ export class FileTasks {
     for (const { path } of files) await this.read(path);
     await this.refuseForeignLinks(files);
     const certificates = candidates.filter(({ content }) => isCertificateFile(content)).map(({ path }) => path);
-    const standIns = scope
-      ? await this.edits.prepareValidation(
-          scope,
-          files.map(({ path }) => path),
-        )
-      : [];
+    const { standIns = [], pushed = [] } = scope ? await this.edits.prepareValidation(scope, candidates, replaced) : {};
     secrets.push(...standIns.filter(({ path }) => findFile(scope?.others ?? [], path)?.secret));
-    const shown = [...candidates, ...standIns];
-    if (operations.length === 0) return { certificates };
+    try {
+      const skippedTests = await this.runValidators(operations, files, [...candidates, ...standIns], secrets);
+      return { certificates, ...(skippedTests.length > 0 && { skippedTests }) };
+    } finally {
+      await this.edits.setAsidePushed(files[0]?.rollout ?? "", pushed);
+    }
+  }
+
+  /** Rejects if a resource does not accept the files in `shown`. */
+  private async runValidators(
+    operations: readonly OperationSpec[],
+    files: readonly ManagedFile[],
+    shown: readonly LocalFile[],
+    secrets: readonly LocalFile[],
+  ): Promise<SkippedTest[]> {
+    if (operations.length === 0) return [];
     const skippedTests: SkippedTest[] = [];
     await withCandidates(shown, { workDirectory: this.workDirectory, reserved: this.reserved }, async (inView) => {
       for (const operation of operations) {
@@ -218,7 +234,7 @@ export class FileTasks {
         throw new Error(`${operation.resource}: ${masked}`);
       }
     });
-    return { certificates, ...(skippedTests.length > 0 && { skippedTests }) };
+    return skippedTests;
   }
 
   private async toLocalFiles(files: readonly ManagedFile[]): Promise<LocalFile[]> {

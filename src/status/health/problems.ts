@@ -10,7 +10,7 @@ import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
 import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
 import { confirmedOffNodes } from "../../core/cib/membership/membership-config.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
-import { clearCommand, nameInCommand, whyCommand } from "../../core/cib/setups/resource-names.js";
+import { clearCommand, whyCommand } from "../../core/cib/setups/resource-names.js";
 import { countedMembership, describeMissingVotes, isKeptApart } from "../../core/client/missing-votes.js";
 import { currentFencing } from "../../core/fencing/summary.js";
 import { at } from "../../core/model/collections.js";
@@ -64,6 +64,7 @@ import {
   withExplainAdvice,
 } from "./problem.js";
 import { describeReadinessProblem, type NodeReadinessProblem, readinessProblems } from "./readiness.js";
+import { restartWarnings } from "./restart-warnings.js";
 import { type Explainer, serviceProblems } from "./service-problems.js";
 import { differenceWarnings, standbyDifferences } from "./standbys.js";
 import { stopProblems } from "./stops.js";
@@ -473,20 +474,5 @@ function slowHolderWarnings({ view }: StatusModel) {
   const { statement, cure } = FAULT_TEXTS["slow-holder"];
   return listFaults(view, "slow-holder").map(({ node }) =>
     advise(nodeProblem(`slow node: ${node} (${statement("", "")})`, node), cure(` on ${node}`)),
-  );
-}
-
-/** Reports the nodes that a rolling restart has made worse. Its command may have ended before that was known. */
-function restartWarnings({ state }: StatusModel): HealthProblem[] {
-  const members = Object.entries(state.status.nodes).filter(([, each]) => each.state === "member");
-  return members.flatMap(([node, { conditions }]) =>
-    Object.entries(conditions?.restarts ?? {}).flatMap(([clone, { loss }]) => {
-      if (loss === undefined) return [];
-      const name = nameInCommand(state.revision.configuration, clone, "restart");
-      return advise(
-        concerning([clone], nodeProblem(`worse after a restart: ${clone} on ${node} (${loss})`, node)),
-        `repair that and run \`crm resource restart ${shellQuote(name)}\`; if the loss is intended, run \`crm --no-undo resource restart ${shellQuote(name)}\``,
-      );
-    }),
   );
 }

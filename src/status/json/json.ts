@@ -8,7 +8,7 @@
 import { formatAgent } from "../../core/cib/configuration.js";
 import { quorumValues } from "../../core/cib/options/quorum-options.js";
 import { formatVersion } from "../../core/cib/revisions/revision.js";
-import { isLastFailureKey, type OperationRecord } from "../../core/cib/status.js";
+import { isLastFailureKey, type OperationRecord, pendingRequests } from "../../core/cib/status.js";
 import { countedMembership } from "../../core/client/missing-votes.js";
 import { visibleFencingHistory } from "../../core/fencing/summary.js";
 import { memberNames } from "../../core/membership/view.js";
@@ -72,7 +72,7 @@ function buildStatus(model: StatusModel, services: Assessment, explain: Explaine
     stalls: state.stalls.map((stall) => ({ ...stall, time: isoTime(stall.time) })),
     links: state.links.map((link) => ({ ...link, since: isoTime(link.since) })),
     resources: view.resources.map(resourceJson),
-    requests: state.status.oneShotRequests,
+    requests: pendingRequests(state.status),
     cliConstraints: activeCliConstraints(model),
     bans: negativeConstraints(model),
     failureBans: failureBans(model).map(failureBanJson),

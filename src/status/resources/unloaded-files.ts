@@ -78,10 +78,10 @@ function describeCommands(state: ClusterState, unloaded: Unloaded) {
   const name = nameInCommand(state.revision.configuration, proxy, "server");
   const reload = `\`crm resource reload ${shellLine([name, node])}\``;
   const gone = unloaded.deleted.filter((path) => paths.includes(path) && !findFile(managed, path));
-  if (gone.length > 0) return `${reload}, which does not test it, or put the deleted ${listPaths(gone)} back`;
+  if (gone.length > 0) return `${reload}, or put the deleted ${listPaths(gone)} back`;
   // A push is rejected while an unmanaged file has changed too.
   if (managed.length < paths.length && !findMaintainer(...paths))
-    return `\`crm file add ${shellLine([...paths, "--resource", name])}\` on ${node}, which tests it and copies it to all nodes, or untested with ${reload}`;
+    return `\`crm file add ${shellLine([...paths, "--resource", name])}\` on ${node}, which tests it on a standby and copies it to all nodes, or only there with ${reload}`;
   // A push would find nothing to do.
   if (edited.length === 0) return reload;
   return `\`crm file push ${shellLine(edited)}\` on ${node}, or undo it with \`crm file restore ${shellLine(edited)}\``;

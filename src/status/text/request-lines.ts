@@ -5,6 +5,7 @@ import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
 import { isWayBack } from "../../core/cib/constraints/drill-constraints.js";
 import { clearCommand, whyCommand } from "../../core/cib/setups/resource-names.js";
+import { pendingRequests } from "../../core/cib/status.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { memoize } from "../../core/model/records.js";
 import { describeRequest } from "../../core/protocol/activity.js";
@@ -14,7 +15,7 @@ import { formatDate } from "./date.js";
 import { item, type Line, section, styled } from "./lines.js";
 
 export function requestLines({ state }: StatusModel): Line[] {
-  const items = state.status.oneShotRequests.map((request) => item(1, styled(describeRequest(request), "warning")));
+  const items = pendingRequests(state.status).map((request) => item(1, styled(describeRequest(request), "warning")));
   return section("Pending Requests:", items);
 }
 

@@ -88,7 +88,7 @@ const requestBody = union<RequestBody>({
   },
   move: { resource: text, to: optional(text), from: optional(text) },
   restart: { resource: text, skipsCanary: optional(flag) },
-  reload: { resource: text, node: optional(text) },
+  reload: { resource: text, node: optional(text), skipsCanary: optional(flag) },
   "roll-out-files": {
     id: text,
     files: list(fileUpdate),

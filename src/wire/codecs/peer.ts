@@ -179,7 +179,7 @@ const sentMessage = union<SentMessage>({
   "obtain-contents": { view: viewId, id: count, contents: list(contentRef) },
   "contents-obtained": { view: viewId, id: count, error: text },
   "files-committed": { view: viewId, version: revisionVersion },
-  reload: { view: viewId, id: count, resource: name },
+  reload: { view: viewId, id: count, resource: name, isTested: optional(flag) },
   reloaded: { view: viewId, id: count, error: text },
   "machine-facts": { view: viewId, facts: machineFacts },
   "machine-facts-stored": { view: viewId, facts: machineFacts },

@@ -230,6 +230,7 @@ export const restartResults = optionalItems(
       state: enumeration(enums.RestartState, RESTART_STATES),
       loss: optional(text),
       skippedTests: optionalItems(list(skippedTest)),
+      isReload: optional(flag),
     }),
   ),
 );
@@ -330,6 +331,8 @@ export const oneShotRequest = union<OneShotRequest>({
         incarnations: dictionary(count),
       }),
     ),
+    parameters: optional(record<NonNullable<RestartRequest["parameters"]>>({ clone: text, digest: text })),
+    change: optional(enumeration(enums.ChangeState, ["running", "halted"])),
   },
   fence: { node: text, action: optional(enumeration(enums.FencingAction, ["reboot", "off"])) },
 });

@@ -12,37 +12,47 @@ import {
 } from "../../../core/cib/files/managed-files.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { contentHash } from "../../../formats/managed-files/content.js";
 import { findMaintainer } from "../../../formats/managed-files/maintainers.js";
 import { fileProblems } from "../../../status/resources/files.js";
-import { noSuchObject, usageError } from "../../common/command-error.js";
+import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { warnOfUntrustedInput } from "../../operations/configuration-text.js";
-import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { confirmDeletions } from "./deletions.js";
 import { describeNothingManaged } from "./inputs.js";
 import { clusterState, managedFiles, requireFile, selectFiles, withLinkTargets } from "./paths.js";
 import { type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
+import { describeRejectedEdits, listRejectedEdits, withRetriedEdits } from "./rejected-edits.js";
 import { recordRefusal, renewalOf } from "./renewals.js";
 import { rollOut } from "./rollout.js";
-import { assignSources, readLocalEntry } from "./sources.js";
+import { assignSources } from "./sources.js";
 import { findEdit, registration } from "./updates.js";
 
 export async function addFiles(call: Invocation): Promise<number> {
+  const state = await clusterState(call.session);
+  return withRetriedEdits(call, state, () => addPresentFiles(call, state));
+}
+
+async function addPresentFiles(call: Invocation, state: ClusterState): Promise<number> {
   const { args, options, session } = call;
-  const state = await clusterState(session);
   if (args.length === 0) {
     const proposal = await proposeProxyFiles(call, state);
     if (proposal.updates.length > 0) return rollOutEdits(call, state, proposal);
-    session.info("nothing to add: there are no new or changed files to manage");
-    return ExitCode.ok;
+    return endWithoutRollout(
+      call,
+      state,
+      managedFiles(state),
+      "nothing to add: there are no new or changed files to manage",
+    );
   }
   const paths = args.map((name) => resolve(name));
   const updates: FileUpdate[] = [];
   for (const [index, sources] of (await chooseSources(call, paths)).entries())
     updates.push(await registration(session, state, paths[index] ?? "", sources, options));
-  return rollOut(call, await addLinkTargets(call, state, updates));
+  const all = await addLinkTargets(call, state, updates);
+  return options.from === undefined
+    ? rollOutEdits(call, state, { updates: all, confirmation: undefined })
+    : rollOut(call, all);
 }
 
 /**
@@ -94,7 +104,7 @@ export async function pushFiles(call: Invocation): Promise<number> {
   if (named.length === 0) throw noSuchObject(describeNothingManaged(state));
   const files = options.from === undefined ? withLinkTargets(state, named) : named;
   try {
-    return await pushSelected(call, state, files);
+    return await withRetriedEdits(call, state, () => pushSelected(call, state, files));
   } catch (error) {
     // Without paths, the certificates may have nothing to do with the error.
     const renewal = args.length > 0 && renewalOf(call, files, state.self);
@@ -123,16 +133,34 @@ async function pushSelected(call: Invocation, state: ClusterState, files: readon
     args.length > 0
       ? { updates: edits, confirmation: await confirmDeletions(session, state, edits) }
       : await proposePush(session, state, edits);
-  if (proposal.updates.length === 0) {
-    session.info("nothing to push: the cluster already has this content");
-    return ExitCode.ok;
-  }
+  if (proposal.updates.length === 0)
+    return endWithoutRollout(call, state, files, "nothing to push: the cluster already has this content");
   if (options.from !== undefined) return rollOut(call, edits, undefined, renewalOf(call, files, state.self));
   const edited = files.filter(({ path }) => edits.some((edit) => edit.path === path && !edit.data?.special));
   return rollOutEdits(call, state, proposal, renewalOf(call, edited, state.self));
 }
 
-/** Rolls out files from their own paths on this node, and says what remains there after a failure. */
+/**
+ * Reports that there is nothing to roll out. That is an error if the options repeat a rollout that has failed, because its
+ * edit has left the file.
+ */
+function endWithoutRollout(
+  { options, session }: Invocation,
+  state: ClusterState,
+  files: readonly ManagedFile[],
+  text: string,
+): number {
+  const last = state.revision.files?.results.findLast(({ paths }) => paths.some((path) => findFile(files, path)));
+  const isRepetition = options.from === undefined && (options.acceptLoss !== undefined || session.options.noUndo);
+  if (isRepetition && last && last.outcome !== "committed")
+    throw commandFailed(
+      `${text}; the last rollout has failed, so run the command with --retry on the node where you made that edit`,
+    );
+  session.info(text);
+  return ExitCode.ok;
+}
+
+/** Rolls out files from their own paths on this node, and says where the edits are after a failure. */
 async function rollOutEdits(
   call: Invocation,
   state: ClusterState,
@@ -140,32 +168,29 @@ async function rollOutEdits(
   renewal?: Renewal,
 ): Promise<number> {
   const { session } = call;
-  const managed = updates.filter(({ path }) => findFile(managedFiles(state), path));
-  const added = updates.filter((update) => !managed.includes(update)).map(({ path }) => path);
   const exitCode = await rollOut(call, updates, confirmation, renewal);
   if (exitCode === ExitCode.ok) return exitCode;
-  if (managed.length > 0) await reportEdits(session, state, managed);
-  if (added.length > 0)
-    session.warn(`not managed, but still on ${state.self}, where a reload would load them: ${listPaths(added, " ")}`);
+  const rejected = (await listRejectedEdits()).filter(({ path }) => updates.some((each) => each.path === path));
+  for (const line of describeRejectedEdits(state, rejected, retryOf(call, state, updates))) session.info(line);
+  const inPlace: string[] = [];
+  for (const { path } of updates.filter((update) => !rejected.some((each) => each.path === update.path))) {
+    const managed = findFile(managedFiles(state), path);
+    if (managed && (await findEdit(session, state, managed).catch(() => [])).length > 0) inPlace.push(path);
+  }
+  if (inPlace.length > 0)
+    session.warn(
+      `your edit is still on ${state.self}: correct it and push again, or run: crm file restore ${shellLine(inPlace)}`,
+    );
   return exitCode;
 }
 
-/** Says where the edits are after a failed push. A node that has rolled back puts them back in place. */
-async function reportEdits(session: Session, state: ClusterState, updates: readonly FileUpdate[]): Promise<void> {
-  const isEdited = async ({ path }: FileUpdate) => {
-    const entry = await readLocalEntry(path).catch(() => undefined);
-    return !entry || contentHash(entry.content) !== findFile(managedFiles(state), path)?.hash;
-  };
-  if ((await Promise.all(updates.map(isEdited))).includes(true)) {
-    const restore = `crm file restore ${shellLine(updates.map(({ path }) => path))}`;
-    session.warn(
-      `your edit is still on ${state.self}, where a reload would load it: correct it and push again, or run: ${restore}`,
-    );
-    return;
-  }
-  session.info(
-    `your edit on ${state.self} was replaced; unless it is secret, a copy is in files/replaced in the state directory, by default /var/lib/quorate`,
-  );
+/** Returns the command that repeats a rollout. A push that has offered new files is repeated as `crm file add`. */
+function retryOf({ line, options }: Invocation, state: ClusterState, updates: readonly FileUpdate[]): string {
+  const added = updates.filter(({ path }) => !findFile(managedFiles(state), path));
+  const resources = [...new Set(added.flatMap(({ settings }) => settings?.resources ?? []))];
+  if (resources.length === 0 || options.resource !== undefined)
+    return options.retry === true ? line : `${line} --retry`;
+  return `crm file add ${shellLine(resources.flatMap((id) => ["--resource", id]))} --retry`;
 }
 
 /** Rolls out a version that the cluster already has. */

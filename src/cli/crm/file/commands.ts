@@ -11,6 +11,11 @@ const FROM_OPTION = {
     "Read the content from this file (- is standard input) instead of the path. Repeat it to concatenate the sources of one path, or to give one source for each path.",
 };
 
+const RETRY_OPTION = {
+  flags: "--retry",
+  summary: "Put back the edits that a failed rollout has set aside on this node, and try them again.",
+};
+
 export const FILE: Commands = {
   add: {
     arguments: "[path...]",
@@ -30,6 +35,7 @@ export const FILE: Commands = {
       { flags: "--unset <key...>", summary: "Remove the value of NODE:NAME or NAME." },
       { flags: "--literal", summary: "Stop treating the file as a template." },
       ACCEPT_LOSS_OPTION,
+      RETRY_OPTION,
     ],
     run: addFiles,
   },
@@ -44,6 +50,7 @@ export const FILE: Commands = {
         summary: "Keep the replaced version of a secret file for a rollback, instead of erasing it.",
       },
       ACCEPT_LOSS_OPTION,
+      RETRY_OPTION,
     ],
     run: pushFiles,
   },

@@ -101,7 +101,11 @@ function followRollout(session: Session, id: string): Promise<ClusterState> {
   const reported = new Set(["starting", "installing"]);
   return waitUntilQuiet(session, (state) => {
     const step = describeRolloutStep(state, id);
-    if (step === undefined) return undefined;
+    // This node keeps its verdict until it has set aside the edit of a rollout that has failed.
+    const hasVerdict = state.status.nodes[state.self]?.conditions?.files?.rollout?.id === id;
+    const isRejected = state.revision.files?.results.some((each) => each.id === id && each.outcome === "rejected");
+    if (step === undefined)
+      return hasVerdict && isRejected ? "the rollout was rejected; run: crm file history" : undefined;
     // Nodes validate and roll back in parallel, so only the first list of them is news.
     const key = /^(installing|testing)/.test(step) ? step : step.replace(/ on .*/, "");
     if (!reported.has(key)) session.info(step);

@@ -2,12 +2,16 @@
 
 import { listPaths } from "../../../core/cib/files/managed-files.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
+import { getOwn } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { fileProblems, fileRows } from "../../../status/resources/files.js";
 import { editedPaths, findUnloaded } from "../../../status/resources/unloaded-files.js";
+import { CommandError, ignoring } from "../../common/command-error.js";
 import { primitivesIn, requireNode, requireResource } from "../../operations/object-names.js";
 import type { Confirmation } from "../../operations/pending-changes.js";
+import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
+import { describeSkippedTests } from "../file/skipped-tests.js";
 
 export async function reloadCommand({ args, session }: Invocation): Promise<void> {
   const [name = "", nodeName] = args;
@@ -21,12 +25,33 @@ export async function reloadCommand({ args, session }: Invocation): Promise<void
   // A reload distributes nothing, so each node loads what it has.
   for (const { kind, path, text, remedy } of fileProblems(state, Date.now()))
     if (kind === "drifted" && paths.includes(path)) session.warn(`${text}; ${remedy}`);
-  session.info(await session.request({ kind: "reload", resource, ...node }, confirmEdits(state, ids, node.node)));
+  const request = { kind: "reload", resource, ...node, ...(session.options.noUndo && { skipsCanary: true }) } as const;
+  const message = await session.request(request, confirmEdits(state, ids, node.node)).catch(async (error: unknown) => {
+    if (!(error instanceof CommandError) || !(await readNewResults(session, state)).some(({ loss }) => loss))
+      throw error;
+    const advice = "correct the files and run the command again, or run it with --no-undo if the loss is intended";
+    throw new CommandError(error.exitCode, `${error.message}; ${advice}`);
+  });
+  const results = await readNewResults(session, state);
+  const skipped = results.flatMap(({ node, skippedTests = [] }) => skippedTests.map((each) => ({ ...each, node })));
+  for (const line of describeSkippedTests(skipped)) session.warn(line);
+  session.info(message);
+}
+
+/** Returns the results of the reloads that the nodes have tested since `before`. */
+async function readNewResults(session: Session, before: ClusterState) {
+  const after = await session.liveState().catch(ignoring());
+  return Object.entries(after?.status.nodes ?? {}).flatMap(([node, { conditions }]) =>
+    Object.entries(conditions?.restarts ?? {}).flatMap(([id, result]) => {
+      const earlier = getOwn(before.status.nodes[node]?.conditions?.restarts, id);
+      return result.isReload && result.test !== earlier?.test ? { ...result, node } : [];
+    }),
+  );
 }
 
 /**
  * Returns a question if the reload would load an edit of a managed file. A renewal hook reloads for its certificate, and
- * the edit may be one that a rollout has rolled back.
+ * the edit may be unfinished.
  */
 function confirmEdits(
   state: ClusterState,
@@ -39,7 +64,7 @@ function confirmEdits(
   if (edits.length === 0) return undefined;
   return {
     notice: [
-      "A reload tests nothing. To test an edit, run `crm file push` on its node. To undo it, run `crm file restore PATH`.",
+      "A reload cannot be rolled back, and copies nothing to the other nodes. To roll an edit out, run `crm file push` on its node. To undo it, run `crm file restore PATH`.",
     ],
     question: `Do you want to load the edit of ${listPaths(edits)}`,
   };

@@ -10,7 +10,7 @@ import {
   type TestedRestart,
 } from "../../../core/cib/health/restart-results.js";
 import { nameInCommand, whyCommand } from "../../../core/cib/setups/resource-names.js";
-import type { OperationRecord } from "../../../core/cib/status.js";
+import { type OperationRecord, pendingRequests } from "../../../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
 import { getOwn } from "../../../core/model/records.js";
 import { shellQuote } from "../../../core/model/shell.js";
@@ -105,7 +105,7 @@ function skippedTestsOf({ test }: TestedRestart, { status }: ClusterState): Node
 }
 
 function describePendingRestart(id: string, state: ClusterState): string | undefined {
-  const isRequested = state.status.oneShotRequests.some(
+  const isRequested = pendingRequests(state.status).some(
     (request) => request.kind === "restart" && request.resource === id,
   );
   return isRequested ? `restart ${id}` : undefined;

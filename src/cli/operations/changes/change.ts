@@ -5,6 +5,7 @@
  * Never: an undo discards somebody else's change.
  * Never: the command fails after its commit without saying whether the change stands.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { checksToStartFirst } from "../../../core/change/health-checks.js";
 import { addressMoves } from "../../../core/change/moves.js";
@@ -38,6 +39,8 @@ import {
   type Request,
   type RequestOf,
 } from "../../../core/protocol/client-api.js";
+import { tryView } from "../../../core/scheduler/checked-view.js";
+import { compile } from "../../../core/scheduler/compile/compile.js";
 import { currentView } from "../../../core/scheduler/current.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { asCommandError, ChangeStands, CommandError, ignoring } from "../../common/command-error.js";
@@ -128,7 +131,13 @@ async function commitAndWatch(session: SessionServices, send: Send, candidate: C
   const commit = new WatchedCommit(session, send, request.kind === "edit" ? { before, request } : candidate);
   // Even with --force, the command waits for a provider, and may have to take the address from another server.
   session.unreviewedSetups.push(...setupsWithNewDelivery(before.revision.configuration, after.revision.configuration));
-  if (session.options.force) return commit.write();
+  const { force, noUndo, isTool } = session.options;
+  const write = async () => {
+    const message = await commit.write();
+    if (noUndo || (force && !isTool)) await restartUntested(send, after);
+    return message;
+  };
+  if (force) return write();
 
   const mayUndo = changesDefinitions(before.revision.configuration, after.revision.configuration);
   // The end of maintenance is judged only by the restarts that bring a change into effect.
@@ -136,12 +145,25 @@ async function commitAndWatch(session: SessionServices, send: Send, candidate: C
 
   // If the scheduler cannot read the old configuration, the review has said so, and the change may be the repair.
   const planned = unlessThrown(() => planWatch(before, after, impact, Date.now()));
-  const watch = planned?.services.length && !session.options.noUndo ? planned : undefined;
+  const watch = planned?.services.length && !noUndo ? planned : undefined;
   const reached = watch ? await findReachedPorts(session, watch) : [];
-  const message = await commit.write();
+  const message = await write();
   if (watch) await (mayUndo ? commit.confirmOrUndo(watch, reached) : requireNoOutage(session, watch, reached));
   session.unreviewedSetups.push(...(unlessThrown(() => setupsToReview(before, after, Date.now())) ?? []));
   return message;
+}
+
+/** Restarts the proxies whose parameters the change has altered. The cluster's own restart would stop at an intended loss. */
+async function restartUntested(send: Send, after: ClusterState): Promise<void> {
+  const view = tryView(inputWithSecrets(after, Date.now()));
+  const changed = view && unlessThrown(() => compile(view.input, view.settings, view.observation).changedProxies);
+  for (const { clone } of changed?.filter(({ newRequest }) => newRequest) ?? [])
+    await send({ kind: "restart", resource: clone, skipsCanary: true }).catch((error: unknown) => {
+      throw new ChangeStands(
+        ExitCode.error,
+        `${asCommandError(error).message}; the change stands: check \`crm status\``,
+      );
+    });
 }
 
 /** Throws ChangeStands. A return to maintenance would only keep the cluster from repairing the service. */

@@ -116,7 +116,7 @@ export function describeUnmanaged(
   const rollout = changes.every(isDeletion)
     ? ""
     : ` roll it out with \`crm file add PATH --resource ${shellQuote(name)}\` on that node,`;
-  const ways = `undo the change,${rollout} or load it untested with \`crm resource reload ${shellQuote(name)}\``;
+  const ways = `undo the change,${rollout} or load it without a rollback with \`crm resource reload ${shellQuote(name)}\``;
   return `a reload of ${resource} would also load a change of the unmanaged ${listPaths(paths)}: ${ways}`;
 }
 

@@ -132,7 +132,9 @@ export interface RestartResult {
   readonly loss?: string;
   /** Absent if there are none. */
   readonly skippedTests?: readonly SkippedTest[];
+  /** The node has reloaded the resource, and not restarted it. */
+  readonly isReload?: boolean;
 }
 
-/** By the id of the clone. */
+/** By the id of the clone, or of a reloaded resource that is not cloned. */
 export type RestartResults = Readonly<Record<ResourceId, RestartResult>>;

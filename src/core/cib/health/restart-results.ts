@@ -6,7 +6,13 @@ import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../../m
 import { getOwn } from "../../model/records.js";
 import { latestRecords, showsRunning } from "../operations/latest-records.js";
 import { isFailedOperation } from "../operations/operation-result.js";
-import type { ClusterStatus, OneShotRequest, OperationRecord, RestartRequest } from "../status.js";
+import {
+  type ClusterStatus,
+  type OneShotRequest,
+  type OperationRecord,
+  pendingRequests,
+  type RestartRequest,
+} from "../status.js";
 import type { RestartResult } from "./conditions.js";
 
 export type TestedRestart = RestartRequest & { readonly test: NonNullable<RestartRequest["test"]> };
@@ -98,7 +104,9 @@ export function restartDoubt(
 ): "untested" | "worse" | undefined {
   const result = getOwn(getOwn(status.nodes, node)?.conditions?.restarts, clone);
   if (result?.loss !== undefined) return "worse";
-  const requests = status.oneShotRequests.filter(isTestedRestart).filter(({ test }) => test.clone === clone);
+  const requests = pendingRequests(status)
+    .filter(isTestedRestart)
+    .filter(({ test }) => test.clone === clone);
   return result?.state === "testing" || requests.some((each) => isUnproven(status, each, node))
     ? "untested"
     : undefined;

@@ -38,6 +38,7 @@ export const FEATURES: readonly Feature[] = [
   { level: 3, name: "the withdrawal of a stop", path: ["request", "withdraw-stop"] },
   { level: 3, name: "the option --drain", path: ["request", "**", "set", "standby-drain"] },
   { level: 3, name: "a transient standby of several nodes", path: ["request", "set-status-attributes", "otherNodes"] },
+  { level: 4, name: "a reload without its test", path: ["request", "reload", "skipsCanary"] },
 ];
 
 /** Returns the level of a build that has these features. */

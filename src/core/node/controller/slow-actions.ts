@@ -8,7 +8,7 @@
 
 import { isDrainingStop } from "../../cib/agent-traits.js";
 import { awaitsRestartResult, isTestedRestart } from "../../cib/health/restart-results.js";
-import type { OneShotRequest } from "../../cib/status.js";
+import { type OneShotRequest, pendingRequests } from "../../cib/status.js";
 import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { cause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
@@ -85,7 +85,7 @@ function isDraining(context: StepContext, action: Action): boolean {
 
 /** Returns the requests that the graph may still have to carry out. */
 export function unfinishedRequests(context: StepContext, { actions }: TransitionGraph): readonly OneShotRequest[] {
-  const requests = context.state.status.oneShotRequests;
+  const requests = pendingRequests(context.state.status);
   const testing = requests.filter((request) => awaitsTest(context, request));
   if (actions.length === 0 || requests.length === 0) return testing;
   const instances = tryView(currentSchedulerInput(context))?.observation.instances;

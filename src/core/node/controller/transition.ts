@@ -18,6 +18,7 @@ import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { fencerDeadline, nextRetryTime } from "../../fencing/fencer.js";
 import type { FencerState } from "../../fencing/fencer-state.js";
 import { hasEnabledDevice } from "../../fencing/plan.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
@@ -50,6 +51,7 @@ import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { endFailedDrains } from "./failed-drains.js";
 import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
 import { abortIfScoreIsMissing } from "./promotion-scores.js";
+import { remainderOf, requestChangedProxies } from "./restart-requests.js";
 import { publishRetries } from "./retries.js";
 import { cancelRevalidation, handleRevalidationResult, mayStartOutdated, startRevalidation } from "./revalidation.js";
 import { currentSchedulerInput, mayMissDeletedResource } from "./scheduler-input.js";
@@ -158,7 +160,7 @@ export function handleTransitionPlan(context: StepContext, correlationId: number
     discardedRuns: isOutdated ? discardedRuns + 1 : 0,
   });
   reportSchedulerError(context, plan.error);
-  if (isOutdated || reprobeResumedFailures(context, plan)) return false;
+  if (isOutdated || reprobeResumedFailures(context, plan) || requestChangedProxies(context, plan)) return false;
   const waitMs = lastSchedulerInput ? remainingDeadtimeMs(context, lastSchedulerInput) : 0;
   publishStartupWait(context, waitMs);
   if (waitMs <= 0) publishAddressHolders(context, plan.addressHolders);
@@ -341,9 +343,13 @@ function formatSummaryLine(line: SummaryLine): string {
 }
 
 /** Removes the one-shot requests for which a run found nothing to do. Returns false if there were none. */
-function clearOneShotRequests(context: StepContext, { graph }: TransitionPlan): boolean {
-  const oneShotRequests = unfinishedRequests(context, graph);
-  if (oneShotRequests.length === context.state.status.oneShotRequests.length) return false;
+function clearOneShotRequests(context: StepContext, plan: TransitionPlan): boolean {
+  const requests = context.state.status.oneShotRequests;
+  const unfinished = unfinishedRequests(context, plan.graph);
+  const oneShotRequests = requests.flatMap((each) =>
+    unfinished.includes(each) ? each : (remainderOf(each, plan) ?? []),
+  );
+  if (deepEqual(oneShotRequests, requests)) return false;
   changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests }], { kind: "nothing" });
   abortTransition(context, cause("requests-done", [], "pending move, restart and fence requests completed"));
   return true;

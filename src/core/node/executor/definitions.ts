@@ -8,6 +8,7 @@
  * Safety argument: docs/internals/changes.md, "Changes during an operation".
  */
 
+import { traitsOf } from "../../cib/agent-traits.js";
 import { isSameAgent, type Values } from "../../cib/configuration.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import { isProbe } from "../../cib/operations/operation-result.js";
@@ -137,12 +138,13 @@ export function trackIncomingMigrations(context: StepContext, changes: readonly 
 }
 
 /**
- * Returns a stop, a demote or the notification of a deleted resource with the definition of the start, and any other
- * operation unchanged. A resource that this node has not started gets the configured definition, or that of its probe if
+ * Returns a stop, a demote or the notification of a deleted resource with the definition of the start, a proxy's
+ * monitor with the files of the start, and any other operation unchanged. A resource that this node has not started gets the configured definition, or that of its probe if
  * it has been deleted or replaced.
  */
 export function withStartDefinition(state: NodeState, spec: OperationSpec): OperationSpec {
   const definition = definitionOf(state, spec.resource);
+  if (definition?.kind === "started" && spec.interval > 0) return withStartParameters(spec, definition.spec);
   if (!definition || !["stop", "demote", "notify"].includes(spec.operation)) return spec;
   const configured = findPrimitive(newestRevision(state), spec.resource);
   const isConfigured = configured !== undefined && isSameAgent(configured.agent, spec.agent);
@@ -150,6 +152,14 @@ export function withStartDefinition(state: NodeState, spec: OperationSpec): Oper
   const hasParameters = Object.keys(spec.params).some((name) => !isMeta(name));
   if (isConfigured && hasParameters && (spec.operation === "notify" || !mayHaveStarted(definition))) return spec;
   return withDefinition(isConfigured ? spec : withLastOptions(state, spec), definition.spec);
+}
+
+/** A proxy may wait for its turn to restart. With the new parameters, its monitor would look for another instance. */
+function withStartParameters(spec: OperationSpec, start: OperationSpec): OperationSpec {
+  const names = traitsOf(spec.agent).startParameters;
+  if (!names || !isSameAgent(spec.agent, start.agent)) return spec;
+  const started = filterNames(start.params, (name) => names.includes(name));
+  return { ...spec, params: { ...filterNames(spec.params, (name) => !names.includes(name)), ...started } };
 }
 
 /** Returns the operation of a deleted resource with its last `timeout` and `on-fail`. A DC of version 0.3 or earlier sends the defaults. */

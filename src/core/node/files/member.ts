@@ -81,12 +81,14 @@ function followUnloaded(context: StepContext): void {
 }
 
 function startNextJob(context: StepContext, files: ManagedFiles): void {
-  const { record, inspectAt, verdict, failure, hasEditsAside } = context.state.files;
+  const { record, inspectAt, verdict, failure, hasEditsAside, concluded } = context.state.files;
   if (context.state.files.idleWith) setFilesState(context, { idleWith: undefined });
   const { rollout } = files;
   const candidates = selectCandidates(context, rollout);
   const wanted = candidates ? withFiles(files.current, candidates.files) : files.current;
-  const isInspectionDue = hasEditsAside || inspectAt <= context.now.mono;
+  // The first inspection after a rollout deals with the edits that were pushed.
+  const ended = verdict && verdict.id !== rollout?.id && verdict.id !== concluded ? verdict.id : undefined;
+  const isInspectionDue = hasEditsAside || ended !== undefined || inspectAt <= context.now.mono;
   if (!record && isInspectionDue) {
     inspect(context, wanted, false);
     return;
@@ -102,8 +104,9 @@ function startNextJob(context: StepContext, files: ManagedFiles): void {
   // Old files that cannot be installed must not hold up the new ones, which may be the repair.
   if (!plan || !candidates) resumeSampling(context);
   if (isInspectionDue) inspect(context, wanted, !plan);
+  if (ended) setFilesState(context, { concluded: ended });
   // After a failed write, the report depends on what the inspection finds. A rollback ends only with the edits in place.
-  if (isInspectionDue && (failure || hasEditsAside)) return;
+  if (isInspectionDue && (failure || hasEditsAside || ended)) return;
   if (verdict && verdict.id !== rollout?.id) setFilesState(context, { verdict: undefined, installedAt: undefined });
   // The validator needs the other files too, so it waits for them while there is hope.
   const isCatchingUp = unstored !== undefined && context.state.files.contents.error === undefined;
@@ -136,8 +139,9 @@ function describeLosses(losses: readonly Loss[]): Pick<RolloutVerdict, "reason" 
 
 function inspect(context: StepContext, wanted: readonly ManagedFile[], isSettled: boolean): void {
   const files = wanted.map((file) => forNode(file, context.self));
+  const rollout = newestRevision(context.state).files?.rollout?.id;
   setFilesState(context, {
-    job: { kind: "inspect", correlationId: runTask(context, { kind: "inspect", files, isSettled }), files },
+    job: { kind: "inspect", correlationId: runTask(context, { kind: "inspect", files, isSettled, rollout }), files },
     hasEditsAside: false,
   });
 }
@@ -159,12 +163,14 @@ function validate(context: StepContext, { id, files }: Rollout): void {
   }
   // A resource that is stopped or in maintenance will start with these files later.
   const { targets } = computePlan(context, "eventually");
+  const { current } = newestRevision(context.state).files ?? NO_FILES;
   const operations = resourcesOf(files).flatMap((resource) => getOwn(targets, resource)?.spec ?? []);
   const correlationId = runTask(context, {
     kind: "validate",
     files: files.map((file) => forNode(file, context.self)),
     operations,
     scope: reloadScope(context, resourcesOf(files), files),
+    replaced: current.filter(({ path }) => findFile(files, path)).map((file) => forNode(file, context.self)),
   });
   setFilesState(context, { job: { kind: "validate", correlationId, rollout: id } });
 }
@@ -291,7 +297,8 @@ function continueInstallation(context: StepContext, installation: Installation):
 function onReloadEnded(context: StepContext, { resource, request, error = "" }: Reload): void {
   const { job, staleResource } = context.state.files;
   if (!error && staleResource?.resource === resource) setFilesState(context, { staleResource: undefined });
-  if (request) context.send([request.view.node], { kind: "reloaded", ...request, error });
+  if (request && (error || !request.isTested))
+    context.send([request.view.node], { kind: "reloaded", view: request.view, id: request.id, error });
   if (request || job?.kind !== "reload") return;
   const { rollout } = job.installation;
   if (error && rollout) {

@@ -4,6 +4,7 @@ import { beginRollout, findReloadTarget, unregisterFiles } from "../../cib/files
 import { type ManagedFiles, NO_FILES } from "../../cib/files/managed-files.js";
 import { MAX_RENEWAL_COMMAND_LENGTH, withRefusedRenewal } from "../../cib/files/refused-renewals.js";
 import { memberNames } from "../../membership/view.js";
+import { at } from "../../model/collections.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
@@ -54,7 +55,7 @@ function applyRequest(context: StepContext, request: FileRequest, author: string
 export function reloadResource(
   context: StepContext,
   client: RequestOrigin,
-  { resource: id, node }: RequestOf<"reload">,
+  { resource: id, node, skipsCanary }: RequestOf<"reload">,
 ): Refusal | undefined {
   const { revision } = context.dc.replication;
   const { view } = context.dc;
@@ -69,33 +70,44 @@ export function reloadResource(
     return { code: "failed", message: `${id} is not running on ${node ?? "any online node"}: nothing was reloaded` };
   if (reloadRequests.length >= MAX_RELOAD_REQUESTS)
     return { code: "conflict", message: "too many reloads are in progress: try again later" };
-  continueReload(context, { id: context.allocateCorrelationId(), client, resource, nodes, done: 0 });
+  const request = { id: context.allocateCorrelationId(), client, resource, nodes, done: 0, isTested: !skipsCanary };
+  setFilesDcState(context, { reloadRequests: [...reloadRequests, request] });
+  // Commands overlap when a hook runs on every node. They take turns, because each would disturb the other's test.
+  if (!reloadRequests.some((each) => each.resource === resource)) askNextNode(context, request);
   return undefined;
 }
 
-function continueReload(context: StepContext, request: ReloadRequest): void {
-  const { id, client, resource, nodes, done } = request;
-  const next = nodes[done];
-  if (next === undefined) {
-    replyToClient(context, client, { kind: "done", message: `Reloaded ${resource} on ${nodes.join(", ")}` });
-    return;
-  }
-  setFilesDcState(context, { reloadRequests: [...context.dc.files.reloadRequests, request] });
-  context.send([next], { kind: "reload", view: context.dc.view.id, id, resource });
+function askNextNode(context: StepContext, { id, resource, nodes, done, isTested }: ReloadRequest): void {
+  context.send([at(nodes, done)], {
+    kind: "reload",
+    view: context.dc.view.id,
+    id,
+    resource,
+    ...(isTested && { isTested }),
+  });
 }
 
 export function handleReloaded(context: StepContext, from: NodeName, id: number, error: string): void {
   const { reloadRequests } = context.dc.files;
   const request = reloadRequests.find((each) => each.id === id && each.nodes[each.done] === from);
   if (!request) return;
-  setFilesDcState(context, { reloadRequests: reloadRequests.filter((each) => each !== request) });
-  const { client, nodes, done } = request;
-  if (!error) {
-    continueReload(context, { ...request, done: done + 1 });
-    return;
-  }
+  const { client, resource, nodes, done } = request;
+  const goesOn = !error && done + 1 < nodes.length;
+  const remaining = reloadRequests.flatMap((each) =>
+    each !== request ? each : goesOn ? { ...each, done: done + 1 } : [],
+  );
+  setFilesDcState(context, { reloadRequests: remaining });
+  const next = remaining.find((each) => each.resource === resource);
+  if (next) askNextNode(context, next);
+  if (goesOn) return;
   const list = (label: string, names: readonly NodeName[]) =>
     names.length > 0 ? `; ${label} ${names.join(", ")}` : "";
   const others = list("already reloaded on", nodes.slice(0, done)) + list("not attempted on", nodes.slice(done + 1));
-  replyToClient(context, client, { kind: "refused", code: "failed", message: `on ${from}, ${error}${others}` });
+  replyToClient(
+    context,
+    client,
+    error
+      ? { kind: "refused", code: "failed", message: `on ${from}, ${error}${others}` }
+      : { kind: "done", message: `Reloaded ${resource} on ${nodes.join(", ")}` },
+  );
 }

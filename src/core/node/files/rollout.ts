@@ -49,6 +49,7 @@ const STEP_TIMEOUT_MS: Millis = 180_000;
 const SETTLE_TIMEOUT_MS: Millis = 60_000;
 /** How long after a change of membership a commit waits for an address to fail over, or for its daemon to restart. */
 const HOLDER_TIMEOUT_MS: Millis = 30_000;
+const VALIDATION_GRACE_MS: Millis = 5000;
 /** The time that a new DC gives the members' journals to arrive. */
 const JOURNAL_SYNC_MS: Millis = 2000;
 
@@ -89,10 +90,17 @@ function findFailure(context: StepContext, files: ManagedFiles, { id }: Rollout)
   for (const node of rolloutMembers(files, context.state.status)) {
     const verdict = context.state.status.nodes[node]?.conditions?.files?.rollout;
     if (verdict?.id !== id || verdict.state === "valid" || verdict.state === "testing") continue;
+    if (verdict.state === "invalid" && awaitsValidations(context, files, id)) continue;
     const step = { invalid: "validation failed: ", failed: "", harmful: "with the new files, " }[verdict.state];
     return fail(context, id, verdict.state, [node], `on ${node}, ${step}${verdict.reason}`);
   }
   return undefined;
+}
+
+/** A node sets a pushed edit aside when it validates, so a rejection gives the others a moment for that. */
+function awaitsValidations({ state, dc, now }: StepContext, files: ManagedFiles, id: string): boolean {
+  const isRecent = now.mono < (dc.files.rolloutWait?.since ?? 0) + VALIDATION_GRACE_MS;
+  return isRecent && rolloutProgress(files, state.status, id)?.phase === "validating";
 }
 
 /** Remembers the failure, because the node that reported it may leave before it is written. */

@@ -36,6 +36,8 @@ export interface FilesSlice {
   readonly inspectAt: number;
   /** The last write has set edits aside, so an inspection must follow its reloads. */
   readonly hasEditsAside: boolean;
+  /** The last rollout after whose end an inspection has begun. */
+  readonly concluded: string | undefined;
   /** This node's attributes when they were last examined for unloaded files. */
   readonly seenAttributes: Values;
   /** The last inspection or write failed. A write of the same `record` is not repeated before `retryAt` (monotonic). */
@@ -137,8 +139,8 @@ export interface Installation {
 
 export interface Reload {
   readonly resource: ResourceId;
-  /** The DC's message. Absent if the reload is part of an installation. */
-  readonly request?: { readonly view: ViewId; readonly id: number };
+  /** The DC's message. Absent if the reload is part of an installation. If `isTested`, the test reports a success. */
+  readonly request?: { readonly view: ViewId; readonly id: number; readonly isTested?: true };
   /** The instances that have been dealt with. */
   readonly done: readonly ResourceId[];
   readonly running?: {
@@ -157,6 +159,7 @@ export interface FilesDcSlice {
   readonly rolloutWait: RolloutWait | undefined;
   /** The results that the journal is known to have, and the monotonic time at which this DC first examined them. */
   readonly journaledResults: { readonly results?: ManagedFiles["results"]; readonly since: number } | undefined;
+  /** Only the first for each resource is in progress. */
   readonly reloadRequests: readonly ReloadRequest[];
   /** The requests that wait for the members in `waitingFor` to store their contents. */
   readonly distributions: readonly {
@@ -184,6 +187,8 @@ export interface ReloadRequest {
   /** In order. The first `done` have finished, and the next is reloading. */
   readonly nodes: readonly NodeName[];
   readonly done: number;
+  /** Each node compares what it serves before and after its reload. */
+  readonly isTested: boolean;
 }
 
 export const INITIAL_FILES_STATE: FilesSlice = {
@@ -206,6 +211,7 @@ export const INITIAL_FILES_STATE: FilesSlice = {
   drift: {},
   inspectAt: Number.NEGATIVE_INFINITY,
   hasEditsAside: false,
+  concluded: undefined,
   seenAttributes: {},
   failure: undefined,
   staleResource: undefined,

@@ -7,7 +7,7 @@ import { handleChunks, handleContentTaskResult, handleDemand, hasContentWork, no
 import { announceCommittedFiles } from "./distribution.js";
 import { handleFileTaskResult, inspectFilesNow, updateFiles } from "./member.js";
 import { markOutdatedNodes } from "./outdated-nodes.js";
-import { handleReloadResult, queueReload } from "./reload.js";
+import { handleReloadResult } from "./reload.js";
 import { handleFileReport } from "./report.js";
 import { handleReloaded } from "./requests.js";
 import { advanceRollout } from "./rollout.js";
@@ -39,7 +39,6 @@ export const FILES = {
       serve(context, { kind: "relayed", view, client: { node, id } }, { kind: "read", path }),
     "obtain-contents": handleDemand,
     "files-committed": noteCommitted,
-    reload: (context, { resource, view, id }) => queueReload(context, resource, { view, id }),
   },
   messagesToDc: {
     "file-report": (context, { report }, from) => handleFileReport(context, from.node, report),

@@ -1,6 +1,6 @@
 /** Stores move, restart and fence requests in the status, where they stay until the scheduler has carried them out. */
 
-import type { OneShotRequest } from "../../cib/status.js";
+import { type OneShotRequest, withRestartRequest } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { cause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
@@ -16,8 +16,12 @@ export function addOneShotRequest(
   message: string,
   extraChanges: readonly StatusChange[] = [],
 ): void {
-  const others = context.state.status.oneShotRequests.filter((other) => !hasSameTarget(other, request));
-  changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests: [...others, request] }, ...extraChanges], {
+  const earlier = context.state.status.oneShotRequests;
+  const oneShotRequests =
+    request.kind === "restart"
+      ? withRestartRequest(earlier, request)
+      : [...earlier.filter((other) => !hasSameTarget(other, request)), request];
+  changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests }, ...extraChanges], {
     kind: "reply",
     to: client,
     message,

@@ -4,7 +4,7 @@ import { allResources } from "../../cib/configuration.js";
 import { forgettingChanges } from "../../cib/operations/migrations.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { dropRetriedFailures } from "../../cib/operations/retried-failures.js";
-import { lastFailureKey, type NodeStatus, type OperationRecord } from "../../cib/status.js";
+import { lastFailureKey, type OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../../model/names.js";
@@ -13,9 +13,10 @@ import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { checkedView, tryView } from "../../scheduler/checked-view.js";
+import { planRestartRequest } from "../../scheduler/compile/changed-proxies.js";
 import { compile } from "../../scheduler/compile/compile.js";
 import { belongsTo } from "../../scheduler/compile/policy.js";
-import { instanceViews } from "../../scheduler/current.js";
+import { type ClusterView, instanceViews } from "../../scheduler/current.js";
 import { holdersOf, type OneShotMove, resolveMove } from "../../scheduler/move-request.js";
 import type { ObservedInstance } from "../../scheduler/observe/observation.js";
 import { describeSuspension } from "../../scheduler/suspension.js";
@@ -98,19 +99,17 @@ export function restartResource(
 ): Refusal | undefined {
   const exists = allResources(context.dc.replication.revision.configuration).some((resource) => resource.id === id);
   if (!exists) return resourceNotFound(id);
-  const obstacle = findRestartObstacle(context, id);
+  const view = checkedView(currentSchedulerInput(context));
+  const obstacle = findRestartObstacle(view, id);
   if (obstacle) return obstacle;
-  const nodes = sortedKeys(context.state.status.nodes);
-  const lastCallIds = Object.fromEntries(nodes.map((node) => [node, lastCallId(context.state.status.nodes[node])]));
   const test = skipsCanary ? undefined : planRequestTest(context, id);
-  const request = { kind: "restart", resource: id, after: lastCallIds, ...(test && { test }) } as const;
+  const request = { ...planRestartRequest(view, id), ...(test && { test }) };
   addOneShotRequest(context, client, request, `${id} will be restarted`);
   return undefined;
 }
 
 /** Returns a refusal if the scheduler would skip an instance, or could not start it again. */
-function findRestartObstacle(context: StepContext, id: ResourceId): Refusal | undefined {
-  const view = checkedView(currentSchedulerInput(context));
+function findRestartObstacle(view: ClusterView, id: ResourceId): Refusal | undefined {
   const suspension = describeSuspension(view, id);
   if (suspension) return { code: "unsafe", message: `cannot restart ${id}: ${suspension}` };
   if (view.input.quorate) return undefined;
@@ -120,10 +119,6 @@ function findRestartObstacle(context: StepContext, id: ResourceId): Refusal | un
   )
     ? { code: "no-quorum", message: `cannot restart ${id}: this partition has no quorum; see \`crm status\`` }
     : undefined;
-}
-
-function lastCallId(status: NodeStatus | undefined): number {
-  return Math.max(0, ...Object.values(status?.operations ?? {}).map((record) => record.callId));
 }
 
 export function clearResourceHistory(

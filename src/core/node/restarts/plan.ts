@@ -5,10 +5,13 @@ import { allResources, type Configuration, descendantsOf, primitivesOf } from ".
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import type { RestartRequest } from "../../cib/status.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
+import { cause } from "../../model/trace.js";
 import { findServices } from "../../scheduler/services.js";
 import { idleView } from "../context/idle-view.js";
 import { newestRevision } from "../context/queries.js";
 import type { Context } from "../context/step-context.js";
+import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./state.js";
 
 /** Returns the ID of the clone that is or contains the resource, or undefined if there is none. */
 export function findClone({ resources }: Configuration, id: ResourceId): ResourceId | undefined {
@@ -47,4 +50,17 @@ export function planRequestTest(context: Context, id: ResourceId): RestartReques
   if (tested.length === 0) return undefined;
   const incarnations = Object.fromEntries(tested.map(([node, { incarnation }]) => [node, incarnation]));
   return { id: context.now.wall, clone, resources, incarnations };
+}
+
+/** Adds the tests to the requests that the controller has stored for changed parameters. */
+export function addTests(context: StepContext): void {
+  const requests = context.state.status.oneShotRequests;
+  const oneShotRequests = requests.map((request) => {
+    if (request.kind !== "restart" || request.change !== "running" || request.test) return request;
+    const test = planRequestTest(context, request.resource);
+    return test ? { ...request, test } : request;
+  });
+  if (oneShotRequests.every((request, index) => request === requests[index])) return;
+  changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests }], { kind: "nothing" });
+  context.abortTransition(cause("restart-test", [], "a restart has got its test"));
 }

@@ -1,26 +1,21 @@
-/** Follows the restart requests in the status, takes the samples of their tests, and derives the results to report. */
+/** Follows the restart requests in the status and the DC's reloads, takes the samples of their tests, and derives the results to report. */
 
 import { nextSurvey } from "../../canary/canary.js";
-import {
-  advanceRestartTest,
-  afterRestart,
-  beginRestartTest,
-  type RestartTest,
-  samplePauseMs,
-} from "../../canary/restart-test.js";
+import { advanceRestartTest, afterRestart, beginRestartTest, type RestartTest } from "../../canary/restart-test.js";
 import { takeSample } from "../../canary/sample.js";
 import type { RestartResult } from "../../cib/health/conditions.js";
 import { awaitsOwnCheck } from "../../cib/health/node-faults.js";
 import { hasRestarted, isTestedRestart, type TestedRestart } from "../../cib/health/restart-results.js";
-import { NEW_NODE_STATUS } from "../../cib/status.js";
+import { NEW_NODE_STATUS, pendingRequests } from "../../cib/status.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
-import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import { EMPTY_SURVEY } from "../../survey/survey.js";
 import { newestRevision } from "../context/queries.js";
-import { activeInstances } from "../files/reload.js";
 import { findClone, planOn } from "./plan.js";
+import { beginReload, followReload } from "./reloads.js";
+import { isActive, isHolder, newRun, unprovenTest, withTest } from "./run.js";
 import type { NodeState, Run, StepContext } from "./state.js";
 import { setRestartsState } from "./writer.js";
 
@@ -34,10 +29,11 @@ export function updateRuns(context: StepContext): void {
   const { status, restarts } = context.state;
   if (restarts.runs.length === 0 && status.oneShotRequests.length === 0) return;
   const { configuration } = newestRevision(context.state);
-  const requests = status.oneShotRequests.filter((each) => each.kind === "restart");
+  const requests = pendingRequests(status).filter((each) => each.kind === "restart");
   const clones = [...restarts.runs, ...requests.flatMap(({ test }) => test ?? [])].map(({ clone }) => clone);
   const runs = [...new Set(clones)].flatMap((clone) => {
     const run = restarts.runs.find((each) => each.clone === clone);
+    if (run?.reload?.request) return followReload(context, run);
     const request = requests.find(({ resource }) => findClone(configuration, resource) === clone);
     if (!request) return (run && outlastRequest(context, run)) ?? [];
     // A restart without a test accepts what the node has lost.
@@ -51,15 +47,14 @@ export function updateRuns(context: StepContext): void {
   );
 }
 
-/** Returns a new run. A node that has not passed keeps its baseline, or a second request would take the damage for normal. */
 function beginRun(
   context: StepContext,
   { test: { id, clone, resources } }: TestedRestart,
   earlier: Run | undefined,
 ): Run {
-  const run: Run = { clone, id, test: undefined, sampling: { kind: "waiting", dueAt: Infinity }, expiresAt: Infinity };
-  if (earlier?.test && earlier.test.stage !== "baseline" && earlier.test.stage !== "passed")
-    return withTest(context, run, { ...earlier.test, stage: "ready" });
+  const run = newRun(clone, id);
+  const unproven = unprovenTest(earlier);
+  if (unproven) return withTest(context, run, unproven);
   const plan = planOn(context, context.self, resources);
   return plan ? withTest(context, run, beginRestartTest(plan, context.now.mono)) : run;
 }
@@ -93,19 +88,6 @@ function outlastRequest(context: StepContext, run: Run): Run | undefined {
   return test.loss === undefined ? undefined : withTest(context, kept, { ...test, stage: "worse", since: now.mono });
 }
 
-/** Returns the run with a new state of its test. A survey that is in flight no longer counts. */
-function withTest({ now }: StepContext, run: Run, test: RestartTest): Run {
-  return { ...run, test, sampling: { kind: "waiting", dueAt: now.mono + samplePauseMs(test) } };
-}
-
-function isActive(state: NodeState, resource: ResourceId): boolean {
-  return activeInstances(state, resource).length > 0;
-}
-
-function isHolder(state: NodeState, { canary }: RestartTest): boolean {
-  return canary.plan.addressResources.some((id) => isActive(state, id));
-}
-
 function startDueSurvey(context: StepContext, run: Run): Run {
   const { test, sampling } = run;
   if (!test || sampling.kind !== "waiting" || context.now.mono < sampling.dueAt) return run;
@@ -114,26 +96,31 @@ function startDueSurvey(context: StepContext, run: Run): Run {
   return { ...run, sampling: { kind: "surveying", correlationId } };
 }
 
+export function handleReload(context: StepContext, message: MessageOf<"reload">): void {
+  setRuns(context, beginReload(context, message));
+}
+
 export function handleSurvey(context: StepContext, correlationId: number, survey = EMPTY_SURVEY): void {
   const { state, self, now } = context;
   const runs = state.restarts.runs.map((run) => {
-    const { clone, test: before, sampling } = run;
+    const { test: before, sampling } = run;
     if (!before || sampling.kind !== "surveying" || sampling.correlationId !== correlationId) return run;
     const node = state.status.nodes[self] ?? NEW_NODE_STATUS;
     const sample = takeSample(before.canary.plan, survey, newestRevision(state).configuration, node, now.wall);
     const test = advanceRestartTest(before, { sample, node, isHolder: isHolder(state, before) }, now.mono);
-    if (test.stage !== before.stage) logResult(context, clone, test);
+    if (test.stage !== before.stage) logResult(context, run, test);
     return withTest(context, run, test);
   });
   setRuns(context, runs);
 }
 
-function logResult(context: StepContext, clone: ResourceId, { stage, loss }: RestartTest): void {
+function logResult(context: StepContext, { clone, reload }: Run, { stage, loss }: RestartTest): void {
   const fields = { resource: clone, result: stage };
+  const action = reload ? "reload" : "restart";
   if (stage === "passed")
-    context.trace("info", "operation.restart-tested", fields, `${clone} serves all that it did before its restart`);
+    context.trace("info", "operation.restart-tested", fields, `${clone} serves all that it did before its ${action}`);
   if (stage === "worse")
-    context.trace("warn", "operation.restart-tested", fields, `${clone} is worse after its restart: ${loss}`);
+    context.trace("warn", "operation.restart-tested", fields, `${clone} is worse after its ${action}: ${loss}`);
 }
 
 function setRuns(context: StepContext, runs: readonly Run[]): void {
@@ -144,13 +131,19 @@ function setRuns(context: StepContext, runs: readonly Run[]): void {
 }
 
 /** Returns the run's result, or none while the node takes its baseline. */
-function resultsOf({ id, test }: Run): RestartResult[] {
+function resultsOf({ id, test, reload }: Run): RestartResult[] {
   if (!test) return [{ test: id, state: "passed" }];
   const { stage, loss, canary } = test;
   if (stage === "baseline") return [];
   const skippedTests = canary.phase.kind === "passed" ? canary.phase.skippedTests : [];
   return [
-    { test: id, state: stage, ...(loss !== undefined && { loss }), ...(skippedTests.length > 0 && { skippedTests }) },
+    {
+      test: id,
+      state: stage,
+      ...(reload && { isReload: true }),
+      ...(loss !== undefined && { loss }),
+      ...(skippedTests.length > 0 && { skippedTests }),
+    },
   ];
 }
 

@@ -1,8 +1,9 @@
-/** State of this node's tests in rolling restarts. All times are monotonic. */
+/** State of this node's tests in rolling restarts and reloads. All times are monotonic. */
 
 import type { RestartTest } from "../../canary/restart-test.js";
 import type { RestartResults } from "../../cib/health/conditions.js";
 import type { ResourceId } from "../../model/names.js";
+import type { ViewId } from "../../model/view-id.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Files } from "../files/state.js";
@@ -12,9 +13,16 @@ export type NodeState = Files & Slice<"restarts", RestartsSlice>;
 export type StepContext = Context<NodeState>;
 
 export interface Run {
+  /** For the reload of a resource that is not cloned, its own id. */
   readonly clone: ResourceId;
-  /** The `test.id` of the request. */
+  /** The `test.id` of the request, or the time of the reload. */
   readonly id: number;
+  /** Present if the test concerns a reload. `request` is the DC's message, until the node has answered it. */
+  readonly reload?: {
+    readonly resource: ResourceId;
+    readonly request: { readonly view: ViewId; readonly id: number } | undefined;
+    readonly hasBegun: boolean;
+  };
   /** Undefined if this node has found nothing to measure. */
   readonly test: RestartTest | undefined;
   /** `dueAt` is Infinity while the test needs no sample. */

@@ -1,7 +1,8 @@
-/** Compares what this node serves before and after its turn in a rolling restart. See docs/internals/service-health.md. */
+/** Compares what this node serves before and after its turn in a rolling restart or reload. See docs/internals/service-health.md. */
 
 import type { Subsystem } from "../context/subsystem.js";
-import { handleSurvey, restartsDeadline, updateRuns } from "./runs.js";
+import { addTests } from "./plan.js";
+import { handleReload, handleSurvey, restartsDeadline, updateRuns } from "./runs.js";
 import { INITIAL_RESTARTS_STATE, type NodeState } from "./state.js";
 
 export const RESTARTS = {
@@ -11,6 +12,12 @@ export const RESTARTS = {
   inputs: {
     "servers-surveyed": (context, { correlationId, survey }) => handleSurvey(context, correlationId, survey),
   },
-  reconcile: updateRuns,
+  messagesFromDc: { reload: handleReload },
+  reconcile(context) {
+    if (context.state.dc?.phase === "ready") addTests(context);
+    updateRuns(context);
+  },
+  // A reload ends in the `finish` of the files.
+  finish: updateRuns,
   deadline: restartsDeadline,
 } as const satisfies Subsystem<NodeState>;

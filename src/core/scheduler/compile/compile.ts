@@ -7,6 +7,7 @@ import type { Settings } from "../resolve/settings.js";
 import type { Capacity } from "../solve/problem.js";
 import { withAwaitedScores } from "./awaited-scores.js";
 import { Candidates } from "./candidates.js";
+import { changedProxies } from "./changed-proxies.js";
 import { cloneLimits, cloneScope, groupOrders, groupRelations } from "./collectives.js";
 import { compileColocations } from "./colocations.js";
 import { type CompileContext, groupIn, instanceIndexes, instancesIn, leadsGroup } from "./context.js";
@@ -77,6 +78,7 @@ export function compile(
     problem: { nodeCount: settings.nodes.length, variables: candidates.variables(), relations, strategy },
     orders: [...orders, ...compileDeletedOrders(context)],
     served,
+    changedProxies: changedProxies(context),
     recheckAt: expiries.length > 0 ? Math.min(...expiries) : undefined,
     serializations: ordering.serializations,
     clones: [...clones.map((clone) => cloneScope(context, clone)), ...deletedCloneScopes(context)],

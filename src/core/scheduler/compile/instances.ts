@@ -78,7 +78,7 @@ export function compileInstances(context: CompileContext, tickets: TicketRestric
 /** Returns why the instance must restart even if it stays where it is. */
 function findRestartReason(context: CompileContext, instance: ObservedInstance): InstancePolicy["restart"] {
   if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
-  return requestedRestarts(context).has(instance) ? "requested" : undefined;
+  return requestedRestarts(context).get(instance);
 }
 
 /** Picks one of several nodes: the target of a partial migration, or a healthy node where the cluster last started it. */

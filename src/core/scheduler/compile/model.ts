@@ -3,12 +3,14 @@
  *
  * Nodes and instances are array indexes. `observation.instances`, `instances` and `problem.variables` are parallel.
  */
+
 import type { OrderAction } from "../../cib/configuration.js";
 import type { ResourceId } from "../../model/names.js";
 import type { ScheduleInput } from "../input.js";
 import type { Observation, ObservedInstance } from "../observe/observation.js";
 import type { CloneSettings, Settings } from "../resolve/settings.js";
 import type { Problem } from "../solve/problem.js";
+import type { ChangedProxy } from "./changed-proxies.js";
 import type { Source, Term } from "./source.js";
 
 export type { Source, Term };
@@ -24,6 +26,7 @@ export interface Model {
   readonly serializations: readonly Serialization[];
   readonly clones: readonly CloneScope[];
   readonly served: readonly ServedAddress[];
+  readonly changedProxies: readonly ChangedProxy[];
   /** The earliest wall-clock time (ms) at which a score expires. */
   readonly recheckAt: number | undefined;
   /** Returns the instances of a primitive, group or clone. Empty for an unknown id. */
@@ -49,7 +52,7 @@ export interface InstancePolicy {
    * Why the instance is stopped on every node before it runs again. An instance that is active on several nodes and
    * has no such reason is stopped only where it is not placed (`multiple-active=stop_unexpected`).
    */
-  readonly restart: "requested" | "multiple-active" | undefined;
+  readonly restart: "requested" | "parameters-changed" | "multiple-active" | undefined;
   /** The nodes on which `resource-discovery` forbids a probe. */
   readonly undiscovered: ReadonlySet<number>;
 }

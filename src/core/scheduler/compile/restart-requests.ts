@@ -1,5 +1,6 @@
 /**
- * Selects the instances that a restart request (`crm resource restart`) restarts in this transition.
+ * Selects the instances that a restart request restarts in this transition. `crm resource restart` makes such a request,
+ * and so does a change of a proxy's parameters (changed-proxies.ts).
  *
  * Quorate rule: a clone restarts on one node at a time, and last where it is promoted or an address is active. The
  * progress is read from the operation history, so a new DC continues where the previous one stopped.
@@ -11,26 +12,38 @@
 
 import { implementsLease } from "../../cib/agent-traits.js";
 import { isTestedRestart, mayRestartOn } from "../../cib/health/restart-results.js";
-import type { RestartRequest } from "../../cib/status.js";
+import { type RestartRequest, withRestartRequest } from "../../cib/status.js";
 import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { ObservedInstance } from "../observe/observation.js";
+import { awaitsItsTurn, changedProxies } from "./changed-proxies.js";
 import { type CompileContext, instancesIn, isActiveOn, isPromoted, isRunning } from "./context.js";
 import { lastCallId, lastStartCallId } from "./history.js";
 import { belongsTo, findFixedReason } from "./policy.js";
 
+/** Returns the instances to restart, each with the reason. */
 export const requestedRestarts = memoize(
-  (context: CompileContext): ReadonlySet<ObservedInstance> =>
-    new Set(
-      context.input.status.oneShotRequests.flatMap((each) => (each.kind === "restart" ? dueNow(context, each) : [])),
-    ),
+  (context: CompileContext): ReadonlyMap<ObservedInstance, "requested" | "parameters-changed"> => {
+    const added = changedProxies(context).flatMap(({ newRequest }) => newRequest ?? []);
+    const requests = added.reduce(withRestartRequest, context.input.status.oneShotRequests);
+    return new Map(
+      requests.flatMap((request) => {
+        if (request.kind !== "restart" || request.change === "halted") return [];
+        return dueNow(context, request).map(
+          (each) => [each, request.change ? "parameters-changed" : "requested"] as const,
+        );
+      }),
+    );
+  },
 );
 
 function dueNow(context: CompileContext, request: RestartRequest): ObservedInstance[] {
   const { instances, nodes } = context.observation;
   const callIdAtRequest = (node: number) => request.after[nodes[node]?.name ?? ""] ?? Number.NaN;
   const awaitsRestartOn = (instance: ObservedInstance, node: number) =>
-    isActiveOn(instance, node) && lastStartCallId(context, instance, node) <= callIdAtRequest(node);
+    request.change
+      ? instance.active.some((each) => each.node === node && awaitsItsTurn(instance, each))
+      : isActiveOn(instance, node) && lastStartCallId(context, instance, node) <= callIdAtRequest(node);
   const waiting = instances.filter(
     (each) => belongsTo(each, request.resource) && nodes.some(({ index }) => awaitsRestartOn(each, index)),
   );

@@ -24,6 +24,7 @@ import type { InstanceOrder, ServedAddress } from "./model.js";
 import { withPenalties } from "./penalties.js";
 import { termsOn } from "./preference.js";
 import { deliveringNode } from "./providers.js";
+import { requestedRestarts } from "./restart-requests.js";
 import type { ReplicaProblem, Source } from "./source.js";
 
 /** The hold-down time after a replica's first failure. It doubles with the fail count. */
@@ -90,7 +91,7 @@ function nodesToAvoid(
     const server = servers.find((each) => each.node === node);
     if (!available || !server) return [];
     const managed = members.filter((each) => each.node === node && !at(instances, each.index).fixed);
-    const restarting = managed.find(({ index }) => at(instances, index).restart === "requested");
+    const restarting = managed.find((each) => requestedRestarts(context).has(each));
     const problem = findProblem(server, managed, restarting, context.settings.now);
     const isMoveTarget = termsOn(at(instances, address.index).preferences, node, false).some(
       ({ source, score }) => source.kind === "move" && score > 0,

@@ -3,6 +3,7 @@
 import { traitsOf } from "../../cib/agent-traits.js";
 import { hasResumableStop } from "../../handover/resumable-stop.js";
 import { at } from "../../model/collections.js";
+import { awaitsItsTurn } from "../compile/changed-proxies.js";
 import type { Model } from "../compile/model.js";
 import type { Activity, ObservedInstance } from "../observe/observation.js";
 import type { NodeAndRole } from "../solve/problem.js";
@@ -124,7 +125,7 @@ function restartCause(
   // A promotion elsewhere, or a resource that needs the promotion here, must have steps to wait for.
   if (onTarget.pending === "stop" && (onTarget.role === "Promoted" || target?.promoted)) return PLACEMENT;
   if (onTarget.pending === "stop" && isAwaitedByDeletedOrder(model, instance)) return PLACEMENT;
-  if (onTarget.drift === "restart") return { kind: "parameters-changed" };
+  if (onTarget.drift === "restart" && !awaitsItsTurn(instance, onTarget)) return { kind: "parameters-changed" };
   const { node } = onTarget;
   if (!instance.resource.isFenceDevice && needsUnfencing(model, instance, node)) return { kind: "unfencing", node };
   return demands.restart;

@@ -6,6 +6,7 @@ import type { LoadState, UnloadedChange } from "../../../../src/core/cib/files/u
 import type { InstallationPurpose } from "../../../../src/core/protocol/file-tasks.js";
 import { FileTasks } from "../../../../src/daemon/files/file-tasks.js";
 import { chunkOf } from "../../../../src/formats/managed-files/content.js";
+import { rejectedCopyPath } from "../../../../src/formats/managed-files/rejected-edits.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 import { managedFile } from "./local-file.js";
 
@@ -48,11 +49,23 @@ async function setUp(context: TestContext) {
     restart() {
       tasks = open();
     },
-    validate: async () =>
-      (await tasks.run({ kind: "validate", files: [candidate], operations: [], scope })).error ?? "",
+    /** Without `replaced`, the rollout registers `map`. */
+    validate: async (replaced = [old]) =>
+      (await tasks.run({ kind: "validate", files: [candidate], operations: [], scope, replaced })).error ?? "",
     write: (purpose: InstallationPurpose, fields = {}) =>
       tasks.run({ ...task, files: [purpose.kind === "undo" ? old : candidate], reload: { scope, purpose }, ...fields }),
-    inspect: (isSettled = true) => tasks.run({ kind: "inspect", files: [cfg, old], isSettled }),
+    inspect: (isSettled = true, fields = {}) => tasks.run({ kind: "inspect", files: [cfg, old], isSettled, ...fields }),
+    cfg,
+    candidate,
+    /** Returns the rejected edit of `map`, or undefined. */
+    rejected() {
+      const copy = rejectedCopyPath(own, at("map"));
+      return existsSync(copy) ? readFileSync(copy, "utf8") : undefined;
+    },
+    replaced: () =>
+      readdirSync(join(own, "files/replaced", at("map"))).map((name) =>
+        readFileSync(join(own, "files/replaced", at("map"), name), "utf8"),
+      ),
     commit: () => tasks.run({ kind: "sweep", committed: [cfg, candidate] }),
     countSaved: () => readdirSync(join(own, "files/edits")).length,
   };
@@ -103,16 +116,16 @@ test("a changed unmanaged file rejects a rollout and is kept out of a catch-up, 
   assert.equal(read("site"), "draft");
 });
 
-test("a pushed edit returns once its rollback is loaded, and a commit erases its copy", async (context) => {
+test("an edit that a rollout has overwritten returns once the rollback is loaded, and a commit erases its copy", async (context) => {
   const { edit, read, write, inspect, restart, commit, countSaved } = await setUp(context);
-  edit("map", "new");
+  edit("map", "draft");
   await write(CANDIDATES);
   restart();
   await write({ kind: "undo" });
   await inspect(false);
   assert.equal(read("map"), "old");
   await inspect();
-  assert.equal(read("map"), "new");
+  assert.equal(read("map"), "draft");
   await write(CANDIDATES);
   assert.equal(countSaved(), 1);
   await commit();
@@ -131,15 +144,70 @@ test("an edit that is saved during a rollout outlasts its commit", async (contex
   assert.equal(read("map"), "newer");
 });
 
-test("a failed registration of an edited file returns to what the proxy had loaded", async (context) => {
-  const { at, edit, read, write, inspect } = await setUp(context);
+test("a pushed edit leaves its file at the validation, and only a commit brings it back", async (context) => {
+  const { edit, read, validate, write, inspect, restart, rejected, cfg, candidate } = await setUp(context);
+  edit("map", "new");
+  await validate();
+  assert.deepEqual([read("map"), rejected()], ["old", "new"]);
+  await write(CANDIDATES);
+  restart();
+  await write({ kind: "undo" });
+  await inspect();
+  assert.deepEqual([read("map"), rejected()], ["old", "new"]);
+  await write(CANDIDATES);
+  await inspect(true, { files: [cfg, candidate] });
+  assert.deepEqual([read("map"), rejected()], ["new", undefined]);
+});
+
+test("a pushed edit that may be in service stays until its rollout has failed", async (context) => {
+  const { edit, read, validate, inspect, rejected, proxy } = await setUp(context);
+  edit("map", "new");
+  proxy.state = { kind: "unknown" };
+  await validate();
+  await inspect(true, { rollout: "second" });
+  assert.equal(read("map"), "new");
+  await inspect();
+  assert.deepEqual([read("map"), rejected()], ["old", "new"]);
+  edit("map", "new");
+  await inspect();
+  assert.equal(read("map"), "new", "the administrator has put it back");
+});
+
+test("an edit that the proxy had loaded leaves only if the rollback has replaced it", async (context) => {
+  const { at, edit, read, validate, write, inspect, rejected, proxy } = await setUp(context);
+  edit("map", "new");
+  proxy.state = { kind: "known", loaded: [at("map")], changes: [] };
+  await validate();
+  await inspect();
+  assert.deepEqual([read("map"), rejected()], ["new", undefined]);
+  await validate();
+  await write(CANDIDATES);
+  await write({ kind: "undo" });
+  await inspect();
+  assert.deepEqual([read("map"), rejected()], ["old", "new"]);
+});
+
+test("a later version keeps the text of a rejected edit among the replaced copies", async (context) => {
+  const { at, edit, validate, inspect, rejected, replaced, cfg } = await setUp(context);
+  edit("map", "new");
+  await validate();
+  await inspect(true, { files: [cfg, { ...cfg, path: at("map"), rollout: "third" }] });
+  assert.deepEqual([rejected(), replaced()], [undefined, ["new"]]);
+});
+
+test("the registration of an edited file returns to what the proxy had loaded, or is refused", async (context) => {
+  const { at, edit, read, validate, inspect, rejected, cfg } = await setUp(context);
+  edit("map", "new");
+  assert.match(await validate([]), /map has changed since it was loaded.*crm resource reload web/);
+  assert.equal(read("map"), "new");
   writeFileSync(at("copy"), "loaded");
   edit("map", "new", { loadedCopy: at("copy") });
-  await write(CANDIDATES, { preserve: [at("map")] });
-  await write({ kind: "undo" }, { files: [], restore: [at("map")] });
-  assert.equal(read("map"), "loaded");
-  await inspect();
-  assert.equal(read("map"), "new");
+  assert.equal(await validate([]), "");
+  await inspect(true, { files: [cfg] });
+  assert.deepEqual([read("map"), rejected()], ["loaded", "new"]);
+  edit("map", "new", { kind: "added" });
+  await validate([]);
+  assert.ok(!existsSync(at("map")));
 });
 
 test("an unmanaged file is not replaced if another user may have chosen it", async (context) => {

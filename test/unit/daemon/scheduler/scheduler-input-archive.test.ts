@@ -54,6 +54,7 @@ test("the input of a run that failed verification is saved even if no action rem
     failedDrains: [],
     repairableFailures: [],
     addressHolders: [],
+    changedProxies: [],
     recheckAt: undefined,
     error: "unsafe start",
   };

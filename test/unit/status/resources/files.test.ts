@@ -88,7 +88,7 @@ function problemsWithUnloaded(report: string, drift = {}, state = stateWithFile(
 
 test("a file that is not loaded is one problem, with its validity and the command that loads it", () => {
   assert.deepEqual(problemsWithUnloaded("not-validated /etc/my%20map"), [
-    "/etc/my map has changed on lb1 and is not loaded (could not be validated): load the change with `crm file add '/etc/my map' --resource haproxy` on lb1, which tests it and copies it to all nodes, or untested with `crm resource reload haproxy lb1`",
+    "/etc/my map has changed on lb1 and is not loaded (could not be validated): load the change with `crm file add '/etc/my map' --resource haproxy` on lb1, which tests it on a standby and copies it to all nodes, or only there with `crm resource reload haproxy lb1`",
   ]);
   assert.deepEqual(problemsWithUnloaded("invalid /etc/site.pem", { [SITE_PEM.path]: "the content differs" }), [
     "/etc/site.pem has changed on lb1 and is not loaded (invalid): line 3; correct the change, and load it with `crm file push /etc/site.pem` on lb1, or undo it with `crm file restore /etc/site.pem`",
@@ -103,7 +103,7 @@ test("a file that is not loaded is one problem, with its validity and the comman
 test("the advice for an unmanaged file that has been deleted is not to add it", () => {
   const report = formatUnloaded({ validity: "valid", paths: ["/etc/a", "/etc/b"], deleted: ["/etc/b"] });
   assert.deepEqual(problemsWithUnloaded(report), [
-    "/etc/a, /etc/b have changed on lb1 and are not loaded (valid): load the change with `crm resource reload haproxy lb1`, which does not test it, or put the deleted /etc/b back",
+    "/etc/a, /etc/b have changed on lb1 and are not loaded (valid): load the change with `crm resource reload haproxy lb1`, or put the deleted /etc/b back",
   ]);
   assert.doesNotMatch(
     describeUnmanaged({ resource: "haproxy" }, [{ path: "/etc/b", kind: "removed", type: "data" }]),

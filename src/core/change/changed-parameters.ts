@@ -1,0 +1,49 @@
+/** Judges the rolling restart with which a proxy takes new parameters (scheduler/compile/changed-proxies.ts). */
+
+import { findRestartHalt, isTestedRestart } from "../cib/health/restart-results.js";
+import type { ClusterStatus } from "../cib/status.js";
+import { deepEqual } from "../model/deep-equal.js";
+import type { ResourceId } from "../model/names.js";
+import { getOwn } from "../model/records.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import type { SchedulerRun } from "../scheduler/pipeline.js";
+import type { Service } from "../scheduler/services.js";
+
+/**
+ * Returns a verdict if the restart of one of the service's proxies is in progress, or has gone wrong since `before`. The
+ * service itself is still up then, because the holder restarts last. `failure` describes a failed operation of the service.
+ */
+export function judgeRollingRestart(
+  { parts }: Service,
+  before: ClusterState,
+  { input: { status }, settings }: SchedulerRun,
+  failure: string | undefined,
+): { readonly kind: "failed" | "pending"; readonly reason: string } | undefined {
+  for (const { id, clone } of settings.primitives) {
+    if (!clone || !parts.some((part) => part.id === id)) continue;
+    const request = status.oneShotRequests.find(
+      (each) => each.kind === "restart" && each.parameters?.clone === clone.id,
+    );
+    const loss = findNewLoss(before.status, status, clone.id);
+    if (loss) return { kind: "failed", reason: `${id} is worse on ${loss.node} after its restart (${loss.text})` };
+    if (request?.kind !== "restart" || !request.change) continue;
+    if (request.change === "running") return { kind: "pending", reason: `${id} is restarting on one node at a time` };
+    if (before.status.oneShotRequests.some((each) => deepEqual(each, request))) continue;
+    const halt = isTestedRestart(request) ? findRestartHalt(status, request) : undefined;
+    const left = halt && `${halt.node} has left the cluster or restarted its daemon`;
+    return {
+      kind: "failed",
+      reason: failure ?? `the restart of ${id} has ended early${left ? `, because ${left}` : ""}`,
+    };
+  }
+  return undefined;
+}
+
+function findNewLoss(before: ClusterStatus, after: ClusterStatus, clone: ResourceId) {
+  const resultOn = ({ nodes }: ClusterStatus, node: string) => getOwn(getOwn(nodes, node)?.conditions?.restarts, clone);
+  return Object.keys(after.nodes).flatMap((node) => {
+    const result = resultOn(after, node);
+    const isNew = result?.state === "worse" && !result.isReload && result.test !== resultOn(before, node)?.test;
+    return isNew ? { node, text: result.loss } : [];
+  })[0];
+}
