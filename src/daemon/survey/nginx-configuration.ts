@@ -2,20 +2,12 @@
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import type { ProbedServer } from "../../core/address-probe/tasks.js";
 import type { SurveyRequest } from "../../core/survey/survey.js";
+import { type Directive, parseDirectives, readStatements } from "../../formats/nginx/parser.js";
 
-/** A quoted string, a comment, a delimiter, or a word, which may contain `${name}`. */
-const TOKEN = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|#[^\n]*|[;{}]|(?:\$\{|\\.|[^\s;{])+/gs;
-const MAX_DEPTH = 32;
 const PASS = /^(proxy|fastcgi|uwsgi|scgi|grpc|memcached)_pass$/;
 /** The directives of a block that only shows the status of nginx. `return` is among them only with a 4xx status. */
 const STATUS_DIRECTIVE =
   /^(listen|server_name|location|stub_status|allow|deny|access_log|error_log|auth_basic\w*|ssl_\w+)$/;
-
-interface Directive {
-  readonly name: string;
-  readonly values: readonly string[];
-  readonly children: Directive[];
-}
 
 export interface NginxServer {
   /** `http`, `stream` or `mail`. */
@@ -44,6 +36,15 @@ export interface NginxServer {
 
 export function isNginx({ agent }: ProbedServer): boolean {
   return agent.provider === "quorate" && agent.type === "nginx";
+}
+
+/** Returns the configuration without comments, with one directive in each line. That of nginx is also without quotes. */
+export function withoutComments(server: ProbedServer, text: string): string {
+  if (!isNginx(server)) return text.replace(/#.*/g, "");
+  return readStatements(text)
+    .map(({ name, values }) => [name, ...values].join(" "))
+    .toArray()
+    .join("\n");
 }
 
 export function listNginxServers(text: string): NginxServer[] {
@@ -134,25 +135,4 @@ function listLocations(block: Directive): string[] {
 
 function listPasses({ name, values, children }: Directive): string[] {
   return PASS.test(name) ? values.slice(0, 1) : children.flatMap(listPasses);
-}
-
-/** Returns the directives of the main context. It accepts any text, because blocks may contain other languages. */
-function parseDirectives(text: string): Directive[] {
-  const main: Directive[] = [];
-  const open = [main];
-  let words: string[] = [];
-  for (const [token] of text.matchAll(TOKEN)) {
-    if (token.startsWith("#")) continue;
-    if (![";", "{", "}"].includes(token)) {
-      words.push(token.replace(/^["']|["']$/g, ""));
-      continue;
-    }
-    const [name = "", ...values] = words;
-    const directive = { name, values, children: [] };
-    words = [];
-    if (token !== "}" && open.length <= MAX_DEPTH) open.at(-1)?.push(directive);
-    if (token === "{") open.push(directive.children);
-    if (token === "}" && open.length > 1) open.pop();
-  }
-  return main;
 }

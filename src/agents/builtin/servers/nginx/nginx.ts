@@ -2,22 +2,21 @@
  * nginx. It normally runs from the original file. After a fallback it runs from the active copy until it is stopped.
  *
  * nginx rejects a `pid` directive on the command line if the configuration has one. So the agent supplies it only for a
- * copy, in which it is disabled, or if the configuration has none.
+ * copy, in which it is disabled, or if nginx would not choose the right file by itself.
  */
 
 import { dirname, isAbsolute, resolve } from "node:path";
 import { sum } from "../../../../core/model/collections.js";
 import type { Millis } from "../../../../core/model/duration.js";
+import { argumentsOf, mainValues, readStatements } from "../../../../formats/nginx/parser.js";
 import { userOf } from "../../../../linux/programs.js";
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../../host-programs.js";
-import { findExposure } from "../../../path-audit.js";
-import { type AgentCall, failure, notConfigured, waitUntil } from "../../agent.js";
+import { failure, notConfigured, waitUntil } from "../../agent.js";
 import { listChildren, readProcessFile, type ServerProcess } from "../../processes.js";
-import { runProgram } from "../../programs.js";
 import { readCopy } from "../configuration.js";
 import { listWorkers, preparePidFile, replaceWorkers, startDaemon } from "../control.js";
 import { NGINX_DESCRIPTION } from "../descriptions.js";
-import { advisory, fromPath, onDisk, readText, stampOf, statFile, toPath } from "../files.js";
+import { advisory, toPath } from "../files.js";
 import { parseListener } from "../ports.js";
 import { requestUrl } from "../requests.js";
 import {
@@ -31,32 +30,23 @@ import {
 import { publishProxyAttributes } from "../server-attributes.js";
 import { runValidation, skipValidation } from "../validation.js";
 import { eventLoops } from "../worker-threads.js";
-import { findInLine, listWrittenPaths, withoutComment } from "./paths.js";
+import { readBuildOptions } from "./build.js";
+import { listWrittenPaths } from "./paths.js";
+import { choosePidFile, readPidDirective } from "./pid-file.js";
+import { isUnexpandedInclude, renderConfiguration, TLS_FILE } from "./render.js";
 
-/** Another user may write the text, so the patterns in this file must take linear time. */
-const INCLUDE = /^(.*?[;{}])??[ \t]*include[ \t]([^;{}]+);/s;
-/** An `include` that continues on the next line. `render` does not expand it. */
-const UNFINISHED_INCLUDE = /(^|[;{}])[ \t]*include(\s[^;{}\n]*)?$/m;
-/** A directive up to its argument, if that is a path relative to the configuration's directory. */
-const RELATIVE_PATH =
-  /(^|[ \t;{])(([a-z]+_)?ssl_((client_|trusted_)?certificate(_key)?|crl|dhparam|password_file|session_ticket_key|stapling_file)|auth_basic_user_file)[ \t]+["']?(?![\s"'/$]|[a-z]+:)/g;
-/** The directives that name a certificate, a key or the like, and those that name other files which nginx loads. */
-const TLS_FILE =
-  "(?:[a-z]+_)?ssl_(?:(?:client_|trusted_)?certificate(?:_key)?|crl|dhparam|password_file|session_ticket_key|stapling_file)";
+/** The directives that name a file which nginx loads, other than those of TLS. */
 const DATA_FILE =
-  "(?:load_module|geoip2|geoip_(?:country|city|org)|modsecurity_rules_file|xslt_stylesheet|perl_require|\\w+_by_lua_file)";
+  /^(load_module|geoip2|geoip_(country|city|org)|modsecurity_rules_file|xslt_stylesheet|perl_require|\w+_by_lua_file)$/;
+/** The directives whose code runs in a test, and may load other files. */
+const SCRIPT = /^(perl\w*|init_by_lua\w*|js_import)$/;
 /** To replace its binary, nginx executes the name with which it was started, without searching PATH. */
 const WITH_FULL_PATH = ["/bin/sh", "-c", 'exec "$(command -v -- "$0")" "$@"'];
-/** Turns the `pid` directive into a comment in a copy, where the audit of written paths still finds it. */
-const DISABLED_PID = "# Set by the agent: ";
 const IN_FOREGROUND = "it contains 'daemon off;': remove that line, because nginx must run in the background";
 /** The time for the master to replace a worker that has crashed. */
 const RESPAWN_MS: Millis = 1000;
 /** The units of a time such as `1m 30s`. A limit with a larger unit is too long to matter. */
 const UNIT_MS: Readonly<Record<string, Millis>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
-/** The output of `nginx -V`, by the path and the stamp of the program. */
-const buildOptions = new Map<string, string>();
 
 export const NGINX: ServerKind = {
   description: NGINX_DESCRIPTION,
@@ -70,11 +60,11 @@ export const NGINX: ServerKind = {
     filesIn: (command) => optionValues(command, ["-c"]).slice(-1),
   },
 
-  async defaults(call, { conf, pidfile }) {
-    if (pidfile || call.loadState("pidfile") || call.loadState("unit")) return {};
-    const reading = readPidDirective(call, conf);
-    const directive = await (call.action === "stop" ? advisory(call, `read ${conf}`, reading) : reading);
-    return { pidfile: directive ?? call.stateFile("pid") };
+  async defaults(call, settings) {
+    if (settings.pidfile || call.loadState("pidfile") || call.loadState("unit")) return {};
+    const choice = choosePidFile(call, settings);
+    const chosen = await (call.action === "stop" ? advisory(call, `read ${settings.conf}`, choice) : choice);
+    return { pidfile: chosen?.path ?? call.stateFile("pid") };
   },
 
   async validateSettings({ call, unit, settings: { conf } }) {
@@ -89,30 +79,13 @@ export const NGINX: ServerKind = {
       );
   },
 
-  render({ settings: { conf } }, reader) {
-    const directory = dirname(conf);
-    const relocate = (text: string) =>
-      `${disablePid(text).replace(RELATIVE_PATH, (start) => `${start}${fromPath(directory)}/`)}\n`;
-    const convert = async (line: string): Promise<string> => {
-      const [all, before = "", argument = ""] = (line.includes("include") && INCLUDE.exec(withoutComment(line))) || [];
-      if (!all) return relocate(line);
-      const name = toPath(argument.trim().replace(/["']/g, ""));
-      const pattern = isAbsolute(name) ? name : `${directory}/${name}`;
-      const files = await reader.glob(pattern);
-      // nginx reports a missing file.
-      const missing = files.length === 0 && !/[*?[]/.test(pattern) ? `include "${fromPath(pattern)}";\n` : "";
-      return (
-        relocate(before) + missing + (await reader.expand(files, convert)) + (await convert(line.slice(all.length)))
-      );
-    };
-    return reader.expand([conf], convert);
-  },
+  render: ({ settings: { conf } }, reader) => renderConfiguration(conf, reader),
 
   async test(server, configuration, isRunning) {
     const { unit } = server;
     // The unit runs a script, which may pass unknown options.
     if (unit?.command.length === 0) return skipValidation(server.call, "unit-script");
-    if (!unit && mainDirective("daemon", configuration.text) === "off") return IN_FOREGROUND;
+    if (!unit && runsInForeground(configuration)) return IN_FOREGROUND;
     const command = unit ? unitTestCommand(unit, "-t") : [...(await planRun(server, configuration)).command, "-t"];
     const result = await runValidation(server, command);
     const problem = result?.rc ? errorIn(server, result.stdout + result.stderr) : undefined;
@@ -123,15 +96,15 @@ export const NGINX: ServerKind = {
   findError: (lines) => /\[(?:emerg|alert|crit)\] *(?:\d+#\d+: *)?(.*)/.exec(lines.join("\n"))?.[1],
 
   listeners: (text) =>
-    directives("listen", text)
+    argumentsOf("listen", text)
       .filter((words) => !words.includes("udp") && !words.includes("quic"))
       .flatMap(([endpoint = ""]) => parseListener(/^\d+$|:[\d-]+$/.test(endpoint) ? endpoint : `${endpoint}:80`)),
 
-  certificates: async (_server, text) => directives("ssl_certificate", text).map(([file = ""]) => toPath(file)),
+  certificates: async (_server, text) => argumentsOf("ssl_certificate", text).map(([file = ""]) => toPath(file)),
 
   async referencedFiles({ settings: { conf } }, text) {
-    const pathsOf = (name: string, position = 0) =>
-      directives(name, text).map((words) => resolve(dirname(conf), toPath(words.at(position) ?? "")));
+    const pathsOf = (name: string | RegExp, position = 0) =>
+      argumentsOf(name, text).map((words) => resolve(dirname(conf), toPath(words.at(position) ?? "")));
     return [
       ...pathsOf(TLS_FILE).map((path): ServerInput => ({ path, type: "certificate" })),
       ...[...pathsOf(DATA_FILE), ...pathsOf("js_import", -1)].map((path): ServerInput => ({ path, type: "data" })),
@@ -139,23 +112,23 @@ export const NGINX: ServerKind = {
     ];
   },
 
-  codeFiles: (text) => directives("load_module", text).map(([file = ""]) => toPath(file)),
+  codeFiles: (text) => argumentsOf("load_module", text).map(([file = ""]) => toPath(file)),
 
-  async writtenPaths(server, text) {
-    const withPidFile = text.replaceAll(DISABLED_PID, "");
-    return listWrittenPaths(withPidFile, server.unit?.command ?? [], await readBuildOptions(server));
+  async writtenPaths({ call, unit, settings: { binary } }, text) {
+    return listWrittenPaths(text, unit?.command ?? [], await readBuildOptions(call, binary));
   },
 
   loadsUnknownFiles: (text) =>
-    directives("(?:perl\\w*|init_by_lua\\w*|js_import)", text).length > 0 ||
-    UNFINISHED_INCLUDE.test(text.replace(/#.*/g, "")),
+    readStatements(text).some(
+      (each) => SCRIPT.test(each.name) || isUnexpandedInclude(each) || each.body === "unreadable-lua",
+    ),
 
-  hasBackends: (text) => directives("[a-z]*_pass", text).length > 0,
+  hasBackends: (text) => argumentsOf(/^[a-z]*_pass$/, text).length > 0,
 
   stopLimitMs(text) {
     // Every monitor calls this, so avoid parsing a configuration that lacks the directive.
     if (!text.includes("worker_shutdown_timeout")) return undefined;
-    const parts = directives("worker_shutdown_timeout", text)
+    const parts = argumentsOf("worker_shutdown_timeout", text)
       .flat()
       .join(" ")
       .matchAll(/(\d+)([a-z]*)/gi);
@@ -164,7 +137,7 @@ export const NGINX: ServerKind = {
 
   async launch(server, configuration) {
     const { call } = server;
-    if (mainDirective("daemon", configuration.text) === "off") throw failure(IN_FOREGROUND);
+    if (runsInForeground(configuration)) throw failure(IN_FOREGROUND);
     let { command, pidFile } = await planRun(server, configuration);
     if (!(await preparePidFile(call, pidFile)) && readCopy(call)) {
       call.log(`cannot write ${pidFile}: using a copy of the configuration with another pid file`);
@@ -206,17 +179,6 @@ export const NGINX: ServerKind = {
   },
 };
 
-/** Returns the output of `nginx -V`. It is empty if another user can change the program, which root must then not run. */
-async function readBuildOptions({ call, settings: { binary } }: Server): Promise<string> {
-  const key = `${binary} ${stampOf(await statFile(call, binary))}`;
-  const known = buildOptions.get(key);
-  if (known !== undefined) return known;
-  if (isAbsolute(binary) && (await onDisk(call, () => findExposure(binary)))) return "";
-  const { rc, stderr } = await runProgram(call, [binary, "-V"]);
-  if (rc === 0) buildOptions.set(key, stderr);
-  return stderr;
-}
-
 function isDraining({ pid }: ServerProcess): boolean {
   return readProcessFile(pid, "cmdline").includes("shutting down");
 }
@@ -234,41 +196,12 @@ function findSuccessor(main: ServerProcess): ServerProcess | undefined {
   );
 }
 
-async function planRun({ call, settings: { binary, conf } }: Server, { file }: Configuration) {
-  const inMainFile = await readPidDirective(call, conf);
-  const pidFile = call.parameter("pidfile") || inMainFile || call.stateFile("pid");
-  const plain = [binary, "-c", file];
-  const directive = ["-g", `pid ${pidFile};`];
-  const isInIncludedFile = async () =>
-    call.parameter("pidfile") !== "" &&
-    (await runProgram(call, [...plain, ...directive, "-t"])).stderr.includes('"pid" directive is duplicate');
-  const hasDirective = file === conf && (inMainFile !== undefined || (await isInIncludedFile()));
-  return { command: hasDirective ? plain : [...plain, ...directive], pidFile };
+async function planRun({ call, settings }: Server, { file }: Configuration) {
+  const { path: pidFile, isOwnChoice } = await choosePidFile(call, settings);
+  const directive = isOwnChoice && file === settings.conf ? [] : ["-g", `pid ${pidFile};`];
+  return { command: [settings.binary, "-c", file, ...directive], pidFile };
 }
 
-async function readPidDirective(call: AgentCall, conf: string): Promise<string | undefined> {
-  return toPath(mainDirective("pid", await readText(call, conf)) ?? "") || undefined;
-}
-
-/** Returns the line with its `pid` directive as a comment, which has a line of its own. */
-function disablePid(line: string): string {
-  const found = findInLine("pid", line);
-  if (!found) return line;
-  const before = line.slice(0, found.start).trimEnd();
-  return `${before && `${before}\n`}${DISABLED_PID}${line.slice(found.start, found.end)}\n${line.slice(found.end)}`;
-}
-
-/** Returns the argument of the first such directive. It must end on the line on which it begins. */
-function mainDirective(name: string, text = ""): string | undefined {
-  for (const line of text.split("\n")) {
-    const found = findInLine(name, line);
-    if (found) return found.value;
-  }
-  return undefined;
-}
-
-/** Returns the arguments of each directive whose name matches the pattern. */
-function directives(name: string, text: string): string[][] {
-  const matches = text.replace(/#.*|["']/g, "").matchAll(new RegExp(`(?:^|[;{}])\\s*${name}\\s+([^;{}]*)`, "g"));
-  return [...matches].map(([, values = ""]) => values.trim().split(/\s+/));
+function runsInForeground({ text = "" }: Configuration): boolean {
+  return mainValues("daemon", text).includes("off");
 }
