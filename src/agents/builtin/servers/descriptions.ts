@@ -105,8 +105,8 @@ degrade the resource, but do not fail it.`,
     binary("nginx"),
     pidFile(
       "",
-      `The file to which the nginx master process writes its pid. Defaults to the 'pid' directive of the main
-configuration file, or else to a file chosen by the agent. Set this if the directive is in an included file.`,
+      `The file to which the nginx master process writes its pid. Defaults to the 'pid' directive. Without one,
+the instance with nginx's built-in configuration file uses the built-in pid file, and any other a file chosen by the agent.`,
     ),
     url(`A URL that must respond within one second with a status below 400. If nginx is a proxy and still responds by
 itself, the resource is only degraded. If unset, only the process is monitored.`),
