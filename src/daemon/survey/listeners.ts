@@ -8,6 +8,7 @@ import { LOOPBACK_INDEX } from "../../linux/netlink/links.js";
 import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";
 import { isRoot, isSystemUser } from "../../linux/programs.js";
 import { readSetting } from "../../linux/sysctl.js";
+import { withoutComments } from "./nginx-configuration.js";
 import type { Route } from "./request.js";
 import {
   FIRST_EPHEMERAL_PORT,
@@ -124,7 +125,8 @@ function describeListener(endpoint: Endpoint, sockets: readonly TcpSocket[], isL
 function intentionTest({ servers, addresses }: Subject, snapshot: Snapshot, host: ServerHost) {
   const stated = addresses.flatMap(({ ports }) => ports ?? []);
   const configured = servers
-    .flatMap((server) => [...loadedConfiguration(server, host.directory).matchAll(LISTEN_DIRECTIVE)])
+    .map((server) => withoutComments(server, loadedConfiguration(server, host.directory)))
+    .flatMap((code) => [...code.matchAll(LISTEN_DIRECTIVE)])
     .flatMap(([, endpoints = ""]) => endpoints.split(","))
     .flatMap((endpoint) => parseListener(endpoint.replace(/^\w+@/, "")));
   return ({ state, local: { port } }: TcpSocket) =>

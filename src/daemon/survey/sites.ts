@@ -33,7 +33,7 @@ import {
   schemeOf,
 } from "./http-ports.js";
 import type { FoundListener, Listeners, Subject } from "./listeners.js";
-import { isNginx, listServingBlocks } from "./nginx-configuration.js";
+import { isNginx, listServingBlocks, withoutComments } from "./nginx-configuration.js";
 import { requestRoot, shakeHands, type Visit } from "./request.js";
 
 const MAX_REQUESTS = 32;
@@ -235,7 +235,7 @@ function collect(visits: readonly Visit[]): Omit<Sites, "hosts"> {
 
 /** Returns all configurations, without comments. */
 function codeOf({ servers }: SiteContext): string {
-  return servers.map(({ configuration }) => configuration.replace(/#.*/g, "")).join("\n");
+  return servers.map((server) => withoutComments(server, server.configuration)).join("\n");
 }
 
 function listHosts({ servers, addresses }: SiteContext): string[] {
