@@ -6,6 +6,7 @@
  */
 
 import type { Values } from "../cib/configuration.js";
+import type { Account, ShieldedFile } from "../cib/files/access.js";
 import type { ManagedFile } from "../cib/files/managed-files.js";
 import type { SkippedTest } from "../cib/files/skipped-tests.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
@@ -96,6 +97,8 @@ export interface ProxyInput {
   /** Without symbolic links. */
   readonly realPath: string;
   readonly type: "configuration" | "certificate" | "data";
+  /** Present if the workers open the file for each request, and are running. It says whether they can. */
+  readonly perRequest?: "readable" | "unreadable";
 }
 
 /** The files that a proxy would read on one node, if it loaded its configuration now. */
@@ -104,6 +107,8 @@ export interface ProxyInputs {
   /** False if it may read others. */
   readonly isComplete: boolean;
   readonly isRunning: boolean;
+  /** The account of the workers, with their primary group first. Present if a file has `perRequest`. */
+  readonly workers?: Account;
   /** A file through which another user can add to the list. */
   readonly exposedPath?: string;
 }
@@ -136,4 +141,6 @@ export interface FileTaskResult {
   readonly record?: Values;
   /** For `inspect`: by path, how the disk differs, such as "the content differs". Omits the files that match. */
   readonly drift?: Values;
+  /** For `inspect`. */
+  readonly shielded?: readonly ShieldedFile[];
 }

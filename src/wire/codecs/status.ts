@@ -2,6 +2,7 @@
 
 import * as enums from "#enums";
 import type { AddressHolder } from "../../core/cib/addresses/address-holders.js";
+import type { ShieldedFile } from "../../core/cib/files/access.js";
 import { BACKEND_TRENDS } from "../../core/cib/health/backend-attributes.js";
 import type { CheckEvidence, CheckResult } from "../../core/cib/health/check-results.js";
 import {
@@ -143,6 +144,7 @@ export const checkResults = dictionary(
 export const fileReport = record<FileReport>({
   installed: stringMap,
   drift: stringMap,
+  shielded: optionalItems(list(record<ShieldedFile>({ path: text, mode: count }))),
   error: optional(text),
   rollout: optional(
     record<RolloutVerdict>({

@@ -5,6 +5,7 @@
 
 import type { Name, ResourceId } from "../../model/names.js";
 import type { Values } from "../configuration.js";
+import type { ShieldedFile } from "../files/access.js";
 import type { CanaryReport } from "../files/canary-report.js";
 import type { SkippedTest } from "../files/skipped-tests.js";
 import type { OperationRecord } from "../operations/operation-record.js";
@@ -98,6 +99,8 @@ export interface FileReport {
   readonly installed: Readonly<Record<string, Name>>;
   /** By path, how the file has been changed since. */
   readonly drift: Values;
+  /** Absent if the node does not look for them. */
+  readonly shielded?: readonly ShieldedFile[];
   /** Why the last attempt to install the files, or to reload a resource after that, failed. */
   readonly error?: string;
   /** The node's verdict on a rollout. */

@@ -254,6 +254,7 @@ export function handleFileTaskResult(context: StepContext, correlationId: number
       record: record ?? result.record ?? {},
       inspected: job.files,
       drift: result.drift ?? {},
+      shielded: result.shielded,
       inspectAt: mono + INSPECTION_INTERVAL_MS,
       failure: failure?.record && failure,
     });

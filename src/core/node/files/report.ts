@@ -41,7 +41,8 @@ export function buildReport(
   const lack = unstored && contents.error && `cannot get the content of ${unstored.path}: ${contents.error}`;
   const error = (lack || failure?.error) ?? (isStale ? staleResource?.error : undefined);
   const rollout = verdict?.state === "valid" ? withCanary(verdict, canaryPhase(state)) : verdict;
-  return { installed, drift, ...(error && { error }), ...(rollout && { rollout }) };
+  const { shielded } = state.files;
+  return { installed, drift, ...(shielded && { shielded }), ...(error && { error }), ...(rollout && { rollout }) };
 }
 
 function withCanary(verdict: RolloutVerdict, phase: CanaryPhase): RolloutVerdict {

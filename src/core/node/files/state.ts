@@ -32,6 +32,7 @@ export interface FilesSlice {
   /** The last inspection: the files that were compared with the disk, and the differences by path. */
   readonly inspected: readonly ManagedFile[];
   readonly drift: Values;
+  readonly shielded: FileReport["shielded"];
   /** Monotonic time. */
   readonly inspectAt: number;
   /** The last write has set edits aside, so an inspection must follow its reloads. */
@@ -209,6 +210,7 @@ export const INITIAL_FILES_STATE: FilesSlice = {
   job: undefined,
   inspected: [],
   drift: {},
+  shielded: undefined,
   inspectAt: Number.NEGATIVE_INFINITY,
   hasEditsAside: false,
   concluded: undefined,
