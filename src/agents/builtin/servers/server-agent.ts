@@ -79,7 +79,7 @@ export class ServerAgent implements BuiltInAgent {
 
   async listInputs(call: AgentCall): Promise<ProxyInputs> {
     const server = await this.describeRunning(call);
-    return reportInputs(server, (await this.runnerOf(server).findMain(server)) !== undefined);
+    return reportInputs(server, await this.runnerOf(server).findMain(server));
   }
 
   async mayBeRestarting(): Promise<boolean> {
