@@ -31,6 +31,7 @@ import { Edits } from "./edits.js";
 import { FileHashes } from "./file-hashes.js";
 import { FileStore } from "./file-store.js";
 import { installFiles, type LocalFile, removeLeftovers } from "./install.js";
+import { hasWiderAcl, listShielded, readModeAndAcl, refuseLostAccess } from "./readers.js";
 import type { ValidationResult } from "./validator.js";
 
 /** Shorter runs occur in ordinary text. */
@@ -151,7 +152,7 @@ export class FileTasks {
     const record = await this.store.readRecord();
     // Repeats a deletion that a power failure has undone. The record alone would not do, because it may be damaged.
     await this.store.keepOnly([...Object.keys(record), ...files.map(({ path }) => path)]).catch(() => undefined);
-    return { record, drift: Object.fromEntries(drift) };
+    return { record, drift: Object.fromEntries(drift), shielded: await listShielded(files) };
   }
 
   /** Adds the file's directory to `safeDirectories` if it has passed `checkDestination`. */
@@ -168,7 +169,8 @@ export class FileTasks {
     const { uid, gid } = await resolveOwner(file);
     if (stats.uid !== uid || stats.gid !== gid) return `the owner is not ${file.owner}:${file.group}`;
     const mode = stats.mode & 0o7777;
-    return mode === file.mode ? undefined : `the mode is ${mode.toString(8)}, not ${file.mode.toString(8)}`;
+    if (mode !== file.mode) return `the mode is ${mode.toString(8)}, not ${file.mode.toString(8)}`;
+    return (await hasWiderAcl(file.path, stats)) ? "an ACL lets further users read it" : undefined;
   }
 
   private async findLinkDifference(file: ManagedFile): Promise<string | undefined> {
@@ -200,6 +202,8 @@ export class FileTasks {
     if (exposed) throw new Error(`${exposed.path} contains a private key, so it must be registered as secret`);
     for (const { path } of files) await this.read(path);
     await this.refuseForeignLinks(files);
+    for (const operation of operations)
+      await refuseLostAccess(candidates, primitiveId(operation.resource), () => this.host.listInputs(operation));
     const certificates = candidates.filter(({ content }) => isCertificateFile(content)).map(({ path }) => path);
     const { standIns = [], pushed = [] } = scope ? await this.edits.prepareValidation(scope, candidates, replaced) : {};
     secrets.push(...standIns.filter(({ path }) => findFile(scope?.others ?? [], path)?.secret));
@@ -353,7 +357,7 @@ export class FileTasks {
     if (stats.size > MAX_REPLACED_BYTES) throw new Error(`${path} has ${stats.size} bytes: move it away first`);
     const label = await readLabel(path);
     const file = { path, uid: stats.uid, gid: stats.gid, mode: stats.mode & 0o7777, ...(label && { label }) };
-    if (stats.isFile()) return { ...file, content: await readFile(path) };
+    if (stats.isFile()) return { ...file, ...(await readModeAndAcl(path, stats)), content: await readFile(path) };
     const target = await readlink(path);
     return { ...file, content: linkContent(path, target), special: { kind: "link", target } };
   }

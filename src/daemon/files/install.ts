@@ -12,6 +12,7 @@ import { chmod, mkdir, open, rename, rm, symlink } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import type { SpecialFile } from "../../core/cib/files/managed-files.js";
 import { errorSummary } from "../../core/model/invariant.js";
+import { removeAcl, writeAcl } from "../../linux/file-acl.js";
 import { readLabel, writeLabel } from "../../linux/file-label.js";
 import { syncDirectory } from "../store/durable-file.js";
 import { checkDestination } from "./destination.js";
@@ -24,6 +25,8 @@ export interface LocalFile {
   readonly uid: number;
   readonly gid: number;
   readonly mode: number;
+  /** The ACL of a file that was read on this node, and is to be put back. The cluster's versions have none. */
+  readonly acl?: string;
   readonly special?: SpecialFile;
   /** The SELinux label that the file had on this node. It applies only if nothing is at the path any more. */
   readonly label?: string;
@@ -66,7 +69,7 @@ export async function removeLeftovers(directory: string): Promise<void> {
 /** Creates `path`, which must not exist. It is unreadable for others until it has its final owner. */
 export async function createFile(
   path: string,
-  { content, uid, gid, mode, special }: LocalFile,
+  { content, uid, gid, mode, acl, special }: LocalFile,
   label?: string,
 ): Promise<void> {
   if (special?.kind === "link") {
@@ -78,7 +81,11 @@ export async function createFile(
     await applyLabel(path, label);
     await file.writeFile(content);
     await file.chown(uid, gid);
+    // The mode would activate the entries that the file has inherited from the default ACL of its directory.
+    await removeAcl(path);
     await file.chmod(mode);
+    // Without its ACL the file is only harder to read, which must not fail a rollback.
+    if (acl !== undefined) await writeAcl(path, acl).catch(() => undefined);
     await file.sync();
   } finally {
     await file.close();

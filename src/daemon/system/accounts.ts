@@ -45,6 +45,12 @@ export async function userName(uid: number): Promise<string | undefined> {
   return entry?.[0];
 }
 
+/** Returns the name for a gid, or undefined if there is no such group or the lookup fails. */
+export async function groupName(gid: number): Promise<string | undefined> {
+  const entry = await lookUp("group", String(gid)).catch(() => undefined);
+  return entry?.[0];
+}
+
 type Entry = readonly string[] | undefined;
 
 const cache = new Map<string, Promise<Entry>>();

@@ -17,10 +17,13 @@ import { type TestContext, test } from "node:test";
 import { CHUNK_BYTES, chunksOf } from "../../../../src/core/protocol/content-chunks.js";
 import type { FileTask, FileTaskResult } from "../../../../src/core/protocol/file-tasks.js";
 import { FileTasks } from "../../../../src/daemon/files/file-tasks.js";
+import { refuseLostAccess } from "../../../../src/daemon/files/readers.js";
 import { validationOperation } from "../../../../src/daemon/files/validator.js";
 import { chunkOf, isCertificateFile, linkContent, toFileData } from "../../../../src/formats/managed-files/content.js";
+import { readAcl } from "../../../../src/linux/file-acl.js";
 import { temporaryDirectory } from "../temporary-directory.js";
-import { managedFile } from "./local-file.js";
+import { grantOneUser } from "./acl.js";
+import { localFile, managedFile } from "./local-file.js";
 
 function setUp(context: TestContext) {
   const directory = temporaryDirectory(context);
@@ -70,6 +73,7 @@ test("an inspection after a restart returns the record and the drift, and remove
   const restarted = open();
   assert.deepEqual(await restarted.run({ kind: "inspect", files }), {
     record: { a: "b" },
+    shielded: files.filter(({ path }) => path !== at("deleted")).map(({ path }) => ({ path, mode: 0o600 })),
     drift: {
       [at("edited")]: "the content differs",
       [at("chmod")]: "the mode is 666, not 644",
@@ -263,4 +267,37 @@ test("a file replaces only a link to a managed file, and is never written throug
     ["link", "target"].map((name) => readFileSync(at(name), "utf8")),
     ["new", "untouched"],
   );
+});
+
+test("a version inherits no ACL, an added one is drift, and an original returns with its own", async (context) => {
+  const { at, tasks, write } = setUp(context);
+  const file = { ...managedFile(at("keys"), "new"), mode: 0o640 };
+  writeFileSync(file.path, "old");
+  await grantOneUser(file.path);
+  const acl = await readAcl(file.path);
+  await grantOneUser(at(""), "default");
+  const record = { [file.path]: "" };
+  await write({ preserve: [file.path], files: [file], record });
+  assert.equal(await readAcl(file.path), undefined);
+
+  await grantOneUser(file.path);
+  const { drift } = await tasks.run({ kind: "inspect", files: [file] });
+  assert.deepEqual(drift, { [file.path]: "an ACL lets further users read it" });
+
+  await write({ restore: [file.path], record });
+  assert.deepEqual([readFileSync(file.path, "utf8"), await readAcl(file.path)], ["old", acl]);
+});
+
+test("a candidate is rejected only if workers lose a file that they read for each request", async () => {
+  const validate = (gid: number, perRequest?: "readable" | "unreadable") =>
+    refuseLostAccess([{ ...localFile("/users", ""), uid: 0, gid, mode: 0o640 }], "web", async () => ({
+      files: [{ path: "/link", realPath: "/users", type: "data", ...(perRequest && { perRequest }) }],
+      workers: { uid: 7, gids: [0] },
+      isComplete: true,
+      isRunning: true,
+    }));
+  await assert.rejects(validate(1, "readable"), /could no longer read \/users; .* --owner root:root --mode 640$/);
+  await validate(0, "readable");
+  await validate(1, "unreadable");
+  await validate(1);
 });
