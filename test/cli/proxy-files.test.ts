@@ -1,9 +1,10 @@
 /** Managing all files of a proxy. Commands read lb1's files from a real directory, and the nodes have simulated disks. */
 import assert from "node:assert/strict";
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { linkContent } from "../../src/formats/managed-files/content.js";
+import { grantOneUser } from "../unit/daemon/files/acl.js";
 import { openFixture } from "./support/cluster-fixture.js";
 import { AS_ROOT, WEB } from "./support/proxy-file.js";
 
@@ -11,6 +12,7 @@ const ADD = "file add --resource proxies";
 
 async function setUp(context: TestContext) {
   const { cluster, runner, crm } = await openFixture(WEB, {}, context);
+  chmodSync(runner.folder, 0o755);
   const at = (name: string) => join(runner.folder, name);
   const write = (name: string, text: string, nodes = ["lb1"]) => {
     mkdirSync(dirname(at(name)), { recursive: true });
@@ -98,4 +100,31 @@ test("a reload loads the edit of a managed file only with consent", AS_ROOT, asy
   assert.match(await crm("resource reload proxy", 107), /load the edit of main on lb1/);
   await crm("resource reload proxy lb2");
   await crm("resource reload proxy --yes");
+});
+
+test("no copy is easier to read than its original, unless the mode is named", AS_ROOT, async (context) => {
+  const { at, crm, write } = await setUp(context);
+  for (const name of ["private/keys", "private/named", "acl", "later/keys"]) write(name, name);
+  chmodSync(at("private"), 0o700);
+  await grantOneUser(at("acl"));
+  const add = (line: string) => crm(`file add ${line} --resource proxy`);
+  assert.match(
+    await add("private/keys"),
+    /keys gets root:root with mode 600 on all nodes, because root:root with mode 644/,
+  );
+  assert.match(await add("acl"), /acl gets root:root with mode 600 on all nodes, because its ACL is not kept/);
+  assert.match(await add("new --from private/keys"), /new gets root:root with mode 600 .* cannot read its source/);
+  assert.doesNotMatch(await add("private/named --mode 644"), / gets /);
+  assert.doesNotMatch(await add("main later/keys"), / gets /);
+  assert.doesNotMatch(await crm("file push main --from private/keys"), / gets /);
+  write("later/keys", "secret");
+  chmodSync(at("later"), 0o700);
+  assert.match(await crm("file push later/keys"), /keys gets root:root with mode 600/);
+  const modes = (await crm("file list"))
+    .matchAll(/(\S+) \d root:root (\d+)/g)
+    .map(([, path, mode]) => `${path} ${mode}`);
+  assert.deepEqual(
+    [...modes],
+    ["acl 600", "later/keys 600", "main 644", "new 600", "private/keys 600", "private/named 644"],
+  );
 });

@@ -9,6 +9,7 @@ import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { memberNames } from "../../../core/membership/view.js";
 import { at } from "../../../core/model/collections.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { standbysFirst } from "../../../core/scheduler/reload-order.js";
 import type { FileRow } from "../../../status/resources/files.js";
@@ -62,6 +63,22 @@ export async function reportActivation(session: Session, state: ClusterState, ro
     // A resource that is not cloned is always stopped on its standbys.
     if (readers.some((each) => each.resource === resource && each.isRunning)) session.info(text);
     else session.warn(`${text}; not tested: whether it serves clients with them`);
+  }
+  warnOfUnreadable(session, readers);
+}
+
+/** Warns of the files that a proxy's workers need for requests, and cannot read. No test request shows that. */
+function warnOfUnreadable(session: Session, readers: readonly Reader[]): void {
+  const unreadable = readers.flatMap(({ resource, node, inputs }) =>
+    (inputs?.kind === "listed" ? inputs.files : [])
+      .filter(({ perRequest }) => perRequest === "unreadable")
+      .map(({ realPath }) => ({ resource, node, path: realPath })),
+  );
+  for (const group of Map.groupBy(unreadable, ({ resource, path }) => `${resource} ${path}`).values()) {
+    const { resource, path } = at(group, 0);
+    session.warn(
+      `the workers of ${resource} cannot read ${path} on ${group.map(({ node }) => node).join(" ")}, so the requests that need it fail; let their group enter its directories, and run: crm file add ${shellQuote(path)} --owner root:GROUP --mode 640`,
+    );
   }
 }
 

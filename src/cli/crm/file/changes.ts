@@ -21,6 +21,7 @@ import type { Invocation } from "../command.js";
 import { confirmDeletions } from "./deletions.js";
 import { describeNothingManaged } from "./inputs.js";
 import { clusterState, managedFiles, requireFile, selectFiles, withLinkTargets } from "./paths.js";
+import { warnOfRollbackSettings } from "./permissions.js";
 import { type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
 import { describeRejectedEdits, listRejectedEdits, withRetriedEdits } from "./rejected-edits.js";
 import { recordRefusal, renewalOf } from "./renewals.js";
@@ -195,7 +196,10 @@ function retryOf({ line, options }: Invocation, state: ClusterState, updates: re
 
 /** Rolls out a version that the cluster already has. */
 export async function rollOutStored(call: Invocation, version: Pick<FileUpdate, "previous">): Promise<number> {
-  const updates = selectFiles(await clusterState(call.session), call.args).map(({ path }) => ({ path, ...version }));
+  const state = await clusterState(call.session);
+  const files = selectFiles(state, call.args);
+  if (version.previous) warnOfRollbackSettings(call.session, state, files);
+  const updates = files.map(({ path }) => ({ path, ...version }));
   return rollOut(call, updates);
 }
 

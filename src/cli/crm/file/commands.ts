@@ -25,7 +25,11 @@ export const FILE: Commands = {
       { flags: "--resource <rsc...>", summary: "A resource that validates the files and is reloaded." },
       FROM_OPTION,
       { flags: "--owner <user[:group]>", summary: "The owner on all nodes (default: as on this node, or root)." },
-      { flags: "--mode <mode>", summary: "The permissions in octal (default: as on this node)." },
+      {
+        flags: "--mode <mode>",
+        summary:
+          "The permissions in octal (default: as on this node, without the users whom a directory or an ACL keeps out).",
+      },
       { flags: "--secret", summary: "Never show the content. Files with a private key are always secret." },
       { flags: "--template", summary: "Replace {{NAME}} with a per-node value, and {{node}} with the node's name." },
       {

@@ -1,6 +1,5 @@
 /** Turns this node's files, or the sources of `--from`, into the updates of a rollout. */
 
-import { statSync } from "node:fs";
 import { isSameData } from "../../../core/cib/files/file-changes.js";
 import { fileState } from "../../../core/cib/files/file-status.js";
 import { linkTarget } from "../../../core/cib/files/links.js";
@@ -20,9 +19,9 @@ import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { requireResource } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
-import { runProcess } from "../cluster/ssh.js";
 import type { Invocation } from "../command.js";
 import { managedFiles } from "./paths.js";
+import { defaultOwnership, narrowSettings, readOriginals } from "./permissions.js";
 import { type Entry, readContent, readLocalEntry } from "./sources.js";
 import { applyTemplateOptions, checkValues, templateOfEdit } from "./templates.js";
 
@@ -42,10 +41,15 @@ export async function registration(
   if (entry.special?.kind === "deleted")
     throw new CommandError(ExitCode.noInput, `cannot read ${path}: there is no such file`);
   if (entry.special && template) throw usageError(`${path} is a symbolic link: make its target a template instead`);
-  const requested = applyOptions(current ? settingsOf(current) : await defaultSettings(path, sources), options);
-  const settings = secure(session, path, requested, entry.content);
-  if (options.mode !== undefined && settings.mode !== requested.mode)
-    throw usageError(`${path} is secret, so others must have no access: use --mode ${settings.mode.toString(8)}`);
+  const originals = await readOriginals(path, sources, current !== undefined);
+  const base = current ?? { ...(await defaultOwnership(path, originals)), secret: false, resources: [] };
+  const requested = applyOptions(settingsOf(base), options);
+  const secured = secure(session, path, requested, entry.content);
+  if (options.mode !== undefined && secured.mode !== requested.mode)
+    throw usageError(`${path} is secret, so others must have no access: use --mode ${secured.mode.toString(8)}`);
+  const named = options.owner === undefined ? {} : parseOwner(String(options.owner));
+  const isFinal = options.mode !== undefined || entry.special !== undefined;
+  const settings = isFinal ? secured : await narrowSettings(session, path, secured, originals, named);
   const resources = [...new Set(settings.resources.map((id) => requireResource(state, id, "server")))];
   if (resources.length === 0) session.warn(`without --resource, nothing validates ${path} or is reloaded for it`);
   return { path, settings: { ...settings, resources }, data: addContent(session, state, path, entry, template) };
@@ -65,7 +69,10 @@ export async function findEdit(
   if (isSameData(data, file) && !resends) return [];
   if (file.special?.kind === "link" && !entry.special)
     session.warn(`${path} is no longer a link to ${linkTarget(file)}, so it becomes a file of its own on all nodes`);
-  const settings = secure(session, path, settingsOf(file), entry.content);
+  const secured = secure(session, path, settingsOf(file), entry.content);
+  const settings = entry.special
+    ? secured
+    : await narrowSettings(session, path, secured, await readOriginals(path, sources, true));
   return [{ path, data, ...(!deepEqual(settings, settingsOf(file)) && { settings }) }];
 }
 
@@ -114,19 +121,8 @@ function secure(session: Session, path: string, settings: FileSettings, content:
 
 const OTHERS = 0o007;
 
-/** Decides the owner, mode and secrecy of a managed file. */
 function settingsOf(file: FileSettings): FileSettings {
   return pick(file, "owner", "group", "mode", "secret", "resources");
-}
-
-/** Returns the settings of the file at `path`. A new file belongs to root, and is no more readable than its sources. */
-async function defaultSettings(path: string, sources: readonly string[]): Promise<FileSettings> {
-  const { code, stdout } = await runProcess("stat", ["--dereference", "--format", "%U:%G:%a", "--", path]);
-  const [owner = "", group = "", mode = ""] = stdout.toString().trim().split(":");
-  const common = { secret: false, resources: [] };
-  if (code === 0) return { ...common, owner, group, mode: Number.parseInt(mode, 8) & 0o777 };
-  const modes = sources.map((source) => statSync(source, { throwIfNoEntry: false })?.mode ?? 0);
-  return { ...common, owner: "root", group: "root", mode: modes.reduce((a, b) => a & (b | 0o600), 0o644) };
 }
 
 /** Applies the options of `crm file add`. Throws CommandError if one is invalid. */

@@ -7,6 +7,7 @@ import { shellQuote } from "../../model/shell.js";
 import { allResources, type Configuration, type Primitive, primitivesOf } from "../configuration.js";
 import { nameInCommand } from "../setups/resource-names.js";
 import { quoteInput } from "../validation/issue.js";
+import { GROUP_READS, OTHERS_READ } from "./access.js";
 import { isLossName, isTcpPortLoss, LOSS_NAME_SYNTAX, MAX_REPORTED } from "./canary-report.js";
 import { findBrokenLink } from "./links.js";
 import {
@@ -113,7 +114,8 @@ function buildCandidate(
   if (!isContentHash(hash)) return invalid(`${path}: the hash of the content must be SHA-256, in hexadecimal`);
   const templateError = template && findTemplateError(template);
   if (templateError) return invalid(`${path}: ${templateError}`);
-  const { owner, group, mode, secret, resources } = settings;
+  const { secret, resources } = settings;
+  const { owner, group, mode } = update.previous ? settingsAfterRollback(files, path, settings) : settings;
   const version = (current?.version ?? 0) + (current && isSameData(current, data) ? 0 : 1);
   const restored = findRestoredVersion(files, update, data);
   const optional = {
@@ -123,6 +125,19 @@ function buildCandidate(
     ...(special && { special }),
   };
   return { path, owner, group, mode, secret, resources, hash, size, ...optional, version, ...origin };
+}
+
+/** Returns the present settings of a path, without the readers that its previous version did not have. */
+export function settingsAfterRollback({ previous }: ManagedFiles, path: string, present: FileSettings): FileSettings {
+  const earlier = findFile(previous, path);
+  if (!earlier || earlier.special || earlier.mode & OTHERS_READ) return present;
+  const keepsGroup = earlier.mode & GROUP_READS && (earlier.group === present.group || present.mode & OTHERS_READ);
+  return {
+    ...present,
+    owner: earlier.owner === present.owner || present.mode & OTHERS_READ ? earlier.owner : "root",
+    group: keepsGroup ? earlier.group : present.group,
+    mode: present.mode & (keepsGroup ? 0o700 | (earlier.mode & 0o70) : 0o700),
+  };
 }
 
 /** Returns the stored version that the update installs again. A push counts as new even if it repeats the previous content. */
