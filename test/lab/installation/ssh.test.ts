@@ -69,6 +69,19 @@ await inLab(import.meta.url, () => {
     assert.match((await crm("lb1", "copy", "/root/a file")).stdout, /^Secret files .* \(on lb3\) differ\n$/);
   });
 
+  test("copy narrows the mode where the directories are more open", { skip }, async () => {
+    await getMachine("lb1").runOrFail([
+      "sh",
+      "-ec",
+      "mkdir -m 700 /etc/keys; echo one >/etc/keys/a; chmod 644 /etc/keys/a",
+    ]);
+    await getMachine("lb2").runOrFail(["mkdir", "-m", "755", "/etc/keys"]);
+    await getMachine("lb3").runOrFail(["mkdir", "-m", "700", "/etc/keys"]);
+    assert.match((await crm("lb1", "copy", "/etc/keys/a")).stderr, /has mode 600 on lb2/);
+    assert.equal(await getMachine("lb2").runOrFail(["stat", "-c", "%a", "/etc/keys/a"]), "600\n");
+    assert.equal(await getMachine("lb3").runOrFail(["stat", "-c", "%a", "/etc/keys/a"]), "644\n");
+  });
+
   test("copy keeps the SELinux label of the file that it replaces", { skip }, async () => {
     const label = "system_u:object_r:cert_t:s0";
     await getMachine("lb1").runOrFail(["sh", "-c", "echo new >/root/labeled"]);

@@ -1,6 +1,6 @@
 /** `crm cluster run | copy | diff`: runs a command, copies a file or compares a file on several nodes over SSH. */
 
-import { constants, readFileSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { allResources } from "../../../core/cib/configuration.js";
 import { findFile } from "../../../core/cib/files/managed-files.js";
@@ -22,6 +22,7 @@ import { type NodeCopy, printDifferences } from "../../operations/changes/files.
 import type { Session } from "../../operations/session.js";
 import type { Commands, Invocation } from "../command.js";
 import { validateWithAgent } from "../ra.js";
+import { readCopyPermissions } from "./copy-permissions.js";
 import { forEachNode, type ProcessResult, type RemoteNode, resolveTargetNodes, runOnNode, runProcess } from "./ssh.js";
 
 export const REMOTE_COMMANDS: Commands = {
@@ -64,8 +65,8 @@ async function runOnNodes({ args, session }: Invocation): Promise<number> {
 }
 
 /**
- * Copies the file atomically, with its mode. A file that it replaces keeps its SELinux label. A file that fails its
- * resource agent's validation is not copied.
+ * Copies the file atomically, with its mode unless that would admit more readers. A file that it replaces keeps its
+ * SELinux label. A file that fails its resource agent's validation is not copied.
  */
 async function copy({ args, session }: Invocation): Promise<number> {
   const [name = "", ...nodeNames] = args;
@@ -75,18 +76,18 @@ async function copy({ args, session }: Invocation): Promise<number> {
     const state = await session.liveState().catch(() => undefined);
     if (state) await checkCopy(file, state, session);
   }
-  const mode = (statSync(file).mode & 0o7777).toString(8);
+  const permissions = await readCopyPermissions(file);
   // chcon fails for a file that is missing or has no label. It would follow a link.
   const keepLabel = `{ [ -L ${shellQuote(file)} ] || chcon --reference ${shellQuote(file)} new 2>/dev/null || true; }`;
   // Staged in a new private directory, where no other user can plant a link.
-  const installCommand = `cat >new && ${keepLabel} && chmod ${shellQuote(mode)} new && mv -fT new ${shellQuote(file)}`;
+  const installCommand = `cat >new && ${keepLabel} && ${permissions.command("new")} && stat -c %a new && mv -fT new ${shellQuote(file)}`;
   const shellCommand = `d=$(mktemp -d ${shellQuote(`${file}.XXXXXX`)}) && trap 'rm -rf "$d"' EXIT && cd "$d" && ${installCommand}`;
   const { self, others } = await resolveTargetNodes(session, nodeNames);
   const reference = {
     label: `on ${self}`,
     hash: contentHash(content),
     content,
-    secret: (statSync(file).mode & constants.S_IROTH) === 0,
+    secret: !permissions.isPublic,
   };
   const differing = printDifferences(session, file, reference, await readRemoteCopies(others, file));
   const question = `Do you want to overwrite ${file} on ${differing.join(", ")}`;
@@ -98,6 +99,11 @@ async function copy({ args, session }: Invocation): Promise<number> {
     const result = await runOnNode(remoteNode, shellCommand, content);
     if (result.code !== 0) throw remoteError(remoteNode, result);
     session.info(`copied ${file} to ${remoteNode.node}`);
+    const mode = splitLines(result.stdout.toString()).at(-1);
+    if (mode !== (statSync(file).mode & 0o7777).toString(8))
+      session.warn(
+        `${file} has mode ${mode} on ${remoteNode.node}, so that it is no easier to read there than on ${self}`,
+      );
     return true;
   });
 }
