@@ -308,7 +308,7 @@ const MANAGED_FILE = z.object({
 });
 
 const FILE_PROBLEM = z.object({
-  kind: z.enum(["drifted", "unloaded", "outdated", "expiring", "expired", "orphaned", "refused-renewal"]),
+  kind: z.enum(["drifted", "unloaded", "outdated", "expiring", "expired", "orphaned", "refused-renewal", "exposed"]),
   path: z.string(),
   node: z.string().optional(),
   resources: STRINGS.describe("The primitives that read the file."),

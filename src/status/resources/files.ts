@@ -2,8 +2,8 @@
 
 import { primitivesOf } from "../../core/cib/configuration.js";
 import { registrationRemedy } from "../../core/cib/files/file-changes.js";
-import { type FileState, fileState, rolloutProgress } from "../../core/cib/files/file-status.js";
-import { type ManagedFile, NO_FILES } from "../../core/cib/files/managed-files.js";
+import { type FileState, fileState, findExposedCopies, rolloutProgress } from "../../core/cib/files/file-status.js";
+import { findFile, type ManagedFile, NO_FILES } from "../../core/cib/files/managed-files.js";
 import { EXPIRY_WARNING_MS } from "../../core/cib/health/served-certificates.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
@@ -17,7 +17,15 @@ export interface FileRow extends Omit<ManagedFile, "template" | "hash" | "size" 
 }
 
 export interface FileProblem {
-  readonly kind: "drifted" | "unloaded" | "outdated" | "expiring" | "expired" | "orphaned" | "refused-renewal";
+  readonly kind:
+    | "drifted"
+    | "unloaded"
+    | "outdated"
+    | "expiring"
+    | "expired"
+    | "orphaned"
+    | "refused-renewal"
+    | "exposed";
   readonly path: string;
   /** Absent if the problem is the same on all nodes. */
   readonly node?: NodeName;
@@ -54,6 +62,7 @@ export function fileProblems(state: ClusterState, now: number): FileProblem[] {
       ...expiryProblems(row, state, now),
       ...renewalProblems(row, state),
       ...orphanProblems(row, state),
+      ...exposureProblems(row, state),
       ...nodeProblems(row),
     ].map((problem) => ({ ...problem, resources: row.resources })),
   );
@@ -107,6 +116,16 @@ function orphanProblems({ path, resources }: FileRow, { revision }: ClusterState
     text: `${path} is registered for ${id}, which no longer exists`,
     remedy: registrationRemedy(path),
   }));
+}
+
+function exposureProblems({ path }: FileRow, { revision, status }: ClusterState): RowProblem[] {
+  const file = findFile(revision.files?.current ?? [], path);
+  const exposure = file && findExposedCopies(file, status);
+  if (!exposure) return [];
+  const { nodes, privateOn } = exposure;
+  const text = `${path} is exposed on ${nodes.join(" ")}: it is readable by users whom its directories keep out on ${privateOn}`;
+  const remedy = `restrict all copies with \`crm file add ${shellQuote(path)}\` on ${privateOn}, or give the directories the same permissions on all nodes`;
+  return [{ kind: "exposed", path, text, remedy }];
 }
 
 function nodeProblems({ path, nodes }: FileRow): RowProblem[] {

@@ -114,7 +114,7 @@ function fileLines(model: StatusModel, options: DisplayOptions): Line[] {
   const problems = fileProblems(model.state, model.now)
     .filter(({ node }) => node === undefined || isNodeShown(node, model, options))
     .map(({ kind, text, remedy }) => {
-      const needsCommand = kind === "unloaded" || kind === "refused-renewal";
+      const needsCommand = kind === "unloaded" || kind === "refused-renewal" || kind === "exposed";
       return item(1, styled(needsCommand ? `${text}; ${remedy}` : text, kind === "expired" ? "bad" : "warning"));
     });
   return section("Managed Files:", [...rolloutLines(model), ...problems]);

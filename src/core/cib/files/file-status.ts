@@ -4,6 +4,7 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { FileReport } from "../health/conditions.js";
 import type { ClusterStatus } from "../status.js";
+import { GROUP_READS, OTHERS_READ } from "./access.js";
 import {
   findFile,
   type ManagedFile,
@@ -49,6 +50,25 @@ export function fileState(files: ManagedFiles, file: ManagedFile, status: Cluste
     return { state: "outdated", detail: report?.error ?? "" };
   const drift = getOwn(report?.drift ?? {}, file.path);
   return drift === undefined ? { state: "current", detail: "" } : { state: "drifted", detail: drift };
+}
+
+/** The copies of a file on `nodes` can be read by users whom its directories keep out on `privateOn`. */
+export interface Exposure {
+  readonly nodes: readonly NodeName[];
+  readonly privateOn: NodeName;
+}
+
+/** Returns how the readers of `file` differ between the members, or undefined if they do not. */
+export function findExposedCopies(file: ManagedFile, status: ClusterStatus): Exposure | undefined {
+  const copies = sortedKeys(status.nodes).flatMap((node) => {
+    const report = status.nodes[node]?.state === "member" ? status.nodes[node].conditions?.files : undefined;
+    if (!report?.shielded || !hasInstalled(report, file)) return [];
+    const { mode } = report.shielded.find(({ path }) => path === file.path) ?? file;
+    return [{ node, readers: mode & file.mode & (GROUP_READS | OTHERS_READ) }];
+  });
+  const [strictest] = copies.toSorted((a, b) => a.readers - b.readers);
+  const nodes = copies.filter(({ readers }) => readers !== strictest?.readers).map(({ node }) => node);
+  return strictest && nodes.length > 0 ? { nodes, privateOn: strictest.node } : undefined;
 }
 
 export type RolloutProgress =

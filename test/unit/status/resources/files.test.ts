@@ -144,3 +144,24 @@ test("the public view shows an unloaded change without its path", () => {
     /a file of haproxy has changed on lb\d and is not loaded \(valid\)/,
   );
 });
+
+test("a copy is exposed if the directories of another node keep its readers out", () => {
+  const exposures = (reports: Parameters<typeof stateWithFile>[0]) => {
+    const state = stateWithFile(reports);
+    const files = { ...NO_FILES, current: [{ ...SITE_PEM, mode: 0o644 }] };
+    return fileProblems({ ...state, revision: { ...state.revision, files } }, 0).map(
+      ({ text, remedy }) => `${text}; ${remedy}`,
+    );
+  };
+  const shielded = [{ path: SITE_PEM.path, mode: 0o600 }];
+  assert.match(
+    exposures({ lb1: { shielded }, lb2: { shielded: [] } }).join("\n"),
+    /^\/etc\/site.pem is exposed on lb2: .* `crm file add \/etc\/site.pem` on lb1, .*$/,
+  );
+  assert.deepEqual(exposures({ lb1: { shielded }, lb2: { shielded } }), []);
+  assert.deepEqual(
+    exposures({ lb1: { shielded } }),
+    [],
+    "a node of an earlier release does not report its directories",
+  );
+});
