@@ -4,7 +4,7 @@ import { realpathSync } from "node:fs";
 import { dirname } from "node:path";
 import { readPathAccess } from "../../../agents/file-access.js";
 import { GROUP_READS, modeWithoutAcl, narrowAccess, OTHERS_READ } from "../../../core/cib/files/access.js";
-import { shellQuote } from "../../../core/model/shell.js";
+import { shellLine, shellQuote } from "../../../core/model/shell.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { runProcess } from "./ssh.js";
@@ -26,11 +26,11 @@ export async function readCopyPermissions(file: string): Promise<CopyPermissions
   const group = await printed(`stat -L -c %G ${shellQuote(file)}`);
   const directories = await printed(listDirectories(realpathSync(file)));
   const setMode = (name: string, mode: number) => {
-    const chmod = `chmod ${mode.toString(8).padStart(4, "0")} ${name}`;
+    const chmod = shellLine(["chmod", mode.toString(8).padStart(4, "0"), name]);
     if ((mode & (GROUP_READS | OTHERS_READ)) !== GROUP_READS) return chmod;
     // The group's bits would also activate an inherited ACL, which ls(1) marks with a plus sign.
-    const isForSameGroup = `chgrp -- ${shellQuote(group)} ${name} 2>/dev/null && [ "$(ls -ld ${name} | cut -c 11)" != + ]`;
-    return `${chmod} && { ${isForSameGroup} || chmod g= ${name}; }`;
+    const isForSameGroup = `chgrp -- ${shellQuote(group)} ${shellQuote(name)} 2>/dev/null && [ "$(ls -ld ${shellQuote(name)} | cut -c 11)" != + ]`;
+    return `${chmod} && { ${isForSameGroup} || chmod g= ${shellQuote(name)}; }`;
   };
   return {
     isPublic: (narrowed & OTHERS_READ) !== 0,
