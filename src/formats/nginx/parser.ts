@@ -4,7 +4,7 @@
  */
 
 /** `start` and `end` are offsets in the text, and include the quotes. */
-export interface Word {
+interface Word {
   /** Without quotes and escapes. */
   readonly value: string;
   readonly start: number;

@@ -20,7 +20,7 @@ export async function readBuildOptions(call: AgentCall, binary: string): Promise
 }
 
 /** Returns the value of an option such as `--prefix` in the output of `nginx -V`. */
-export function buildOption(build: string, name: string): string | undefined {
+function buildOption(build: string, name: string): string | undefined {
   return new RegExp(`--${name}=([^\\s']+)`).exec(build)?.[1];
 }
 
