@@ -10,6 +10,7 @@ import { isSamePort } from "../cib/health/probe-results.js";
 import type { Name } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import {
+  canGetWorse,
   type Endpoint,
   type Offer,
   REPLY_GRADES,
@@ -76,7 +77,7 @@ export function worsenedReplies(
 }
 
 export function isWorse(reply: SurveyedReply, other: SurveyedReply): boolean {
-  return REPLY_GRADES.indexOf(reply.grade) > REPLY_GRADES.indexOf(other.grade);
+  return canGetWorse(other) && REPLY_GRADES.indexOf(reply.grade) > REPLY_GRADES.indexOf(other.grade);
 }
 
 export function isSameSite(a: Site, b: Site): boolean {

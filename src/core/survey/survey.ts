@@ -48,7 +48,7 @@ export interface SurveyRequest {
 
 /** What an earlier survey has asked for. It is asked for again, in addition to the sites that are configured now. */
 export interface Repeats {
-  readonly roots: readonly HttpEndpoint[];
+  readonly roots: readonly (HttpEndpoint & Partial<Pick<SurveyedReply, "grade">>)[];
   readonly handshakes: readonly Site[];
 }
 
@@ -62,6 +62,8 @@ export const REPLY_GRADES = ["served", "rejected", "failed", "broken"] as const;
 
 export interface SurveyedReply extends HttpEndpoint {
   readonly grade: (typeof REPLY_GRADES)[number];
+  /** Absent without a complete reply. */
+  readonly status?: number | undefined;
   /** For example `HTTP status 503`. */
   readonly description: string;
 }
@@ -130,6 +132,15 @@ export interface Offer {
   readonly certificates: readonly SurveyedCertificate[];
 }
 
+/** A backend to which a port may pass its clients. One of nginx has no name. */
+export interface PortRoute {
+  readonly backend: Name;
+  /** The frontend or the backend expects HTTP. */
+  readonly isHttp: boolean;
+  /** A rule selects it for some of the clients. */
+  readonly isConditional: boolean;
+}
+
 /** What the configuration says about a listener. */
 export interface SurveyedPort extends SurveyedListener {
   readonly protocol: PortProtocol;
@@ -141,6 +152,16 @@ export interface SurveyedPort extends SurveyedListener {
   readonly filtersClients?: boolean;
   /** A client may have to begin with a header of the PROXY protocol. */
   readonly expectsProxyProtocol?: boolean;
+  /** Omits the backends whose mode the configuration does not tell. */
+  readonly routes?: readonly PortRoute[];
+  /** The frontends of HAProxy that bind it. */
+  readonly frontends?: readonly Name[];
+}
+
+/** A backend to which the proxy sends clients, although it has no usable server and gives no answer of its own. */
+export interface DeadEnd extends Pick<Backend, "resource" | "backend"> {
+  /** The number of rules and map entries that lead to it. */
+  readonly routes: number;
 }
 
 /** A server to which a proxy passes clients. */
@@ -156,6 +177,8 @@ export interface Survey extends Offer, Pick<Inspection, "limits"> {
   /** Unlike the listeners, they include the ports that the stated ones exclude. */
   readonly ports: readonly SurveyedPort[];
   readonly upstreams: readonly Upstream[];
+  /** Absent if the survey has not looked for them. */
+  readonly deadEnds?: readonly DeadEnd[];
   /** The sites that have accepted a connection for a TLS handshake, but have shown no certificate. */
   readonly failedHandshakes: readonly Site[];
   /** A name that `hosts` lacks is certainly not a site. */
@@ -183,10 +206,15 @@ export function urlOf({ scheme, host, address, port }: HttpEndpoint): string {
   return `${scheme}://${formatClientPort({ address: host ?? address, port })}/`;
 }
 
+/** A server error is nothing to protect, but a 404 may come from a server whose other pages work. */
+export function canGetWorse({ grade }: SurveyedReply): boolean {
+  return grade === "served" || grade === "rejected";
+}
+
 /** Returns the requests whose reply can get worse. They stay the same, because clients do not adapt to new files either. */
 export function requestsToRepeat({ replies, certificates }: Survey): Repeats {
   return {
-    roots: replies.filter(({ grade }) => grade !== "broken"),
+    roots: replies.filter(canGetWorse),
     handshakes: certificates.map((each) => pick(each, "address", "port", "host")),
   };
 }

@@ -1,19 +1,27 @@
 /** Reads from a proxy's configuration which protocol each port speaks, and for which sites and paths. */
 
 import { listBinds, listStatements } from "../../agents/builtin/servers/haproxy/configuration.js";
+import {
+  comparesSource,
+  HOST_CRITERION,
+  isBackend,
+  isFrontend,
+  listPatterns,
+  listSections,
+  mayLeadTo,
+  PATH_CRITERION,
+  type Rule,
+  routesOf,
+  type Section,
+} from "../../agents/builtin/servers/haproxy/sections.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import type { Listener } from "../../agents/builtin/servers/server.js";
 import type { PortProtocol } from "../../core/cib/files/canary-report.js";
 import { append } from "../../core/model/collections.js";
-import type { Endpoint, HttpEndpoint, SurveyedPort } from "../../core/survey/survey.js";
+import type { Endpoint, HttpEndpoint, PortRoute, SurveyedPort } from "../../core/survey/survey.js";
 import { listNginxServers, type NginxServer } from "./nginx-configuration.js";
 
 export const HOST_NAME = /^(?=.{1,253}$)([a-z\d-]+\.)+[a-z][a-z\d-]*$/i;
-/** The criteria of an ACL that compare the name of the site. */
-const HOST_CRITERION = /^((req\.)?hdr(_[a-z]+)?\(host\)|ssl_fc_sni|req[._]ssl_sni)/i;
-const PATH_CRITERION = /^(path|url|base)(_(beg|dir|end|reg|sub))?(,|$)/;
-/** The client's address, as the criterion of an ACL. */
-const SOURCE_CRITERION = /^src(,|$)/;
 /** The samples with which HAProxy reads the ClientHello of a connection that it passes on. */
 const HELLO_SAMPLE = /\breq[._]ssl_/;
 const RULES = /^(acl|use_backend|use-server|http-request|tcp-request|redirect)$/;
@@ -25,7 +33,10 @@ const HOST_SAMPLE = String.raw`(?:(?:req\.)?f?hdr(?:_dom|_end)?\(host\)|ssl_fc_s
 const HOST_MAP = new RegExp(String.raw`[ []${HOST_SAMPLE},map(?:_str|_dom|_end)?(?:_int|_ip)?\(([^,)]+)`, "gi");
 const HOST_ACL = new RegExp(String.raw` ${HOST_SAMPLE}((?: -[inM]| -m (?:str|dom|end)| -f \S+)+)`, "gi");
 
-type Routing = Pick<SurveyedPort, "paths" | "hostPatterns" | "filtersClients" | "expectsProxyProtocol">;
+type Routing = Pick<
+  SurveyedPort,
+  "paths" | "hostPatterns" | "filtersClients" | "expectsProxyProtocol" | "routes" | "frontends"
+>;
 
 export interface ConfiguredPort extends Listener, Routing {
   readonly protocol: Exclude<PortProtocol, "udp">;
@@ -37,14 +48,14 @@ interface Frontend extends Routing {
   readonly readsHello: boolean;
 }
 
-/** The words of a statement that may have a condition. */
-type Rule = readonly string[];
-
 /** Returns the ports of all `bind` lines. `httpFrontends` are the names of those that HAProxy runs in HTTP mode. */
 export function haproxyPorts(text: string, httpFrontends: readonly string[]): ConfiguredPort[] {
   const rulesByFrontend = listFrontendRules(text);
   // The rules of a backend may apply to the clients of any frontend.
   const isFilteredElsewhere = comparesSource(rulesByFrontend.get("") ?? []);
+  const sections = listSections(text);
+  const backends = sections.filter(isBackend);
+  const routes = new Map(sections.filter(isFrontend).map((each) => [each.name, listPortRoutes(each, backends)]));
   return listBinds(text).flatMap(({ section, endpoint, options }) => {
     const rules = rulesByFrontend.get(section) ?? [];
     return toPorts(endpoint.replace(/^(ipv|tcp)[46]?@/, ""), options, {
@@ -54,12 +65,10 @@ export function haproxyPorts(text: string, httpFrontends: readonly string[]): Co
       hostPatterns: listPatterns(rules, HOST_CRITERION).filter((word) => !HOST_NAME.test(word.replace(/:\d+$/, ""))),
       filtersClients: isFilteredElsewhere || comparesSource(rules),
       expectsProxyProtocol: rules.some((words) => words.includes("expect-proxy")),
+      routes: routes.get(section) ?? [],
+      frontends: [section],
     });
   });
-}
-
-function comparesSource(rules: readonly Rule[]): boolean {
-  return rules.flatMap(listAcls).some(([sample = ""]) => SOURCE_CRITERION.test(sample));
 }
 
 /** Returns the rules by frontend. Those of all other sections have the empty name. */
@@ -74,19 +83,20 @@ function listFrontendRules(text: string): Map<string, Rule[]> {
   return rules;
 }
 
-/** Returns the values with which the ACLs in these rules compare a criterion. Pattern files are not read. */
-function listPatterns(rules: readonly Rule[], criterion: RegExp): string[] {
-  return rules.flatMap(listAcls).flatMap(([sample = "", ...words]) => {
-    const isValue = (word: string, index: number) => !word.startsWith("-") && !/^-[fmu]$/.test(words[index - 1] ?? "");
-    return criterion.test(sample) ? words.filter(isValue) : [];
-  });
-}
-
-/** Returns the words of each ACL in a rule, from the criterion on. An anonymous ACL stands between braces. */
-function listAcls(rule: Rule): Rule[] {
-  if (rule[0] === "acl") return [rule.slice(2)];
-  const [, ...conditions] = rule.join(" ").split(/ !?\{ /);
-  return conditions.map((text) => text.replace(/ \}.*/, "").split(" "));
+/** Returns the backends of a frontend. One in TCP mode may pass its clients to backends of either mode. */
+function listPortRoutes(frontend: Section, backends: readonly Section[]): PortRoute[] {
+  if (frontend.mode === undefined) return [];
+  const isHttp = frontend.mode === "http";
+  const routes = routesOf(frontend).flatMap((route) =>
+    backends
+      .filter(({ name, mode }) => mode !== undefined && mayLeadTo(route, name))
+      .map(({ name, mode }) => ({
+        backend: name,
+        isHttp: isHttp || mode === "http",
+        isConditional: route[0] === "use_backend",
+      })),
+  );
+  return routes.length === 0 && isHttp ? [{ backend: frontend.name, isHttp, isConditional: false }] : routes;
 }
 
 /** Returns the TCP ports of all `listen` directives. `text` has its includes expanded. */
@@ -99,6 +109,7 @@ export function nginxPorts(text: string): ConfiguredPort[] {
       paths: locations.map((path) => ({ path, host: host?.toLowerCase() })),
       hostPatterns: names.filter((name) => /^[~.]|\*/.test(name)),
       filtersClients,
+      routes: [{ backend: "", isHttp: module === "http", isConditional: false }],
     };
     // Without a directive, nginx listens on port 80.
     if (listens.length === 0 && frontend.isHttp) return toPorts("80", [], frontend);
@@ -125,6 +136,11 @@ export interface PatternFile {
   readonly path: string;
   /** Its values are the names of backends. */
   readonly selectsBackend?: boolean;
+}
+
+/** A pattern file as HAProxy has loaded it. The values of an ACL's patterns are empty. */
+export interface LoadedPatterns extends PatternFile {
+  readonly entries: readonly { readonly key: string; readonly value: string }[];
 }
 
 /** Returns the files in which HAProxy looks up the name of the site. */
@@ -154,6 +170,8 @@ function toPorts(endpoint: string, options: readonly string[], frontend: Fronten
     hostPatterns: frontend.hostPatterns,
     filtersClients: frontend.filtersClients,
     expectsProxyProtocol: frontend.expectsProxyProtocol === true || hasProxyProtocol(options),
+    routes: frontend.routes ?? [],
+    frontends: frontend.frontends ?? [],
   }));
 }
 
@@ -196,6 +214,12 @@ export function schemeOf(
   return protocol === "http" || protocol === "https" ? protocol : undefined;
 }
 
+/** Returns whether the proxy passes all clients of the endpoint on without reading HTTP. */
+export function isInTcpMode(endpoint: Endpoint, configured: readonly ConfiguredPort[]): boolean {
+  const { routes = [] } = routingOf(endpoint, configured);
+  return routes.length > 0 && routes.every(({ isHttp }) => !isHttp);
+}
+
 /** Returns the rules of all lines that may apply to the endpoint. */
 export function routingOf(endpoint: Endpoint, configured: readonly ConfiguredPort[]): Routing {
   const lines = linesFor(endpoint, configured);
@@ -204,5 +228,7 @@ export function routingOf(endpoint: Endpoint, configured: readonly ConfiguredPor
     hostPatterns: lines.flatMap(({ hostPatterns }) => hostPatterns).slice(0, MAX_PATTERNS),
     filtersClients: lines.some(({ filtersClients }) => filtersClients),
     expectsProxyProtocol: lines.some(({ expectsProxyProtocol }) => expectsProxyProtocol),
+    routes: lines.flatMap(({ routes = [] }) => routes).slice(0, MAX_PATTERNS),
+    frontends: [...new Set(lines.flatMap(({ frontends = [] }) => frontends))],
   };
 }

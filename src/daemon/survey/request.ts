@@ -61,7 +61,8 @@ export async function requestRoot(endpoint: HttpEndpoint, context: RequestContex
     const reply = await Promise.race([httpGet(request, limit).catch(() => NO_REPLY), timeout]);
     const certificate = tls?.certificate();
     if (!isRepresentative(reply, context)) return { certificate };
-    return { certificate, reply: { ...endpoint, ...gradeReply(reply, url, endpoint, context.listeners) } };
+    const status = reply?.kind === "complete" ? reply.status : undefined;
+    return { certificate, reply: { ...endpoint, status, ...gradeReply(reply, url, endpoint, context.listeners) } };
   });
   return visit ?? {};
 }

@@ -24,6 +24,7 @@ import {
   haproxyHostFiles,
   haproxyHosts,
   haproxyPorts,
+  isInTcpMode,
   linesFor,
   nginxFilteredUdpPorts,
   nginxHosts,
@@ -109,10 +110,12 @@ export async function visitSites(
   const { tcp } = context.listeners;
   const { hosts, configured, tlsNames, silent } = await findNames(context, directory);
   const ports = listPorts(context);
+  // A port that has returned to TCP mode may be that of a database, unless it has served the same request before.
+  const oldRoots = repeats.roots.filter((root) => root.grade === "served" || !isInTcpMode(root, ports));
   const newRoots = selectHttpEndpoints(tcp, ports, [...new Set([...configured, ...hosts])], []).filter(
-    (root) => !repeats.roots.some((each) => isSameSite(each, root) && each.scheme === root.scheme),
+    (root) => !oldRoots.some((each) => isSameSite(each, root) && each.scheme === root.scheme),
   );
-  const roots = [...repeats.roots, ...newRoots];
+  const roots = [...oldRoots, ...newRoots];
   const secureRoots = roots.filter(({ scheme }) => scheme === "https");
   const secure = tcp.filter((each) => ["https", "tls", "passthrough"].includes(protocolOf(each, ports)));
   const tlsSites = listSites(secure, [...new Set([...tlsNames, ...hosts])], 2 * MAX_REQUESTS);

@@ -53,6 +53,7 @@ const reply = record<SurveyedReply>({
   scheme: enumeration(enums.HttpScheme, ["http", "https"]),
   host: optional(text),
   grade: enumeration(enums.ReplyGrade, REPLY_GRADES),
+  status: optional(count),
   description: text,
 });
 
