@@ -25,7 +25,7 @@ import { printable } from "../../core/model/printable.js";
 import type { Survey, SurveyedBackend, Upstream } from "../../core/survey/survey.js";
 import { parseAlternativeNames } from "./certificates.js";
 import { tryServers } from "./handshakes.js";
-import { HOST_NAME, type PatternFile } from "./http-ports.js";
+import { HOST_NAME, type LoadedPatterns, type PatternFile } from "./http-ports.js";
 import { lastUnit, loadedConfiguration, stateFile } from "./state-files.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 2: backends), and all servers. */
@@ -218,16 +218,28 @@ export async function listPatternHosts(
   files: readonly PatternFile[],
   backends: ReadonlySet<string>,
 ): Promise<string[] | undefined> {
-  const queries: { readonly command: string; readonly selectsBackend: boolean }[] = [];
+  return (await readPatternFiles(proxy, directory, files))?.flatMap(({ entries, selectsBackend }) =>
+    entries.flatMap(({ key, value }) => (HOST_NAME.test(key) && !(selectsBackend && !backends.has(value)) ? key : [])),
+  );
+}
+
+/** Resolves with the entries that the current worker has loaded from these files, or with undefined if it does not answer. */
+export async function readPatternFiles(
+  proxy: ProbedServer,
+  directory: string,
+  files: readonly PatternFile[],
+): Promise<LoadedPatterns[] | undefined> {
+  const queries: { readonly command: string; readonly file: PatternFile }[] = [];
   for (const [kind, wanted] of Map.groupBy(files, (file) => file.kind)) {
     const index = await askWorker(proxy, directory, `show ${kind}`);
     if (!index.startsWith("# id") || !index.endsWith("\n\n")) return undefined;
-    for (const [line, id, path] of index.matchAll(/^(\d+) \((\S+)\) .*/gm)) {
+    for (const [line, id, path = ""] of index.matchAll(/^(\d+) \((\S+)\) .*/gm)) {
       const size = Number(/ entry_cnt=(\d+)$/.exec(line)?.[1] ?? 0);
       const uses = wanted.filter((file) => file.path === path);
       if (size > MAX_PATTERNS || uses.length === 0) continue;
       // The command has the file's number, because a semicolon in its name would begin another command.
-      queries.push({ command: `show ${kind} #${id}`, selectsBackend: uses.some((file) => file.selectsBackend) });
+      const selectsBackend = uses.some((file) => file.selectsBackend);
+      queries.push({ command: `show ${kind} #${id}`, file: { kind, path, selectsBackend } });
     }
   }
   const replies = await Promise.all(
@@ -235,11 +247,11 @@ export async function listPatternHosts(
   );
   // Each entry begins with its address in memory, and a complete reply ends with an empty line.
   if (!replies.every((reply) => reply === "\n" || (reply.startsWith("0x") && reply.endsWith("\n\n")))) return undefined;
-  return replies.flatMap((reply, index) =>
-    reply.split("\n", MAX_PATTERNS).flatMap((entry) => {
-      const [, key = "", value = ""] = entry.split(" ", 3);
-      const isIgnored = queries[index]?.selectsBackend && !backends.has(value);
-      return HOST_NAME.test(key) && !isIgnored ? key : [];
+  return queries.slice(0, MAX_PATTERN_FILES).map(({ file }, index) => ({
+    ...file,
+    entries: (replies[index] ?? "").split("\n", MAX_PATTERNS).flatMap((entry) => {
+      const [, key, value = ""] = entry.split(" ", 3);
+      return key === undefined ? [] : { key, value };
     }),
-  );
+  }));
 }
