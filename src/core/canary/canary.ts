@@ -20,6 +20,7 @@ import { findCoverage } from "./coverage.js";
 import { acceptedLosses, expectLosses, findPortChanges, followBackends } from "./intentions.js";
 import { findLosses, helpersIn, includesLoss, mayBeDueToClients, repliesSince, silentProxies } from "./losses.js";
 import { type CanaryPlan, hasOnlyProxies } from "./plan.js";
+import { worksInHttp } from "./route-losses.js";
 import type { Loss, Sample } from "./sample.js";
 import { withoutRemovedSites } from "./site-losses.js";
 
@@ -105,6 +106,13 @@ export function nextSurvey({ plan: { servers, addresses }, intended, phase }: Ca
   };
 }
 
+/** Returns whether the files that are being tested may close this port without a loss, because it gave only errors. */
+export function isFailingPort({ phase }: Canary, port: number): boolean {
+  const closed = phase.kind === "passed" ? phase.report?.closedPorts : undefined;
+  const ports = "baseline" in phase ? phase.baseline.failingPorts : closed;
+  return ports?.some((each) => each.port === port) ?? false;
+}
+
 /** Returns the test after one more sample. */
 export function advanceCanary(canary: Canary, observation: Observation): Canary {
   const { phase } = canary;
@@ -158,8 +166,10 @@ function compare({ testsTraffic, isRollback }: Canary, { baseline, countedFrom }
     backends: sample.backends.filter((each) => !optional.includes(backendId(each))),
     frontends: countedFrom ? repliesSince(countedFrom, sample.frontends) : [],
   });
-  // A rollback removes the sites and certificates that the last version has added.
-  const isUndone = ({ kind }: Loss) => isRollback && (kind === "site" || kind === "certificate");
+  // A rollback removes the sites and certificates that the last version has added, and may return a web port to HTTP.
+  const isUndone = (loss: Loss) =>
+    isRollback &&
+    (loss.kind === "site" || loss.kind === "certificate" || (loss.kind === "protocol" && worksInHttp(loss, sample)));
   return losses.filter((loss) => !isUndone(loss) && (testsTraffic || !mayBeDueToClients(loss, sample)));
 }
 
@@ -202,7 +212,8 @@ function judgeNewFiles(
     return observation.isHolder ? passed : { ...passed, standbyBaseline: baseline };
   }
   const lostAt = [...phase.lostAt, elapsedMs];
-  const isConfirmed = lostAt.length >= SAMPLES && (attempt === 1 || elapsedMs - Math.min(...lostAt) >= PATIENCE_MS);
+  const isPatient = attempt > 1 || losses.every(({ mayEnd }) => mayEnd);
+  const isConfirmed = lostAt.length >= SAMPLES && (!isPatient || elapsedMs - Math.min(...lostAt) >= PATIENCE_MS);
   if (!isConfirmed) return { ...phase, sound: 0, lostAt };
   return { kind: "old-files", baseline, sound: 0, suspects: losses, minMs: elapsedMs, isReproduced: false };
 }

@@ -9,6 +9,7 @@ import { pick } from "../model/records.js";
 import type { Site, SurveyedPort } from "../survey/survey.js";
 import type { CanaryPlan, PortCheck } from "./plan.js";
 import { requiredUpstreams, type Sample } from "./sample.js";
+import { isLasting } from "./server-errors.js";
 
 const MAX_EXAMPLES = 3;
 const MAX_EXAMPLE_LENGTH = 260;
@@ -70,28 +71,30 @@ function findGaps(port: SurveyedPort, sample: Sample, baseline: Sample, checks: 
   const isUnstated = sample.ports.includes(port) && !compared.some((each) => isSamePort(each, port));
   if (isUnstated && checks.length === 0) return [{ kind: "unstated", examples: [], count: 0 }];
   const hasReplies = onPort(port, sample).replies.length > 0 || checks.length > 0;
-  const toGap = (kind: Gap["kind"], pages: readonly Page[]): Gap[] => {
-    const unchecked = pages.filter((page) => !checks.some((check) => asksFor(check, page, sample)));
-    const distinct = [...Map.groupBy(unchecked, ({ host, path }) => `${host} ${path}`).values()].flatMap((same) =>
-      same.slice(0, 1),
+  const toGap = (kind: Gap["kind"], pages: readonly Page[]): Gap[] =>
+    gapOf(
+      kind,
+      pages.filter((page) => !checks.some((check) => asksFor(check, page, sample.hosts))),
     );
-    return distinct.length > 0
-      ? [{ kind, examples: distinct.slice(0, MAX_EXAMPLES).map(shorten), count: distinct.length }]
-      : [];
-  };
   return [
     ...(hasReplies ? [] : [{ kind: "replies", examples: [], count: 0 } as const]),
     ...toGap("failing-sites", failingSites(port, sample)),
     ...(hasReplies ? toGap("other-sites", otherSites(port, sample)) : []),
-    ...toGap("paths", port.paths.filter(isCheckable)),
+    // A check of an ACME challenge would fail most of the time.
+    ...toGap("paths", port.paths.filter(isLasting)),
     ...toGap("removed-paths", removedPaths(port, sample, baseline)),
     ...(port.filtersClients ? [{ kind: "client-addresses", examples: [], count: 0 } as const] : []),
   ];
 }
 
-/** A check of an ACME challenge's path (RFC 8555, section 8.3) would fail, because it has pages only during a challenge. */
-function isCheckable({ path }: Page): boolean {
-  return !path?.startsWith("/.well-known/acme-challenge");
+/** Returns the gap of these pages, or none if there are none. */
+export function gapOf(kind: Gap["kind"], pages: readonly Page[]): Gap[] {
+  const distinct = [...Map.groupBy(pages, ({ host, path }) => `${host} ${path}`).values()].flatMap((same) =>
+    same.slice(0, 1),
+  );
+  return distinct.length > 0
+    ? [{ kind, examples: distinct.slice(0, MAX_EXAMPLES).map(shorten), count: distinct.length }]
+    : [];
 }
 
 /** Returns the paths that have lost their rules on this port. Those of a removed site are part of that loss. */
@@ -134,7 +137,7 @@ function otherSites(port: SurveyedPort, sample: Sample): Page[] {
 }
 
 /** Returns whether the check tests that site or path. A check without a name reaches the site of a proxy that has only one. */
-function asksFor(check: PortCheck, { host, path }: Page, { hosts }: Sample): boolean {
+export function asksFor(check: PortCheck, { host, path }: Page, hosts: readonly string[]): boolean {
   const checkedHost = check.host ?? (hosts.length === 1 ? hosts[0] : undefined);
   const isSameHost = host === undefined || (checkedHost !== undefined && matchesHost(host, checkedHost));
   return isSameHost && (path === undefined || matchesPath(path, check.path));

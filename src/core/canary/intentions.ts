@@ -5,6 +5,7 @@
  */
 import { type CanaryReport, type ExpectationChange, portLossName } from "../cib/files/canary-report.js";
 import { backendId } from "../cib/health/backend-states.js";
+import { isSamePort } from "../cib/health/probe-results.js";
 import { pick } from "../model/records.js";
 import { missingListeners, serves } from "../survey/compare.js";
 import type { Endpoint } from "../survey/survey.js";
@@ -15,12 +16,12 @@ import type { Loss, Sample } from "./sample.js";
 export function acceptedLosses(losses: readonly Loss[], names: readonly string[], earlier: readonly Loss[]): Loss[] {
   const isNamed = ({ name }: Loss) => name !== undefined && names.includes(name);
   const explainsErrors = [...earlier, ...losses.filter(isNamed)].some(({ kind }) =>
-    ["site", "reply", "backend", "server"].includes(kind),
+    ["site", "reply", "protocol", "backend", "server"].includes(kind),
   );
   return losses.filter((loss) => isNamed(loss) || (explainsErrors && loss.kind === "traffic"));
 }
 
-/** Returns the TCP ports that are new, and those that have closed with the administrator's consent. */
+/** Returns the TCP ports that are new, and those that have closed with the administrator's consent or gave only errors. */
 export function findPortChanges(
   { probedPorts }: CanaryPlan,
   before: Sample,
@@ -29,9 +30,11 @@ export function findPortChanges(
 ): Pick<CanaryReport, "closedPorts" | "openedPorts"> {
   const plain = (endpoint: Endpoint) => pick(endpoint, "address", "port");
   const closed = missingListeners([...before.listeners, ...probedPorts], after.listeners);
+  const mayClose = (endpoint: Endpoint) =>
+    names.includes(portLossName(endpoint.port)) || before.failingPorts?.some((each) => isSamePort(each, endpoint));
   const tcpPorts = ({ ports }: Sample) => ports.filter(({ protocol }) => protocol !== "udp");
   return {
-    closedPorts: closed.filter(({ port }) => names.includes(portLossName(port))).map(plain),
+    closedPorts: closed.filter(mayClose).map(plain),
     openedPorts: missingListeners(tcpPorts(after), tcpPorts(before)).map(plain),
   };
 }

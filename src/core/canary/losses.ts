@@ -10,6 +10,7 @@ import { formatClientPort } from "../cib/health/client-ports.js";
 import { FAULT_TEXTS } from "../services/fault-texts.js";
 import { failingBackends, missingListeners, removedBackends, serves } from "../survey/compare.js";
 import type { FrontendReplies, Survey, SurveyedBackend } from "../survey/survey.js";
+import { newDeadEnds, portsTurnedHttp } from "./route-losses.js";
 import { type Loss, requiredUpstreams, type Sample, unusedBackends } from "./sample.js";
 import { lostHandshakes, lostSites, worseCertificates, worseReplies } from "./site-losses.js";
 
@@ -28,11 +29,21 @@ export function includesLoss(losses: readonly Loss[], { kind, subject }: Loss): 
 
 /** Returns the losses, with the likely cause first. */
 export function findLosses(before: Sample, after: Sample): Loss[] {
+  const backends = lostBackends(before, after);
+  const servers = closedServers(before, after);
+  // One name is enough for one mistake.
+  const isKnown = (loss: Loss) =>
+    includesLoss(backends, loss) ||
+    after.upstreams.some(
+      (each) => backendId(each) === loss.subject && servers.some(({ subject }) => subject === each.endpoint),
+    );
   return [
     ...lostListeners(before, after),
-    ...lostBackends(before, after),
+    ...portsTurnedHttp(before, after),
+    ...backends,
+    ...newDeadEnds(before, after).filter((loss) => !isKnown(loss)),
     ...lostHelpers(before, after),
-    ...closedServers(before, after),
+    ...servers,
     ...reachedLimits(before, after),
     ...lostSites(before, after),
     ...worseReplies(before, after),
@@ -40,7 +51,7 @@ export function findLosses(before: Sample, after: Sample): Loss[] {
     ...lostHandshakes(before, after),
     ...worseCertificates(before, after, after.time),
     ...after.frontends.flatMap((frontend) => risenErrors(before, frontend) ?? []),
-    ...after.faults.filter((fault) => !includesLoss(before.faults, fault)),
+    ...newFaults(before, after),
   ];
 }
 
@@ -57,6 +68,7 @@ export function mayBeDueToClients({ kind }: Loss, { limits, faults }: Sample): b
     case "backend":
     case "server":
     case "listener":
+    case "protocol":
     case "site":
     case "certificate":
       return false;
@@ -68,8 +80,15 @@ export function silentProxies(before: Survey, after: Survey): Survey["reporting"
   return before.reporting.filter((resource) => !after.reporting.includes(resource));
 }
 
+/** The address probe still expects a failing port that has closed. */
+function newFaults({ faults, failingPorts = [] }: Sample, after: Sample): Loss[] {
+  const dropped = missingListeners(failingPorts, after.listeners).map(({ port }) => portLossName(port));
+  return after.faults.filter((fault) => !includesLoss(faults, fault) && !dropped.includes(fault.name ?? ""));
+}
+
 function lostListeners(before: Sample, after: Sample): Loss[] {
-  const tcp = missingListeners(before.listeners, after.listeners).map((listener) => ({
+  const working = missingListeners(before.listeners, before.failingPorts ?? []);
+  const tcp = missingListeners(working, after.listeners).map((listener) => ({
     subject: formatClientPort(listener),
     name: portLossName(listener.port),
     reason: describeMissingListener(listener),
@@ -204,10 +223,11 @@ function risenErrors(before: Sample, later: FrontendReplies): Loss | undefined {
   const { resource, frontend, total } = later;
   const earlier = findFrontend(before.frontends, later);
   if (!earlier || total < MIN_REPLIES) return undefined;
-  const exceeded = ERROR_LIMITS.find(({ count, maxRise }) => {
-    const usual = earlier.total < MIN_REPLIES ? 0 : earlier[count] / earlier.total;
-    return later[count] / total - usual > maxRise;
-  });
+  const riseOf = (count: "denied" | "rejected" | "failed") =>
+    later[count] / total - (earlier.total < MIN_REPLIES ? 0 : earlier[count] / earlier.total);
+  // The requests that got a 5xx status before may now get another error.
+  const repaired = Math.max(0, -riseOf("failed"));
+  const exceeded = ERROR_LIMITS.find(({ count, maxRise }) => riseOf(count) - repaired > maxRise);
   if (!exceeded) return undefined;
   const reason = `${later[exceeded.count]} of ${total} requests to frontend ${frontend} ${exceeded.outcome}`;
   return { kind: "traffic", subject: `${resource} ${frontend}`, name: `traffic:${frontend}`, reason };

@@ -7,8 +7,9 @@ import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
 import type { ProbeFailure } from "../cib/health/probe-results.js";
 import { FAULT_TEXTS } from "../services/fault-texts.js";
 import { isRequired } from "../survey/compare.js";
-import type { Survey, SurveyedBackend, Upstream } from "../survey/survey.js";
+import type { Endpoint, Survey, SurveyedBackend, Upstream } from "../survey/survey.js";
 import { type CanaryPlan, hasOnlyProxies } from "./plan.js";
+import { portGivesOnlyErrors } from "./server-errors.js";
 
 /** The findings of the address probe that come from the connections and requests of real clients. */
 const PROBED_TRAFFIC: Partial<Record<ProbeFailure["cause"], Loss["kind"]>> = {
@@ -22,6 +23,7 @@ export interface Loss extends ReportedLoss {
     | "backend"
     | "server"
     | "listener"
+    | "protocol"
     | "site"
     | "certificate"
     | "reply"
@@ -33,6 +35,8 @@ export interface Loss extends ReportedLoss {
   readonly subject: string;
   /** It is read from the status, which lags by some seconds. */
   readonly lags?: boolean;
+  /** A sound proxy may have it for some seconds after a reload. */
+  readonly mayEnd?: boolean;
 }
 
 /** A survey without the optional backends, together with what only the node's status knows. */
@@ -40,6 +44,8 @@ export interface Sample extends Survey {
   readonly faults: readonly Loss[];
   /** Also the optional ones. `stated` is the expectation that the administrator has stored. */
   readonly allBackends: readonly (SurveyedBackend & { readonly stated?: Expectation | undefined })[];
+  /** The TCP ports that give only server errors, and that the administrator has not stated. */
+  readonly failingPorts?: readonly Endpoint[];
   /** In milliseconds since 1970. */
   readonly time: number;
 }
@@ -82,7 +88,9 @@ export function takeSample(
   const udpListeners = hasOnlyProxies(plan)
     ? survey.ports.filter(({ protocol }) => protocol === "udp")
     : survey.udpListeners;
-  return { ...survey, udpListeners, backends, allBackends, faults, time };
+  const isStated = ({ port }: Endpoint) => plan.addresses.some(({ ports }) => ports?.includes(port));
+  const failingPorts = survey.ports.filter((each) => portGivesOnlyErrors(each, survey) && !isStated(each));
+  return { ...survey, udpListeners, backends, allBackends, failingPorts, faults, time };
 }
 
 function nameProbeLoss({ cause, resource, port, backendName }: Omit<ProbeFailure, "since">): string | undefined {

@@ -4,10 +4,12 @@ import { isSamePort } from "../cib/health/probe-results.js";
 import { certificateFault, covers, isSameSite, isWorse, siteNamesOf, worsenedReplies } from "../survey/compare.js";
 import { type Site, type Survey, type SurveyedCertificate, type SurveyedReply, urlOf } from "../survey/survey.js";
 import type { Loss, Sample } from "./sample.js";
+import { siteGivesOnlyErrors } from "./server-errors.js";
 
-/** Returns a loss for each site that is no longer configured. Its requests may still succeed, at the default site. */
+/** Returns a loss for each working site that is no longer configured. Its requests may still succeed, at the default site. */
 export function lostSites(before: Survey, after: Survey): Loss[] {
-  return removedHosts(before, after).map((host) => ({
+  const lost = removedHosts(before, after).filter((host) => !siteGivesOnlyErrors(host, before));
+  return lost.map((host) => ({
     kind: "site",
     subject: host,
     name: `site:${host}`,

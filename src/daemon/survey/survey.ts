@@ -2,8 +2,9 @@
 
 import { isHaproxy } from "../../core/cib/health/server-states.js";
 import { pick } from "../../core/model/records.js";
-import { EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../core/survey/survey.js";
-import { surveyBackends } from "./haproxy.js";
+import { type DeadEnd, EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../core/survey/survey.js";
+import { findHaproxyDeadEnds, findNginxDeadEnds } from "./dead-ends.js";
+import { readPatternFiles, surveyBackends } from "./haproxy.js";
 import { type FoundListener, findListeners, type Snapshot, type Subject, takeSnapshot } from "./listeners.js";
 import { tryNginxUpstreams } from "./nginx.js";
 import { isNginx, listServingBlocks } from "./nginx-configuration.js";
@@ -16,16 +17,37 @@ export async function surveyServers(request: SurveyRequest, host: ServerHost): P
   const { state, context } = await observeServers(request, takeSnapshot([request]), host);
   const { requests } = request;
   const survey = { ...EMPTY_SURVEY, ...state, ports: describePorts(context) };
-  if (requests === "none") return survey;
   if (requests === "loaded")
     return { ...survey, ...pick(await findSites(context, host.directory), "hosts", "replies", "certificates") };
-  const tryUpstreams = ({ resource, configuration }: LoadedServer) =>
-    tryNginxUpstreams(resource, listServingBlocks(configuration, request.addresses));
-  const [sites, ...upstreams] = await Promise.all([
+  // A backend may fail its first check only after the requests have ended.
+  const deadEnds = await listHaproxyDeadEnds(context, host.directory);
+  if (requests === "none") return { ...survey, deadEnds };
+  const tryUpstreams = async ({ resource, configuration }: LoadedServer) => {
+    const blocks = listServingBlocks(configuration, request.addresses);
+    const upstreams = await tryNginxUpstreams(resource, blocks);
+    return { upstreams, deadEnds: findNginxDeadEnds(resource, blocks, upstreams) };
+  };
+  const [sites, ...tried] = await Promise.all([
     visitSites(context, host.directory, requests),
     ...context.servers.filter(isNginx).map(tryUpstreams),
   ]);
-  return { ...survey, ...sites, upstreams: [...state.upstreams, ...upstreams.flat()] };
+  return {
+    ...survey,
+    ...sites,
+    upstreams: [...state.upstreams, ...tried.flatMap((each) => each.upstreams)],
+    deadEnds: [...deadEnds, ...tried.flatMap((each) => each.deadEnds)],
+  };
+}
+
+async function listHaproxyDeadEnds({ servers, backends }: SiteContext, directory: string): Promise<DeadEnd[]> {
+  const lists = servers.filter(isHaproxy).map((proxy) =>
+    findHaproxyDeadEnds(
+      proxy.configuration,
+      backends.filter(({ resource }) => resource === proxy.resource),
+      (files) => readPatternFiles(proxy, directory, files),
+    ),
+  );
+  return (await Promise.all(lists)).flat();
 }
 
 type ServerState = Pick<

@@ -87,7 +87,7 @@ export interface CanaryReport {
   readonly untriedUpstreams: readonly string[];
   /** The losses that have failed the test, or else the accepted ones. */
   readonly losses: readonly ReportedLoss[];
-  /** The ports whose loss was accepted, and the TCP ports that are new. */
+  /** The ports that have closed on purpose or gave only errors, and the TCP ports that are new. */
   readonly closedPorts: readonly AddressPort[];
   readonly openedPorts: readonly AddressPort[];
   readonly expectations: readonly ExpectationChange[];

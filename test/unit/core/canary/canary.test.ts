@@ -49,6 +49,19 @@ const traffic = (total: number, { denied = 0, rejected = 0, failed = 0 }) => ({
 const upstream = (endpoint: string, state: Upstream["state"]) => ({
   upstreams: [{ resource: "proxy", backend: "app", endpoint, state }],
 });
+const modes = (byBackend: Record<string, "tcp" | "http">): Partial<Sample> => {
+  const routes = Object.entries(byBackend).map(([backend, mode]) => ({
+    backend,
+    isHttp: mode === "http",
+    isConditional: false,
+  }));
+  const protocol = routes.some(({ isHttp }) => isHttp) ? "http" : "tcp";
+  return { ports: [{ address, port: 80, protocol, paths: [], hostPatterns: [], routes }] };
+};
+const deadEnd = (backend: string, routes: number, state: SurveyedBackend["state"] = "empty"): Partial<Sample> => {
+  const all = backends({ app: "up", api: "up", [backend]: state }).backends;
+  return { backends: all, allBackends: all, deadEnds: [{ resource: "proxy", backend, routes }] };
+};
 const CERTIFICATE = {
   address,
   port: 443,
@@ -72,6 +85,7 @@ const SOUND: Sample = {
   ...traffic(0, {}),
   hasAllHosts: true,
   allBackends: [],
+  deadEnds: [],
   time: 0,
   reporting: ["proxy"],
   faults: [],
@@ -115,7 +129,29 @@ const EDITS: [name: string, before: Partial<Sample>, after: Partial<Sample>, out
   ["drops a listener", {}, listeners(80), "listener"],
   ["denies everybody", {}, reply("rejected"), "reply"],
   ["turns 404 into 503", reply("rejected"), reply("failed"), "reply"],
-  ["drops TLS where the address got 503", reply("failed"), reply("broken"), "reply"],
+  [
+    "drops TLS where the address got 503",
+    { ...reply("failed"), ...shows({}) },
+    { ...reply("broken"), failedHandshakes: [{ address, port: 443 }] },
+    "reply",
+  ],
+  ["turns 502 into no HTTP reply", reply("failed"), reply("broken"), "passed"],
+  ["turns a TCP port into HTTP", modes({ db: "tcp" }), modes({ web: "http" }), "protocol"],
+  [
+    "turns one backend of a TCP port into HTTP",
+    modes({ a: "tcp", b: "tcp" }),
+    modes({ a: "tcp", b: "http" }),
+    "protocol",
+  ],
+  ["adds an HTTP backend to a TCP port", modes({ a: "tcp" }), modes({ a: "tcp", b: "http" }), "passed"],
+  ["turns an HTTP port into TCP, which serves the same", modes({ a: "http" }), modes({ a: "tcp" }), "passed"],
+  ["tells a mode that was unknown", modes({}), modes({ a: "http" }), "passed"],
+  ["routes to a new empty backend", {}, deadEnd("next", 1), "backend"],
+  ["adds a route to an empty backend", deadEnd("next", 1), deadEnd("next", 2), "backend"],
+  ["keeps the routes to an empty backend", deadEnd("next", 2), deadEnd("next", 2), "passed"],
+  ["renames an empty backend", deadEnd("old", 1), deadEnd("next", 1), "passed"],
+  ["disables a backend in use", {}, deadEnd("api", 1, "disabled"), "passed"],
+  ["routes to an optional backend", {}, { ...deadEnd("next", 1), ...backends({ app: "up", api: "up" }) }, "passed"],
   ["misspells a site", site("served", "shop.example"), site("failed", "shpo.example"), "site"],
   ["sends a site to the default one", site("served", "shop.example"), site("served", "shpo.example"), "site"],
   ["hides its sites", site("served", "shop.example"), { ...site("served"), hasAllHosts: false }, "passed"],
@@ -226,6 +262,22 @@ test("a rollback may drop a port, unless the address probe expects it", () => {
   );
 });
 
+test("a rollback may return a port to HTTP, unless it then gives errors", () => {
+  const outcome = (grade: SurveyedReply["grade"]) =>
+    run(
+      ({ isNew }) => (isNew ? { ...modes({ a: "http" }), ...reply(grade) } : { ...modes({ a: "tcp" }), replies: [] }),
+      { isRollback: true },
+    );
+  assert.deepEqual([outcome("served"), outcome("failed")], ["passed", "protocol"]);
+});
+
+test("a new backend has some seconds to resolve the names of its servers", () => {
+  assert.equal(
+    run(({ isNew, ageMs }) => isNew && ageMs < 4000 && deadEnd("next", 1)),
+    "passed",
+  );
+});
+
 test("a backend that fails by itself, for a while or for good, does not fail the file", () => {
   for (const endMs of [3000, Infinity])
     assert.equal(
@@ -276,6 +328,8 @@ test("the holder judges what its clients get, unless the old files give them the
     assert.equal(judge(errors, errors), "passed");
   }
   assert.equal(judge({}, { denied: 0.5 }), "passed");
+  assert.equal(judge({ failed: 0.5 }, { rejected: 0.5 }), "passed");
+  assert.equal(judge({ failed: 0.5 }, { rejected: 0.9 }), "traffic");
 });
 
 test("an intended loss passes, and any other still fails", () => {
@@ -284,6 +338,7 @@ test("an intended loss passes, and any other still fails", () => {
   assert.equal(outcome(listeners(8404), "port:80/udp"), "listener");
   assert.equal(outcome(listeners(), "port:80"), "listener");
   assert.equal(outcome({ ...listeners(8404), ...APP_DOWN }, "port:80"), "backend");
+  assert.equal(outcome(deadEnd("next", 1), "backend:next"), "passed");
   assert.equal(outcome(FAILING_CHECK, "check:web"), "check");
 });
 
