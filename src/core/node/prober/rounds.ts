@@ -11,6 +11,7 @@ import {
   withInspection,
   withoutProber,
 } from "../../address-probe/tracker.js";
+import { isFailingPort } from "../../canary/canary.js";
 import { portLossName } from "../../cib/files/canary-report.js";
 import { resourcesOf } from "../../cib/files/managed-files.js";
 import { actingView } from "../../membership/membership.js";
@@ -75,10 +76,12 @@ export function handleInspections(context: StepContext, round: number, inspectio
     for (const [prober, ports] of portsByProber) context.send([prober], { kind: "try-ports", view, round, ports });
 }
 
-/** Returns whether this node is installing files that are meant to close the port. The commit then ends its probing. */
+/** Returns whether this node is installing files that may close the port. The commit then ends its probing. */
 function isClosing({ state, self }: StepContext, { plan }: Tracker, port: number): boolean {
   const rollout = newestRevision(state).files?.rollout;
-  if (!rollout?.acceptedLosses?.includes(portLossName(port))) return false;
+  const test = state.files.canary?.test;
+  const mayClose = rollout?.acceptedLosses?.includes(portLossName(port)) || (test && isFailingPort(test, port));
+  if (!rollout || !mayClose) return false;
   const isReloaded = plan.servers.some(({ resource }) => resourcesOf(rollout.files).includes(resource));
   return isReloaded && state.status.nodes[self]?.conditions?.installing === rollout.id;
 }

@@ -8,10 +8,11 @@ import type { ProbeResults } from "../../cib/health/probe-results.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
+import type { NodeState as Files } from "../files/state.js";
 import type { NodeState as Serving, ServingSlice } from "../serving/state.js";
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
-export type NodeState = Serving & Slice<"prober", ProberSlice>;
+export type NodeState = Files & Serving & Slice<"prober", ProberSlice>;
 export type StepContext = Context<NodeState>;
 
 /** `round` identifies the answer that is awaited, and `nextAt` is the regular time of the next round. */
