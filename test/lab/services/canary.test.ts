@@ -56,6 +56,12 @@ const MISTAKES = [
   ["default_backend servers", "", /:80\/ gives HTTP status 503 instead of HTTP status 200/],
   ["ssl crt /run/site.pem", "", /https:.*:8443\/ gives no HTTP reply/],
   ["default_backend servers", "redirect scheme https", /a redirect to the closed port 443/],
+  ["listen raw\n  mode tcp", "listen raw", /port 5432 of 198.18.0.100 answers in HTTP.*--accept-loss reply:5432/s],
+  [
+    "listen stats",
+    "  use_backend next if { path /next }\nbackend next\n  server app 127.0.0.1:8081 check\nlisten stats",
+    /a new route leads to backend next, .*Connection refused.*--accept-loss backend:next/s,
+  ],
 ] as const;
 
 function write(machine: Machine, path: string, input: string): Promise<string> {
@@ -101,7 +107,10 @@ await inLab(import.meta.url, () => {
       const edited = HAPROXY.replaceAll("servers", "renamed")
         .replace("default_backend", allowList)
         .replace(":8404", "127.0.0.1:8404");
-      assert.match(await push(FILE, edited), /^exit 0.*WARNING: not tested on port 5432: the replies; .*--check/s);
+      assert.match(
+        await push(FILE, edited),
+        /^exit 0(?!.*WARNING: not tested).*port 80: which client addresses .*not tested: .*the replies on ports 5432/s,
+      );
       const load = await stopLoad();
       assert.deepEqual([load.failed, load.firstError, load.succeeded > 0], [0, "", true]);
     });

@@ -11,6 +11,7 @@ import {
   isLossName,
   LOSS_NAME_SYNTAX,
   mergeReports,
+  portLossName,
 } from "../../../core/cib/files/canary-report.js";
 import { CLIENT_PORTS } from "../../../core/cib/health/client-ports.js";
 import { isSamePort } from "../../../core/cib/health/probe-results.js";
@@ -31,6 +32,7 @@ import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { probeServices } from "../setup/first-probe.js";
 import { printCoverage } from "./coverage.js";
+import { findTouches } from "./touches/touches.js";
 
 const PROBE_TIMEOUT_MS: Millis = 5000;
 
@@ -64,21 +66,26 @@ export async function previewCanary(session: Session, state: ClusterState, reque
   }
   const { configuration } = state.revision;
   const sample = takeSample(plan, survey, configuration, state.status.nodes[node] ?? NEW_NODE_STATUS, Date.now());
-  session.info(
-    `the following is true of the files that ${node} has loaded; the new ones may add ports, sites and paths`,
-  );
-  printCoverage(session, configuration, mergeReports([{ ...EMPTY_REPORT, ...findCoverage(plan, sample) }]), "preview");
+  const coverage = mergeReports([{ ...EMPTY_REPORT, ...findCoverage(plan, sample) }]);
+  const edit = { touches: await findTouches(session, state, request.files), checks: plan.portChecks };
+  printCoverage(session, configuration, coverage, edit, "preview");
+  session.info(`these are the ports and sites that ${node} has loaded; the new files may add others`);
 }
 
 /** Returns the survey with which the holder would begin the canary test, or undefined if there would be no test. */
 export async function surveyBaseline(session: Session, state: ClusterState, request: RolloutRequest) {
+  const { node, plan } = planOnHolder(state, request) ?? {};
+  if (!node || !plan) return undefined;
+  const { servers, addresses } = plan;
+  return { node, plan, survey: await surveyNode(session, node, { servers, addresses, requests: NO_REPEATS }) };
+}
+
+function planOnHolder(state: ClusterState, request: RolloutRequest) {
   const node = reloadedServices(state, request)[0]?.nodes.at(-1);
   if (!node || request.skipsCanary) return undefined;
   const { view } = buildStatusModel(state, Date.now());
-  const plan = planCanary({ ...view.input, services: findServices(view) }, node, reloadedResources(state, request));
-  if (!plan) return undefined;
-  const { servers, addresses } = plan;
-  return { node, plan, survey: await surveyNode(session, node, { servers, addresses, requests: NO_REPEATS }) };
+  const cluster = { ...view.input, services: findServices(view) };
+  return { node, plan: planCanary(cluster, node, reloadedResources(state, request)) };
 }
 
 function reloadedServices(state: ClusterState, request: RolloutRequest) {
@@ -112,16 +119,23 @@ export async function askAboutLosses(
   return undefined;
 }
 
-/** Prints the three parts of a committed rollout's result: what has passed, what was not tested, and what was lost. */
+/** Prints the three parts of a committed rollout's result: what was not tested, what has passed, and what was lost. */
 export async function reportCanary(
   session: Session,
   before: ClusterState,
   request: RolloutRequest,
   report = EMPTY_REPORT,
 ): Promise<void> {
-  printCoverage(session, before.revision.configuration, report, "result");
   warnOfUntestedServices(session, before, request, report);
+  if (report.services.length > 0) {
+    const touches = await findTouches(session, before, request.files);
+    const checks = planOnHolder(before, request)?.plan?.portChecks ?? [];
+    printCoverage(session, before.revision.configuration, report, { touches, checks }, "result");
+  }
   for (const { reason } of report.losses) session.info(`accepted loss: ${reason}`);
+  for (const port of new Set(report.closedPorts.map((each) => each.port)))
+    if (!request.acceptedLosses?.includes(portLossName(port)))
+      session.info(`port ${port} has closed, which is no loss, because it gave only server errors`);
   const unused = request.acceptedLosses?.filter((name) => !report.losses.some((loss) => loss.name === name)) ?? [];
   if (unused.length > 0 && report.services.length > 0)
     session.warn(`--accept-loss names ${listNames(unused)}, but the test has seen no such loss`);

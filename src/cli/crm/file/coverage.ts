@@ -1,5 +1,7 @@
 /** The words for what the canary test has tested on each port, and for the checks that would test the rest. */
 import type { Coverage } from "../../../core/canary/coverage.js";
+import type { PortCheck } from "../../../core/canary/plan.js";
+import { divideGaps, type PortGap, type Touch } from "../../../core/canary/touched-gaps.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import type { Gap, Page, PortCoverage } from "../../../core/cib/files/canary-report.js";
 import { addressesOf, listSetups } from "../../../core/cib/setups/setups.js";
@@ -17,49 +19,84 @@ const DNS_PORT = 53;
 const LITERAL_PATH = /^\/[\w./-]*$/;
 const LITERAL_HOST = /^\w[\w.-]*\w$/;
 
+const USUAL_GAPS: Readonly<Record<Gap["kind"], string>> = {
+  unstated: "anything",
+  replies: "the replies",
+  "failing-sites": "the sites that give an error",
+  "other-sites": "further sites",
+  paths: "other paths",
+  "removed-paths": "other paths",
+  "client-addresses": "the rules for client addresses",
+};
+
 const HEADINGS = {
   result: { tested: "tested", untested: "not tested" },
   preview: { tested: "would test", untested: "would not test" },
 };
 
-/** Prints what is tested, and warns of each gap. Ports with the same result share a line. */
+export interface Edit {
+  readonly touches: readonly Touch[];
+  /** The checks that may cover the touched paths. */
+  readonly checks: readonly PortCheck[];
+}
+
+/** Warns of each gap that the edit touches, and then prints the tests and the other gaps in one line. */
 export function printCoverage(
   session: Pick<Session, "info" | "warn">,
   configuration: Configuration,
   coverage: Coverage,
+  { touches, checks }: Edit,
   occasion: keyof typeof HEADINGS,
 ): void {
   const { tested, untested } = HEADINGS[occasion];
+  const { commandChecks, untriedUpstreams } = coverage;
   const ports = coverage.ports.toSorted((a, b) => a.port - b.port);
-  const compared = ports.filter(({ gaps }) => gaps.every(({ kind }) => kind !== "unstated"));
-  for (const [tests, same] of Map.groupBy(compared, describeTests))
-    session.info(`${tested} on ${namePorts(same, ports)}: ${tests}`);
-  const plain = ports.filter(({ roots }) => roots > 0);
-  if (plain.length > 0)
-    session.info(
-      `${untested} on ${namePorts(plain, ports)}: other paths, and which page or server answers, unless a --check asks for that`,
-    );
-  const gaps = ports.flatMap((port) => port.gaps.map((gap) => ({ port, gap })));
-  const lineOf = ({ port, gap }: (typeof gaps)[number]) =>
-    [gaps.length <= MAX_SEPARATE_GAPS && port.port, port.protocol, describeGap(gap, port)].join();
-  for (const same of Map.groupBy(gaps, lineOf).values()) {
+  const { touched, usual } = divideGaps(coverage, touches, checks);
+  const lineOf = ({ port, gap }: PortGap) =>
+    [touched.length <= MAX_SEPARATE_GAPS && port.port, port.protocol, describeGap(gap, port)].join();
+  for (const same of Map.groupBy(touched, lineOf).values()) {
     const { port, gap } = at(same, 0);
-    const statement = `${untested} on ${namePorts(
-      same.map((each) => each.port),
-      ports,
-    )}: ${describeGap(gap, port)}`;
+    const statement = `${untested} on ${namePorts(portsOf(same), ports)}: ${describeGap(gap, port)}`;
     // No check closes this gap, so a warning would never end.
     if (gap.kind === "client-addresses") session.info(`${statement}; try it from a client`);
-    else if (gap.kind === "replies" && coverage.commandChecks.length > 0)
-      session.info(`${statement}, unless the command of the check ${listNames(coverage.commandChecks)} asks for them`);
+    else if (gap.kind === "replies" && commandChecks.length > 0)
+      session.info(`${statement}, unless the command of the check ${listNames(commandChecks)} asks for them`);
     else session.warn(`${statement}; ${adviseOnGap(gap, port)}`);
   }
-  if (coverage.untriedUpstreams.length > 0)
-    session.warn(
-      `${untested}: the connection to ${listNames(coverage.untriedUpstreams)}; add a --check for a page that it serves`,
-    );
-  const checkable = gaps.filter(({ gap }) => !WITHOUT_CHECK.includes(gap.kind));
+  const connections = untriedUpstreams.length > 0 ? [`the connection to ${listNames(untriedUpstreams)}`] : [];
+  const namesServer = touches.some((touch) => touch.namesServer);
+  for (const each of namesServer ? connections : [])
+    session.warn(`${untested}: ${each}; add a --check for a page that it serves`);
+  const checkable = touched.filter(({ gap }) => !WITHOUT_CHECK.includes(gap.kind));
   for (const line of new Set(checkable.map(({ port }) => explainChecks(configuration, port)))) session.info(line);
+  const tests = listTests(ports);
+  const gaps = [...listUsualGaps(usual, ports), ...(namesServer ? [] : connections)];
+  const parts = [
+    ...(tests.length > 0 ? [`${tested} ${tests.join("; ")}`] : []),
+    ...(gaps.length > 0 ? [`${untested}: ${gaps.join("; ")}`] : []),
+  ];
+  if (parts.length > 0) session.info(parts.join("; "));
+}
+
+function portsOf(gaps: readonly PortGap[]): PortCoverage[] {
+  return gaps.map(({ port }) => port);
+}
+
+/** Ports with the same result share an entry. */
+function listTests(ports: readonly PortCoverage[]): string[] {
+  const compared = ports.filter(({ gaps }) => gaps.every(({ kind }) => kind !== "unstated"));
+  return [...Map.groupBy(compared, describeTests)].map(([tests, same]) => `on ${namePorts(same, ports)}: ${tests}`);
+}
+
+function listUsualGaps(gaps: readonly PortGap[], ports: readonly PortCoverage[]): string[] {
+  const hasPaths = ports.some(({ roots }) => roots > 0) || gaps.some(({ gap }) => gap.kind === "paths");
+  const others = gaps.filter(({ gap }) => gap.kind !== "paths");
+  return [
+    ...(hasPaths ? ["other paths"] : []),
+    ...[...Map.groupBy(others, ({ gap }) => USUAL_GAPS[gap.kind])].map(
+      ([subject, same]) => `${subject} on ${namePorts(portsOf(same), ports)}`,
+    ),
+  ];
 }
 
 /** Returns a phrase such as `ports 80, 53/udp`. It names the address if the port has another result on another one. */
