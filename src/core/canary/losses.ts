@@ -87,8 +87,10 @@ function newFaults({ faults, failingPorts = [] }: Sample, after: Sample): Loss[]
 }
 
 function lostListeners(before: Sample, after: Sample): Loss[] {
-  const working = missingListeners(before.listeners, before.failingPorts ?? []);
-  const tcp = missingListeners(working, after.listeners).map((listener) => ({
+  // If the errors have moved to a new port, its number may be a typing error, made while the servers are down.
+  const haveErrorsMoved = missingListeners(after.failingPorts ?? [], before.ports).length > 0;
+  const required = missingListeners(before.listeners, haveErrorsMoved ? [] : (before.failingPorts ?? []));
+  const tcp = missingListeners(required, after.listeners).map((listener) => ({
     subject: formatClientPort(listener),
     name: portLossName(listener.port),
     reason: describeMissingListener(listener),
