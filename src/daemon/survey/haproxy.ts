@@ -16,8 +16,7 @@ import {
 } from "../../agents/builtin/servers/haproxy/replies.js";
 import { findUnusedBackends } from "../../agents/builtin/servers/haproxy/routes.js";
 import { classifyServers, nameOf } from "../../agents/builtin/servers/haproxy/servers.js";
-import { masterSocketOf } from "../../agents/builtin/servers/haproxy/states.js";
-import { querySocket } from "../../agents/builtin/servers/requests.js";
+import { findCommandSocket, queryWorkers } from "../../agents/builtin/servers/haproxy/sockets.js";
 import { countServers } from "../../agents/builtin/servers/server-attributes.js";
 import type { Inspection, ProbedServer } from "../../core/address-probe/tasks.js";
 import { backendState } from "../../core/cib/health/backend-states.js";
@@ -79,12 +78,14 @@ export async function surveyHaproxy(
   };
 }
 
-/** Resolves with the reply of the current worker, which is empty if it does not answer. */
-async function askWorker(proxy: ProbedServer, directory: string, command: string): Promise<string> {
-  const unit = lastUnit(proxy, directory);
-  const socket = (unit && masterSocketOf(unit)) ?? stateFile(proxy, directory, "sock");
-  const reply = await querySocket(socket, `@1 ${command}`, new AbortController().signal);
-  return reply.kind === "answered" ? reply.text : "";
+/** Resolves with the replies of the current worker, which are empty if it does not answer. */
+function askWorker(proxy: ProbedServer, directory: string, ...commands: string[]): Promise<string> {
+  const running = {
+    call: { stateFile: (key: string) => stateFile(proxy, directory, key) },
+    unit: lastUnit(proxy, directory),
+  };
+  const socket = findCommandSocket(running, loadedConfiguration(proxy, directory));
+  return queryWorkers(socket, commands, new AbortController().signal);
 }
 
 function hasShortName({ name }: { readonly name: string }): boolean {
@@ -197,7 +198,7 @@ export async function listCertificateNames(proxy: ProbedServer, directory: strin
   const files = (await askWorker(proxy, directory, "show ssl cert")).match(/^[\w/][\w/.*@+-]*$/gm) ?? [];
   if (files.length === 0) return [];
   const commands = files.slice(0, MAX_CERTIFICATES).map((file) => `show ssl cert ${file}`);
-  const details = await askWorker(proxy, directory, commands.join("; @1 "));
+  const details = await askWorker(proxy, directory, ...commands);
   const lists = details.match(/^Subject Alternative Name: .*/gm) ?? [];
   return lists
     .flatMap((list) =>
@@ -232,6 +233,8 @@ export async function readPatternFiles(
   const queries: { readonly command: string; readonly file: PatternFile }[] = [];
   for (const [kind, wanted] of Map.groupBy(files, (file) => file.kind)) {
     const index = await askWorker(proxy, directory, `show ${kind}`);
+    // HAProxy 3.4 shows these files only on a socket with the level admin.
+    if (index.startsWith("Permission denied")) continue;
     if (!index.startsWith("# id") || !index.endsWith("\n\n")) return undefined;
     for (const [line, id, path = ""] of index.matchAll(/^(\d+) \((\S+)\) .*/gm)) {
       const size = Number(/ entry_cnt=(\d+)$/.exec(line)?.[1] ?? 0);

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
-import { surveyBackends } from "../../../../src/daemon/survey/haproxy.js";
+import { listCertificateNames, surveyBackends } from "../../../../src/daemon/survey/haproxy.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 const resource = "lb";
@@ -43,4 +44,27 @@ test("the survey reads HAProxy's columns by name, and drops rows with invalid na
     { resource, backend: "app", state: "empty", detail: 'app/FRONTEND (198.18.0.22:80): Sorry, "closed"' },
     { resource, backend: "api", state: "up" },
   ]);
+});
+
+test("a unit without a master socket is surveyed through its stats socket", async (context) => {
+  const directory = temporaryDirectory(context);
+  const replies: Readonly<Record<string, string>> = {
+    ...REPLIES,
+    "@1 show ssl cert\n": "/a.pem\n/b.pem\n",
+    "@1 show ssl cert /a.pem; show ssl cert /b.pem\n": "Subject Alternative Name: DNS:a.example\n",
+  };
+  const worker = createServer((socket) => socket.once("data", (line) => socket.end(replies[`@1 ${line}`] ?? "")));
+  context.after(() => worker.close());
+  const path = join(directory, "stats");
+  await once(worker.listen(path), "listening");
+  const store = (key: string, text: string) => writeFileSync(join(directory, `haproxy-lb.${key}`), text);
+  store("last-unit", JSON.stringify({ name: "haproxy.service", command: ["/usr/sbin/haproxy", "-Ws"] }));
+
+  store("active", `global\n  stats socket ${path}\n`);
+  assert.equal((await surveyBackends(PROXY, directory))?.backends.length, 2);
+  assert.deepEqual(await listCertificateNames(PROXY, directory), ["a.example"]);
+  store("active", "global\n  stats socket $SOCKET\n");
+  assert.equal(await surveyBackends(PROXY, directory), undefined);
+  store("stats-socket", `${path}\n`);
+  assert.equal((await surveyBackends(PROXY, directory))?.backends.length, 2, "the parameter names the socket");
 });

@@ -62,15 +62,13 @@ import {
 } from "./replies.js";
 import { findUnusedBackends } from "./routes.js";
 import { classifyServers } from "./servers.js";
+import { findCommandSocket, findStatsSocket, masterSocketOf, queryWorkers, storeStatsSocket } from "./sockets.js";
 import { findIgnoredChange } from "./state-file.js";
 import {
   type Enforcement,
   enforceStates,
-  findCommandSocket,
   launchText,
-  masterSocketOf,
   overrideCommands,
-  queryWorkers,
   readServerTable,
   storedStates,
   storeStates,
@@ -133,7 +131,9 @@ export class Haproxy implements ServerKind {
   private readonly reloads = new ReloadWatch();
   private readonly watches = { outages: new ServerOutageWatch(), reasons: new DownReasonWatch() };
   /** The stats socket in the latest configuration, which saves parsing it at every monitor. */
-  private configured: { readonly text: string; readonly socket: string | undefined } | undefined;
+  private configured:
+    | { readonly text: string; readonly parameter: string; readonly socket: string | undefined }
+    | undefined;
   /** The same for its unused backends. */
   private unused: { readonly text: string; readonly names: ReadonlySet<string> } | undefined;
 
@@ -254,6 +254,7 @@ export class Haproxy implements ServerKind {
    */
   async afterLoad(server: Server, text: string): Promise<void> {
     if (["start", "migrate_from"].includes(server.call.action)) storeStates(server);
+    storeStatsSocket(server);
     server.call.clearState("released");
     this.watchReloads(server);
     if (storedStates(server)) await enforceStates(server, text);
@@ -268,6 +269,7 @@ export class Haproxy implements ServerKind {
    * restart HAProxy. The monitor retries, and reports what is not in force.
    */
   async applySettings(server: Server, text: string): Promise<void> {
+    storeStatsSocket(server);
     if (!updateStates(server, text)) return;
     this.watchReloads(server);
     const { problem, needsReload } = await enforceStates(server, text);
@@ -292,6 +294,7 @@ export class Haproxy implements ServerKind {
 
   async check(inspection: Inspection): Promise<ServerHealth> {
     const { call, level, configuration } = inspection;
+    storeStatsSocket(inspection);
     const socket = this.statsSocket(inspection, configuration);
     // Asked first, so that a worker that hangs costs only one time limit.
     const statistics =
@@ -335,8 +338,10 @@ export class Haproxy implements ServerKind {
   }
 
   private statsSocket({ settings }: Server, text: string): string | undefined {
-    if (this.configured?.text !== text) this.configured = { text, socket: listPaths(text, "stats socket")[0] };
-    return settings.stats_socket || this.configured.socket;
+    const parameter = settings.stats_socket ?? "";
+    if (this.configured?.text !== text || this.configured.parameter !== parameter)
+      this.configured = { text, parameter, socket: findStatsSocket(parameter, text) };
+    return this.configured.socket;
   }
 }
 
@@ -461,7 +466,7 @@ async function checkSocket(inspection: Inspection, socket: string, traffic: Traf
 
 async function isServing(server: Inspection): Promise<boolean> {
   const socket = findCommandSocket(server, server.configuration);
-  return /^Stopping: 0$/m.test(await queryWorkers(server.call, socket, "show info"));
+  return /^Stopping: 0$/m.test(await queryWorkers(socket, ["show info"], server.call.signal));
 }
 
 async function readServers(call: AgentCall, socket: string | undefined, traffic?: TrafficLog): Promise<Statistics> {
@@ -510,7 +515,7 @@ function fitsIntoStatus(attributes: Readonly<Record<string, string>>): boolean {
 /** Returns the statistics without a stats socket. The table of servers does not say which are backups. */
 async function askMaster(inspection: Inspection): Promise<readonly ServerStatistics[]> {
   const socket = findCommandSocket(inspection, inspection.configuration);
-  return parseStatistics(await queryWorkers(inspection.call, socket, SHOW_SERVERS))?.servers ?? [];
+  return parseStatistics(await queryWorkers(socket, [SHOW_SERVERS], inspection.call.signal))?.servers ?? [];
 }
 
 /**
@@ -521,6 +526,11 @@ async function readSessions(inspection: Inspection): Promise<ReadonlyMap<string,
   const overrides = parseServerStates(storedStates(inspection));
   if (![...overrides.values()].some(({ state }) => state)) return new Map();
   const { call, configuration, oldWorkers } = inspection;
-  const reply = await queryWorkers(call, findCommandSocket(inspection, configuration), SHOW_SERVERS, oldWorkers);
+  const reply = await queryWorkers(
+    findCommandSocket(inspection, configuration),
+    [SHOW_SERVERS],
+    call.signal,
+    oldWorkers,
+  );
   return countSessions(overrides, parseStatistics(reply)?.servers ?? []);
 }

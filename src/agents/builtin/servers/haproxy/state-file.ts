@@ -15,7 +15,8 @@ import type { Server } from "../server.js";
 import { type ConfiguredServer, listServers, listStatements } from "./configuration.js";
 import type { HaproxyServer, ServerTarget } from "./replies.js";
 import { nameOf } from "./servers.js";
-import { findCommandSocket, readServerTable } from "./states.js";
+import { findCommandSocket } from "./sockets.js";
+import { readServerTable } from "./states.js";
 
 /** The copy of the last configuration that was fully in force. It exists only while a later one is not. */
 const IN_FORCE = "active.in-force";

@@ -11,23 +11,18 @@
 import { existsSync } from "node:fs";
 import { parseServerStates } from "../../../../core/cib/health/server-states.js";
 import type { Millis } from "../../../../core/model/duration.js";
-import { optionValues } from "../../../host-programs.js";
 import { type AgentCall, waitUntil } from "../../agent.js";
-import { querySocket } from "../requests.js";
-import { type Server, type ServerUnit, trySaveState } from "../server.js";
+import { type Server, trySaveState } from "../server.js";
 import { resourceCommand } from "../server-attributes.js";
-import { configuredSettings, listPaths, listServers, withOverrides } from "./configuration.js";
+import { configuredSettings, listServers, withOverrides } from "./configuration.js";
 import { type HaproxyServer, parseServerTable } from "./replies.js";
+import { type CommandSocket, CURRENT_WORKER, findCommandSocket, queryWorkers } from "./sockets.js";
 
 /** The master drops its connections when it executes itself again, shortly after every start and reload. */
 const MASTER_WAIT_MS: Millis = 500;
 /** The bits of srv_admin_state that `set server` controls. */
 const FORCED_MAINTENANCE = 0x01;
 const FORCED_DRAIN = 0x08;
-/** The master CLI's prefix for a command to the newest worker. */
-const CURRENT_WORKER = "@1";
-
-type CommandSocket = { readonly kind: "master" | "stats"; readonly path: string } | { readonly kind: "none" };
 
 export interface Enforcement {
   /** The servers afterwards. Undefined if the master CLI does not answer. */
@@ -68,7 +63,7 @@ export async function enforceStates(server: Server, configuration: string): Prom
   let refusal = "";
   for (const command of commands) {
     call.log(command);
-    const reply = await queryWorkers(call, socket, command);
+    const reply = await queryWorkers(socket, [command], call.signal);
     refusal ||= /.+/.exec(reply)?.[0] ?? "";
   }
   const hasChanged = commands.length > 0;
@@ -118,39 +113,12 @@ export function overrideCommands(server: Server): string[] {
   ]);
 }
 
-/** Returns the path in the unit's option `-S [unix@]PATH[,OPTIONS]`, if it has one. */
-export function masterSocketOf({ command }: ServerUnit): string | undefined {
-  return optionValues(command, ["-S"]).flatMap((value) => /^(?:unix@)?(\/[^,]*)/.exec(value)?.[1] ?? [])[0];
-}
-
-/** Returns the master socket, or the stats socket for a unit without one. `configuration` is the active text. */
-export function findCommandSocket({ call, settings, unit }: Server, configuration: string): CommandSocket {
-  const master = unit ? masterSocketOf(unit) : call.stateFile("sock");
-  if (master) return { kind: "master", path: master };
-  const stats = settings.stats_socket || listPaths(configuration, "stats socket")[0];
-  return stats ? { kind: "stats", path: stats } : { kind: "none" };
-}
-
-/** Returns the replies of the current worker and of `oldWorkers`. Empty if the socket does not answer, or cannot reach them. */
-export async function queryWorkers(
-  call: AgentCall,
-  socket: CommandSocket,
-  command: string,
-  oldWorkers: readonly number[] = [],
-): Promise<string> {
-  if (socket.kind === "none" || (socket.kind === "stats" && oldWorkers.length > 0)) return "";
-  const workers = [CURRENT_WORKER, ...oldWorkers.map((pid) => `@!${pid}`)];
-  const line = socket.kind === "master" ? workers.map((worker) => `${worker} ${command}`).join("; ") : command;
-  const reply = await querySocket(socket.path, line, call.signal);
-  return reply.kind === "answered" ? reply.text : "";
-}
-
 /** Returns the servers of the current worker, or undefined if the socket does not answer. */
 export async function readServerTable(call: AgentCall, socket: CommandSocket): Promise<HaproxyServer[] | undefined> {
   if (socket.kind === "none" || !existsSync(socket.path)) return undefined;
   let table: HaproxyServer[] | undefined;
   await waitUntil(call, MASTER_WAIT_MS, async () => {
-    table = parseServerTable(await queryWorkers(call, socket, "show servers state"));
+    table = parseServerTable(await queryWorkers(socket, ["show servers state"], call.signal));
     return table !== undefined;
   });
   return table;

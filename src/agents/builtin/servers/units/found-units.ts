@@ -25,7 +25,7 @@ const REMOVAL_FILE = "quorate-removal.pid";
 const RESTORE_MS: Millis = 10_000;
 /** The state files of a server in a unit. A pattern would also match those of another resource, whose id may have dots. */
 const STATE_KEYS = [
-  ...["unit", "last-unit", "process", "certificate", "states", "released"],
+  ...["unit", "last-unit", "process", "certificate", "states", "released", "stats-socket"],
   ...["active", "loaded", "copies", "active.rejected", "rejection"],
 ];
 
