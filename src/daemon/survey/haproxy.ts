@@ -9,6 +9,7 @@ import {
   type HaproxyServer,
   type HaproxyStatistics,
   isUp,
+  NO_WEIGHT,
   parseInfo,
   parseServerTable,
   parseStatistics,
@@ -107,7 +108,7 @@ function countServerErrors({ name, activeServers, failedConnections, replies }: 
 /** Returns a line for each server that is down, such as `app/web1 (192.0.2.21:80): Layer7 wrong status: 503`. */
 export function describeDownServers(servers: readonly ServerStatistics[]): string[] {
   return servers
-    .filter(({ status }) => status === "DOWN")
+    .filter(({ status, lacksWeight }) => status === "DOWN" || lacksWeight)
     .map((server) => `${nameOf(server)} (${server.endpoint}): ${server.checkDescription}`);
 }
 
@@ -186,7 +187,7 @@ function findObstacles(table: readonly HaproxyServer[], handshakes: ReadonlyMap<
   const obstacles = new Map<string, string>();
   for (const server of table.filter(isUsable)) {
     const name = nameOf(server);
-    if (server.weight === "0") obstacles.set(name, "it has the weight 0");
+    if (server.weight === "0") obstacles.set(name, NO_WEIGHT);
     if (handshakes.get(name) === "closed") obstacles.set(name, "it accepts no connection");
   }
   return obstacles;

@@ -22,6 +22,7 @@ const DOWN_REASONS = {
   "command-failed": "check command failed",
   agent: "reported by its agent",
   traffic: "errors in real traffic",
+  "no-weight": "weight 0",
 } as const;
 
 /** A number is the status code of the reply to a health check. No reason quotes the server, so all are public. */

@@ -74,9 +74,8 @@ import {
   storeStates,
 } from "./states.js";
 
-/** The arguments select all proxies, the types of row (1: frontends, 4: servers), and all servers. */
-const SHOW_SERVERS = "show stat -1 4 -1";
-const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
+/** The arguments select all proxies, the types of row (2: backends, 4: servers), and all servers. */
+const SHOW_SERVERS = "show stat -1 6 -1";
 /** HAProxy appends a temporary suffix, and the kernel allows 107 bytes. */
 const MAX_SOCKET_PATH = 95;
 /** The time in which the master must confirm that a worker serves, if the stats socket refuses connections. */
@@ -471,7 +470,7 @@ async function isServing(server: Inspection): Promise<boolean> {
 
 async function readServers(call: AgentCall, socket: string | undefined, traffic?: TrafficLog): Promise<Statistics> {
   if (!socket) return NOT_ASKED;
-  const reply = await querySocket(socket, SHOW_FRONTENDS_AND_SERVERS, call.signal);
+  const reply = await querySocket(socket, "show stat", call.signal);
   if (reply.kind !== "answered") return reply;
   const statistics = parseStatistics(reply.text);
   if (!statistics) return { kind: "invalid" };

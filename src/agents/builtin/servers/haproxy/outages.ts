@@ -16,6 +16,8 @@ const ROUNDING_MS: Millis = 500;
 
 export class ServerOutageWatch {
   private hadServer: boolean | undefined;
+  /** The time of the last call with servers, and whether one of them then lacked a weight. */
+  private last = { time: 0, lackedWeight: false };
   private change: EstimatedTime | undefined;
   /** The configuration of the last call, and when it was first seen to have replaced another. */
   private loaded: { readonly configuration: string; readonly reloadedAt?: number } | undefined;
@@ -34,10 +36,15 @@ export class ServerOutageWatch {
     if (servers.length === 0) return this.change;
     const up = servers.filter(isUp);
     const hasServer = up.length > 0;
-    if (this.hadServer === !hasServer)
-      this.change = hasServer
-        ? { time: now - Math.max(...up.map(({ unchangedMs }) => unchangedMs)), errorMs: ROUNDING_MS }
-        : lastFailureTime(servers, configuration, now, this.loaded.reloadedAt);
+    const lacksWeight = servers.some((each) => each.lacksWeight);
+    if (this.hadServer === !hasServer) {
+      const errorMs = (now - this.last.time) / 2;
+      // HAProxy does not report when a weight has changed.
+      if (lacksWeight || this.last.lackedWeight) this.change = { time: now - errorMs, errorMs };
+      else if (!hasServer) this.change = lastFailureTime(servers, configuration, now, this.loaded.reloadedAt);
+      else this.change = { time: now - Math.max(...up.map(({ unchangedMs }) => unchangedMs)), errorMs: ROUNDING_MS };
+    }
+    this.last = { time: now, lackedWeight: lacksWeight };
     this.hadServer = hasServer;
     return this.change;
   }

@@ -38,6 +38,8 @@ interface SessionCount {
 }
 
 export interface BackendStatistics extends SectionStatistics {
+  /** HAProxy has no server to which it would send a new client. */
+  readonly isDown: boolean;
   /** The usable servers, without the backups. */
   readonly activeServers: number;
   readonly failedConnections: number;
@@ -49,6 +51,8 @@ export interface ServerStatistics {
   /** The first word, such as UP, DOWN, or `no` for "no check". */
   readonly status: string;
   readonly isBackup: boolean;
+  /** The status says that it works, but the backend's row shows that no server of its kind has a weight above 0. */
+  readonly lacksWeight?: true;
   /** The result of the last health check. Empty if the server has none. */
   readonly check: string;
   /** The same in words, such as `Layer7 wrong status: 503: Service Unavailable`. It can quote the server. */
@@ -86,6 +90,8 @@ export interface HaproxyServer extends ServerState {
   /** Where clients are sent, unless a health check tries that port. The address may be `-`, and the port 0. */
   readonly unchecked?: { readonly address: string; readonly port: number };
 }
+
+export const NO_WEIGHT = "it has the weight 0";
 
 /** More rows of statistics do not fit into a reply. A hostile one could consist of millions of empty lines. */
 const MAX_LINES = 100_000;
@@ -149,7 +155,15 @@ export function parseStatistics(reply: string): HaproxyStatistics | undefined {
     if (row("type") === TYPE_BACKEND) backends.push(toBackend(row));
     if (row("type") === TYPE_SERVER) servers.push(toServer(row));
   }
-  return { frontends, backends, servers };
+  const byName = new Map(backends.map((each) => [each.name, each]));
+  return { frontends, backends, servers: servers.map((each) => withBackendState(each, byName.get(each.backend))) };
+}
+
+/** A server with the weight 0 keeps the status UP. Only the row of its backend shows that no other one takes its clients. */
+function withBackendState(server: ServerStatistics, backend: BackendStatistics | undefined): ServerStatistics {
+  if (!backend || !isUp(server)) return server;
+  if (!backend.isDown && (server.isBackup || backend.activeServers > 0)) return server;
+  return { ...server, lacksWeight: true, failure: "no-weight", checkDescription: NO_WEIGHT };
 }
 
 function toSection(row: Row): SectionStatistics {
@@ -170,7 +184,12 @@ function toFrontend(row: Row): FrontendStatistics {
 }
 
 function toBackend(row: Row): BackendStatistics {
-  return { ...toSection(row), activeServers: toCount(row("act")), failedConnections: toCount(row("econ")) };
+  return {
+    ...toSection(row),
+    isDown: row("status").startsWith("DOWN"),
+    activeServers: toCount(row("act")),
+    failedConnections: toCount(row("econ")),
+  };
 }
 
 function toServer(row: Row): ServerStatistics {
@@ -281,8 +300,8 @@ export function isBackendKnownUp(servers: readonly ServerStatistics[]): boolean 
   return checked.length === 0 || checked.some(({ status, check }) => status === "UP" && !check.endsWith("INI"));
 }
 
-export function isUp({ status }: ServerStatistics): boolean {
-  return status === "UP" || status === "no";
+export function isUp({ status, lacksWeight }: ServerStatistics): boolean {
+  return (status === "UP" || status === "no") && !lacksWeight;
 }
 
 /**

@@ -24,6 +24,7 @@ export function classifyServers(
   const withRegularServer = new Set(regular.filter((each) => !isVacant(each)).map(({ backend }) => backend));
   const isSpare = (server: Named) => isVacant(server) && withRegularServer.has(server.backend);
   const passing = new Set(statistics.filter(({ status }) => status === "UP").map(nameOf));
+  const weightless = new Set(statistics.filter(({ lacksWeight }) => lacksWeight).map(nameOf));
 
   const categoryOf = (server: ServerStatistics): ServerCategory => {
     if (isUp(server)) return server.isBackup && withRegularSlot.has(server.backend) ? "backup" : "up";
@@ -34,6 +35,7 @@ export function classifyServers(
   return {
     counted: statistics.flatMap((each) => (isSpare(each) ? [] : { backend: each.backend, category: categoryOf(each) })),
     listed: table.flatMap((each): ServerState | [] => {
+      if (weightless.has(nameOf(each))) return { ...each, health: "down" };
       // The table does not show that a server tracks the check of another one.
       if (each.admin === "ready" && each.health === "unchecked" && passing.has(nameOf(each)))
         return { ...each, health: "up" };

@@ -203,3 +203,17 @@ for (const [title, names, categories, healths] of [
     assert.equal(listed.map(({ health }) => health).join(" "), healths);
   });
 }
+
+test("servers count as down if the row of their backend says that they get no clients", () => {
+  const classify = (rows: string) => {
+    const { servers = [] } = parseStatistics(`# pxname,svname,type,status,act,bck\n${rows}`) ?? {};
+    const { counted, listed } = classifyServers(servers, tableOf(tableRow("a", 2, 0, 6)), new Map());
+    return [...counted.map(({ category }) => category), listed[0]?.health, servers[0]?.failure];
+  };
+  const regular = "app,a,2,UP,1,0\napp,b,2,no check,1,0\n";
+  assert.deepEqual(classify(`${regular}app,BACKEND,1,DOWN,0,0`), ["down", "down", "down", "no-weight"]);
+  assert.deepEqual(classify(`${regular}app,BACKEND,1,UP,1,0`), ["up", "up", "up", undefined]);
+  const withBackup = "app,a,2,UP,1,0\napp,c,2,UP,0,1\n";
+  assert.deepEqual(classify(`${withBackup}app,BACKEND,1,UP,0,1`), ["down", "backup", "down", "no-weight"]);
+  assert.deepEqual(classify(`${withBackup}app,BACKEND,1,DOWN,0,0`), ["down", "down", "down", "no-weight"]);
+});
