@@ -1,6 +1,7 @@
 /** The actions offered for the selected row. Each is a `crm` command, so the screen needs no logic for them. */
 
 import { nameInCommand } from "../core/cib/setups/resource-names.js";
+import { backendArguments } from "../core/services/backend-command.js";
 import { nodeActions, resourceActions } from "../status/actions.js";
 import type { StatusModel } from "../status/model.js";
 import type { ServerRow } from "../status/overview/overview.js";
@@ -31,5 +32,5 @@ const SERVER_VERBS = { ready: ["drain", "disable"], drain: ["enable", "disable"]
 
 function serverActions({ resource, backend, server, state }: ServerRow, { view }: StatusModel): CrmCommand[] {
   const name = nameInCommand(view.input.configuration, resource, "server");
-  return SERVER_VERBS[state].map((verb) => ["backend", verb, "--resource", name, `${backend}/${server}`]);
+  return SERVER_VERBS[state].map((verb) => backendArguments(verb, [`${backend}/${server}`], name));
 }

@@ -11,8 +11,9 @@ import { nameInCommand } from "../cib/setups/resource-names.js";
 import { listSetups, type StoredSetup } from "../cib/setups/setups.js";
 import { at } from "../model/collections.js";
 import type { ResourceId } from "../model/names.js";
-import { shellLine, shellQuote } from "../model/shell.js";
+import { shellQuote } from "../model/shell.js";
 import type { ClusterState } from "../protocol/client-api.js";
+import { backendCommand } from "./backend-command.js";
 
 /** For each kind of fault, the expectation that ends the alarm, and the case in which that is right. */
 export const EXPLANATIONS = {
@@ -29,11 +30,11 @@ export function adviseExpectation(configuration: Configuration, faults: readonly
   const alike = faults.filter((each) => each.kind === kind && each.resource === resource);
   const backends = [...new Set(alike.map((each) => each.backend))].join();
   const selection =
-    reportingProxies(configuration).length > 1 ? ["--resource", nameInCommand(configuration, resource, "server")] : [];
+    reportingProxies(configuration).length > 1 ? nameInCommand(configuration, resource, "server") : undefined;
   // Otherwise the command would only hide an outage.
   const proviso =
     effect === "serves-nobody" ? "only if the proxy serves its clients without any server" : `if ${condition}`;
-  return `${proviso}, run \`crm backend expect ${shellLine([backends, expectation, ...selection])}\``;
+  return `${proviso}, run \`${backendCommand("expect", [backends, expectation], selection)}\``;
 }
 
 /**
@@ -90,7 +91,7 @@ export function findUnknownExpectations({
           text: `expectation for an unknown backend: ${name} of ${proxy}`,
           advice:
             "no backend of that name has servers; to remove the expectation, run " +
-            `\`crm backend expect ${shellQuote(name)} all --resource ${shellQuote(nameInCommand(configuration, proxy, "server"))}\`, and delete it from quorate.yaml if it is there`,
+            `\`${backendCommand("expect", [name, "all"], nameInCommand(configuration, proxy, "server"))}\`, and delete it from quorate.yaml if it is there`,
         })),
   );
 }
@@ -116,7 +117,7 @@ export function describeRevivedBackends(before: ClusterState, after: ClusterStat
     .map(
       ({ resource, backend }) =>
         `backend ${backend} has servers again, but is still optional, so its outage raises no alarm and fails no rollout; ` +
-        `to change that, run: crm backend expect ${shellLine([backend, "all", "--resource", nameInCommand(after.revision.configuration, resource, "server")])}`,
+        `to change that, run: ${backendCommand("expect", [backend, "all"], nameInCommand(after.revision.configuration, resource, "server"))}`,
     );
   return [...new Set(warnings)];
 }

@@ -12,6 +12,7 @@ import { at } from "../model/collections.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { shellQuote } from "../model/shell.js";
 import { adviseExpectation } from "./backend-advice.js";
+import { backendCommand } from "./backend-command.js";
 import { adviseRenewal, describeExpiry } from "./certificates.js";
 import { type ClusterFault, type Fault, listNames } from "./faults.js";
 
@@ -192,7 +193,7 @@ export function adviseOnProbe(
     case "not-accepting":
       return `the server on ${holder} hangs, or has reached its connection limit: restart it, or raise the limit`;
     case "server-errors":
-      return `repair its servers, which still pass their checks, with the help of their logs; if the errors are intended, run \`crm backend expect ${shellQuote(backendName ?? "BACKEND")} optional --resource ${shellQuote(nameInCommand(configuration, resource, "server"))}\``;
+      return `repair its servers, which still pass their checks, with the help of their logs; if the errors are intended, run \`${backendCommand("expect", [backendName ?? "BACKEND", "optional"], nameInCommand(configuration, resource, "server"))}\``;
     case "no-listener":
       return `start the server on ${holder} if it is stopped, or make it listen on that address; if clients use other ports, run ${command("PORT")}`;
     case "blocked":

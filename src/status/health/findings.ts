@@ -9,8 +9,8 @@ import { at } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { memoize } from "../../core/model/records.js";
-import { shellQuote } from "../../core/model/shell.js";
 import { instanceViews } from "../../core/scheduler/current.js";
+import { backendCommand } from "../../core/services/backend-command.js";
 import { FAULT_TEXTS, subjectOf, textOf } from "../../core/services/fault-texts.js";
 import type { ClusterFault } from "../../core/services/faults.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
@@ -158,7 +158,7 @@ function disabledServerReports(model: StatusModel): Report[] {
       const name = serverName(server);
       const statement = `server ${name} is ${state === "drain" ? "drained" : "disabled"}`;
       const reason = server.override.state
-        ? `to end that, run \`crm backend enable ${shellQuote(name)}\``
+        ? `to end that, run \`${backendCommand("enable", [name])}\``
         : "that was set in the proxy itself";
       return { kind: "server", resource: server.resource, node, statement, reason };
     }),

@@ -1,6 +1,6 @@
 /** The "Proxy Backends" section: how many servers of each backend are up, by node, and the exceptions. */
 
-import { shellQuote } from "../../core/model/shell.js";
+import { backendCommand } from "../../core/services/backend-command.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
 import {
@@ -31,7 +31,7 @@ function serverLine(server: BackendServer): Line {
   const { resource, health, reason, sessions, override } = server;
   const details = [
     describeServerState(server),
-    health === "missing" && `no longer in haproxy.cfg (run: crm backend enable ${shellQuote(serverName(server))})`,
+    health === "missing" && `no longer in haproxy.cfg (run: ${backendCommand("enable", [serverName(server)])})`,
     health === "down" && "down",
     health === "partial" && "down on some nodes",
     (health === "down" || health === "partial" || !override.state) && reason,

@@ -6,7 +6,7 @@
  */
 
 import { MAX_WEIGHT, parseWeight, type ServerOverride } from "../../../core/cib/health/server-states.js";
-import { shellQuote } from "../../../core/model/shell.js";
+import { backendCommand } from "../../../core/services/backend-command.js";
 import { type BackendServer, describeServerState, serverName } from "../../../status/health/backends.js";
 import { usageError } from "../../common/command-error.js";
 import { multiLine } from "../../common/output.js";
@@ -95,7 +95,7 @@ async function list({ args: [backend], options, session }: Invocation): Promise<
   for (const server of servers.filter(({ health }) => health === "missing")) {
     const name = serverName(server);
     session.warn(
-      `${name} is no longer in the configuration of ${server.resource}; run: crm backend enable ${shellQuote(name)}`,
+      `${name} is no longer in the configuration of ${server.resource}; run: ${backendCommand("enable", [name])}`,
     );
   }
 }

@@ -24,12 +24,9 @@ export interface ServerOverride {
 /** Keyed by `BACKEND/SERVER`. */
 export type ServerOverrides = ReadonlyMap<string, ServerOverride>;
 
-/**
- * Returns whether the text is `BACKEND/SERVER`, in the characters that HAProxy allows in names. It must not begin with a
- * hyphen, because it would become an option in the commands that the status advises.
- */
+/** Returns whether the text is `BACKEND/SERVER`, in the characters that HAProxy allows in names. */
 export function isServerName(text: string): boolean {
-  return /^(?!-)[\w.:-]+\/[\w.:-]+$/.test(text);
+  return /^[\w.:-]+\/[\w.:-]+$/.test(text);
 }
 
 /** Returns the weight, or undefined unless the text is a whole number from 0 to MAX_WEIGHT. */

@@ -22,6 +22,7 @@ import {
   stateAttributes,
 } from "../../../../../src/agents/builtin/servers/server-attributes.js";
 import type { ServerOverrides } from "../../../../../src/core/cib/health/server-states.js";
+import { backendCommand } from "../../../../../src/core/services/backend-command.js";
 import { agentCall } from "../agent-call.js";
 
 const OVERRIDES: ServerOverrides = new Map([
@@ -52,9 +53,14 @@ function stateRow(server: string, operational: number, adminFlags: number, check
   return `3 app 1 ${server} 198.18.0.21 ${operational} ${adminFlags} 10 1 60 6 3 4 ${checkFlags} 0\n`;
 }
 
-test("a backend is dropped if its name would be code or an option in an advised command", () => {
-  for (const name of ["a$(id)", "--force"])
-    assert.deepEqual(serversOf(statisticsRow("s", "UP").replace("app", name)), []);
+test("a backend is dropped if its name would be code in an advised command", () => {
+  assert.deepEqual(serversOf(statisticsRow("s", "UP").replace("app", "a$(id)")), []);
+});
+
+test("a backend whose name begins with a hyphen is reported, and is no option in an advised command", () => {
+  assert.equal(serversOf(statisticsRow("s", "UP").replace("app", "--force"))[0]?.backend, "--force");
+  assert.equal(tableOf(tableRow("s", 2, 0, 6).replace("app", "--force"))[0]?.backend, "--force");
+  assert.equal(backendCommand("expect", ["--force", "one"], "lb"), "crm backend expect --resource lb -- --force one");
 });
 
 test("a server inherits from its defaults, and its last option wins", () => {
