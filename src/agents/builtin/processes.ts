@@ -158,7 +158,16 @@ export function sessionSerialOf(pid: number): string | undefined {
 
 /** Returns whether the process catches or blocks the signal, and so would survive it. */
 export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
-  const masks = [...readProcessFile(pid, "status").matchAll(/\nSig(?:Blk|Cgt):\t(\w+)/g)];
+  return isInSignalSet(pid, /\nSig(?:Blk|Cgt):\t(\w+)/g, signal);
+}
+
+/** Returns whether the process has installed a handler for the signal. */
+export function catchesSignal(pid: number, signal: NodeJS.Signals): boolean {
+  return isInSignalSet(pid, /\nSigCgt:\t(\w+)/g, signal);
+}
+
+function isInSignalSet(pid: number, sets: RegExp, signal: NodeJS.Signals): boolean {
+  const masks = [...readProcessFile(pid, "status").matchAll(sets)];
   return masks.some(([, mask]) => (BigInt(`0x${mask}`) >> BigInt(osConstants.signals[signal] - 1)) & 1n);
 }
 

@@ -33,7 +33,7 @@ import { runProgram, SAFE_FILE, safeFile } from "../programs.js";
 import { listDrainedAddresses } from "../vip/handover/routes.js";
 import { remoteSocketQuery } from "../vip/handover/sockets.js";
 import { statFile } from "./files.js";
-import { errorIn, programNames, type Server, trySaveState } from "./server.js";
+import { errorIn, programNames, type ReloadProgress, type ReloadState, type Server, trySaveState } from "./server.js";
 
 /** The time for a server to write its pid file. A short timeout reduces only the first part. */
 const START_MS: Millis = 5000;
@@ -257,27 +257,43 @@ async function waitForMain(server: Server, limitMs: Millis): Promise<ServerProce
   return main;
 }
 
-/** Sends a signal to the main process, once it has installed its handler. Until then the signal would kill it. */
-export async function signalMain(server: Server, signal: NodeJS.Signals): Promise<ServerProcess> {
+async function requireMain(server: Server): Promise<ServerProcess> {
   const main = await waitForMain(server, PID_FILE_REWRITE_MS);
   if (!main) throw failure(`${server.name} is not running: start it instead`);
+  return main;
+}
+
+/** Sends a signal to the main process, once it has installed its handler. Until then the signal would kill it. */
+export async function signalMain(server: Server, signal: NodeJS.Signals): Promise<ServerProcess> {
+  const main = await requireMain(server);
   await waitUntil(server.call, SIGNAL_HANDLER_MS, () => handlesSignal(main.pid, signal));
   sendSignal(main.pid, signal);
   return main;
 }
 
+/** Begins to follow a reload that is about to be requested. For most servers, a new worker proves it. */
+export async function observeReload(server: Server, main: ServerProcess): Promise<ReloadProgress> {
+  if (server.kind.observeReload) return server.kind.observeReload(server, main);
+  const oldWorkers = new Set(listChildren(main.pid));
+  return async () => (listChildren(main.pid).some((pid) => !oldWorkers.has(pid)) ? "done" : "not-begun");
+}
+
 /** Makes the main process start new workers, which take over the sockets while the old ones drain. */
 export async function replaceWorkers(server: Server, signal: NodeJS.Signals): Promise<void> {
   const { call, name } = server;
-  const current = await waitForMain(server, PID_FILE_REWRITE_MS);
-  const oldWorkers = new Set(current ? listChildren(current.pid) : []);
+  const progress = await observeReload(server, await requireMain(server));
   const limitMs = call.limitToTimeout(RELOAD_MS);
+  let state = "not-begun" as ReloadState;
+  const isDone = async () => {
+    state = await progress();
+    return state === "done";
+  };
   for (const share of RELOAD_WAIT_SHARES) {
-    const main = await signalMain(server, signal);
-    const hasNewWorker = () => listChildren(main.pid).some((pid) => !oldWorkers.has(pid));
-    if (await waitUntil(call, share * limitMs, hasNewWorker)) return;
+    if (state === "not-begun") await signalMain(server, signal);
+    if (await waitUntil(call, share * limitMs, isDone)) return;
   }
-  throw failure(`${name} started no new worker within ${Math.floor(limitMs / 1000)} s of ${signal}: check its log`);
+  const problem = state === "loading" ? "has not loaded its configuration" : "started no new worker";
+  throw failure(`${name} ${problem} within ${Math.floor(limitMs / 1000)} s of ${signal}: check its log`);
 }
 
 /** Stops the server, whatever its state. `configuration` is the active text. */

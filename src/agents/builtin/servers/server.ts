@@ -96,6 +96,12 @@ export interface Load {
   readonly reads?: string;
 }
 
+/** `begun`: the main process has got the request. `loading`: a new worker exists, but may still fail. */
+export type ReloadState = "not-begun" | "begun" | "loading" | "done";
+
+/** Resolves with how far a reload has come. Throws an AgentFailure if the server has given it up. */
+export type ReloadProgress = () => Promise<ReloadState>;
+
 /** A TCP listener in a configuration. */
 export interface Listener {
   /** In canonical form. */
@@ -188,6 +194,8 @@ export interface ServerKind {
   backendTest?(server: Server, text: string): (() => Promise<boolean>) | undefined;
   /** Implements `ServerRunner.reload` for a server that was started directly. */
   reload(server: Server, text: string, previous: string): Promise<void>;
+  /** Runs before each request to reload, for a server whose new worker does not prove that it has succeeded. */
+  observeReload?(server: Server, main: ServerProcess): Promise<ReloadProgress>;
   /** Runs after each start and reload by the agent. */
   afterLoad?(server: Server, text: string): Promise<void>;
   /** Resolves with a problem if the server has reloaded `text`, but has not applied one of its changes to `previous`. */

@@ -56,6 +56,11 @@ export async function areWorkersRunning(inspection: Inspection): Promise<boolean
   );
 }
 
+/** Returns whether the thread seems to be idle in its event loop. */
+export function mayWaitForEvents(thread: number): boolean {
+  return mayWaitIn(thread, EPOLL_WAIT);
+}
+
 /** Returns whether the thread sleeps in one of these kernel functions, or sleeps interruptibly in one that is hidden. */
 function mayWaitIn(thread: number, functions: RegExp): boolean {
   const channel = readProcessFile(thread, "wchan");

@@ -51,6 +51,7 @@ import { listPaths, listStatements, numericOption } from "./configuration.js";
 import { DownReasonWatch } from "./down-reasons.js";
 import { listCertificates, listReferencedFiles } from "./inputs.js";
 import { ServerOutageWatch } from "./outages.js";
+import { isLoading, observeReload } from "./reload-progress.js";
 import { ReloadWatch } from "./reloads.js";
 import {
   countSessions,
@@ -126,6 +127,7 @@ export class Haproxy implements ServerKind {
   };
   readonly referencedFiles = listReferencedFiles;
   readonly findIgnoredChange = findIgnoredChange;
+  readonly observeReload = observeReload;
   readonly traffic = new TrafficLog();
   private readonly reloads = new ReloadWatch();
   private readonly watches = { outages: new ServerOutageWatch(), reasons: new DownReasonWatch() };
@@ -282,11 +284,11 @@ export class Haproxy implements ServerKind {
   }
 
   selectOldWorkers(workers: readonly ServerProcess[]): readonly ServerProcess[] {
-    return workers.slice(0, -1);
+    return withoutLoading(workers).slice(0, -1);
   }
 
   listThreadGroups({ main }: Inspection): ThreadGroup[] {
-    return listWorkers(main)
+    return withoutLoading(listWorkers(main))
       .slice(-1)
       .map(({ pid }) => eventLoops(listThreads(pid)));
   }
@@ -342,6 +344,12 @@ export class Haproxy implements ServerKind {
       this.configured = { text, parameter, socket: findStatsSocket(parameter, text) };
     return this.configured.socket;
   }
+}
+
+/** Leaves out a new worker that has not replaced its predecessor yet, and may still fail. */
+function withoutLoading(workers: readonly ServerProcess[]): readonly ServerProcess[] {
+  const newest = workers.at(-1);
+  return newest && workers.length > 1 && isLoading(newest) ? workers.slice(0, -1) : workers;
 }
 
 /** Returns the configuration files and directories on a command line (haproxy(1)). */

@@ -240,6 +240,29 @@ export function parseInfo(reply: string): SessionCount {
   return { sessions: countOf("CurrConns"), limit: countOf("Maxconn") || undefined };
 }
 
+/** Returns the process that has written a reply to `show info`. */
+export function parseWorkerPid(reply: string): number | undefined {
+  return toCount(/^Pid: (.*)/m.exec(reply)?.[1]) || undefined;
+}
+
+/** The master's reply to `show proc`. */
+interface MasterState {
+  /** Includes the reloads that have failed. */
+  readonly reloads: number;
+  /** The latest reload has failed. HAProxy reports this from version 2.5 on. */
+  readonly hasFailed: boolean;
+  /** The worker of the latest start or reload, which may still be loading. */
+  readonly newestWorker: number | undefined;
+}
+
+/** Returns undefined if the reply does not describe a master. */
+export function parseProcesses(reply: string): MasterState | undefined {
+  const [, reloads, failures] = /^\d+ +master +(\d+)(?: \[failed: (\d+)\])?/m.exec(reply) ?? [];
+  if (reloads === undefined) return undefined;
+  const newestWorker = toCount(/^# workers\n(\d+) /m.exec(reply)?.[1]) || undefined;
+  return { reloads: Number(reloads), hasFailed: toCount(failures) > 0, newestWorker };
+}
+
 export function countTraffic({ frontends, servers }: HaproxyStatistics): TrafficCounters {
   return {
     requests: frontends.reduce((sum, { requests }) => sum + requests, 0),

@@ -31,6 +31,7 @@ import {
   isRecovery,
   killOrphans,
   listWorkers,
+  observeReload,
   RELOAD_MS,
   Shutdown,
   saveMain,
@@ -153,11 +154,11 @@ export class UnitRunner implements ServerRunner {
     const main = await this.findMain(server);
     if (!main) throw failure(`${name} is not running: start the resource instead`);
     const parent = servingMain(server, main);
-    const oldWorkers = listChildren(parent.pid);
+    const hasWorkers = listChildren(parent.pid).length > 0;
+    const progress = await observeReload(server, parent);
     const isRequested = await this.requestReload(server, parent);
     // ExecReload= usually only sends a signal, so its success does not show that the server has loaded anything.
-    const hasReloaded = () =>
-      oldWorkers.length === 0 || listChildren(parent.pid).some((pid) => !oldWorkers.includes(pid));
+    const hasReloaded = async () => !hasWorkers || (await progress()) === "done";
     const limitMs = Math.min(RELOAD_MS, call.remainingMs / 2);
     if (!isRequested || !(await waitUntil(call, limitMs, hasReloaded)))
       throw failure(`${name} failed to reload: see 'journalctl -u ${shellQuote(name)}'`);
