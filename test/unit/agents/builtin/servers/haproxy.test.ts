@@ -59,7 +59,7 @@ test("a backend is dropped if its name would be code in an advised command", () 
 
 test("a backend whose name begins with a hyphen is reported, and is no option in an advised command", () => {
   assert.equal(serversOf(statisticsRow("s", "UP").replace("app", "--force"))[0]?.backend, "--force");
-  assert.equal(tableOf(tableRow("s", 2, 0, 6).replace("app", "--force"))[0]?.backend, "--force");
+  assert.equal(tableOf(stateRow("s", 2, 0, 6).replace("app", "--force"))[0]?.backend, "--force");
   assert.equal(backendCommand("expect", ["--force", "one"], "lb"), "crm backend expect --resource lb -- --force one");
 });
 
@@ -213,7 +213,7 @@ for (const [title, names, categories, healths] of [
 test("servers count as down if the row of their backend says that they get no clients", () => {
   const classify = (rows: string) => {
     const { servers = [] } = parseStatistics(`# pxname,svname,type,status,act,bck\n${rows}`) ?? {};
-    const { counted, listed } = classifyServers(servers, tableOf(tableRow("a", 2, 0, 6)), new Map());
+    const { counted, listed } = classifyServers(servers, tableOf(stateRow("a", 2, 0, 6)), new Map());
     return [...counted.map(({ category }) => category), listed[0]?.health, servers[0]?.failure];
   };
   const regular = "app,a,2,UP,1,0\napp,b,2,no check,1,0\n";
