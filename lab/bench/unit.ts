@@ -13,11 +13,8 @@ import type { Series } from "./series.js";
 const SETTLE_MS = 2000;
 const FRONTEND = "frontend site\n  bind :80\n  no log\n  http-request return status 200\n";
 
-/** The cluster starts HAProxy directly while its unit is masked. */
-const RUNNERS = {
-  "direct start": "systemctl stop haproxy; systemctl mask haproxy",
-  unit: "systemctl unmask haproxy",
-};
+/** The values of the proxy's parameter `unit`. */
+const RUNNERS = { "direct start": "none", unit: "haproxy.service" };
 
 /** Both commands run on the holder. */
 const EVENTS = {
@@ -35,9 +32,9 @@ const bench = defineBench(
     const prober = lab.startProber({ machine: await lab.startClient("client"), host: SITE_ADDRESS, port: 80 });
     const holder = cluster.node("lb2");
     const series: Series[] = [];
-    for (const [runner, preparation] of Object.entries(RUNNERS)) {
-      for (const node of cluster.nodes) await node.sh(preparation);
+    for (const [runner, unitName] of Object.entries(RUNNERS)) {
       await holder.sh(`crm setup load-balancer --yes --proxy haproxy --vip ${SITE_ADDRESS} --prefer ${holder.name}`);
+      await holder.sh(`crm --yes --wait resource param lb-proxy set unit ${unitName}`);
       for (const [event, { cause, repair }] of Object.entries(EVENTS)) {
         const outages: Outage[] = [];
         while (outages.length < repetitions) {

@@ -25,6 +25,7 @@ import { EtcdProxy } from "./etcd/etcd-proxy.js";
 import { readActiveResources } from "./executor/active-resources.js";
 import { ExecutorProxy } from "./executor/executor-proxy.js";
 import type { ExecutorEvents } from "./executor/executor-worker.js";
+import { keepOldMasks } from "./executor/masked-proxies.js";
 import { AddressLifetimes } from "./gate/address-lifetimes.js";
 import { LeaseGate } from "./gate/lease-gate.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
@@ -140,6 +141,7 @@ export class Daemon {
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
     const repair = await readAddressRepair(config.stateDir);
     const activeResources = readActiveResources(config.runDir, (message) => this.logger.warn(message));
+    keepOldMasks(store.disk.revisions.at(-1)?.configuration, config, (message) => this.logger.warn(message));
     const loop = new Loop(this.nodeSettings(store, watchdog, repair), { ...store.disk, activeResources });
     this.loop = loop;
     await waitForOwnAddress(this.settings, loop.state().membership, this.logger, {

@@ -9,7 +9,12 @@ import { HOST_PROGRAMS, PACEMAKER_PROGRAMS } from "../../core/protocol/host-task
 import { readRecord } from "./retirement.js";
 
 /** The units that distributions ship for the servers of the built-in agents. */
-const SERVER_UNITS = { haproxy: ["haproxy"], nginx: ["nginx"], httpd: ["apache2", "httpd"], lvs: ["keepalived"] };
+export const SERVER_UNITS = {
+  haproxy: ["haproxy"],
+  nginx: ["nginx"],
+  httpd: ["apache2", "httpd"],
+  lvs: ["keepalived"],
+};
 
 /**
  * Returns the sorted full names of the units whose work the cluster has taken over, even if they are not installed.

@@ -51,7 +51,7 @@ function needsAudit(server: Server): boolean {
 
 /**
  * Returns whether `crm` has accepted the server's files with any owner, because a unit may load them. That unit can be
- * missing on this node, or be masked later.
+ * missing on this node.
  */
 function mayUseUnit({ kind, settings, unit }: Server): boolean {
   return unit !== undefined || (kind.units !== undefined && settings.unit !== "none" && isSystemdRunning());
@@ -115,7 +115,7 @@ export async function findInvalidity(server: Server, configuration: Configuratio
   const { call, kind } = server;
   const { exposedPath } = configuration;
   if (exposedPath && !server.unit && mayUseUnit(server))
-    return `another user can change ${exposedPath}, and no unit runs ${server.name} on this node: make root its only writer, or unmask the unit`;
+    return `another user can change ${exposedPath}, and no unit runs ${server.name} on this node: make root its only writer, or provide the unit`;
   // A test loads modules and scripts, and writes files, as root.
   if (exposedPath) return skipValidation(call, "exposed-path");
   if (!seesFiles(server, isRunning)) return skipValidation(call, "hidden-files");

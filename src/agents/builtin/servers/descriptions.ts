@@ -28,8 +28,9 @@ const unit = (names: string) =>
   parameter(
     ["unit", "string", ""],
     "systemd unit",
-    `The unit that runs the server on a node with systemd. The default is ${names}, unless that is missing or masked,
-or conf or binary name another instance. In those cases, and with 'none', the agent starts the server directly.`,
+    `The unit that runs the server on a node with systemd. The default is ${names}, unless that is missing,
+or conf or binary name another instance. In those cases, and with 'none', the agent starts the server directly. A node
+on which the unit is masked does not start the server.`,
   );
 
 const ACTIONS = actions(5, "ready", "reload", "reload-agent");

@@ -8,7 +8,7 @@ import { shellQuote } from "../../../core/model/shell.js";
 import { readSetting } from "../../../linux/sysctl.js";
 import { describeExposures, findExposure } from "../../path-audit.js";
 import { isSystemdRunning } from "../../systemd/unit-name.js";
-import { type AgentCall, failure, waitUntil } from "../agent.js";
+import { type AgentCall, failure, notInstalled, waitUntil } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
 import { refuseExposedPaths } from "../proposed-paths.js";
 import { checkCertificates } from "./certificates.js";
@@ -31,9 +31,18 @@ import { isNewUnit, listFoundUnits } from "./units/found-units.js";
 import { refuseSharedUnit } from "./units/unit-runner.js";
 import { skipValidation } from "./validation.js";
 
-/** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Leaves the server alone. */
-export async function checkReadiness(server: Server, runner: ServerRunner): Promise<void> {
+/**
+ * Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Leaves the server alone.
+ * `maskProblem` is given if a mask forbids the start.
+ */
+export async function checkReadiness(server: Server, runner: ServerRunner, maskProblem?: string): Promise<void> {
   const { call, settings, unit, warnings } = server;
+  if (maskProblem) {
+    // A node that may not run the server must not keep new files from the others.
+    if (call.proposal.isCandidate) return skipValidation(call, "no-sandbox");
+    if (!isTestOfRunningServer(call)) throw notInstalled(maskProblem);
+    warnings.push(`the next start would fail, because ${maskProblem}`);
+  }
   if (isTestOfRunningServer(call)) return checkRunningServer(server, runner);
   const { isStrict, isAdded, isCandidate, replaces, servedAddresses } = call.proposal;
   // A new service must not depend on the last good configuration, or compete with a systemd unit after the next boot.
@@ -119,7 +128,7 @@ async function explainStart(server: Server, runner: ServerRunner): Promise<void>
 async function describeStart(server: Server, runner: ServerRunner): Promise<string> {
   const { call, kind, name, settings, unit } = server;
   if (!unit && settings.unit === "none") return `the cluster starts ${name} directly`;
-  if (!unit) return `the cluster starts ${name} directly, because its unit is missing, masked or runs another instance`;
+  if (!unit) return `the cluster starts ${name} directly, because no usable unit runs this instance`;
   const main = await runner.findMain(server);
   const start = main ? await describeAdoption(server, main, unit.name) : `the cluster starts ${unit.name}`;
   const isExpectedFile = call.parameter("conf") !== "" || kind.units?.defaultFiles.includes(settings.conf);

@@ -54,6 +54,7 @@ import {
   type ServerUnit,
 } from "./server.js";
 import { isNewUnit, outlastsStop } from "./units/found-units.js";
+import { findMaskProblem } from "./units/masks.js";
 import { findUnit, parseSavedUnit, withUnit } from "./units/unit-lookup.js";
 import { UnitRunner } from "./units/unit-runner.js";
 
@@ -132,7 +133,7 @@ export class ServerAgent implements BuiltInAgent {
       case "reload-agent":
         return this.applySettings(withoutWarnings);
       case "ready":
-        return checkReadiness(server, this.runnerOf(server));
+        return checkReadiness(server, this.runnerOf(server), await findMaskProblem(server, this.systemd));
       case "validate-all": {
         const configuration = await readConfiguration(server);
         const invalidity = await findInvalidity(server, configuration, false);
@@ -156,6 +157,8 @@ export class ServerAgent implements BuiltInAgent {
       await kind.applySettings?.(server, await this.configuration.activeText(server));
       return;
     }
+    const maskProblem = await findMaskProblem(server, this.systemd);
+    if (maskProblem) throw notInstalled(maskProblem);
     this.loaded.forget(call);
     const startedAt = Date.now();
     const text = await this.runnerOf(server).start(server);

@@ -7,7 +7,10 @@ const BACKEND_TEST = "the test of the backends";
 
 const TEXTS: Readonly<Record<SkippedTest["cause"], readonly [test: string, reason: string]>> = {
   "exposed-path": [VALIDATION, "another user can change a path that it reads or writes; see `crm status`"],
-  "no-sandbox": [VALIDATION, "the sandbox of its unit cannot be copied; check that `systemd-run` works there"],
+  "no-sandbox": [
+    VALIDATION,
+    "the sandbox of its unit cannot be copied; check that the unit is not masked, and that `systemd-run` works there",
+  ],
   "unknown-code": [VALIDATION, "its configuration loads scripts, or files whose paths are not known"],
   "hidden-files": [VALIDATION, "its unit creates or mounts files that a validation would not see"],
   "unit-user": [VALIDATION, "its unit does not run as root"],

@@ -40,7 +40,7 @@ function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (direct
   const directory = temporaryDirectory(context);
   const path = (name: string) => join(directory, name);
   const read = (name: string) => readIfPresent(path(name)).trim();
-  const environment = { HA_RSCTMP: directory, QUORATE_WATCH: path("watch") };
+  const environment = { HA_RSCTMP: directory, QUORATE_KEEP: directory, QUORATE_WATCH: path("watch") };
   writeFileSync(path("program"), PROGRAM);
   let unloaded = "";
   const host: AgentHost = {
@@ -305,14 +305,33 @@ test("only the unit loads a configuration that another user can change", async (
   assert.deepEqual(tested, []);
 });
 
-test("a configuration that another user can change is not loaded if its unit is masked later", async (context) => {
+test("a configuration that another user can change is not loaded if its unit is missing", async (context) => {
   const { expect, unit, path, loaded, tested } = serverOf(context, "unit");
   const summary = await unit.summary();
-  unit.summary = async () => ({ ...summary, load: "masked" });
+  unit.summary = async () => ({ ...summary, load: "not-found" });
   chmodSync(path("conf"), 0o666);
   for (const action of ["ready", "start"]) await expect(action, /^error: another user can change .*no unit runs/);
   assert.deepEqual([loaded, tested], [[], []]);
   await expect("start", /^ok$/, { unit: "none" });
+});
+
+test("a masked unit keeps the server off the node, unless unit=none is set or it is a second instance", async (context) => {
+  const { expect, unit, findSkipCause, loaded, tested } = serverOf(context, "unit");
+  await expect("start", /^ok$/);
+  const summary = unit.summary.bind(unit);
+  unit.summary = async () => ({ ...(await summary()), load: "masked" });
+  await expect("monitor", /^ok$/);
+  await expect("ready", /^degraded: the next start would fail.* is masked/, { CRM_meta_only_certificates: "true" });
+  await expect("stop", /^ok$/);
+  await expect("monitor", /^notRunning/);
+  for (const action of ["ready", "start"]) await expect(action, /^notInstalled: web.service is masked: .*unit=none/);
+  assert.equal(await findSkipCause(), "no-sandbox");
+  assert.deepEqual([loaded, tested], [["good"], []]);
+  await expect("start", /^ok$/, { unit: "none" });
+
+  const second = serverOf(context, "unit");
+  second.unit.summary = async () => ({ ...(await summary()), load: "masked" });
+  await second.expect("start", /^ok$/);
 });
 
 test("a configuration is not validated if another user can redirect what it writes", async (context) => {

@@ -18,6 +18,7 @@ import { type AgentCall, readIfPresent } from "../../agent.js";
 import { readProcess } from "../../processes.js";
 import { isClone } from "../server.js";
 import { isWantedUnit } from "./competitors.js";
+import { releaseOldMasks } from "./old-masks.js";
 
 const RECORDS = "units";
 /** Holds the pid of the package's removal script, so that an interrupted removal has no lasting effect. */
@@ -84,6 +85,7 @@ export async function releaseUnits(
   release: ProxyRelease,
   { persistent, temporary }: { readonly persistent: string; readonly temporary: string },
 ): Promise<void> {
+  releaseOldMasks(persistent, resource, release);
   const units = readRecords(persistent).filter((each) => primitiveId(each.resource) === resource);
   for (const unit of units) {
     for (const key of STATE_KEYS)
