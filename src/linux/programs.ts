@@ -5,8 +5,10 @@
  * executable and the real user id together prove what a process is. Neither read can be made to wait, whereas
  * /proc/PID/cmdline can: read that only after `runsProgram`.
  */
+
 import { opendirSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename } from "node:path";
+import { isDynamicUid } from "../core/cib/health/check-listeners.js";
 
 const SET_USER_ID = 0o4000;
 /** A busy proxy has many thousands of descriptors, but it opens its listeners first. */
@@ -23,7 +25,7 @@ export function isRoot(uid: number): boolean {
  * DynamicUser=.
  */
 export function isSystemUser(uid: number): boolean {
-  return isRoot(uid) || uid < 1000 || (uid >= 61184 && uid <= 65519);
+  return isRoot(uid) || uid < 1000 || isDynamicUid(uid);
 }
 
 /**
@@ -82,6 +84,20 @@ export function unitInCgroups(ofProcess: string, ofInit: string): string | undef
     .flatMap((line) => tops.filter((top) => line.startsWith(top)).map((top) => line.slice(top.length).split("/")));
   const unit = names.find((name) => !name.endsWith(".slice"));
   return unit?.endsWith(".service") && !unit.startsWith("user@") ? unit : undefined;
+}
+
+export function isInRootsContainer(pid: number): boolean {
+  return isContainerCgroup(readFile(pid, "cgroup"));
+}
+
+/**
+ * Returns whether /proc/PID/cgroup shows a container that Docker, Podman or Kubernetes runs for root. Users can name
+ * cgroups only below their own manager, in user.slice.
+ */
+export function isContainerCgroup(text: string): boolean {
+  const engines =
+    /^(docker\/|libpod_parent\/|kubepods[./]|(system|machine)\.slice\/([^/]+\.(slice|service)\/)?(docker|libpod|nerdctl)-)/;
+  return text.split("\n").some((line) => engines.test(/^\d+:[^:]*:\/(.*)$/.exec(line)?.[1] ?? ""));
 }
 
 /**

@@ -216,7 +216,7 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
     checks: mapValues(conditions.checks, (result) => {
       const shown = output(result.output ?? "", EMPTY);
       return {
-        ...pick(result, "state", "since", "reason", "attribute"),
+        ...pick(result, "state", "since", "reason", "attribute", "hasStranger"),
         ...(result.evidence && { evidence: assumePublic(result.evidence) }),
         ...(shown && { output: shown }),
       };

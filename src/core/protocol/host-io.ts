@@ -225,6 +225,8 @@ export type NodeEffect =
       readonly resource: ResourceId;
       readonly run: CheckRun | undefined;
       readonly resumes: boolean;
+      /** The check has left the configuration, so the host also forgets who may answer it. */
+      readonly isDeleted?: boolean;
     }
   /** Completed by `file-task-finished`. */
   | { readonly kind: "run-file-task"; readonly correlationId: number; readonly task: FileTask }

@@ -36,7 +36,7 @@ export const HOST_QUERIES = [
   "try-driver",
   "try-fence-agent",
 ] as const;
-export const HOST_CHANGES = ["retire", "restore", "announce", "take-address"] as const;
+export const HOST_CHANGES = ["retire", "restore", "announce", "take-address", "accept-listener"] as const;
 
 /**
  * | Task              | Subject                   | Result                                                       |
@@ -58,6 +58,7 @@ export const HOST_CHANGES = ["retire", "restore", "announce", "take-address"] as
  * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |
  * | `take-address`    | The id of a `provider-vip`| Lets its holder take it once from an outside server          |
+ * | `accept-listener` | `PORT UID`                | Records that listener as the service behind the port's checks|
  */
 type HostTaskName = (typeof HOST_QUERIES)[number] | (typeof HOST_CHANGES)[number];
 

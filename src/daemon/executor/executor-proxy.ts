@@ -136,12 +136,12 @@ export class ExecutorProxy {
         this.fenceAgents = agents;
         worker.notify("watchFenceAgents", agents);
       }),
-    "set-check": ({ resource, run, resumes }) =>
+    "set-check": ({ resource, run, resumes, isDeleted }) =>
       void this.worker.use((worker) => {
         if (!differsOnlyInPeers(this.checks.get(resource), run)) this.suspensions.cancel(resource);
         if (run) this.checks.set(resource, run);
         else this.checks.delete(resource);
-        worker.notify("setCheck", resource, this.checkToRun(resource), resumes);
+        worker.notify("setCheck", resource, this.checkToRun(resource), resumes, isDeleted);
       }),
     "set-start-guards": ({ guards }) =>
       void this.worker.use((worker) => {

@@ -83,9 +83,9 @@ export function runExecutorWorker(): void {
     recordActive: (resource, spec) => executor.recordActive(resource, spec),
     releaseProxy: (resource, release) => executor.releaseProxy(resource, release),
     setStartGuards: (guards) => executor.setStartGuards(guards),
-    setCheck: (resource, run, resumes) => {
+    setCheck: (resource, run, resumes, isDeleted) => {
       executor.checkedPrograms.setTarget(resource, run?.settings.target);
-      executor.checks.set(resource, run, resumes);
+      executor.checks.set(resource, run, resumes, isDeleted);
     },
     recoverCheck: (...args) => executor.checks.recover(...args),
     inspectServices: (requests) => executor.inspectServices(requests),

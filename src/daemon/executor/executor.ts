@@ -221,6 +221,8 @@ export class Executor {
     this.checkedPrograms = new CheckedPrograms(this.directories.persistent);
     this.checks = new HealthChecks({
       stateDirectory: temporary,
+      recordDirectory: this.directories.persistent,
+      node: node ?? "NODE",
       environment: (run) => this.checkEnvironment(run),
       report: (resource, result) => callbacks.checkChanged?.(resource, result),
       warn: callbacks.warn,
@@ -260,6 +262,7 @@ export class Executor {
   runHostTask(task: HostTaskRun, alerts: AlertRunner): Promise<HostTaskResult> {
     return runHostTask(task, this.directories, {
       runCheck: (run) => this.checks.runNow(run),
+      acceptListener: (port, uid) => this.checks.acceptListener(port, uid),
       diagnose: (subject) => diagnose(subject, this.directories.temporary, this.checkedPrograms),
       inspectServices: (requests) => this.inspectServices(requests),
       surveyServers: (request) => this.surveyServers(request),

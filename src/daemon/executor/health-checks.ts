@@ -11,8 +11,12 @@ import { isDeepStrictEqual } from "node:util";
 import type { Environment } from "../../agents/builtin/agent.js";
 import { createChecker, progressFile, readProgress, writeProgress } from "../../agents/builtin/checks/check-agent.js";
 import { type Checker, runAttempt } from "../../agents/builtin/checks/checker.js";
+import { removeRecord } from "../../agents/builtin/checks/listener-files.js";
+import { acceptListener, ListenerTrust, type TrustSettings } from "../../agents/builtin/checks/listener-trust.js";
 import { type PortWatch, watchPort } from "../../agents/builtin/checks/listener-watch.js";
+import { unitName } from "../../agents/systemd/unit-name.js";
 import { needsConfirmation, withEvidence } from "../../core/cib/health/check-evidence.js";
+import type { Listener, ListenerHints } from "../../core/cib/health/check-listeners.js";
 import {
   applyAttempt,
   applyInterruption,
@@ -21,15 +25,23 @@ import {
   type CheckResult,
   failsOnRefusal,
 } from "../../core/cib/health/check-results.js";
-import { type CheckRun, checkedPort, differsOnlyInPeers } from "../../core/cib/health/check-settings.js";
+import {
+  type CheckRun,
+  type CheckTarget,
+  checkedPort,
+  differsOnlyInPeers,
+  exposesPassword,
+} from "../../core/cib/health/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../core/model/invariant.js";
-import type { ResourceId } from "../../core/model/names.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import { optimizeForChecks } from "../system/optimizer.js";
 
 /** A start waits this long for the first result, so that a hung check delays no transition. */
 const FIRST_RESULT_MS: Millis = 1000;
+/** The first attempt waits this long for the record of who listens. */
+const FIRST_LOOK_MS: Millis = 3000;
 /** A reason or an output can differ at every attempt, and each report goes to all nodes. */
 const DETAILS_INTERVAL_MS: Millis = 10_000;
 /** A server that reopens its port during a reload refuses connections for less than this. */
@@ -39,6 +51,9 @@ const SUSPICIOUS_CRASHES = 2;
 
 export interface HealthCheckHost {
   readonly stateDirectory: string;
+  /** Has the records of who may answer, which survive a reboot. */
+  readonly recordDirectory: string;
+  readonly node: NodeName;
   readonly environment: (run: CheckRun) => Environment;
   readonly report: (resource: ResourceId, result: CheckResult) => void;
   readonly warn: (message: string) => void;
@@ -51,7 +66,7 @@ export class HealthChecks {
   constructor(private readonly host: HealthCheckHost) {}
 
   /** Implements the effect `set-check`. */
-  set(resource: ResourceId, run: CheckRun | undefined, resumes: boolean): void {
+  set(resource: ResourceId, run: CheckRun | undefined, resumes: boolean, isDeleted = false): void {
     const file = progressFile(this.host.stateDirectory, resource);
     const previous = this.loops.get(resource);
     if (run && previous && differsOnlyInPeers(previous.run, run)) {
@@ -60,9 +75,10 @@ export class HealthChecks {
     }
     previous?.close();
     this.loops.delete(resource);
+    if (isDeleted && previous?.trust) this.forgetListener(previous.trust.file);
     if (!run || !(previous || resumes)) tryTo(this.host, `remove ${file}`, () => rmSync(file, { force: true }));
     new AttemptMarker(this.host, resource).clear();
-    if (run) this.start(run, previous?.progress ?? this.savedProgress(resource));
+    if (run) this.start(run, previous?.progress ?? this.savedProgress(resource), !previous);
   }
 
   /**
@@ -106,11 +122,18 @@ export class HealthChecks {
 
   /** Makes an attempt of its own, which also works if the check does not run here. A running check then looks too. */
   async runNow(run: CheckRun): Promise<CheckAttempt> {
-    const checker = checkerFor(run, this.host, () => undefined);
+    const trust = trustFor(run, this.host, { occasion: "later", isTrial: true });
+    const checker = checkerFor(run, this.host, trust, () => undefined);
     const attempt = await runAttempt(checker, run.settings.timeoutMs, run.secrets).finally(() => checker.close?.());
     const loop = this.loops.get(run.resource);
     if (attempt.hasPassed !== loop?.hasPassed) loop?.handleEvent();
     return attempt;
+  }
+
+  /** Records the listener as the service, and lets the checks look again. */
+  async acceptListener(port: number, uid: number): Promise<void> {
+    await acceptListener(this.host.recordDirectory, port, uid);
+    for (const loop of this.loops.values()) if (loop.trust) loop.handleEvent();
   }
 
   close(): void {
@@ -118,16 +141,23 @@ export class HealthChecks {
     this.loops.clear();
   }
 
+  private forgetListener(file: string): void {
+    const isShared = this.loops.values().some(({ trust }) => trust?.file === file);
+    if (!isShared) tryTo(this.host, `remove ${file}`, () => removeRecord(file));
+  }
+
   private savedProgress(resource: ResourceId): CheckProgress {
     return readProgress(progressFile(this.host.stateDirectory, resource)) ?? { startedAt: Date.now() };
   }
 
-  private start(run: CheckRun, progress: CheckProgress): void {
+  private start(run: CheckRun, progress: CheckProgress, isSaved = true): void {
     const report = (id: ResourceId, result: CheckResult) => {
       this.host.report(id, result);
       this.waiting.get(id)?.();
     };
-    this.loops.set(run.resource, new CheckLoop(run, progress, { ...this.host, report }));
+    // A port without a record has a saved result only if an older release has checked it.
+    const trust = trustFor(run, this.host, { occasion: isSaved && progress.result ? "upgrade" : "set-up" });
+    this.loops.set(run.resource, new CheckLoop(run, progress, trust, { ...this.host, report }));
     optimizeForChecks(this.loops.size);
   }
 }
@@ -170,10 +200,11 @@ class CheckLoop {
   constructor(
     public run: CheckRun,
     public progress: CheckProgress,
+    readonly trust: ListenerTrust | undefined,
     private readonly host: HealthCheckHost,
   ) {
     this.marker = new AttemptMarker(host, run.resource);
-    this.checker = checkerFor(run, host, () => this.handleEvent());
+    this.checker = checkerFor(run, host, trust, () => this.handleEvent());
     const port = failsOnRefusal(run.settings) ? checkedPort(run.settings.target) : undefined;
     this.listeners = port && watchPort(port, () => this.handleEvent());
     this.report();
@@ -185,6 +216,8 @@ class CheckLoop {
 
   updatePeers(run: CheckRun): void {
     this.run = run;
+    if (this.trust) this.trust.hints = hintsOf(run);
+    this.trust?.refresh();
     if (needsConfirmation(this.progress, run.peers)) this.handleEvent();
   }
 
@@ -209,6 +242,10 @@ class CheckLoop {
     const { settings, isPaused, peers } = this.run;
     clearTimeout(this.timer);
     this.phase = "attempting";
+    const firstLook = this.hasPassed === undefined && !hasUser(settings.target) && this.trust?.begin();
+    // The first look at a port takes longer than an attempt may. If it fails, the attempt repeats it and reports why.
+    if (firstLook) await Promise.race([firstLook.catch(() => undefined), delay(FIRST_LOOK_MS, 0, { ref: false })]);
+    if ((this.phase as CheckLoop["phase"]) === "closed") return;
     const startedAt = performance.now();
     const wall = Date.now();
     this.marker.add();
@@ -218,12 +255,13 @@ class CheckLoop {
     this.marker.clear();
     if (!attempt.isRefused) void this.listeners?.refresh();
     const before = this.progress;
-    if (isConfirmed || !followsEvent || attempt.hasPassed !== this.hasPassed || startedAt >= this.dueAt) {
+    const isNew = attempt.hasPassed !== this.hasPassed || attempt.hasStranger === true;
+    if (isConfirmed || !followsEvent || isNew || startedAt >= this.dueAt) {
       this.dueAt = startedAt + settings.intervalMs;
       this.hasPassed = attempt.hasPassed;
       this.progress = applyAttempt(before, attempt, wall, isConfirmed ? { ...settings, fall: 1 } : settings);
     }
-    this.progress = withEvidence(before, this.progress, wall, peers);
+    this.progress = withListener(withEvidence(before, this.progress, wall, peers), this.trust?.own);
     this.publish(before);
     this.phase = "waiting";
     if (isPaused) this.close();
@@ -255,6 +293,7 @@ class CheckLoop {
     const { result: old, at } = this.reported;
     if (result.state !== old.state || !isDeepStrictEqual(result.attribute, old.attribute)) return true;
     if (!isDeepStrictEqual(result.evidence, old.evidence)) return true;
+    if (result.hasStranger !== old.hasStranger || !isDeepStrictEqual(result.listener, old.listener)) return true;
     return (
       (result.reason !== old.reason || result.output !== old.output) && performance.now() >= at + DETAILS_INTERVAL_MS
     );
@@ -268,9 +307,47 @@ class CheckLoop {
   }
 }
 
-function checkerFor(run: CheckRun, host: HealthCheckHost, changed: () => void): Checker {
+function withListener(progress: CheckProgress, listener: Listener | undefined): CheckProgress {
+  const { result } = progress;
+  return result && listener && result.listener !== listener
+    ? { ...progress, result: { ...result, listener } }
+    : progress;
+}
+
+function hasUser(target: CheckTarget): boolean {
+  return "user" in target && target.user !== undefined;
+}
+
+/** Returns the run's hints, with the full name of the resource's unit. */
+function hintsOf({ listeners = {} }: CheckRun): ListenerHints {
+  const unit = listeners.resource?.unit;
+  return unit === undefined ? listeners : { ...listeners, resource: { unit: unitName(unit) } };
+}
+
+function trustFor(
+  run: CheckRun,
+  host: HealthCheckHost,
+  settings: Pick<TrustSettings, "occasion" | "isTrial">,
+): ListenerTrust | undefined {
+  const { target } = run.settings;
+  const port = checkedPort(target);
+  if (!port) return undefined;
+  const { recordDirectory: directory, node, warn } = host;
+  const environment = host.environment(run);
+  const hasPassword = exposesPassword(target);
+  const trust = new ListenerTrust(port, { ...settings, directory, node, environment, hasPassword, warn });
+  trust.hints = hintsOf(run);
+  return trust;
+}
+
+function checkerFor(
+  run: CheckRun,
+  host: HealthCheckHost,
+  trust: ListenerTrust | undefined,
+  changed: () => void,
+): Checker {
   const { target, timeoutMs } = run.settings;
-  return createChecker(target, { timeoutMs, environment: host.environment(run), changed });
+  return createChecker(target, { timeoutMs, environment: host.environment(run), trust, changed });
 }
 
 function saveProgress(host: HealthCheckHost, resource: ResourceId, progress: CheckProgress): void {

@@ -22,7 +22,7 @@ const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
   "stop-nodes": "stop a node",
   "withdraw-stop": "withdraw the stop of a node",
   "inspect-host": "inspect the programs of a node",
-  "change-host": "change the programs of a node, or take an address from another server",
+  "change-host": "change the programs of a node, accept a listener, or take an address from another server",
 };
 
 const HOST_QUERY_ACTIONS: Partial<Record<RequestOf<"inspect-host">["task"], string>> = {

@@ -60,6 +60,7 @@ const MAX_LISTENERS_PER_USER = 256;
 /** The tasks that need the state of the executor. */
 interface ExecutorTasks {
   runCheck(run: CheckRun): Promise<unknown>;
+  acceptListener(port: number, uid: number): Promise<void>;
   diagnose(subject: DiagnosisSubject): Promise<unknown>;
   inspectServices(requests: readonly InspectionRequest[]): Promise<readonly unknown[]>;
   surveyServers(request: SurveyRequest): Promise<unknown>;
@@ -130,6 +131,10 @@ async function execute(
     }
     case "try-fence-agent":
       return executor.tryFenceAgent(JSON.parse(subject));
+    case "accept-listener": {
+      const [port = Number.NaN, uid = Number.NaN] = subject.split(" ").map(Number);
+      return executor.acceptListener(port, uid);
+    }
     case "retire":
       return retire(parseProgram(subject), directories);
     case "restore":

@@ -4,6 +4,7 @@ import * as enums from "#enums";
 import type { AddressHolder } from "../../core/cib/addresses/address-holders.js";
 import type { ShieldedFile } from "../../core/cib/files/access.js";
 import { BACKEND_TRENDS } from "../../core/cib/health/backend-attributes.js";
+import type { Listener } from "../../core/cib/health/check-listeners.js";
 import type { CheckEvidence, CheckResult } from "../../core/cib/health/check-results.js";
 import {
   ASPECTS,
@@ -137,6 +138,8 @@ export const checkResults = dictionary(
       output: optional(text),
       attribute: optional(record<NonNullable<CheckResult["attribute"]>>({ name: text, value: number })),
       evidence: optional(record<CheckEvidence>({ series: number, after: list(text) })),
+      listener: optional(record<Listener>({ port: number, uid: number, user: optional(text), origin: optional(text) })),
+      hasStranger: optional(flag),
     }),
   ),
 );

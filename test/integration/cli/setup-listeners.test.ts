@@ -18,11 +18,6 @@ const check = (id: string) => findCheck(cluster.state.revision.configuration, id
 
 test("the listener's user is recorded if there is exactly one, and a later run keeps it", async () => {
   const line = "setup address --yes --name api --vip 198.18.0.100 --check http://a:b@127.0.0.1:8080/";
-  listeningUsers = () => [];
-  assert.match(
-    (await crm(`${line} --dry-run`)).stderr,
-    /sends its password to any system account that listens on port 8080/,
-  );
   listeningUsers = () => ["app", "mallory"];
   assert.match((await crm(line)).stderr, /different users listen at http:\/\/127.0.0.1:8080 \(app on lb1, mallory/);
   assert.equal(check("api-check"), undefined);

@@ -7,7 +7,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { listTcpSockets } from "../../../src/linux/netlink/tcp-sockets.js";
-import { findProcesses, isSystemUser, runsProgram, socketsOf, unitInCgroups } from "../../../src/linux/programs.js";
+import {
+  findProcesses,
+  isContainerCgroup,
+  isSystemUser,
+  runsProgram,
+  socketsOf,
+  unitInCgroups,
+} from "../../../src/linux/programs.js";
 
 const NEEDS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };
 const NOBODY = 65534;
@@ -70,4 +77,17 @@ test("a listener is matched to its process", async (context) => {
   const [socket] = listTcpSockets({ states: ["listening"], addresses: ["127.0.0.1"], ports });
   assert.ok(socket && socketsOf(process.pid).has(socket.inode));
   assert.equal(socket.uid, process.geteuid?.());
+});
+
+test("only root's engines make a container", () => {
+  const isContainer = (path: string) => isContainerCgroup(`0::${path}\n`);
+  const roots = ["/system.slice/docker-1f.scope", "/machine.slice/libpod-1f.scope/container", "/docker/1f"];
+  for (const path of [...roots, "/system.slice/api.service/libpod-payload-1f", "/kubepods.slice/pod.slice"])
+    assert.ok(isContainer(path), path);
+  for (const path of [
+    "/",
+    "/system.slice/cron.service",
+    "/user.slice/user-1001.slice/user@1001.service/docker-1f.scope",
+  ])
+    assert.ok(!isContainer(path), path);
 });

@@ -5,7 +5,13 @@
 import { join } from "node:path";
 import type { Values } from "../../../core/cib/configuration.js";
 import { applyAttempt, type CheckAttempt, type CheckProgress } from "../../../core/cib/health/check-results.js";
-import { type CheckSettings, type CheckTarget, parseCheck } from "../../../core/cib/health/check-settings.js";
+import {
+  type CheckSettings,
+  type CheckTarget,
+  checkedPort,
+  exposesPassword,
+  parseCheck,
+} from "../../../core/cib/health/check-settings.js";
 import { userAdvice } from "../../../core/cib/health/check-users.js";
 import { pathsOfCheck } from "../../../core/cib/privileged-paths.js";
 import { parseDuration } from "../../../core/model/duration.js";
@@ -25,6 +31,7 @@ import { runProgram } from "../programs.js";
 import { refuseExposedPaths } from "../proposed-paths.js";
 import { type Checker, type CheckerContext, runAttempt } from "./checker.js";
 import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./description.js";
+import { trustOfCall } from "./listener-trust.js";
 import { commandChecker, interfaceChecker, ProcessChecker, UnitChecker } from "./local-checkers.js";
 import { dnsChecker, httpChecker, pingChecker, tcpChecker } from "./network-checkers.js";
 
@@ -114,7 +121,12 @@ async function tryProposal(call: AgentCall, settings: CheckSettings): Promise<vo
 }
 
 function runChecker(call: AgentCall, { target, timeoutMs }: CheckSettings): Promise<CheckAttempt> {
-  const checker = createChecker(target, { timeoutMs, environment: call.environment, changed: () => undefined });
+  const port = checkedPort(target);
+  // The resource of a proposed check has not started, so whoever listens now need not be its service.
+  const occasion = call.proposal.isCheckOfResource ? "later" : "set-up";
+  const isTrial = call.action === "validate-all";
+  const trust = port && trustOfCall(call, port, { occasion, hasPassword: exposesPassword(target), isTrial });
+  const checker = createChecker(target, { timeoutMs, environment: call.environment, trust, changed: () => undefined });
   // Events and sockets of a checker do not keep the process alive, but the timer of the attempt does.
   return runAttempt(checker, timeoutMs, []).finally(() => checker.close?.());
 }

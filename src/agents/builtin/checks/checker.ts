@@ -11,6 +11,7 @@ import { getOwn } from "../../../core/model/records.js";
 import { timerDelay } from "../../../core/model/timer-delay.js";
 import { type Environment, isShortage } from "../agent.js";
 import { AttemptLimit } from "../attempt-limit.js";
+import type { ListenerTrust } from "./listener-trust.js";
 
 export type Target<Kind> = Extract<CheckTarget, { readonly kind: Kind }>;
 
@@ -18,7 +19,7 @@ export type Target<Kind> = Extract<CheckTarget, { readonly kind: Kind }>;
 export class FailedAttempt extends Error {
   constructor(
     readonly reason: PublicText,
-    readonly isRefused = false,
+    readonly details: Pick<CheckAttempt, "isRefused" | "hasStranger"> = {},
   ) {
     super(reason);
   }
@@ -42,6 +43,8 @@ export interface CheckerContext {
   readonly timeoutMs: Millis;
   /** For commands. */
   readonly environment: Environment;
+  /** Without it, anyone may answer a check that has no `user`. */
+  readonly trust?: ListenerTrust | undefined;
   /** Reports an event after which an attempt may have another outcome. */
   readonly changed: () => void;
 }
@@ -117,7 +120,7 @@ export async function runAttempt(
  */
 function describeError(error: unknown): CheckAttempt {
   if (error instanceof MisconfiguredAttempt) return misconfigured(error.reason);
-  if (error instanceof FailedAttempt) return error.isRefused ? refused(error.reason) : failed(error.reason);
+  if (error instanceof FailedAttempt) return { ...failed(error.reason), ...error.details };
   const code: Name = /^[A-Z\d_]{1,60}$/.exec((error as NodeJS.ErrnoException).code ?? "")?.[0] ?? "unknown";
   if (isShortage(error)) return failed(publicText`not run: the node lacks descriptors, memory or processes (${code})`);
   if (code === "ECONNREFUSED") return refused(publicText`connection refused`);

@@ -89,7 +89,7 @@ Run it as a clone and use the attribute in a location rule. For example, to keep
     parameter(
       ["user", "string", "", "reloadable"],
       "User",
-      "For a command, the USER or USER:GROUP that runs it; of several, separated by spaces, the first that exists. Defaults to quorate-check, or to nobody where that account does not exist. For a process, the users whose processes count. Defaults to root and the system users, because any user can give a process any name. For HTTP, TCP and DNS, the names or uids of the users who may listen on the port, which must be on this node. Nothing is sent to another user. Defaults to any user, but a password goes only to root and the system users, or to a server with a verified certificate.",
+      "For a command, the USER or USER:GROUP that runs it; of several, separated by spaces, the first that exists. Defaults to quorate-check, or to nobody where that account does not exist. For a process, the users whose processes count. Defaults to root and the system users, because any user can give a process any name. For HTTP, TCP and DNS, the names or uids of the users who may listen on the port, which must be on this node. Nothing is sent to another user. Defaults to root and the service that each node has recorded on that port.",
     ),
     parameter(
       ["command_timeout", "time", "10", "reloadable"],

@@ -1,9 +1,10 @@
 /** The checks that ask over the network. Each attempt makes a new connection, as a new client would. */
 import { promises as dns, type LookupAddress } from "node:dns";
 import { isIP } from "node:net";
+import { setTimeout as delay } from "node:timers/promises";
 import type { ConnectionOptions } from "node:tls";
 import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
-import { passwordOrigin, unbracketedHost, urlPort } from "../../../core/cib/health/check-settings.js";
+import { exposesPassword, unbracketedHost, urlPort } from "../../../core/cib/health/check-settings.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { publicText } from "../../../core/model/public-text.js";
 import { linkIndex } from "../../../linux/netlink/links.js";
@@ -11,7 +12,7 @@ import { ping } from "../../../linux/ping.js";
 import type { AttemptLimit } from "../attempt-limit.js";
 import { type HttpReply, httpGet, loadAuthorities, openConnection } from "../http-client.js";
 import { type Checker, type CheckerContext, CUT_OFF, failed, passed, refreshed, type Target } from "./checker.js";
-import { listenerGuard, passwordGuard, WrongListener } from "./listeners.js";
+import { listenerGuard, WrongListener } from "./listener-guards.js";
 
 const NOT_CONNECTED = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 const LOOKUP_AGE_MS: Millis = 10_000;
@@ -36,7 +37,7 @@ export async function tryEach<T>(
   const errors: unknown[] = [];
   for (const { address } of addresses) {
     try {
-      return await ask(address);
+      return await repeatIfReplaced(() => ask(address));
     } catch (error) {
       const { code = "" } = error as NodeJS.ErrnoException;
       if (!(error instanceof WrongListener || NOT_CONNECTED.includes(code))) throw error;
@@ -44,6 +45,13 @@ export async function tryEach<T>(
     }
   }
   throw errors.find((error) => error instanceof WrongListener && error.listener === "other-user") ?? errors.at(-1);
+}
+
+/** A reload may replace the listener at any moment, which is no failure. */
+function repeatIfReplaced<T>(ask: () => Promise<T>): Promise<T> {
+  return ask().catch((error) =>
+    error instanceof WrongListener && error.listener === "replaced" ? ask() : Promise.reject(error),
+  );
 }
 
 export function tcpChecker({ host, port, user }: Target<"tcp">, context: CheckerContext): Checker {
@@ -65,15 +73,27 @@ export function httpChecker(target: Target<"http">, context: CheckerContext): Ch
   const lookUp = addressesOf(unbracketedHost(url));
   // A verified certificate identifies the server, whichever user runs it.
   const isVerified = url.protocol === "https:" && target.verify;
-  const exposesPassword = passwordOrigin({ target: target.url }) !== undefined && !isVerified;
-  const guard = exposesPassword && !target.user ? passwordGuard : listenerGuard(target.user, "tcp", context);
+  const guard = listenerGuard(target.user, "tcp", context, exposesPassword(target));
   // The body counts even if no text is expected, because a server that cannot finish a reply is not sound.
   const needsBody = (status: number) => isPassingStatus(status, target);
   const ask = async (address: string, limit: AttemptLimit) => {
-    const tls = await loadTls?.();
-    const confirmServer = await guard(address, urlPort(url));
-    const request = { url, address, headers, tls, confirmServer, needsBody };
-    return judgeReply(await httpGet(request, limit), target);
+    const request = { url, address, headers, tls: await loadTls?.(), needsBody };
+    try {
+      return judgeReply(
+        await httpGet({ ...request, confirmServer: await guard(address, urlPort(url)) }, limit),
+        target,
+      );
+    } catch (error) {
+      if (!(error instanceof WrongListener && error.stranger && isVerified && !target.user)) throw error;
+      const reply = await Promise.race([
+        httpGet(request, limit).catch(() => undefined),
+        // A stranger who never answers must still be reported as one.
+        delay(context.timeoutMs / 2, undefined, { ref: false }),
+      ]);
+      if (reply?.kind !== "complete") throw error;
+      await context.trust?.accept(error.stranger);
+      return judgeReply(reply, target);
+    }
   };
   return { attempt: async (limit) => tryEach(await lookUp(), (address) => ask(address, limit)) };
 }
@@ -121,22 +141,21 @@ export function dnsChecker({ server, name, type, expect, user }: Target<"dns">, 
   const { timeoutMs } = context;
   const url = new URL(`dns://${server}`);
   const guard = listenerGuard(user, "udp", context);
-  return {
-    async attempt(limit) {
-      const confirmServer = await guard(unbracketedHost(url), urlPort(url));
-      // A resolver caches answers, so each attempt has its own. Its timeout is longer than that of the attempt.
-      const resolver = new dns.Resolver({ timeout: Math.min(2 * timeoutMs, 2 ** 30), tries: 2 });
-      resolver.setServers([server]);
-      limit.onEnd(() => resolver.cancel());
-      const records = [await resolver.resolve(name, type)].flat();
-      confirmServer();
-      const fields = records.flatMap((record) =>
-        typeof record === "string" ? record : Object.values(record).map(String),
-      );
-      if (!expect || fields.includes(expect)) return passed(publicText`DNS answer received`);
-      return failed(publicText`DNS answer without the expected value`, fields.toSorted().join(" "));
-    },
+  const ask = async (limit: AttemptLimit) => {
+    const confirmServer = await guard(unbracketedHost(url), urlPort(url));
+    // A resolver caches answers, so each attempt has its own. Its timeout is longer than that of the attempt.
+    const resolver = new dns.Resolver({ timeout: Math.min(2 * timeoutMs, 2 ** 30), tries: 2 });
+    resolver.setServers([server]);
+    limit.onEnd(() => resolver.cancel());
+    const records = [await resolver.resolve(name, type)].flat();
+    confirmServer();
+    const fields = records.flatMap((record) =>
+      typeof record === "string" ? record : Object.values(record).map(String),
+    );
+    if (!expect || fields.includes(expect)) return passed(publicText`DNS answer received`);
+    return failed(publicText`DNS answer without the expected value`, fields.toSorted().join(" "));
   };
+  return { attempt: (limit) => repeatIfReplaced(() => ask(limit)) };
 }
 
 export function pingChecker({ hosts, attempts, required }: Target<"ping">, { timeoutMs }: CheckerContext): Checker {

@@ -18,8 +18,6 @@ const URL_PROBLEMS: Readonly<Record<NoReply, string>> = {
 
 const UNTRUSTED =
   "has a certificate that is untrusted, expired or for another name: replace it, add its authority to the system's, or use an http URL";
-const WITHHELD =
-  "is not tested, because an ordinary user listens on that port: use a url without a password, or https with a valid certificate";
 
 /** Throws an AgentFailure if the server does not work, and adds a warning if its backends do not. */
 export async function checkHealth(inspection: Inspection): Promise<ServerHealth> {
@@ -36,11 +34,12 @@ export async function checkHealth(inspection: Inspection): Promise<ServerHealth>
  */
 async function checkUrl(inspection: Inspection, url: string, health: ServerHealth): Promise<void> {
   const { call, main, level, warnings } = inspection;
-  const response = await requestUrl(url, call.signal);
+  const response = await requestUrl(url, call);
   if (typeof response === "number" && (response < 400 || level < FULL_CHECK_LEVEL)) return;
   if (response === "untrusted") return void warnings.push(`${main.name} is working, but ${url} ${UNTRUSTED}`);
   // The listener may be the proxy itself, or any local user. A restart repairs neither.
-  if (response === "withheld") return void warnings.push(`${main.name} is running, but its url ${WITHHELD}`);
+  if (typeof response === "object")
+    return void warnings.push(`${main.name} is running, but its url is not tested: ${response.reason}`);
   const problem = typeof response === "number" ? `returned status ${response}` : URL_PROBLEMS[response];
   if (await areBackendsAtFault(inspection, response, health))
     warnings.push(`${main.name} is working, but ${url} ${problem}: check the backends`);
@@ -64,6 +63,6 @@ async function areBackendsAtFault(
   if (response === "refused" || (configuration && kind.hasBackends?.(configuration) === false)) return false;
   if (response !== "timeout" || health.isResponsive) return true;
   // A proxy rejects this request by itself (RFC 9112, section 6.3), unless it hangs.
-  const rejection = await requestUrl(settings.url ?? "", call.signal, { "Content-Length": "invalid" });
+  const rejection = await requestUrl(settings.url ?? "", call, { "Content-Length": "invalid" });
   return rejection !== "timeout" && rejection !== "refused";
 }

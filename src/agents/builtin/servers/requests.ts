@@ -1,11 +1,13 @@
 /** Requests to a server, over HTTP or a Unix socket. A server has one second to answer. */
-import { connect } from "node:net";
+import { connect, isIP } from "node:net";
 import type { SecureContext } from "node:tls";
 import { passwordOrigin, unbracketedHost, urlPort } from "../../../core/cib/health/check-settings.js";
 import type { Millis } from "../../../core/model/duration.js";
-import { isShortage } from "../agent.js";
+import type { PublicText } from "../../../core/model/public-text.js";
+import { type AgentCall, isShortage } from "../agent.js";
 import { AttemptLimit } from "../attempt-limit.js";
-import { passwordGuard, WrongListener } from "../checks/listeners.js";
+import { type ListenerGuard, recordGuard, WrongListener } from "../checks/listener-guards.js";
+import { trustOfCall } from "../checks/listener-trust.js";
 import { addressesOf, tryEach } from "../checks/network-checkers.js";
 import { type HttpReply, type HttpRequest, httpGet, loadAuthorities } from "../http-client.js";
 
@@ -18,27 +20,36 @@ export type NoReply = "refused" | "timeout" | "invalid";
 export type SocketReply =
   { readonly kind: "answered"; readonly text: string } | { readonly kind: NoReply | "too-large" };
 
+/** Nothing was sent, because the listener is not the recorded service. */
+export interface Withheld {
+  readonly kind: "withheld";
+  readonly reason: PublicText;
+}
+
 let secureContext: SecureContext | undefined;
 
 /**
  * Resolves with the HTTP status, once the response or its first MiB has arrived, or with "untrusted" if the server's
- * certificate cannot be verified, or with "withheld" if the listener may not get the URL's password. The scheme defaults
- * to http.
+ * certificate cannot be verified, or with `Withheld`. The scheme defaults to http.
  */
 export async function requestUrl(
   text: string,
-  signal: AbortSignal,
+  call: AgentCall,
   extraHeaders: Readonly<Record<string, string>> = {},
-): Promise<number | "untrusted" | "withheld" | NoReply> {
+): Promise<number | "untrusted" | Withheld | NoReply> {
   const target = text.includes("://") ? text : `http://${text}`;
   if (!/^https?:/i.test(target) || !URL.canParse(target)) return "invalid";
   const url = new URL(target);
   if (url.protocol === "https:") secureContext ??= await loadAuthorities();
   const request = { url, headers: { "User-Agent": "quorate", ...extraHeaders }, tls: { secureContext } };
   // With https, the certificate identifies the server.
-  const exposesPassword = url.protocol === "http:" && passwordOrigin({ target: url.href }) !== undefined;
-  const reply = await exchange(signal, (limit) => (exposesPassword ? getGuarded : httpGet)(request, limit));
+  const guard = url.protocol === "http:" ? await guardOf(url, call) : undefined;
+  const reply = await exchange(call.signal, (limit) =>
+    guard ? getGuarded(request, guard, limit) : httpGet(request, limit),
+  );
   switch (reply.kind) {
+    case "withheld":
+      return reply;
     case "complete":
     case "too-large":
       return reply.status ?? "invalid";
@@ -50,18 +61,29 @@ export async function requestUrl(
   }
 }
 
-/** Resolves like `httpGet`, but sends nothing to an ordinary user who has taken a port that the server does not use. */
+async function guardOf(url: URL, call: AgentCall): Promise<ListenerGuard> {
+  const port = { host: unbracketedHost(url), port: urlPort(url), protocol: "tcp" } as const;
+  const hasPassword = passwordOrigin({ target: url.href }) !== undefined;
+  const trust = trustOfCall(call, port, { occasion: "set-up", hasPassword });
+  // The first look must not use up the server's second. Only a host name could make it wait for long.
+  if (isIP(port.host) || port.host === "localhost") await trust.begin()?.catch(() => undefined);
+  return recordGuard(trust, "tcp", hasPassword);
+}
+
+/** Resolves like `httpGet`, but sends nothing to a user who has taken a port that the server does not use. */
 async function getGuarded(
   request: HttpRequest,
+  guard: ListenerGuard,
   limit: AttemptLimit,
-): Promise<HttpReply | { readonly kind: "withheld" }> {
+): Promise<HttpReply | Withheld> {
   const { url } = request;
   try {
     return await tryEach(await addressesOf(unbracketedHost(url))(), async (address) =>
-      httpGet({ ...request, address, confirmServer: await passwordGuard(address, urlPort(url)) }, limit),
+      httpGet({ ...request, address, confirmServer: await guard(address, urlPort(url)) }, limit),
     );
   } catch (error) {
-    if (error instanceof WrongListener && error.listener === "other-user") return { kind: "withheld" };
+    if (error instanceof WrongListener && error.listener === "other-user")
+      return { kind: "withheld", reason: error.reason };
     throw error;
   }
 }

@@ -62,6 +62,11 @@ export const NODE: Commands = {
     summary: "Take a node (default: this node) out of maintenance mode.",
     run: endMaintenance,
   },
+  "accept-listener": {
+    arguments: "<node> <port> <uid>",
+    summary: "Tell the health checks of a node that the user who now listens on this port runs the service.",
+    run: acceptListener,
+  },
   fence: { arguments: "<node>", summary: "Fence a node. Asks for confirmation.", run: fence },
   clearstate: {
     arguments: "[node]",
@@ -236,4 +241,12 @@ function attributeChange(action: string, name: string, value: string | undefined
     default:
       throw usageError(`unknown action '${action}': use set, delete or show`);
   }
+}
+
+async function acceptListener({ args: [name = "", port = "", uid = ""], session }: Invocation): Promise<void> {
+  const node = requireNode(await session.state(), name);
+  if (!/^\d{1,5} \d{1,10}$/.test(`${port} ${uid}`))
+    throw usageError("the port and the uid must be numbers, as in: crm node accept-listener lb1 8080 1001");
+  await session.request({ kind: "change-host", node, task: "accept-listener", subject: `${port} ${uid}` });
+  if (!session.options.dryRun) session.info(`${node} accepts uid ${uid} as the service on port ${port}`);
 }

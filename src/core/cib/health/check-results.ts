@@ -2,6 +2,7 @@
 import type { Name } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";
 import type { Values } from "../configuration.js";
+import type { Listener } from "./check-listeners.js";
 import type { CheckSettings } from "./check-settings.js";
 
 export interface CheckResult {
@@ -16,6 +17,10 @@ export interface CheckResult {
   readonly attribute?: { readonly name: Name; readonly value: number } | undefined;
   /** Only of a check whose results are compared between nodes (check-evidence.ts). */
   readonly evidence?: CheckEvidence | undefined;
+  /** The service that the node has recorded on the check's port, whether or not it listens now. */
+  readonly listener?: Listener | undefined;
+  /** Another user listens on that port, and would get the clients. */
+  readonly hasStranger?: boolean | undefined;
 }
 
 export interface CheckEvidence {
@@ -29,7 +34,7 @@ export interface CheckEvidence {
 export type CheckResults = Readonly<Record<string, CheckResult>>;
 
 /** The outcome of running a check once. */
-export interface CheckAttempt extends Pick<CheckResult, "reason" | "output"> {
+export interface CheckAttempt extends Pick<CheckResult, "reason" | "output" | "hasStranger"> {
   readonly hasPassed: boolean;
   /** Nothing listens on the port. */
   readonly isRefused?: boolean;
@@ -67,6 +72,8 @@ export function applyAttempt(
   if (result?.state === state) return { startedAt, result: toResult(attempt, result.since, settings) };
   const streak = { count: (progress.streak?.count ?? 0) + 1, since: progress.streak?.since ?? at };
   const reached = { startedAt, result: toResult(attempt, streak.since, settings) };
+  // `fall` gives a service time to restart, which it cannot do while its port is taken.
+  if (attempt.hasStranger) return reached;
   if (result)
     return streak.count >= (attempt.hasPassed ? settings.rise : settings.fall) ? reached : { ...progress, streak };
   if (attempt.hasPassed && settings.startsFailing && settings.rise > 1) {
@@ -99,6 +106,7 @@ function toResult(attempt: CheckAttempt, since: number, { attribute }: CheckSett
     since,
     reason,
     ...(!hasPassed && output && { output }),
+    ...(attempt.hasStranger && { hasStranger: true }),
     ...(attribute && { attribute: { name: attribute.name, value } }),
   };
 }

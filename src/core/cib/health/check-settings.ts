@@ -5,6 +5,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import { type Millis, parseDuration } from "../../model/duration.js";
 import type { Name, ResourceId } from "../../model/names.js";
 import { type AgentName, formatAgent, type Values } from "../configuration.js";
+import type { ListenerHints } from "./check-listeners.js";
 
 /** `check` and `ping` are the agents of those names. `resource` is any other primitive with the meta-attribute `check`. */
 export type CheckOwner = "check" | "ping" | "resource";
@@ -69,14 +70,17 @@ export interface CheckRun {
   readonly isPaused: boolean;
   /** Set if the results are compared between nodes. A change does not restart the check. */
   readonly peers?: PeerSeries | undefined;
+  /** Set if the check asks a port. A change does not restart the check. */
+  readonly listeners?: ListenerHints | undefined;
 }
 
 /** The ids of the other members' current series of attempts (check-evidence.ts). */
 export type PeerSeries = Readonly<Record<"passing" | "failing", readonly string[]>>;
 
 export function differsOnlyInPeers(before: CheckRun | undefined, after: CheckRun | undefined): boolean {
-  if (!before?.peers || !after?.peers) return false;
-  return deepEqual({ ...before, peers: after.peers }, after);
+  if (!before || !after || !before.peers !== !after.peers || !(after.peers || after.listeners)) return false;
+  const withoutPeers = (run: CheckRun): CheckRun => ({ ...run, peers: undefined, listeners: undefined });
+  return deepEqual(withoutPeers(before), withoutPeers(after));
 }
 
 /** `parameter` is the name of the setting that is wrong, and `problem` continues a sentence that begins with it. */
@@ -290,6 +294,12 @@ export function passwordOrigin({ target = "" }: Values): string | undefined {
   if (!/^https?:/.test(target) || !URL.canParse(target)) return undefined;
   const { username, password, origin } = new URL(target);
   return username || password ? origin : undefined;
+}
+
+/** Returns whether the check sends a password to a server that no verified certificate identifies. */
+export function exposesPassword(target: CheckTarget): boolean {
+  if (target.kind !== "http" || (target.verify && target.url.startsWith("https:"))) return false;
+  return passwordOrigin({ target: target.url }) !== undefined;
 }
 
 export interface CheckPort {

@@ -6,6 +6,9 @@
  */
 export const BASE_FEATURE_LEVEL = 1;
 
+/** From this level, a DC stores who answers a check. */
+export const LISTENER_RECORDS_LEVEL = 4;
+
 export interface Feature {
   readonly level: number;
   /** Shown in error messages. */
@@ -39,6 +42,12 @@ export const FEATURES: readonly Feature[] = [
   { level: 3, name: "the option --drain", path: ["request", "**", "set", "standby-drain"] },
   { level: 3, name: "a transient standby of several nodes", path: ["request", "set-status-attributes", "otherNodes"] },
   { level: 4, name: "a reload without its test", path: ["request", "reload", "skipsCanary"] },
+  {
+    level: LISTENER_RECORDS_LEVEL,
+    name: "the record of a check's listener",
+    path: ["request", "change-host", "task"],
+    except: /^(?!accept-listener$)/,
+  },
 ];
 
 /** Returns the level of a build that has these features. */

@@ -1,9 +1,7 @@
 /** Validates health checks, so that a typo is refused instead of failing the check on every node. */
 
-import { parseBoolean } from "../../model/boolean.js";
 import type { Configuration, Primitive, Values } from "../configuration.js";
-import { checkMetaName, parseCheck, passwordOrigin } from "../health/check-settings.js";
-import { userOptionOf } from "../health/check-users.js";
+import { checkMetaName, parseCheck } from "../health/check-settings.js";
 import { type ConfiguredCheck, findCheck } from "../health/checks.js";
 import { primitiveValues } from "../options/attribute-sets.js";
 import type { Path } from "../path.js";
@@ -11,9 +9,6 @@ import { SECRET_PLACEHOLDER } from "../secrets/secret-values.js";
 import type { Issues } from "./issue.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 import { checkStrictness } from "./strict-checks.js";
-
-const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
-const FIRST_UNPRIVILEGED_PORT = 1024;
 
 export function checkHealthChecks(issues: Issues, configuration: Configuration): void {
   for (const { resource, path } of resourcesWithPaths(configuration)) {
@@ -23,25 +18,11 @@ export function checkHealthChecks(issues: Issues, configuration: Configuration):
     if (check?.owner === "resource") checkResourceCheck(issues, path, check);
     else if (check) checkAgent(issues, path, resource, check);
     checkStrictness(issues, path, configuration, resource);
-    if (check) warnOfExposedPassword(issues, path, check);
     if (stray && check?.owner !== "resource") {
       const remedy = check ? "set the parameters of the agent instead" : "set the meta-attribute check too";
       issues.warning([...path, "meta", stray], `${stray} has no effect: ${remedy}`);
     }
   }
-}
-
-function warnOfExposedPassword(issues: Issues, path: Path, { id, owner, params }: ConfiguredCheck): void {
-  const origin = passwordOrigin(params);
-  if (origin === undefined || params.user) return;
-  const { protocol, hostname, port } = new URL(origin);
-  const isVerified = protocol === "https:" && parseBoolean(params.verify ?? "") !== false;
-  if (isVerified || !LOOPBACK.test(hostname) || Number(port) < FIRST_UNPRIVILEGED_PORT) return;
-  const name = userOptionOf(owner);
-  issues.warning(
-    path,
-    `${id} sends its password to any system account that listens on port ${port}, and fails for other users: set ${name} to the service's user`,
-  );
 }
 
 function checkResourceCheck(issues: Issues, path: Path, { id, params, monitorMs }: ConfiguredCheck): void {

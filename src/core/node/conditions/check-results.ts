@@ -3,11 +3,12 @@
 import type { Values } from "../../cib/configuration.js";
 import { type CheckResult, type CheckResults, checkAttributes } from "../../cib/health/check-results.js";
 import { listChecks } from "../../cib/health/checks.js";
+import { LISTENER_RECORDS_LEVEL } from "../../cib/revisions/feature-level.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
-import { getOwn, memoizeRecent, pick } from "../../model/records.js";
+import { getOwn, mapValues, memoize, memoizeRecent, pick } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
 import { newestRevision } from "../context/queries.js";
 import { cancelDampening, dampenChange } from "../controller/attribute-dampening.js";
@@ -20,6 +21,16 @@ import type { StepContext } from "./state.js";
 export function showsCheckResults(status: NodeStatus | undefined, checks: CheckResults): boolean {
   return matchesStatus({ checks, stored: status?.conditions?.checks, attributes: status?.attributes });
 }
+
+/** Returns the results without the fields that an older DC would drop, because the node would report those for ever. */
+export function storableResults({ peers }: StepContext["state"], dc: NodeName, checks: CheckResults): CheckResults {
+  const level = peers.peerInfo[dc]?.featureLevel ?? LISTENER_RECORDS_LEVEL;
+  return level < LISTENER_RECORDS_LEVEL ? withoutListeners(checks) : checks;
+}
+
+const withoutListeners = memoize((checks: CheckResults) =>
+  mapValues(checks, ({ listener: _listener, hasStranger: _hasStranger, ...result }) => result),
+);
 
 interface Comparison {
   readonly checks: CheckResults;
@@ -54,7 +65,7 @@ export function storeCheckResults(context: StepContext, node: NodeName, checks: 
 }
 
 function affectsPlacement(before: CheckResult | undefined, after: CheckResult | undefined): boolean {
-  if (before?.state !== after?.state) return true;
+  if (before?.state !== after?.state || before?.hasStranger !== after?.hasStranger) return true;
   if (!after?.evidence) return before?.evidence !== undefined;
   return after.evidence.after.some((series) => !before?.evidence?.after.includes(series));
 }

@@ -9,7 +9,7 @@ import { ownCheckResults } from "../executor/checks.js";
 import { ownAlertFailures } from "../journal/alerts.js";
 import { isTestingAccess } from "../providers/addresses.js";
 import { takeFinishedRound } from "../readiness/rounds.js";
-import { showsCheckResults } from "./check-results.js";
+import { showsCheckResults, storableResults } from "./check-results.js";
 import type { StepContext } from "./state.js";
 import { setConditionsState } from "./writer.js";
 
@@ -31,7 +31,7 @@ export function reportConditions(context: StepContext): void {
   const round = isTestingAccess(state) ? undefined : takeFinishedRound(context, view);
   const status = state.status.nodes[self];
   const stored = status?.conditions ?? NO_CONDITIONS;
-  const checks = ownCheckResults(state, stored.checks);
+  const checks = storableResults(state, view.node, ownCheckResults(state, stored.checks));
   const storedAlerts = stored.alerts ?? [];
   const alerts = ownAlertFailures(state, storedAlerts);
   const probes = state.prober.results;

@@ -21,6 +21,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { areIdentical, getOwn, memoize } from "../../model/records.js";
 import { newestRevision } from "../context/queries.js";
+import { peerListeners, withListenerHints } from "./check-listeners.js";
 import { logCheckResult } from "./local-log.js";
 import { checkFailure } from "./monitor-tolerance.js";
 import { restartMonitors } from "./operations.js";
@@ -58,10 +59,12 @@ export function updateChecks(context: StepContext): void {
     active: byPrimitive([...Object.values(execution.active), ...onlyUnreported]),
   };
   const runs = runsOfDeletedChecks(context.state, specs);
+  const listeners = peerListeners(context, listChecks(revision.configuration));
   for (const check of listChecks(revision.configuration)) {
     const spec = runningSpec(specs, check);
-    const run = spec && checkRun(context.state, check, spec.params);
-    if (!run) continue;
+    const plain = spec && checkRun(context.state, check, spec.params);
+    if (!plain) continue;
+    const run = withListenerHints(plain, check, spec, getOwn(listeners, check.id));
     const runsDependent = (node: NodeStatus) => check.dependents.some(({ resource }) => mayServe(node, resource));
     runs[check.id] = check.isCompared
       ? { ...run, peers: peerSeries(status, context.self, check.id, runsDependent) }
@@ -70,14 +73,21 @@ export function updateChecks(context: StepContext): void {
   for (const resource of new Set([...Object.keys(checks.runs), ...Object.keys(runs)])) {
     const run = getOwn(runs, resource);
     if (deepEqual(run, getOwn(checks.runs, resource))) continue;
-    context.emit({ kind: "set-check", resource, run, resumes: checks.inputs.length === 0 });
+    const isDeleted = !run && !findCheck(revision.configuration, resource);
+    context.emit({
+      kind: "set-check",
+      resource,
+      run,
+      resumes: checks.inputs.length === 0,
+      ...(isDeleted && { isDeleted }),
+    });
   }
   const kept = Object.entries(checks.results).filter(([resource]) => Object.hasOwn(runs, resource));
   const results = kept.length === Object.keys(checks.results).length ? checks.results : Object.fromEntries(kept);
   const expiredStartPeriods = Object.fromEntries(
     Object.entries(checks.expiredStartPeriods).filter(([id]) => findCheck(revision.configuration, id)),
   );
-  setExecutorState(context, { checks: { inputs, runs, results, expiredStartPeriods } });
+  setExecutorState(context, { checks: { inputs, runs, results, expiredStartPeriods, listeners } });
 }
 
 /** Returns the part of a node's status that `peerSeries` depends on. */

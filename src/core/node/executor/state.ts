@@ -1,6 +1,7 @@
 /** State of the resource operations that run on this node. */
 
 import { implementsLease } from "../../cib/agent-traits.js";
+import type { Listener } from "../../cib/health/check-listeners.js";
 import type { CheckResults } from "../../cib/health/check-results.js";
 import type { CheckRun } from "../../cib/health/check-settings.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
@@ -81,6 +82,8 @@ export interface RequestedStart {
 }
 
 export interface HealthChecks {
+  /** The last known listeners of the other nodes, by check. */
+  readonly listeners?: Readonly<Record<ResourceId, readonly Listener[]>>;
   /** The objects from which `runs` was computed. Empty before the first step. */
   readonly inputs: readonly unknown[];
   /** The checks that the host runs, by the id of the primitive. */

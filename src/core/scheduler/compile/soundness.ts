@@ -2,7 +2,7 @@
  * Quorate rule: an address goes to a node that would serve its clients, as far as checks and backends tell. It leaves
  * its holder only for a node that is confirmed to be better. See docs/internals/checks.md.
  *
- * Never: these rules stop an address. They yield penalties, and may delay a start.
+ * Never: these rules stop an address, unless a stranger would get its clients. They yield penalties, and may delay a start.
  */
 
 import { isAddressAgent } from "../../cib/agent-traits.js";
@@ -59,6 +59,7 @@ export function withSoundness(
     const preferences = [
       ...instance.preferences,
       ...checks.flatMap((check) => startDelay(context, instance, check) ?? []),
+      ...checks.flatMap((check) => strangerBan(context, resource.id, check) ?? []),
     ];
     return withPenalties({ ...instance, preferences }, findPenalties(context, instance, criteria));
   });
@@ -68,15 +69,31 @@ export function withSoundness(
 function startDelay(
   { input, settings, observation }: CompileContext,
   { observed }: CompiledInstance,
-  { id, dependents }: ConfiguredCheck,
+  check: ConfiguredCheck,
 ): Preference | undefined {
-  const failsOpen = dependents.some(({ resource, kind }) => resource === observed.resource.id && kind === "fail-open");
-  if (!failsOpen || observed.active.length > 0) return undefined;
+  const { id } = check;
+  if (!failsOpen(check, observed.resource.id) || observed.active.length > 0) return undefined;
   const activities = (observation.instancesOf.get(id) ?? []).flatMap(({ active }) => active);
   if (!activities.some(({ node, pending }) => pending === "start" && at(observation.nodes, node).available))
     return undefined;
   const source = { kind: "unsound", id, problem: "failing-check" } as const;
   return ban(source, (node) => servesNobody(input.configuration, at(settings.nodes, node), id));
+}
+
+/** Returns a ban for the nodes where another user has the check's port. Failing open would give that user the clients. */
+function strangerBan(
+  { settings }: CompileContext,
+  address: ResourceId,
+  check: ConfiguredCheck,
+): Preference | undefined {
+  const hasStranger = ({ conditions }: NodeSettings) => getOwn(conditions.checks, check.id)?.hasStranger === true;
+  if (!failsOpen(check, address) || !settings.nodes.some(hasStranger)) return undefined;
+  const source = { kind: "unsound", id: check.id, problem: "failing-check" } as const;
+  return ban(source, (node) => hasStranger(at(settings.nodes, node)));
+}
+
+function failsOpen({ dependents }: ConfiguredCheck, address: ResourceId): boolean {
+  return dependents.some(({ resource, kind }) => resource === address && kind === "fail-open");
 }
 
 function findPenalties(

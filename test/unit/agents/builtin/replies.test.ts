@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
 import { isRealRoot } from "../../../../lab/common/debian-package.js";
-import type { AgentCall } from "../../../../src/agents/builtin/agent.js";
+import { AgentCall } from "../../../../src/agents/builtin/agent.js";
 import { AttemptLimit } from "../../../../src/agents/builtin/attempt-limit.js";
 import { pingChecker } from "../../../../src/agents/builtin/checks/network-checkers.js";
 import { httpGet, openConnection } from "../../../../src/agents/builtin/http-client.js";
@@ -33,6 +33,10 @@ async function serve(context: TestContext, where: ListenOptions, answer: (socket
   return server;
 }
 
+function callIn(context: TestContext): AgentCall {
+  return new AgentCall("nginx", "monitor", { HA_RSCTMP: temporaryDirectory(context) }, signal);
+}
+
 function flood(socket: Socket): void {
   socket.write("x".repeat(65536), (error) => error || flood(socket));
 }
@@ -54,15 +58,15 @@ test("a proxy that serves an endless page has answered", async (context) => {
     socket.write("HTTP/1.1 200 OK\r\n\r\n", () => flood(socket)),
   );
   const url = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  assert.equal(await requestUrl(url, signal), 200);
+  assert.equal(await requestUrl(url, callIn(context)), 200);
   server.close();
-  assert.equal(await requestUrl(url, signal), "refused");
+  assert.equal(await requestUrl(url, callIn(context)), "refused");
 });
 
 test("a server may answer before it has the request, also on a connection that is established already", async (context) => {
   const server = await serve(context, { host: "127.0.0.1", port: 0 }, (socket) => socket.end("HTTP/1.0 204 OK\n\n"));
   const { port } = server.address() as AddressInfo;
-  assert.equal(await requestUrl(`127.0.0.1:${port}`, signal), 204);
+  assert.equal(await requestUrl(`127.0.0.1:${port}`, callIn(context)), 204);
   const limit = new AttemptLimit();
   context.after(() => limit.end());
   const connection = await openConnection("127.0.0.1", port, limit);
@@ -133,7 +137,7 @@ test("an error status fails a server only at level 20, and never if its backends
   for (const [level, status, hasBackends, expected] of cases) {
     const settings = { url: `127.0.0.1:${(server.address() as AddressInfo).port}/${status}` };
     const kind = { hasBackends: () => hasBackends };
-    const inspection = { kind, call: { signal }, settings, level, main: {}, configuration: "text", warnings: [] };
+    const inspection = { kind, call: callIn(context), settings, level, main: {}, configuration: "text", warnings: [] };
     const health = checkHealth(inspection as unknown as Inspection);
     await (expected === "failed" ? assert.rejects(health, /returned status/) : health);
     assert.equal(inspection.warnings.length > 0, expected === "degraded", `status ${status} at level ${level}`);

@@ -14,11 +14,9 @@ import { PACKAGE_ROOT } from "../../../../src/agents/agent-files.js";
 import { readIfPresent } from "../../../../src/agents/builtin/agent.js";
 import { AttemptLimit } from "../../../../src/agents/builtin/attempt-limit.js";
 import { runAttempt } from "../../../../src/agents/builtin/checks/checker.js";
-import { findListeners, listenerGuard } from "../../../../src/agents/builtin/checks/listeners.js";
+import { listenerGuard } from "../../../../src/agents/builtin/checks/listener-guards.js";
+import { findListeners } from "../../../../src/agents/builtin/checks/listeners.js";
 import { httpGet } from "../../../../src/agents/builtin/http-client.js";
-import { checkHealth } from "../../../../src/agents/builtin/servers/health.js";
-import { requestUrl } from "../../../../src/agents/builtin/servers/requests.js";
-import type { Inspection } from "../../../../src/agents/builtin/servers/server.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import type { CheckResult } from "../../../../src/core/cib/health/check-results.js";
 import { type CheckRun, parseCheck } from "../../../../src/core/cib/health/check-settings.js";
@@ -45,6 +43,8 @@ function setUp(context: TestContext, stateDirectory = temporaryDirectory(context
   const reports: CheckResult[] = [];
   const checks = new HealthChecks({
     stateDirectory,
+    recordDirectory: stateDirectory,
+    node: "lb1",
     environment: () => ({}),
     report: (_, result) => reports.push(result),
     warn: () => undefined,
@@ -273,64 +273,6 @@ test("only the required user can answer for a port, and no other gets the passwo
   assert.match(await attempt({ target: "tcp://198.19.255.1:80", user: OWN_UID }), /^failed.*not on this node/);
   server.close();
   assert.equal(await attempt({ target, user: OWN_UID }), "failed: nothing listens on the port");
-});
-
-/** Makes a server listen on a socket of another user, and returns its port. A socket belongs to whoever has created it. */
-async function listenAs(context: TestContext, uid: number, server: Server): Promise<number> {
-  const script = `process.setuid(${uid});
-    const server = require("net").createServer().listen(0, "127.0.0.1", () => process.send("", server, () => process.exit()));`;
-  const child = spawn(process.execPath, ["-e", script], { stdio: ["ignore", "ignore", "inherit", "ipc"] });
-  const [[, socket]] = await Promise.all([once(child, "message"), once(child, "exit")]);
-  await once(server.listen(socket), "listening");
-  context.after(() => void server.close());
-  return (server.address() as AddressInfo).port;
-}
-
-test("the password in the url of a proxy goes only to a system account", {
-  skip: OWN_UID !== "0" && "needs root",
-}, async (context) => {
-  const { signal } = new AbortController();
-  const received: unknown[] = [];
-  const respond: RequestListener = ({ headers }, response) =>
-    response.end(String(received.push(headers.authorization)));
-  const [port, systemPort] = await Promise.all(
-    [Number(OTHER_UID), 1].map((uid) => listenAs(context, uid, createServer(respond))),
-  );
-  assert.equal(await requestUrl(`a:b@localhost:${port}/`, signal), "withheld");
-  const warnings: string[] = [];
-  const settings = { url: `a:b@localhost:${port}/` };
-  const inspection = { kind: {}, call: { signal }, main: { name: "nginx" }, level: 20, settings, warnings };
-  await checkHealth(inspection as unknown as Inspection);
-  assert.match(warnings.join(), /^nginx is running, but its url is not tested, .*: use a url without a password/);
-  assert.deepEqual(received, []);
-  assert.equal(await requestUrl(`a:b@localhost:${systemPort}/`, signal), 200);
-  assert.deepEqual(received, ["Basic YTpi"]);
-});
-
-test("without a user, a password goes only to a system account or a verified server", {
-  skip: OWN_UID !== "0" && "needs root",
-}, async (context) => {
-  const { attempt } = setUp(context);
-  let requests = 0;
-  const respond: RequestListener = (_, response) => response.end(String(++requests));
-  const pem = readFileSync(CERTIFICATE);
-  const [port, tlsPort, systemPort] = await Promise.all([
-    listenAs(context, Number(OTHER_UID), createServer(respond)),
-    listenAs(context, Number(OTHER_UID), createTlsServer({ key: pem, cert: pem }, respond)),
-    listenAs(context, 1, createServer(respond)),
-  ]);
-  const refusal = /^failed: password not sent: an ordinary user \(uid 54321\) listens .*user=/;
-  for (const host of ["127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]"])
-    assert.match(await attempt({ target: `http://a:b@${host}:${port}/` }), refusal, host);
-  const target = `https://a:b@127.0.0.1:${tlsPort}/`;
-  assert.match(await attempt({ target, verify: "false" }), refusal);
-  assert.match(await attempt({ target }), /^failed: TLS error/);
-  assert.equal(requests, 0);
-
-  assert.match(await attempt({ target, ca_file: CERTIFICATE }), /^passed/);
-  assert.match(await attempt({ target: `http://a:b@127.0.0.1:${port}/`, user: OTHER_UID }), /^passed/);
-  assert.match(await attempt({ target: `http://127.0.0.1:${port}/` }), /^passed/);
-  assert.match(await attempt({ target: `http://a:b@127.0.0.1:${systemPort}/` }), /^passed/);
 });
 
 test("no request is sent if the listener changes while the connection is made", async (context) => {

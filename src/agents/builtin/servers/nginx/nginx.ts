@@ -148,7 +148,7 @@ export const NGINX: ServerKind = {
   },
 
   backendTest({ call, settings: { url } }) {
-    return url ? async () => Number(await requestUrl(url, call.signal)) < 400 : undefined;
+    return url ? async () => Number(await requestUrl(url, call)) < 400 : undefined;
   },
 
   reload: (server) => replaceWorkers(server, "SIGHUP"),

@@ -33,3 +33,18 @@ test("a check with a password gets the one user who listens, unless it has a use
   assert.equal(await userOf(TARGET, listeners, configuration), "recorded");
   await assert.rejects(userOf(TARGET, { lb1: ["mallory"], lb2: ["app"] }), /mallory on lb1, app on lb2/);
 });
+
+test("a dynamic uid is not recorded", async () => {
+  assert.equal(await userOf(TARGET, { lb1: ["61234"], lb2: ["64000"] }), undefined);
+});
+
+test("a new check is refused if root has its port on only some of the nodes that listen", async () => {
+  const target = "http://127.0.0.1:8080/?token=x";
+  const mixed = { lb1: ["root"], lb2: ["4100"] };
+  await assert.rejects(userOf(target, mixed), /root on lb1, 4100 on lb2/);
+  assert.equal(await userOf(target, { lb1: ["4200"], lb2: ["4100"] }), undefined);
+  assert.equal(
+    await userOf(target, mixed, applySetup(EMPTY_CONFIGURATION, setupWith(target)).configuration),
+    undefined,
+  );
+});
