@@ -74,7 +74,12 @@ function createNode(served?: CertificateName) {
   /** Returns the exit code followed by the calls that request or change something, and the errors. */
   const renew = async (variables: Readonly<Record<string, string>> = {}, args = ["site.conf"]) => {
     writeFileSync(path("calls"), "");
-    const env = { PATH: `${root}/bin:/usr/bin:/bin`, QUORATE_CERTBOT_STATE: path("state"), ...variables };
+    const env = {
+      PATH: `${root}/bin:/usr/bin:/bin`,
+      QUORATE_CERTBOT_STATE: path("state"),
+      QUORATE_CERTBOT_PORT_START: path("port-start"),
+      ...variables,
+    };
     const script = join(PROJECT, "bin/quorate-certbot");
     const { code, stderr } = await run(["env", "--chdir", directory, script, ...args], { env });
     return { outcome: `${code} ${readFileSync(path("calls"), "utf8")}`.trim().replaceAll("\n", " "), stderr };
@@ -156,4 +161,12 @@ test("settings that would make every run request a certificate are refused", asy
   node.configure("site");
   node.configure("copy", "example.org", "site.pem");
   assert.match(await node.expect("78"), /both name/);
+});
+
+test("nothing runs, not even on a standby, where any user may bind the port of the challenge", async () => {
+  const node = createNode();
+  writeFileSync(node.path("port-start"), "402\n");
+  assert.match(await node.expect("78", { HOLDERS: "lb2" }), /ip_unprivileged_port_start is 402; set it to 403/);
+  writeFileSync(node.path("port-start"), "403\n");
+  await node.expect("0 certbot add --resource lb");
 });
