@@ -31,7 +31,14 @@ const REFERENCE_PAGES = [
   ["quorate-exit-codes", 7, "exit-codes", "exit codes of Quorate's commands"],
 ] as const;
 
-const referencePage = (name: string) => readFileSync(`docs/reference/${name}.md`, "utf8");
+function referencePage(name: string): string {
+  if (name !== "certbot") return readFileSync(`docs/reference/${name}.md`, "utf8");
+  // The rules of quorate-certbot follow the examples of its guide.
+  const guide = readFileSync("docs/how-to/certificates.md", "utf8");
+  const start = guide.indexOf("## The command and its settings");
+  if (start < 0) throw new Error("docs/how-to/certificates.md lacks the section on quorate-certbot");
+  return `# quorate-certbot\n\n${guide.slice(start)}`;
+}
 
 /** Returns the `--help` output of every program except crm, by name. */
 export function programHelp(): Map<string, string> {
