@@ -80,7 +80,7 @@
  *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s | op-conflict RSC OP
  *   kill-resource RSC on NODE [silent|address]
  *   precondition RSC missing|misjudged|met NODE... [event=none]     misjudged: only the readiness test fails
- *   health CHECK passes|fails|hangs NODE...   the service that a check tests; hangs: until the resource is stopped
+ *   health CHECK passes|fails|hangs|taken NODE...   the service that a check tests; hangs: until its stop; taken: by a stranger
  *   checks                                    the results in the DC's status
  *   attribute NODE NAME [VALUE] [delay=5s]    set or delete a transient attribute, as an agent would
  *   fence-device NAME [takes=5s] [works|fails|hangs|lies|late=30s]

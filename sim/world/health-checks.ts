@@ -8,8 +8,8 @@ import type { ResourceId } from "../../src/core/model/names.js";
 import { publicText } from "../../src/core/model/public-text.js";
 import type { Clock } from "./clock.js";
 
-/** `hangs` is `fails`, until the next stop of the resource. */
-export const HEALTH_STATES = ["passes", "fails", "hangs"] as const;
+/** `hangs` is `fails`, until the next stop of the resource. `taken` is `fails`, because a stranger has the port. */
+export const HEALTH_STATES = ["passes", "fails", "hangs", "taken"] as const;
 export type Health = (typeof HEALTH_STATES)[number];
 
 const ATTEMPT_MS = 5;
@@ -116,7 +116,12 @@ export class HealthChecks {
       const hasPassed = this.isSound(resource);
       const reason = hasPassed ? publicText`simulated success` : publicText`simulated failure`;
       const before = this.#progress.get(resource) ?? { startedAt: loop.wall() };
-      const attempt = { hasPassed, reason, answers: Number(hasPassed) };
+      const attempt = {
+        hasPassed,
+        reason,
+        answers: Number(hasPassed),
+        hasStranger: this.#health.get(resource) === "taken",
+      };
       const applied = applyAttempt(before, attempt, loop.wall(), settings);
       const progress = isPaused ? before : withEvidence(before, applied, loop.wall(), loop.run.peers);
       this.#progress.set(resource, progress);

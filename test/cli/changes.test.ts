@@ -27,7 +27,7 @@ property stonith-timeout=5s readiness-check-interval=24h`;
 /** Arguments with which each changing command gets as far as its change. */
 const EXAMPLES: Readonly<Record<string, string>> = {
   node: `standby lb1; online lb1; maintenance lb1; ready lb1; fence lb2; clearstate lb3; delete lb3; votes lb2 2;
-    attribute lb1 set a 1; status-attr lb1 set a 1; utilization lb1 set cpu 1`,
+    accept-listener lb1 8080 1001; attribute lb1 set a 1; status-attr lb1 set a 1; utilization lb1 set cpu 1`,
   resource: `start idle; stop web; restart app; reload app; promote stores; demote stores; manage app; unmanage app;
     maintenance app; move web lb2; ban web lb1; clear web; cleanup; refresh; failcount app set lb1 1; param app set a 1;
     meta app set a 1; utilization app set cpu 1; trace db; untrace app; secret db stash port`,

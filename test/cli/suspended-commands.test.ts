@@ -123,7 +123,7 @@ const EXEMPT = {
     options save; history transition; cib new; cib delete; cib reset; cib import`,
   "acts on machines, which the simulator lacks": `cluster init; cluster join; cluster restore; cluster start; cluster stop;
     cluster restart; cluster enable; cluster disable; cluster run; cluster copy; setup from-keepalived;
-    setup to-keepalived; setup from-pacemaker; setup to-pacemaker`,
+    setup to-keepalived; setup from-pacemaker; setup to-pacemaker; node accept-listener`,
   "changes the membership or its credentials, and asks nothing of a resource": `node delete; node clearstate; cluster add;
     cluster remove; cluster quorum; cluster etcd; cluster timing; cluster token; cluster rotate-key; corosync set; corosync link`,
   "sends the same request as a command in the table": `configure commit; configure edit; configure erase; configure xml;

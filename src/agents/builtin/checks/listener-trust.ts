@@ -173,8 +173,9 @@ export class ListenerTrust {
   }
 }
 
-function describe({ uid, user }: Listener): PublicText {
-  return user === undefined ? publicText`uid ${uid}` : publicText`${user}`;
+function describe({ uid, user, origin }: Listener): PublicText {
+  const account = user === undefined ? publicText`uid ${uid}` : publicText`${user}`;
+  return origin === undefined ? account : publicText`${account} (${origin})`;
 }
 
 /** Returns the trust for an agent's own request. Outside quorated, its record lasts until the next boot. */

@@ -18,7 +18,7 @@ export const SHELL_COMMANDS: AliasTable = { up: ["..", "end"], ...withoutAliases
 
 export const LEVELS: Readonly<Record<string, AliasTable>> = {
   node: {
-    ...withoutAliases("standby online maintenance ready fence clearstate delete attribute status-attr"),
+    ...withoutAliases("standby online maintenance ready accept-listener fence clearstate delete attribute status-attr"),
     show: ["list"],
     ...withoutAliases("utilization server votes"),
   },

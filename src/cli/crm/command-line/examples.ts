@@ -11,6 +11,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "crm node standby --all",
     'crm node standby lb1 --drain 30s --comment "new kernel"',
   ],
+  "node accept-listener": ["crm node accept-listener lb2 8080 1001"],
   "node clearstate": ["crm node clearstate lb1"],
   "node attribute": ["crm node attribute lb1 set rack r1", "crm node attribute lb1 show rack"],
   "resource move": [
