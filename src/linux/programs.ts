@@ -8,7 +8,6 @@
 
 import { opendirSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename } from "node:path";
-import { isDynamicUid } from "../core/cib/health/check-listeners.js";
 
 const SET_USER_ID = 0o4000;
 /** A busy proxy has many thousands of descriptors, but it opens its listeners first. */
@@ -25,7 +24,7 @@ export function isRoot(uid: number): boolean {
  * DynamicUser=.
  */
 export function isSystemUser(uid: number): boolean {
-  return isRoot(uid) || uid < 1000 || isDynamicUid(uid);
+  return isRoot(uid) || uid < 1000 || (uid >= 61184 && uid <= 65519);
 }
 
 /**

@@ -16,6 +16,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import type { Name, NodeName } from "../../../core/model/names.js";
 import { type PublicText, publicText } from "../../../core/model/public-text.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { TcpSocket } from "../../../linux/netlink/tcp-sockets.js";
 import { readSetting } from "../../../linux/sysctl.js";
 import type { AgentCall, Environment } from "../agent.js";
@@ -168,7 +169,7 @@ export class ListenerTrust {
       : peer
         ? publicText`${describe(peer)} does on another node`
         : publicText`is not known as the service`;
-    const command = publicText`crm node accept-listener ${this.settings.node} ${port} ${uid}`;
+    const command = publicText`crm node accept-listener ${shellQuote(this.settings.node)} ${shellQuote(port)} ${shellQuote(uid)}`;
     return publicText`${describe(candidate)} listens on the port, but ${history}; if that is the service, run \`${command}\``;
   }
 }
