@@ -53,7 +53,7 @@ export function isDynamicUid(uid: number): boolean {
 }
 
 /** Returns whether both are the same service. They may be on different nodes, where one name has different uids. */
-export function isSameService(a: Listener, b: Listener): boolean {
+function isSameService(a: Listener, b: Listener): boolean {
   if (a.origin !== undefined && a.origin === b.origin) return true;
   if (a.user !== undefined || b.user !== undefined) return a.user === b.user;
   // A daemon in a container sees neither the names nor the units of dynamic users.
