@@ -18,10 +18,10 @@ function worseNodes({ state }: StatusModel): HealthProblem[] {
     Object.entries(conditions?.restarts ?? {}).flatMap(([clone, { loss, isReload }]) => {
       if (loss === undefined) return [];
       const action = isReload ? "reload" : "restart";
-      const name = shellQuote(nameInCommand(state.revision.configuration, clone, isReload ? "server" : "restart"));
+      const name = nameInCommand(state.revision.configuration, clone, isReload ? "server" : "restart");
       const [repeat, accept] = isReload
-        ? [`crm resource reload ${name}`, `crm --no-undo resource reload ${name}`]
-        : [`crm resource restart ${name}`, `crm --no-undo resource restart ${name}`];
+        ? [`crm resource reload ${shellQuote(name)}`, `crm --no-undo resource reload ${shellQuote(name)}`]
+        : [`crm resource restart ${shellQuote(name)}`, `crm --no-undo resource restart ${shellQuote(name)}`];
       return advise(
         concerning([clone], nodeProblem(`worse after a ${action}: ${clone} on ${node} (${loss})`, node)),
         `repair that and run \`${repeat}\`; if the loss is intended, run \`${accept}\``,
@@ -39,10 +39,10 @@ function haltedChanges({ state, view: { observation } }: StatusModel): HealthPro
       .flatMap((instance) => instance.active.filter((each) => awaitsItsTurn(instance, each)))
       .map(({ node }) => at(observation.nodes, node).name);
     const where = nodes.length > 0 ? nodes.join(" ") : "some nodes";
-    const name = shellQuote(nameInCommand(state.revision.configuration, clone, "restart"));
+    const name = nameInCommand(state.revision.configuration, clone, "restart");
     return advise(
       resourceProblem(`${clone} keeps its earlier parameters on ${where}, because its restart has ended early`, clone),
-      `undo the change with \`crm configure rollback\`, or repair the cause and run \`crm resource restart ${name}\``,
+      `undo the change with \`crm configure rollback\`, or repair the cause and run \`crm resource restart ${shellQuote(name)}\``,
     );
   });
 }

@@ -104,7 +104,7 @@ await inLab(import.meta.url, () => {
   test("stop and start control the daemons of other nodes", { skip }, async () => {
     const stopped = await crm("lb1", "stop", "lb3");
     assert.equal(stopped.code, 0, stopped.stderr);
-    assert.match(stopped.stderr, /lb3: INFO: stopped quorated/);
+    assert.match(stopped.stderr, /INFO: stopped quorated on lb3/);
     assert.notEqual((await crm("lb3", "status")).code, 0);
     const started = await crm("lb1", "start", "--all");
     assert.equal(started.code, 0, started.stderr);

@@ -25,9 +25,12 @@ interface SavedEdit extends RejectedEdit {
   readonly copy: string;
 }
 
+function localStateDirectory(): string {
+  return (unlessThrown(readNodeConfig) ?? NODE_PATHS).stateDir;
+}
+
 /** Returns the rejected edits that this node keeps, oldest first. Only root can see them. */
-export async function listRejectedEdits(): Promise<SavedEdit[]> {
-  const { stateDir } = unlessThrown(readNodeConfig) ?? NODE_PATHS;
+export async function listRejectedEdits(stateDir = localStateDirectory()): Promise<SavedEdit[]> {
   const text = await readFile(rejectedIndexPath(stateDir), "utf8").catch(() => "[]");
   const edits: RejectedEdit[] = unlessThrown(() => JSON.parse(text)) ?? [];
   // The administrator may have discarded an edit by deleting its copy.
@@ -54,9 +57,10 @@ export function describeRejectedEdits(
 }
 
 function retryCommand(state: ClusterState, edits: readonly SavedEdit[]): string {
-  const paths = shellLine(edits.map(({ path }) => path));
-  const areManaged = edits.every(({ path }) => findFile(managedFiles(state), path));
-  return areManaged ? `crm file push ${paths} --retry` : `crm file add ${paths} --resource RSC --retry`;
+  const paths = edits.map(({ path }) => path);
+  return paths.every((path) => findFile(managedFiles(state), path))
+    ? `crm file push ${shellLine(paths)} --retry`
+    : `crm file add ${shellLine(paths)} --resource RSC --retry`;
 }
 
 /**
@@ -67,9 +71,10 @@ export async function withRetriedEdits(
   call: Invocation,
   state: ClusterState,
   command: () => Promise<number>,
+  stateDir = localStateDirectory(),
 ): Promise<number> {
   const { session } = call;
-  const concerned = await findConcerned(call);
+  const concerned = await findConcerned(call, stateDir);
   const edits = selectRetried(call, state, concerned);
   const omitted = concerned.filter((each) => !edits.includes(each) && !each.isEditedAgain);
   for (const line of describeRejectedEdits(state, omitted)) session.warn(line);
@@ -99,9 +104,9 @@ export async function withRetriedEdits(
 type ConcernedEdit = SavedEdit & { readonly isEditedAgain: boolean };
 
 /** Returns the rejected edits of the files that the command reads. */
-async function findConcerned({ args, options }: Invocation): Promise<ConcernedEdit[]> {
+async function findConcerned({ args, options }: Invocation, stateDir: string): Promise<ConcernedEdit[]> {
   if (options.retry === true && options.from !== undefined) throw usageError("--retry and --from exclude each other");
-  const all = options.from === undefined ? await listRejectedEdits() : [];
+  const all = options.from === undefined ? await listRejectedEdits(stateDir) : [];
   if (all.length === 0) return [];
   const paths = args.map((name) => resolve(name));
   // An editor that opens a link changes its target.

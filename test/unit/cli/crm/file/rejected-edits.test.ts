@@ -1,9 +1,11 @@
 /** When `crm file push` puts a rejected edit back, and what it leaves in the file. */
+
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, beforeEach, test } from "node:test";
+import { withRetriedEdits } from "../../../../../src/cli/crm/file/rejected-edits.js";
 import type { Session } from "../../../../../src/cli/operations/session.js";
 import { EMPTY_REPORT } from "../../../../../src/core/cib/files/canary-report.js";
 import { NO_FILES } from "../../../../../src/core/cib/files/managed-files.js";
@@ -14,9 +16,6 @@ import { waitingIn } from "../../waiting-session.js";
 
 const root = mkdtempSync(join(tmpdir(), "quorate-rejected-"));
 after(() => rmSync(root, { recursive: true }));
-// The module reads the variable when it is loaded.
-process.env.QUORATE_NODE_ROOT = root;
-const { withRetriedEdits } = await import("../../../../../src/cli/crm/file/rejected-edits.js");
 
 const stateDirectory = join(root, "var/lib/quorate");
 const path = join(root, "proxy.cfg");
@@ -39,9 +38,8 @@ beforeEach(() => {
 async function push(options: Record<string, unknown>): Promise<string> {
   const lines: string[] = [];
   const session = { ...waitingIn(state), info: () => undefined, warn: (line: string) => lines.push(line) };
-  await withRetriedEdits({ args: [], options, line: "", session: session as unknown as Session }, state, async () =>
-    lines.unshift(readFileSync(path, "utf8")),
-  );
+  const call = { args: [], options, line: "", session: session as unknown as Session };
+  await withRetriedEdits(call, state, async () => lines.unshift(readFileSync(path, "utf8")), stateDirectory);
   return lines.join("; ");
 }
 

@@ -76,7 +76,7 @@ test("completes levels, commands, resources, nodes and options", async () => {
 });
 
 test("completes a level's commands and the shell commands", async () => {
-  assert.match(await completions("", "node"), /^attribute,cd,.*,standby,/);
+  assert.match(await completions("", "node"), /^accept-listener,attribute,cd,.*,standby,/);
   assert.equal(await completions("mig", "resource"), "migrate ");
   assert.equal(await completions("standby ", "node"), "lb1,lb2,lb3");
   assert.equal(await completions("qu", "node"), "quit ");
