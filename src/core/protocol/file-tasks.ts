@@ -83,6 +83,8 @@ export type FileTask =
        * host deletes the copies that it has kept of any other path.
        */
       readonly record: Values;
+      /** The paths of `files` whose directories keep users out on another node. A missing one is created for root only. */
+      readonly shielded?: readonly string[];
       /** Replaces each file atomically. Keeps a copy of a file that was edited by hand. */
       readonly files: readonly ManagedFile[];
       /** Puts back what `preserve` last saved for these paths. May be repeated. Ignores a path that was not saved. */

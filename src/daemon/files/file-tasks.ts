@@ -30,7 +30,7 @@ import type { EditHost } from "./edit-host.js";
 import { Edits } from "./edits.js";
 import { FileHashes } from "./file-hashes.js";
 import { FileStore } from "./file-store.js";
-import { installFiles, type LocalFile, removeLeftovers } from "./install.js";
+import { createPrivateDirectory, installFiles, type LocalFile, removeLeftovers } from "./install.js";
 import { hasWiderAcl, listShielded, readModeAndAcl, refuseLostAccess } from "./readers.js";
 import type { ValidationResult } from "./validator.js";
 
@@ -266,6 +266,7 @@ export class FileTasks {
     files,
     restore,
     reload,
+    shielded = [],
   }: Extract<FileTask, { kind: "write" }>): Promise<FileTaskResult> {
     const versions = await this.toLocalFiles(files);
     await this.refuseForeignLinks(files);
@@ -278,6 +279,7 @@ export class FileTasks {
     if (reload) await this.edits.saveOverwritten(replacements, this.knownHashes, reload.purpose);
     for (const [index, file] of files.entries())
       await this.keepUnknownContent(file.path, versions[index]?.content, file);
+    for (const path of shielded) await createPrivateDirectory(path, this.reserved);
     await this.install(versions);
     this.managed = withFiles(this.managed, files);
     for (const [path, original] of originals) {

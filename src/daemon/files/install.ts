@@ -124,6 +124,18 @@ export async function createDirectories(existing: string, directory: string): Pr
   }
 }
 
+/** Creates the directory of `path` so that only root can enter it, unless it exists. */
+export async function createPrivateDirectory(path: string, reserved: readonly string[]): Promise<void> {
+  const { existingDirectory } = await checkDestination(path, reserved);
+  const directory = dirname(path);
+  if (existingDirectory === directory) return;
+  await writing(path, async () => {
+    await createDirectories(existingDirectory, dirname(directory));
+    await mkdir(directory, { mode: 0o700 });
+    await syncDirectory(dirname(directory));
+  });
+}
+
 async function stage(file: LocalFile, reserved: readonly string[]): Promise<void> {
   const { existingDirectory } = await checkDestination(file.path, reserved);
   await createDirectories(existingDirectory, dirname(file.path));

@@ -201,8 +201,13 @@ function writeTask(
 ): InstallationPlan["task"] {
   const kind = isUndo(files, plan, context.state.files.record ?? {}) ? "undo" : "catch-up";
   const purpose: InstallationPurpose = rollout ? { kind: "candidates", rollout: rollout.id } : { kind };
+  // The mode of a file that version 0.5 has registered may rely on its directory.
+  const shielded = Object.values(context.state.status.nodes)
+    .flatMap(({ conditions }) => conditions?.files?.shielded ?? [])
+    .flatMap(({ path }) => (findFile(plan.task.files, path) ? path : []));
   return {
     ...plan.task,
+    ...(shielded.length > 0 && { shielded }),
     files: plan.task.files.map((file) => forNode(file, context.self)),
     reload: { scope: reloadScope(context, plan.resources, plan.task.files), purpose },
   };

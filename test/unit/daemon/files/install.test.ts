@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { installFiles } from "../../../../src/daemon/files/install.js";
+import { createPrivateDirectory, installFiles } from "../../../../src/daemon/files/install.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 import { localFile } from "./local-file.js";
 
@@ -69,4 +69,13 @@ test("sets the owner, and refuses a directory of another user", {
   assert.deepEqual([uid, gid], [1, 2]);
   chownSync(root, 1, 1);
   await assert.rejects(installFiles([localFile(join(root, "file"), "y")], []), /users other than root can write/);
+});
+
+test("creates a missing directory for root only, and leaves an existing one alone", async (context) => {
+  const root = temporaryDirectory(context);
+  mkdirSync(join(root, "open"));
+  chmodSync(join(root, "open"), 0o755);
+  for (const name of ["open/keys", "new/private/keys"]) await createPrivateDirectory(join(root, name), []);
+  const modes = ["open", "new", "new/private"].map((name) => statSync(join(root, name)).mode & 0o777);
+  assert.deepEqual(modes, [0o755, 0o755, 0o700]);
 });
