@@ -2,7 +2,6 @@
  * The place where a node keeps the edits whose rollout has not succeeded. The daemon writes it, and `crm file` reads it.
  * See docs/internals/managed-files.md#rejected-edits.
  */
-import { join } from "node:path";
 
 export interface RejectedEdit {
   readonly path: string;
@@ -21,10 +20,10 @@ export interface RejectedEdit {
 
 /** Returns the path of the JSON list of the edits, oldest first. */
 export function rejectedIndexPath(stateDirectory: string): string {
-  return join(stateDirectory, "files", "rejected.json");
+  return `${stateDirectory}/files/rejected.json`;
 }
 
 /** Returns where the edit of `path` is kept, with its owner and mode. There is no file for a deletion. */
 export function rejectedCopyPath(stateDirectory: string, path: string): string {
-  return join(stateDirectory, "files", "rejected", path);
+  return `${stateDirectory}/files/rejected${path}`;
 }
