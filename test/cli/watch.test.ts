@@ -21,6 +21,8 @@ interface Row {
   /** Steps of a scenario, just before the command and just after its commit. */
   readonly before?: readonly string[];
   readonly after: readonly string[];
+  /** Replaces `CHANGE`. */
+  readonly change?: string;
   /** The error, if the change must be undone. */
   readonly undone?: RegExp;
 }
@@ -40,7 +42,11 @@ const ROWS: Readonly<Record<string, Row>> = {
   "follows the failure of a port and of a backend": { before: ["listen 80", ...backend("api", 0)], after: [] },
   "does not repair a service that is down": { before: NO_SERVERS, after: [] },
   "meets the failure of another service": { after: ["op-fail other start rc=6 times=9", "kill-resource other on lb3"] },
-  "meets a slow start of another service": { after: ["op-slow other start takes=19s", "kill-resource other on lb3"] },
+  // The steps of a rolling restart would wait for that start, as every transition does.
+  "meets a slow start of another service": {
+    change: "resource param proxy set max_old_workers 8",
+    after: ["op-slow other start takes=19s", "kill-resource other on lb3"],
+  },
   "meets the loss of the DC": { after: ["crash lb1"] },
   "meets the loss of the holder": { after: ["crash lb2"] },
   "loses all servers while the DC is lost": { after: [...NO_SERVERS, "crash lb1"], undone: /vip is down/ },
@@ -54,7 +60,7 @@ const SAMPLE = [
   "closes a port while the holder is lost",
 ];
 
-for (const [title, { before = [], after, undone }] of Object.entries(ROWS)) {
+for (const [title, { before = [], after, undone, change = CHANGE }] of Object.entries(ROWS)) {
   if (isSampleRun() && !SAMPLE.includes(title)) continue;
   const skip = process.getuid?.() !== 0 && "needs root";
   test(`a change that ${title} ${undone ? "is undone" : "stands"}`, { skip }, async (context) => {
@@ -70,7 +76,7 @@ for (const [title, { before = [], after, undone }] of Object.entries(ROWS)) {
     cluster.duringWait.push(() => run(after));
 
     const startedAt = cluster.now;
-    const output = await cluster.crm(CHANGE, undone ? ExitCode.undone : ExitCode.ok);
+    const output = await cluster.crm(change, undone ? ExitCode.undone : ExitCode.ok);
     const elapsedMs = cluster.now - startedAt;
     if (undone) {
       assert.match(output, undone);

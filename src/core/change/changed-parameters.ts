@@ -1,6 +1,5 @@
 /** Judges the rolling restart with which a proxy takes new parameters (scheduler/compile/changed-proxies.ts). */
 
-import { findRestartHalt, isTestedRestart } from "../cib/health/restart-results.js";
 import type { ClusterStatus } from "../cib/status.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { ResourceId } from "../model/names.js";
@@ -29,12 +28,7 @@ export function judgeRollingRestart(
     if (request?.kind !== "restart" || !request.change) continue;
     if (request.change === "running") return { kind: "pending", reason: `${id} is restarting on one node at a time` };
     if (before.status.oneShotRequests.some((each) => deepEqual(each, request))) continue;
-    const halt = isTestedRestart(request) ? findRestartHalt(status, request) : undefined;
-    const left = halt && `${halt.node} has left the cluster or restarted its daemon`;
-    return {
-      kind: "failed",
-      reason: failure ?? `the restart of ${id} has ended early${left ? `, because ${left}` : ""}`,
-    };
+    return { kind: "failed", reason: failure ?? `the restart of ${id} has ended early` };
   }
   return undefined;
 }

@@ -52,15 +52,22 @@ export function planRequestTest(context: Context, id: ResourceId): RestartReques
   return { id: context.now.wall, clone, resources, incarnations };
 }
 
-/** Adds the tests to the requests that the controller has stored for changed parameters. */
-export function addTests(context: StepContext): void {
-  const requests = context.state.status.oneShotRequests;
+/**
+ * Adds the tests to the requests that the controller has stored for changed parameters. Such a test goes on without a node
+ * that has left, because the remaining nodes must still get the configuration.
+ */
+export function updateTests(context: StepContext): void {
+  const { nodes, oneShotRequests: requests } = context.state.status;
   const oneShotRequests = requests.map((request) => {
-    if (request.kind !== "restart" || request.change !== "running" || request.test) return request;
-    const test = planRequestTest(context, request.resource);
-    return test ? { ...request, test } : request;
+    if (request.kind !== "restart" || request.change !== "running") return request;
+    const test = request.test ?? planRequestTest(context, request.resource);
+    if (!test) return request;
+    const tested = Object.entries(test.incarnations);
+    const remaining = tested.filter(([node, id]) => nodes[node]?.state === "member" && nodes[node].incarnation === id);
+    if (request.test && remaining.length === tested.length) return request;
+    return { ...request, test: { ...test, incarnations: Object.fromEntries(remaining) } };
   });
   if (oneShotRequests.every((request, index) => request === requests[index])) return;
   changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests }], { kind: "nothing" });
-  context.abortTransition(cause("restart-test", [], "a restart has got its test"));
+  context.abortTransition(cause("restart-test", [], "the test of a restart has changed"));
 }

@@ -1,7 +1,7 @@
 /** Compares what this node serves before and after its turn in a rolling restart or reload. See docs/internals/service-health.md. */
 
 import type { Subsystem } from "../context/subsystem.js";
-import { addTests } from "./plan.js";
+import { updateTests } from "./plan.js";
 import { handleReload, handleSurvey, restartsDeadline, updateRuns } from "./runs.js";
 import { INITIAL_RESTARTS_STATE, type NodeState } from "./state.js";
 
@@ -14,7 +14,7 @@ export const RESTARTS = {
   },
   messagesFromDc: { reload: handleReload },
   reconcile(context) {
-    if (context.state.dc?.phase === "ready") addTests(context);
+    if (context.state.dc?.phase === "ready") updateTests(context);
     updateRuns(context);
   },
   // A reload ends in the `finish` of the files.
