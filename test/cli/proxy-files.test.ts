@@ -100,6 +100,8 @@ test("a reload loads the edit of a managed file only with consent", AS_ROOT, asy
   assert.match(await crm("resource reload proxy", 107), /load the edit of main on lb1/);
   await crm("resource reload proxy lb2");
   await crm("resource reload proxy --yes");
+  cluster.step(`file lb2 ${at("main")} newer`);
+  assert.match(await crm("resource reload proxy lb2", 107), /load the edit of main on lb2/, "before any monitor");
 });
 
 test("no copy is easier to read than its original, unless the mode is named", AS_ROOT, async (context) => {

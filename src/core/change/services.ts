@@ -50,7 +50,18 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
       const changes = primitiveChanges(id, from, after.get(id) ?? NOWHERE, own, () =>
         predictSessions(id, from.serving, operations, future),
       );
-      return changes.map((each) => {
+      return changes.flatMap((each): Consequence | Consequence[] => {
+        // The new parameters may also let a proxy start on further nodes.
+        if (
+          each.kind === "move" &&
+          each.from.length > 1 &&
+          each.from.every((node) => each.to.includes(node)) &&
+          restartsInTurn(id, future)
+        )
+          return [
+            { kind: "restart", resource: id, nodes: each.from, isRolling: true },
+            { kind: "start", resource: id, nodes: each.to.filter((node) => !each.from.includes(node)) },
+          ];
         if (each.kind === "restart" && each.nodes.length > 1 && restartsInTurn(id, future))
           return { ...each, isRolling: true };
         return each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS, endsLease: true } : each;

@@ -27,3 +27,8 @@ export function rejectedIndexPath(stateDirectory: string): string {
 export function rejectedCopyPath(stateDirectory: string, path: string): string {
   return `${stateDirectory}/files/rejected${path}`;
 }
+
+/** Returns the directory with the latest contents of `path` that a rollout has overwritten. A displaced edit joins them. */
+export function replacedDirectory(stateDirectory: string, path: string): string {
+  return `${stateDirectory}/files/replaced${path}`;
+}

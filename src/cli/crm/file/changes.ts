@@ -18,12 +18,13 @@ import { commandFailed, noSuchObject, usageError } from "../../common/command-er
 import { ExitCode } from "../../common/exit-codes.js";
 import { warnOfUntrustedInput } from "../../operations/configuration-text.js";
 import type { Invocation } from "../command.js";
+import { readCanaryOptions } from "./canary.js";
 import { confirmDeletions } from "./deletions.js";
 import { describeNothingManaged } from "./inputs.js";
 import { clusterState, managedFiles, requireFile, selectFiles, withLinkTargets } from "./paths.js";
 import { warnOfRollbackSettings } from "./permissions.js";
 import { type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
-import { describeRejectedEdits, listRejectedEdits, withRetriedEdits } from "./rejected-edits.js";
+import { describeDisplaced, describeRejectedEdits, listRejectedEdits, withRetriedEdits } from "./rejected-edits.js";
 import { recordRefusal, renewalOf } from "./renewals.js";
 import { rollOut } from "./rollout.js";
 import { assignSources } from "./sources.js";
@@ -102,7 +103,10 @@ export async function pushFiles(call: Invocation): Promise<number> {
   const state = await clusterState(session);
   if (args.length === 0 && options.from !== undefined) throw usageError("--from needs the path of a managed file");
   const named = selectFiles(state, args);
-  if (named.length === 0) throw noSuchObject(describeNothingManaged(state));
+  if (named.length === 0) {
+    for (const line of describeRejectedEdits(state, await listRejectedEdits())) session.warn(line);
+    throw noSuchObject(describeNothingManaged(state));
+  }
   const files = options.from === undefined ? withLinkTargets(state, named) : named;
   try {
     return await withRetriedEdits(call, state, () => pushSelected(call, state, files));
@@ -145,18 +149,22 @@ async function pushSelected(call: Invocation, state: ClusterState, files: readon
  * Reports that there is nothing to roll out. That is an error if the options repeat a rollout that has failed, because its
  * edit has left the file.
  */
-function endWithoutRollout(
-  { options, session }: Invocation,
-  state: ClusterState,
-  files: readonly ManagedFile[],
-  text: string,
-): number {
-  const last = state.revision.files?.results.findLast(({ paths }) => paths.some((path) => findFile(files, path)));
-  const isRepetition = options.from === undefined && (options.acceptLoss !== undefined || session.options.noUndo);
-  if (isRepetition && last && last.outcome !== "committed")
+function endWithoutRollout(call: Invocation, state: ClusterState, files: readonly ManagedFile[], text: string): number {
+  const { options, session } = call;
+  const results =
+    state.revision.files?.results.filter(({ paths }) => paths.some((path) => findFile(files, path))) ?? [];
+  const { acceptedLosses = [], skipsCanary } = readCanaryOptions(call);
+  // Another push may have come between the failure and its repetition.
+  const lastWithLoss = results.findLast(({ report }) =>
+    report?.losses.some(({ name = "" }) => acceptedLosses.includes(name)),
+  );
+  const hasFailed = [results.at(-1), lastWithLoss].some((each) => each && each.outcome !== "committed");
+  if (options.from === undefined && (acceptedLosses.length > 0 || skipsCanary) && hasFailed)
     throw commandFailed(
-      `${text}; the last rollout has failed, so run the command with --retry on the node where you made that edit`,
+      `${text}; to repeat the rollout that has failed, add --retry on the node where you made its edit; ${describeDisplaced()}`,
     );
+  if (options.from === undefined && acceptedLosses.length > 0)
+    session.warn(`--accept-loss has no effect, because no file has an edit; ${describeDisplaced()}`);
   session.info(text);
   return ExitCode.ok;
 }
@@ -172,9 +180,12 @@ async function rollOutEdits(
   const exitCode = await rollOut(call, updates, confirmation, renewal);
   if (exitCode === ExitCode.ok) return exitCode;
   const rejected = (await listRejectedEdits()).filter(({ path }) => updates.some((each) => each.path === path));
+  const others = updates.map(({ path }) => path).filter((path) => !rejected.some((each) => each.path === path));
+  const added = others.filter((path) => !findFile(managedFiles(state), path));
+  if (added.length > 0) session.info(`not managed, and still in place on ${state.self}: ${listPaths(added, " ")}`);
   for (const line of describeRejectedEdits(state, rejected, retryOf(call, state, updates))) session.info(line);
   const inPlace: string[] = [];
-  for (const { path } of updates.filter((update) => !rejected.some((each) => each.path === update.path))) {
+  for (const path of others) {
     const managed = findFile(managedFiles(state), path);
     if (managed && (await findEdit(session, state, managed).catch(() => [])).length > 0) inPlace.push(path);
   }

@@ -77,7 +77,7 @@ export async function narrowSettings(
     ? "its ACL is not kept"
     : `${describe(settings)} would admit users who cannot read ${sources.length > 0 ? "its source" : "it on this node"}`;
   session.warn(
-    `${path} gets ${describe(narrowed)} on all nodes, because ${reason}; if another account must read it, as the workers of a web server may, run: crm file add ${shellQuote(path)} --owner root:GROUP --mode 640`,
+    `${path} gets ${describe(narrowed)} on all nodes, because ${reason}; if an account outside that owner and group must read it, as the workers of a web server may, run: crm file add ${shellQuote(path)} --owner root:GROUP --mode 640`,
   );
   return narrowed;
 }

@@ -6,13 +6,14 @@ import { resolve } from "node:path";
 import { linkTarget } from "../../../core/cib/files/links.js";
 import { findFile, listPaths, type ManagedFile } from "../../../core/cib/files/managed-files.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
-import { shellLine } from "../../../core/model/shell.js";
+import { shellLine, shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { contentHash } from "../../../formats/managed-files/content.js";
 import {
   type RejectedEdit,
   rejectedCopyPath,
   rejectedIndexPath,
+  replacedDirectory,
 } from "../../../formats/managed-files/rejected-edits.js";
 import { commandFailed, usageError } from "../../common/command-error.js";
 import { NODE_PATHS, readNodeConfig } from "../cluster/node-files.js";
@@ -48,12 +49,21 @@ export function describeRejectedEdits(
   retry = retryCommand(state, edits),
 ): string[] {
   if (edits.length === 0) return [];
-  const places = edits.map(({ path, copy, pushed }) =>
-    pushed === "absent"
-      ? `your deletion of ${path} was undone on ${state.self}`
-      : `your edit of ${path} was moved to ${copy} on ${state.self}, so that no restart can load it`,
-  );
-  return [...places, `to try again, with any corrections that you make there, run: ${retry}`];
+  const places = edits.map(({ path, copy, pushed }) => {
+    if (pushed === "absent") return `your deletion of ${path} was undone on ${state.self}`;
+    if (lstatSync(copy).isSymbolicLink()) return `your change of the link ${path} was undone on ${state.self}`;
+    return `your edit of ${path} was moved to ${copy} on ${state.self}, so that no restart can load it`;
+  });
+  return [...places, `correct what is wrong, and try again with: ${retry}`];
+}
+
+/** Returns a clause for a user whose rejected edit may have been displaced. */
+export function describeDisplaced(stateDir = localStateDirectory()): string {
+  return `if a later version has replaced your edit, it is below ${replacedDirectory(stateDir, "")}`;
+}
+
+function discardCommand(state: ClusterState, { path, copy }: SavedEdit): string {
+  return findFile(managedFiles(state), path) ? `crm file restore ${shellQuote(path)}` : `rm ${shellQuote(copy)}`;
 }
 
 function retryCommand(state: ClusterState, edits: readonly SavedEdit[]): string {
@@ -78,6 +88,12 @@ export async function withRetriedEdits(
   const edits = selectRetried(call, state, concerned);
   const omitted = concerned.filter((each) => !edits.includes(each) && !each.isEditedAgain);
   for (const line of describeRejectedEdits(state, omitted)) session.warn(line);
+  if (omitted.length > 0)
+    session.warn(`to discard that instead, run: ${omitted.map((each) => discardCommand(state, each)).join(" && ")}`);
+  for (const { path } of concerned.filter(({ isEditedAgain, pushed }) => isEditedAgain && pushed !== "absent"))
+    session.info(
+      `the rejected edit of ${path} makes way for the new one, and moves to ${replacedDirectory(stateDir, path)}`,
+    );
   if (edits.length === 0) return command();
   if (session.options.dryRun) throw usageError("a dry run cannot put a rejected edit back: omit --dry-run");
   const swaps: { readonly edit: Original; readonly standIn: Original }[] = [];
@@ -136,7 +152,7 @@ function selectRetried(call: Invocation, state: ClusterState, concerned: readonl
     );
   if (edits.length === 0)
     throw commandFailed(
-      `${state.self} has no rejected edit to retry: run the command as root on the node where you made it`,
+      `${state.self} has no rejected edit to retry: run the command as root on the node where you made it; ${describeDisplaced()}`,
     );
   return edits;
 }

@@ -64,7 +64,8 @@ export const NODE: Commands = {
   },
   "accept-listener": {
     arguments: "<node> <port> <uid>",
-    summary: "Tell the health checks of a node that the user who now listens on this port runs the service.",
+    summary:
+      "Tell the health checks of a node that the user who now listens on this port runs the service, in place of the recorded one.",
     run: acceptListener,
   },
   fence: { arguments: "<node>", summary: "Fence a node. Asks for confirmation.", run: fence },

@@ -1,17 +1,14 @@
 /** `crm resource reload`: makes a running resource read its files again, without a restart. */
 
-import { listPaths } from "../../../core/cib/files/managed-files.js";
-import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import { getOwn } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { fileProblems, fileRows } from "../../../status/resources/files.js";
-import { editedPaths, findUnloaded } from "../../../status/resources/unloaded-files.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { primitivesIn, requireNode, requireResource } from "../../operations/object-names.js";
-import type { Confirmation } from "../../operations/pending-changes.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { describeSkippedTests } from "../file/skipped-tests.js";
+import { confirmLoad } from "./reload-consent.js";
 
 export async function reloadCommand({ args, session }: Invocation): Promise<void> {
   const [name = "", nodeName] = args;
@@ -26,7 +23,8 @@ export async function reloadCommand({ args, session }: Invocation): Promise<void
   for (const { kind, path, text, remedy } of fileProblems(state, Date.now()))
     if (kind === "drifted" && paths.includes(path)) session.warn(`${text}; ${remedy}`);
   const request = { kind: "reload", resource, ...node, ...(session.options.noUndo && { skipsCanary: true }) } as const;
-  const message = await session.request(request, confirmEdits(state, ids, node.node)).catch(async (error: unknown) => {
+  const confirmation = await confirmLoad(session, state, ids, node.node);
+  const message = await session.request(request, confirmation).catch(async (error: unknown) => {
     if (!(error instanceof CommandError) || !(await readNewResults(session, state)).some(({ loss }) => loss))
       throw error;
     const advice = "correct the files and run the command again, or run it with --no-undo if the loss is intended";
@@ -47,25 +45,4 @@ async function readNewResults(session: Session, before: ClusterState) {
       return result.isReload && result.test !== earlier?.test ? { ...result, node } : [];
     }),
   );
-}
-
-/**
- * Returns a question if the reload would load an edit of a managed file. A renewal hook reloads for its certificate, and
- * the edit may be unfinished.
- */
-function confirmEdits(
-  state: ClusterState,
-  proxies: readonly ResourceId[],
-  onlyNode: NodeName | undefined,
-): Confirmation | undefined {
-  const edits = findUnloaded(state)
-    .filter(({ proxy, node }) => proxies.includes(proxy) && node === (onlyNode ?? node))
-    .flatMap((unloaded) => editedPaths(state, unloaded).map((path) => `${path} on ${unloaded.node}`));
-  if (edits.length === 0) return undefined;
-  return {
-    notice: [
-      "A reload cannot be rolled back, and copies nothing to the other nodes. To roll an edit out, run `crm file push` on its node. To undo it, run `crm file restore PATH`.",
-    ],
-    question: `Do you want to load the edit of ${listPaths(edits)}`,
-  };
 }

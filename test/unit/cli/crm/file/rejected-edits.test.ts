@@ -52,7 +52,10 @@ test("--retry, and --accept-loss of the last attempt's loss, push the edit as it
 
 test("any other push names the edit that it leaves out", async () => {
   for (const options of [{}, { acceptLoss: ["port:81"] }])
-    assert.match(await push(options), /^good; your edit of \S+ was moved to \S+rejected.* crm file push \S+ --retry$/);
+    assert.match(
+      await push(options),
+      /^good; your edit of \S+ was moved to \S+rejected.* crm file push \S+ --retry; to discard .* restore \S+$/,
+    );
 });
 
 test("a newer edit is never overwritten", async () => {
