@@ -24,7 +24,13 @@ import { describeNothingManaged } from "./inputs.js";
 import { clusterState, managedFiles, requireFile, selectFiles, withLinkTargets } from "./paths.js";
 import { warnOfRollbackSettings } from "./permissions.js";
 import { type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
-import { describeDisplaced, describeRejectedEdits, listRejectedEdits, withRetriedEdits } from "./rejected-edits.js";
+import {
+  describeDisplaced,
+  describeHiddenEdits,
+  describeRejectedEdits,
+  listRejectedEdits,
+  withRetriedEdits,
+} from "./rejected-edits.js";
 import { recordRefusal, renewalOf } from "./renewals.js";
 import { rollOut } from "./rollout.js";
 import { assignSources } from "./sources.js";
@@ -189,6 +195,8 @@ async function rollOutEdits(
     const managed = findFile(managedFiles(state), path);
     if (managed && (await findEdit(session, state, managed).catch(() => [])).length > 0) inPlace.push(path);
   }
+  const hidden = others.filter((path) => !inPlace.includes(path) && !added.includes(path));
+  if (hidden.length > 0 && process.geteuid?.() !== 0) session.info(describeHiddenEdits(state, hidden));
   if (inPlace.length > 0)
     session.warn(
       `your edit is still on ${state.self}: correct it and push again, or run: crm file restore ${shellLine(inPlace)}`,

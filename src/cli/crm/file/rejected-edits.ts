@@ -57,6 +57,12 @@ export function describeRejectedEdits(
   return [...places, `correct what is wrong, and try again with: ${retry}`];
 }
 
+/** Returns the line for a user who cannot list the rejected edits. */
+export function describeHiddenEdits({ self }: ClusterState, paths: readonly string[]): string {
+  const directory = rejectedCopyPath(localStateDirectory(), "");
+  return `your edit of ${listPaths(paths)} was moved below ${directory} on ${self}; root can try it again with: crm file push --retry`;
+}
+
 /** Returns a clause for a user whose rejected edit may have been displaced. */
 export function describeDisplaced(stateDir = localStateDirectory()): string {
   return `if a later version has replaced your edit, it is below ${replacedDirectory(stateDir, "")}`;

@@ -1,4 +1,4 @@
-/** When `crm file push` puts a rejected edit back, and what it leaves in the file. */
+/** `crm file push` puts a rejected edit back only on request, and never leaves it in the file. */
 
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
