@@ -133,7 +133,7 @@ await inLab(import.meta.url, () => {
       assert.match(await crm("setup show lb"), /expect: api=one\n/);
     });
 
-    test("nginx, which reports no backends, is judged by its reply, also with another --config", async () => {
+    test("nginx, which reports no backends, is judged on the standby, also with another --config", async () => {
       await crm(
         "setup load-balancer --yes --name n --proxy nginx --config /run/nginx.conf --prefer lb1 --vip 198.18.0.101",
       );
@@ -145,7 +145,7 @@ await inLab(import.meta.url, () => {
       for (const { machine } of cluster.nodes) await write(machine, "/run/other.conf", NGINX.replace("8080", "8081"));
       await assert.rejects(
         crm("setup load-balancer --yes --name n --config /run/other.conf"),
-        /HTTP status 502.*the change was undone/,
+        /worse on lb2 after its restart .*127.0.0.1:8081 accepts no connection.*the change was undone/,
       );
     });
   });
