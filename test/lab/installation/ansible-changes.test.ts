@@ -111,7 +111,7 @@ const CHANGES: readonly Change[] = [
       app: { unit: "broken" },
     },
     outcome: "undone",
-    reasons: [/is down: .*the change was undone/],
+    reasons: [/is (down:|worse on) .*the change was undone/],
   },
   { title: "no preferred node", options: forEachJob(() => ({ prefer: undefined })), outcome: "applied" },
   {
