@@ -64,7 +64,7 @@ export function planRenewal(lease: GateLease, previous: Renewal | undefined, now
   const timeouts = { openMs, guardedMs };
   const isFresh =
     !previous || openMs === 0 || openMs > previous.created.openMs || guardedMs > previous.created.guardedMs;
-  // A renewal creates an expired element anew. The kernel rounds timeouts, so it may expire one slightly early.
+  // A renewal creates an expired element again. The kernel rounds timeouts, so it may expire one slightly early.
   const mayHaveExpired = !previous || previous.closesAt <= now + 2 * nonceMs;
   const created = isFresh || mayHaveExpired ? timeouts : previous.created;
   return { lease, closesAt: now + openMs, topUpAt, ...timeouts, isFresh, created };

@@ -122,7 +122,7 @@ async function tryProposal(call: AgentCall, settings: CheckSettings): Promise<vo
 
 function runChecker(call: AgentCall, { target, timeoutMs }: CheckSettings): Promise<CheckAttempt> {
   const port = checkedPort(target);
-  // The resource of a proposed check has not started, so whoever listens now need not be its service.
+  // The resource of a proposed check has not started, so the current listener may be another program.
   const occasion = call.proposal.isCheckOfResource ? "later" : "set-up";
   const isTrial = call.action === "validate-all";
   const trust = port && trustOfCall(call, port, { occasion, hasPassword: exposesPassword(target), isTrial });

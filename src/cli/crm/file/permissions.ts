@@ -21,7 +21,7 @@ const PRIVATE: Required<PathAccess> = { directories: [], file: { uid: 0, gid: 0,
 
 /** The permissions that limit a new version. */
 export interface Originals {
-  /** Those of the managed path on this node. */
+  /** The permissions of the managed path on this node. */
   readonly own: PathAccess;
   readonly sources: readonly Required<PathAccess>[];
 }

@@ -47,7 +47,7 @@ export interface Candidate extends Listener {
   readonly isSystemAccount: boolean;
 }
 
-/** The uids of systemd's DynamicUser=, which it assigns anew at each start. */
+/** Returns whether the uid is in the range of systemd's DynamicUser=. Such a uid can change at each start. */
 export function isDynamicUid(uid: number): boolean {
   return uid >= 61184 && uid <= 65519;
 }

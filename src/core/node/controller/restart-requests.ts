@@ -20,7 +20,7 @@ export function requestChangedProxies(context: StepContext, { changedProxies }: 
 
 /**
  * Returns what remains of a request for which nothing is left to do. If a node still has the earlier parameters, the
- * request stays as `halted`. The scheduler would otherwise begin anew, and give that node what has failed on another.
+ * request stays as `halted`. The scheduler would otherwise start over, and give that node the parameters that have failed.
  */
 export function remainderOf(request: OneShotRequest, { changedProxies }: TransitionPlan): OneShotRequest | undefined {
   if (request.kind !== "restart") return undefined;

@@ -57,7 +57,7 @@ function createNode(context: TestContext, recordDirectory = temporaryDirectory(c
     warn: assert.fail,
   });
   context.after(() => checks.close());
-  /** Starts the check anew, and resolves with its first result. */
+  /** Restarts the check, and resolves with its first result. */
   const start = (params: Values, listeners?: ListenerHints): Promise<CheckResult> => {
     const parsed = parseCheck("check", "app", { timeout: "60s", interval: "1h", fall: "3", ...params });
     assert.ok(parsed.ok);
