@@ -109,7 +109,7 @@ export function programsPage(programs: ReadonlyMap<string, string>): string[] {
     "[crm](crm.md) has its own page.",
     ...helpBlocks([...programs].filter(([name]) => isTaught(name))),
     "## Pacemaker's and corosync's tools",
-    "These exist for [compatibility](compatibility.md). `--help` and the man pages list their options.",
+    "These exist for [compatibility](../how-to/migrate-from-pacemaker.md#compatibility). `--help` and the man pages list their options.",
     table(
       ["Tool", "Purpose"],
       tools.map(([name, help]) => [code(name), prose(summarizeHelp(help))]),
