@@ -201,9 +201,9 @@ test("an empty time range is reported, and an invalid time is rejected", async (
 `,
   );
   assert.equal(
-    await runHistory("log", "--from=yesterday"),
+    await runHistory("log", "--from=noon"),
     `
-! ERROR: history.log: invalid time 'yesterday': use 2026-11-21T09:28, 09:28 (today), 2h (two hours ago) or now
+! ERROR: history.log: invalid time 'noon': use 2026-11-21T09:28, 09:28, yesterday, 'yesterday 23:00', 2h (two hours ago) or now
 exit 64
 `,
   );

@@ -6,7 +6,8 @@ import { STATUS } from "./status.js";
 const REPORT_OPTIONS: readonly CommandOption[] = [
   {
     flags: "-f, --from <time>",
-    summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 12h).",
+    summary:
+      "Start time, such as 2026-11-21T09:28, 09:28, yesterday, or 2h for two hours ago (default: 12 hours before the end).",
   },
   { flags: "-t, --to <time>", summary: "End time (default: now)." },
   { flags: "-l, --log <file...>", summary: "Include this log file." },

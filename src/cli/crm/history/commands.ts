@@ -7,6 +7,7 @@
 
 import { expandResourceName } from "../../../core/cib/setups/resource-names.js";
 import type { JournalEvent } from "../../../core/journal/event.js";
+import { parseBoolean } from "../../../core/model/boolean.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import { defined } from "../../../formats/common/defined.js";
 import { formatDate } from "../../../status/text/date.js";
@@ -15,7 +16,7 @@ import { requireNode } from "../../operations/object-names.js";
 import { type CommandOption, type Commands, type Invocation, wantsJson } from "../command.js";
 import { concernsNode, concernsResource, isNotable } from "./filters.js";
 import { formatIsoTime, formatJson } from "./format.js";
-import { readJournal, showChanges, showEntries } from "./journal.js";
+import { readJournal, selectedRange, showChanges, showEntries } from "./journal.js";
 import { listTransitionNames, listTransitions, showLatestTransition, transitionCommand } from "./transitions.js";
 
 const OUTPUT_FORMAT: CommandOption = { flags: "--output-as <format>", summary: "Output format: text or json." };
@@ -23,7 +24,8 @@ const DETAIL: CommandOption = { flags: "--detail", summary: "Include the schedul
 const TIME_RANGE: readonly CommandOption[] = [
   {
     flags: "--from <time>",
-    summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 1h).",
+    summary:
+      "Start time, such as 2026-11-21T09:28, 09:28, yesterday, or 2h for two hours ago (default: an hour before the end).",
   },
   { flags: "--to <time>", summary: "End time (default: now)." },
   DETAIL,
@@ -161,6 +163,8 @@ async function infoCommand({ session, options }: Invocation): Promise<void> {
 async function limitCommand(call: Invocation): Promise<void> {
   const { args, session } = call;
   const [from, to] = args;
+  // An invalid range that was stored would make every later command fail.
+  selectedRange(session, from, to);
   const { from: _from, to: _to, ...otherFilters } = session.historyFilter;
   session.historyFilter = { ...otherFilters, ...defined({ from, to }) };
   return from === undefined ? infoCommand(call) : showEntries(call, () => true);
@@ -168,8 +172,9 @@ async function limitCommand(call: Invocation): Promise<void> {
 
 async function detailCommand(call: Invocation): Promise<void> {
   const [level = "1"] = call.args;
-  if (level !== "0" && level !== "1") throw usageError(`invalid detail level '${level}': use 0 or 1`);
-  call.session.historyFilter = { ...call.session.historyFilter, detail: level === "1" };
+  const detail = parseBoolean(level);
+  if (detail === undefined) throw usageError(`invalid detail level '${level}': use 0 or 1`);
+  call.session.historyFilter = { ...call.session.historyFilter, detail };
   return showEntries(call, () => true);
 }
 

@@ -5,7 +5,7 @@ import type { FindEntry } from "../../../status/text/journal-entries.js";
 import type { Session } from "../../operations/session.js";
 import { type Invocation, wantsJson } from "../command.js";
 import { entryJson, entryLines, formatEntries, formatJson, formatTimestamp, printLines } from "./format.js";
-import { parseTimeArgument } from "./time.js";
+import { parseTimeRange, type TimeRange } from "./time.js";
 
 const HOUR_MS = 3_600_000;
 
@@ -28,12 +28,14 @@ export function inTimeRange<Entry extends { readonly time: number }>(
   options: Invocation["options"],
   session: Session,
 ): readonly Entry[] {
-  const now = Date.now();
   const { from, to } = { ...session.historyFilter, ...options };
-  const defaultStart = session.report === undefined ? now - HOUR_MS : Number.NEGATIVE_INFINITY;
-  const since = typeof from === "string" ? parseTimeArgument(from, now) : defaultStart;
-  const until = typeof to === "string" ? parseTimeArgument(to, now) : Number.POSITIVE_INFINITY;
+  const { since, until } = selectedRange(session, from?.toString(), to?.toString());
   return entries.filter(({ time }) => since <= time && time <= until);
+}
+
+/** Throws CommandError if the range is invalid. */
+export function selectedRange(session: Session, from: string | undefined, to: string | undefined): TimeRange {
+  return parseTimeRange({ from, to }, Date.now(), session.report === undefined ? HOUR_MS : Number.POSITIVE_INFINITY);
 }
 
 export async function showEntries(
@@ -72,10 +74,9 @@ export function reportIfEmpty(
   const [first] = journal;
   if (shown.length > 0) return;
   const coverage = first ? `the journal starts at ${formatDate(first.time)}` : "the journal is empty";
-  const { from } = { ...session.historyFilter, ...options };
-  session.info(
-    `no entries ${from === undefined && session.report === undefined ? "in the last hour" : "in this time range"}; ${coverage}`,
-  );
+  const { from, to } = { ...session.historyFilter, ...options };
+  const isDefault = from === undefined && to === undefined && session.report === undefined;
+  session.info(`no entries ${isDefault ? "in the last hour" : "in this time range"}; ${coverage}`);
 }
 
 export function entryFinder(entries: readonly JournalEntry[]): FindEntry {

@@ -33,16 +33,12 @@ import { COROSYNC } from "../corosync.js";
 import { FENCE } from "../fence.js";
 import { HISTORY } from "../history/commands.js";
 import { formatTimestamp } from "../history/format.js";
-import { parseTimeArgument } from "../history/time.js";
+import { parseTimeRange, type TimeRange } from "../history/time.js";
 import { verify } from "../preview.js";
 import { STATUS } from "../status.js";
 import { secretMask } from "./secret-mask.js";
 
-/** A time range in local time, in a format that both `crm history` and journalctl accept. */
-interface TimeRange {
-  readonly from: string;
-  readonly to: string;
-}
+const DEFAULT_SPAN_MS = 12 * 3_600_000;
 
 /** Maps file names to their contents. */
 type ReportFiles = Readonly<Record<string, string>>;
@@ -59,7 +55,7 @@ export async function report({ args, options, session }: Invocation): Promise<vo
     if (options[option] !== undefined)
       throw notSupported(`the option --${option.replace("lookFor", "look-for")}`, alternative);
   }
-  const range = parseTimeRange(options);
+  const range = readTimeRange(options);
   const mask = secretMask(toStringList(options.secret));
   const folder = resolve(args[0] ?? `crm_report-${hostname()}-${formatLocalTime(Date.now()).replaceAll(":", "")}`);
   const archive = `${folder}.tar.gz`;
@@ -100,12 +96,10 @@ function toStringList(option: unknown): readonly string[] {
   return Array.isArray(option) ? option.map(String) : [];
 }
 
-function parseTimeRange({ from = "12h", to = "now" }: Invocation["options"]): TimeRange {
+function readTimeRange({ from, to }: Invocation["options"]): TimeRange {
   const now = Date.now();
-  const since = parseTimeArgument(String(from), now);
-  const until = parseTimeArgument(String(to), now);
-  if (since >= until) throw usageError("the start time (-f) must be earlier than the end time (-t)");
-  return { from: formatLocalTime(since), to: formatLocalTime(until + 1000) };
+  const { since, until } = parseTimeRange({ from: from?.toString(), to: to?.toString() }, now, DEFAULT_SPAN_MS);
+  return { since, until: Math.min(until, now) + 1000 };
 }
 
 /** Formats local time as `2026-11-21T09:28:33`. */
@@ -115,8 +109,9 @@ function formatLocalTime(epochMs: number): string {
 
 // ---- output of crm commands ----
 
-function commandsByFile({ from, to }: TimeRange): ReportFiles {
-  const journal = `history log --from ${from} --to ${to}`;
+function commandsByFile({ since, until }: TimeRange): ReportFiles {
+  // A local time is ambiguous when the clocks go back.
+  const journal = `history log --from ${new Date(since).toISOString()} --to ${new Date(until).toISOString()}`;
   return {
     "status.txt": "status full",
     "status.xml": "status xml",
@@ -209,8 +204,8 @@ function listPackages(): string {
   return runProgram(query.program, [...query.options, ...PACKAGES]);
 }
 
-function daemonLog({ from, to }: TimeRange): string {
-  const rangeArgs = ["--since", from.replace("T", " "), "--until", to.replace("T", " ")];
+function daemonLog({ since, until }: TimeRange): string {
+  const rangeArgs = ["--since", `@${Math.floor(since / 1000)}`, "--until", `@${Math.floor(until / 1000)}`];
   // Agents log from their scopes.
   const units = ["--unit", "quorated", "--unit", "quorate-*.scope"];
   return runProgram("journalctl", [...units, "--no-pager", "--output", "short-iso-precise", ...rangeArgs]);
