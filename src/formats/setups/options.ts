@@ -10,9 +10,11 @@ import {
 import { type CheckOwner, parseCheck } from "../../core/cib/health/check-settings.js";
 import { CLIENT_PORTS_SYNTAX, type ClientPort, parseClientPorts } from "../../core/cib/health/client-ports.js";
 import type { SetupKind } from "../../core/cib/setups/setup-owner.js";
+import { parseBoolean } from "../../core/model/boolean.js";
 import { type IpAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
-import { splitCommandOption } from "./command-option.js";
+import { splitWords } from "./check-values.js";
+import { type CommandOption, splitCommandOption } from "./command-option.js";
 
 const COMMON_OPTIONS = ["name", "vip", "port", "nic", "prefer", "provider", "endpoint", "token-file"] as const;
 
@@ -25,7 +27,7 @@ export const SETUP_OPTIONS = {
 
 export type SetupOption = (typeof SETUP_OPTIONS)[SetupKind][number];
 
-/** Only `vip`, `port`, `expect`, `check` and `primary-check` may have several values. `may-run-twice` is "true" or "false". */
+/** Only `vip`, `port`, `expect`, `check` and `primary-check` may have several values. */
 export type SetupValues = Readonly<Partial<Record<SetupOption, readonly string[]>>>;
 
 const PROXIES = ["haproxy", "nginx", "lvs"] as const;
@@ -200,7 +202,7 @@ function changeChecks(
 ): Pick<CurrentSetup, "checks" | "unitCheck"> {
   if (!named.check && !named["primary-check"]) return current;
   // These kinds test the node, so they also mean something where a unit is stopped.
-  const testsUnit = (text: string) => kind === "service" && !/^(interface|ping):/.test(text);
+  const testsUnit = (text: string) => kind === "service" && !/^\s*["']?(interface|ping):/.test(text);
   const ordinary = named.check?.filter((text) => !testsUnit(text)).map((text) => parseCheckOption("check", text));
   const primary = named["primary-check"]?.map((text) => parseCheckOption("primary-check", text));
   const unitChecks = (named.check ?? []).filter(testsUnit).map((text) => parseCheckOption("check", text, "resource"));
@@ -244,7 +246,9 @@ function parseProxy(values: SetupValues): ProxySettings {
 function parseUnit(values: SetupValues): Omit<UnitSettings, "unitCheck"> {
   const unit = matching(values, "unit", /^\w[\w.:@-]{0,240}$/, "is not a unit name: see 'systemctl list-unit-files'");
   if (unit === undefined) throw new SetupOptionError("unit", "is required: specify a systemd unit, such as nginx");
-  const mayRunTwice = matching(values, "may-run-twice", /^(true|false)$/, "must be true or false") === "true";
+  const [flag = "false"] = values["may-run-twice"] ?? [];
+  const mayRunTwice = parseBoolean(flag);
+  if (mayRunTwice === undefined) throw new SetupOptionError("may-run-twice", `'${flag}' must be true or false`);
   return { unit: unit.replace(/\.service$/, ""), mayRunTwice };
 }
 
@@ -272,10 +276,10 @@ export function checkWords(owner: CheckOwner): string[] {
 /** Reads `TARGET [NAME=VALUE...]`. Errors quote no target, which may have a password. */
 function parseCheckOption(option: "check" | "primary-check", text: string, owner: CheckOwner = "check"): Values {
   const names = checkWords(owner);
-  const { target, words } = splitCheckOption(text.trimStart());
+  const { target, words } = splitCheckOption(option, text.trimStart());
   const params: Record<string, string> = { target, ...(option === "primary-check" && { passes_on: "one" }) };
   for (const word of words) {
-    const [, name = "", value = ""] = /^(\w+)=(.+)$/.exec(word) ?? [];
+    const [, name = "", value = ""] = /^(\w+)=(.+)$/s.exec(word) ?? [];
     if (!names.includes(name))
       throw new SetupOptionError(option, `has '${word}' after its target: use ${names.join("=, ")}=`);
     params[name] = value;
@@ -285,9 +289,15 @@ function parseCheckOption(option: "check" | "primary-check", text: string, owner
   return params;
 }
 
-function splitCheckOption(text: string) {
+function splitCheckOption(option: SetupOption, text: string): CommandOption {
   if (text.startsWith("command:")) return splitCommandOption(text);
-  const [target = "", ...words] = text.trimEnd().split(/\s+/);
+  const all = splitWords(text);
+  if (all.some((word) => word.hasTypographicQuote))
+    throw new SetupOptionError(
+      option,
+      `has a value that begins with a typographic quote: replace it with ", or enclose the value in " if it is text`,
+    );
+  const [target = "", ...words] = all.map((word) => word.text);
   return { target, words };
 }
 

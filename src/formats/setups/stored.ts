@@ -8,6 +8,7 @@ import { CLIENT_PORTS, formatClientPort, parseClientPorts } from "../../core/cib
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { addressesOf, type StoredSetup } from "../../core/cib/setups/setups.js";
 import { mappingTree, printYaml } from "../common/yaml-printer.js";
+import { quoteIfNeeded } from "./check-values.js";
 import { formatCommandOption } from "./command-option.js";
 import { defaultCheckTiming, defaultStrict, versionOf } from "./objects.js";
 import {
@@ -73,18 +74,16 @@ function formatNodeCheck(params: Values): string {
   return formatCheck("check", params, { ...defaultCheckTiming(params), strict: defaultStrict(params) });
 }
 
-/**
- * Returns a check as the value of its set-up option. Leaves out what the option cannot express: values with spaces,
- * except after a command.
- */
+/** Returns a check as the value of its set-up option. */
 function formatCheck(owner: CheckOwner, params: Values, defaults: Values): string {
   const entries = checkWords(owner)
     .map((name) => [name, params[name] ?? ""] as const)
     .filter(([name, value]) => value !== "" && value !== defaults[name]);
   const command = commandOf(params);
   if (command !== undefined) return formatCommandOption(command, Object.fromEntries(entries));
-  const words = entries.filter(([, value]) => !/\s/.test(value)).map(([name, value]) => `${name}=${value}`);
-  return [params.target, ...words].join(" ");
+  const words = entries.map(([name, value]) => `${name}=${quoteIfNeeded(value)}`);
+  const target = params.target?.replace(/(?<=^\w+:).+/s, quoteIfNeeded);
+  return [target, ...words].join(" ");
 }
 
 /** Prints the key `setup` of quorate.yaml, with one entry for each set-up. */

@@ -25,7 +25,7 @@ test("an invalid description names its option", () => {
     ["address", { vip: ["2001:2::1/129"] }, "vip", /not an IP address/],
     ["address", { nic: ["eth0:1"] }, "nic", /not an interface name/],
     ["address", { name: ["a:b"] }, "name", /is invalid/],
-    ["service", { unit: ["web"], "may-run-twice": ["no"] }, "may-run-twice", /true or false/],
+    ["service", { unit: ["web"], "may-run-twice": ["maybe"] }, "may-run-twice", /true or false/],
     ["service", {}, "unit", /is required/],
     ["service", { unit: ["../web"] }, "unit", /not a unit name/],
     ["service", { unit: ["web"], check: ["tcp://[::1]:80", "tcp://[::1]:81"] }, "check", /only one way/],
