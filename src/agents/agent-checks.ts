@@ -14,7 +14,7 @@ import {
   type Primitive,
 } from "../core/cib/configuration.js";
 import { describeRemovedParameter } from "../core/cib/migrations/removed-parameters.js";
-import { definedNames, possibleValues } from "../core/cib/options/attribute-sets.js";
+import { definedNames, effectiveValues, possibleValues } from "../core/cib/options/attribute-sets.js";
 import { FENCE_DEVICE_PARAMS } from "../core/cib/options/registry.js";
 import type { Path } from "../core/cib/path.js";
 import { setupOf } from "../core/cib/setups/setups.js";
@@ -23,6 +23,7 @@ import { resourcesWithPaths } from "../core/cib/validation/resource-paths.js";
 import { fenceDevices, withProfile } from "../core/fencing/device.js";
 import { hasProfile } from "../core/fencing/profile.js";
 import { describeTargetConflict } from "../core/fencing/target-parameters.js";
+import { parseFenceSwitch } from "../core/model/boolean.js";
 import { parseIpAddress } from "../core/model/ip-address.js";
 import { installedAgents, isInstalled } from "./agent-files.js";
 import { profileOf } from "./fence-profile.js";
@@ -100,13 +101,22 @@ export function checkAgainstAgents(
         break;
       case "metadata":
         checkParameters(issues, path, resource, parameterNames(resource, configuration), result.metadata);
-        if (resource.agent.class === "stonith")
+        if (resource.agent.class === "stonith") {
           checkFenceTarget(issues, path, resource, fullConfiguration, result.metadata);
+          checkFenceSwitches(issues, path, resource, result.metadata);
+        }
         checkAddresses(issues, path, resource, fullConfiguration, result.metadata);
         break;
     }
   }
   return issues.list;
+}
+
+function checkFenceSwitches(issues: Issues, path: Path, { params }: Primitive, { parameters }: AgentMetadata): void {
+  const values = effectiveValues(params);
+  for (const { name, type } of parameters)
+    if (type === "boolean" && parseFenceSwitch(values[name] || "0") === undefined)
+      issues.warning([...path, "params", name], `the fence agent ignores this value of ${name}: write true or false`);
 }
 
 function reportMissingAgent(issues: Issues, path: Path, agent: AgentName, installed: readonly string[]): void {

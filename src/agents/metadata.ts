@@ -3,6 +3,8 @@
  *
  * Agent output is untrusted: its size is limited, custom entities are not expanded, and missing parts get defaults.
  */
+
+import { parseBoolean } from "../core/model/boolean.js";
 import { childOf, childrenOf, LineTable, type XmlElement } from "../formats/xml/element.js";
 import { readXml } from "../formats/xml/reader.js";
 
@@ -101,7 +103,7 @@ function readParameter(item: XmlElement): AgentParameter[] {
 }
 
 function isTrue(text = ""): boolean {
-  return /^(1|true|yes)$/i.test(text);
+  return parseBoolean(text) === true;
 }
 
 function readAction(item: XmlElement): AgentAction[] {

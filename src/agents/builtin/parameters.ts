@@ -1,4 +1,5 @@
 /** Reads parameters by the types in an agent's description. */
+import { parseBoolean } from "../../core/model/boolean.js";
 import type { Millis } from "../../core/model/duration.js";
 import { type AgentCall, notConfigured } from "./agent.js";
 import type { ParameterDescription } from "./description.js";
@@ -6,13 +7,13 @@ import type { ParameterDescription } from "./description.js";
 export type ParameterRule = Omit<ParameterDescription, "summary" | "description">;
 
 const TYPES = {
-  string: { pattern: /^/, expected: "" },
-  integer: { pattern: /^(0|[1-9]\d{0,8})$/, expected: "a whole number" },
-  boolean: {
-    pattern: /^([Tt]rue|TRUE|[Yy]es|YES|[Oo]n|ON|[Yy1]|[Ff]alse|FALSE|[Nn]o|NO|[Oo]ff|OFF|[Nn0])$/,
-    expected: "true or false",
+  string: { isValid: () => true, expected: "" },
+  integer: { isValid: (text: string) => /^(0|[1-9]\d{0,8})$/.test(text), expected: "a whole number" },
+  boolean: { isValid: (text: string) => parseBoolean(text) !== undefined, expected: "true or false" },
+  time: {
+    isValid: (text: string) => /^(0|[1-9]\d{0,8})(ms|(\.\d*)?s?)$/.test(text),
+    expected: "a time in seconds, as in 5, 0.5, 5s or 500ms",
   },
-  time: { pattern: /^(0|[1-9]\d{0,8})(ms|(\.\d*)?s?)$/, expected: "a time in seconds, as in 5, 0.5, 5s or 500ms" },
 };
 
 /**
@@ -26,18 +27,13 @@ export function readParameters(
   const entries = parameters.map(({ name, type, flags, default: byDefault = "" }) => {
     const value = call.parameter(name) || byDefault;
     if (value === "" && flags?.includes("required")) throw notConfigured(`parameter ${name} is required and not set`);
-    if (value === "" || TYPES[type].pattern.test(value)) return [name, value];
+    if (value === "" || TYPES[type].isValid(value)) return [name, value];
     const problem = `parameter ${name}: '${value}' is not ${TYPES[type].expected}`;
     if (call.action !== "stop") throw notConfigured(problem);
     call.log(`${problem}; stopping as if it were not set`);
     return [name, byDefault];
   });
   return Object.fromEntries(entries);
-}
-
-/** Converts a valid value of type `boolean`. */
-export function isTrue(value: string): boolean {
-  return /^([ty1]|on)/i.test(value);
 }
 
 /** Converts a valid value of type `time`. */

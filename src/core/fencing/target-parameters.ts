@@ -7,6 +7,7 @@
  */
 import type { Values } from "../cib/configuration.js";
 import { parseHostMap, parseHosts } from "../cib/options/host-map.js";
+import { parseFenceSwitch } from "../model/boolean.js";
 import type { NodeName } from "../model/names.js";
 import type { FenceDevice } from "./device.js";
 import { aliasesOf } from "./profile.js";
@@ -110,7 +111,7 @@ function boundAddress(device: FenceDevice): string | undefined {
 }
 
 function isPlugAddress({ params }: FenceDevice): boolean {
-  return /^(1|yes|on|true)$/i.test(params.port_as_ip ?? "");
+  return parseFenceSwitch(params.port_as_ip ?? "") === true;
 }
 
 /** Returns the parameters in which the cluster passes the target: both names, unless the metadata shows which one counts. */

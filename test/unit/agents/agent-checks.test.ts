@@ -134,6 +134,22 @@ describe("checkAgainstAgents", () => {
     ]);
   });
 
+  it("warns of a switch whose value a fence agent would ignore", async () => {
+    const lookup = await readAgentMetadata({ class: "stonith", type: "fence_lab" });
+    assert.ok(lookup.kind === "metadata");
+    const parameters = lookup.metadata.parameters.map((each) =>
+      each.name === "switch" ? { ...each, type: "boolean" } : each,
+    );
+    const byAgent = new Map([["stonith:fence_lab", { ...lookup, metadata: { ...lookup.metadata, parameters } }]]);
+    const messages = (value: string) => {
+      const result = parseCrmText(`primitive f stonith:fence_lab switch=${value}`, "f", { nodeIds: { lb1: 1 } });
+      assert.ok(result.kind === "ok");
+      return checkAgainstAgents(result.configuration, { byAgent, installed: [] }).map(({ message }) => message);
+    };
+    assert.deepEqual(messages("True"), []);
+    assert.match(messages("y").join(), /ignores this value of switch/);
+  });
+
   it("refuses a fence device that would switch one machine in the name of several nodes", async () => {
     const device = "primitive f stonith:fence_lab switch=/x";
     assert.deepEqual(await check(`${device} port=1 pcmk_host_list=lb1`), []);

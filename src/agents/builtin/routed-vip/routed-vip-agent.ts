@@ -8,6 +8,7 @@
  * none is present, and fails otherwise. `stop` never asks BIRD, so it succeeds whatever state BIRD is in.
  */
 import { setTimeout as delay } from "node:timers/promises";
+import { parseBoolean } from "../../../core/model/boolean.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
@@ -16,7 +17,7 @@ import { LOCAL_TABLE, removeLocalRoute, routes, setLocalRoute } from "../../../l
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
 import { isSystemUser, runsProgram } from "../../../linux/programs.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
-import { isTrue, readParameters, timeToMs } from "../parameters.js";
+import { readParameters, timeToMs } from "../parameters.js";
 import { removeAddresses, watchLines } from "../vip/addresses.js";
 import { addToLoopback, findOnLoopback, readHostAddresses, requireOnLoopback } from "../vip/loopback.js";
 import { Network, type PresentAddress } from "../vip/network.js";
@@ -69,7 +70,7 @@ function readSettings(call: AgentCall) {
     addresses,
     socket,
     protocols: protocols.match(/\w+/g) ?? [],
-    expectsBfd: isTrue(bfd),
+    expectsBfd: parseBoolean(bfd) === true,
     convergenceMs: call.limitToTimeout(timeToMs(convergence)),
   };
 }

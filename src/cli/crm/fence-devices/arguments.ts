@@ -6,6 +6,7 @@ import { cachedAgentMetadata } from "../../../agents/metadata-cache.js";
 import type { Values } from "../../../core/cib/configuration.js";
 import type { FenceDeclaration, FenceTarget } from "../../../core/fencing/declaration.js";
 import { hasProfile } from "../../../core/fencing/profile.js";
+import { parseFenceSwitch } from "../../../core/model/boolean.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import type { Invocation } from "../command.js";
@@ -52,7 +53,7 @@ function parsePairs(pairs: readonly string[]): Values {
 /** The agents ignore a switch with any other value. */
 function checkBooleans(params: Values, { parameters }: AgentMetadata): void {
   for (const { name, type } of parameters)
-    if (type === "boolean" && !/^(1|yes|on|true|0|no|off|false)$/i.test(params[name] ?? "0"))
+    if (type === "boolean" && parseFenceSwitch(params[name] ?? "0") === undefined)
       throw usageError(`${name} is "${params[name]}", but must be 1 or 0`);
 }
 
