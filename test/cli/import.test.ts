@@ -142,3 +142,15 @@ exit 107
     "primitive ip ocf:heartbeat:IPaddr2 params ip=198.18.0.100 meta check=command:id op monitor interval=10s\n",
   );
 });
+
+test("--force does not hide errors that leave no result", async () => {
+  await expectTranscript(
+    `
+$ crm -F configure import -
+! ERROR: configure.import: stdin:2:1: rrp_mode is "pasive", but must be passive, active or rr
+! ERROR: configure.import: --force cannot skip these errors: correct them in a copy of the file, and import that
+exit 78
+`,
+    "totem {\nrrp_mode: pasive\n}\nnodelist {\nnode {\nname: a\nnodeid: 1\nring0_addr: 198.18.0.1\n}\n}\n",
+  );
+});

@@ -1,5 +1,10 @@
 /** Parses and validates a CIB for `crm configure load` and `crm configure import`. */
-import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
+import {
+  type ConfigurationContext,
+  type ConfigurationResult,
+  isEmptyConfiguration,
+  validateParsed,
+} from "../common/configuration-result.js";
 import { createProblemList, type ReportProblem, sortedProblems } from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
 import { readCib } from "./reader.js";
@@ -20,5 +25,7 @@ export function parseCibXml(text: string, file: string, context: ConfigurationCo
     /^pacemaker-\d/.test(document.attributes["validate-with"] ?? "") && !predatesPacemaker2(document.attributes);
   const result = validateParsed(configuration, context, { file, sourceMap, problems, report, ignoreObsoleteNames });
   if (result.kind === "problems") return result;
+  if (skippedBundles.problems.length > 0 && isEmptyConfiguration(result.configuration))
+    return { kind: "problems", problems: skippedBundles.problems };
   return { ...result, warnings: [...warnings, ...sortedProblems([...skippedBundles.problems, ...result.warnings])] };
 }

@@ -10,6 +10,7 @@ import { type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configur
 import { restoreIds } from "../../core/cib/editing/restore-ids.js";
 import type { FenceAgentReport } from "../../core/cib/health/fence-agents.js";
 import { translateChange } from "../../core/cib/legacy/translate.js";
+import { differingObjects } from "../../core/cib/objects.js";
 import { restoreSecrets } from "../../core/cib/secrets/passwords.js";
 import { resolveConstraintNames } from "../../core/cib/setups/resource-names.js";
 import type { Issue } from "../../core/cib/validation/issue.js";
@@ -30,7 +31,7 @@ export interface ConfigurationContext {
   readonly base?: Configuration;
   /** Accept features that the scheduler supports but the cluster cannot execute. Used for simulations. */
   readonly simulationOnly?: boolean;
-  /** Drop invalid objects with a warning instead of rejecting the whole configuration. */
+  /** Drop invalid objects with a warning instead of rejecting the whole configuration, unless nothing would remain. */
   readonly dropInvalid?: boolean;
   /** Merges the parsed configuration into `base`. If absent, the parsed configuration replaces `base`. */
   readonly merge?: (parsed: Configuration) => Configuration;
@@ -87,9 +88,9 @@ export function validateParsed(
   // Every translation and every skipped object must be reported, however many there are.
   const warnings = createProblemList(source.file, Number.POSITIVE_INFINITY);
   for (const { path, message } of notes) warnings.report(source.sourceMap.find(path, "key"), message);
-  const { configuration, removed: dropped } = context.dropInvalid
-    ? pruneInvalid(restored, { nodes })
-    : { configuration: restored, removed: [] };
+  const pruned = context.dropInvalid ? pruneInvalid(restored, { nodes }) : undefined;
+  const { configuration, removed: dropped } =
+    pruned && !isEmptyConfiguration(pruned.configuration) ? pruned : { configuration: restored, removed: [] };
   for (const { path, part, message, lost } of dropped)
     warnings.report(source.sourceMap.find(path, part), `skipped: ${message} (left out: ${lost})`);
   const issues = validateChange(context.base ?? EMPTY_CONFIGURATION, configuration, { nodes });
@@ -106,6 +107,10 @@ export function validateParsed(
     return { file: source.file, ...at, message, ...(hint === undefined ? {} : { hint }) };
   };
   return { kind: "ok", configuration, declared, warnings: sortedProblems(warnings.problems), locate };
+}
+
+export function isEmptyConfiguration(configuration: Configuration): boolean {
+  return differingObjects(EMPTY_CONFIGURATION, configuration).length === 0;
 }
 
 /** Copies from `base` the details that printed text omits: passwords, ids and XML notes. */

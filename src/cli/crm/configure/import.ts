@@ -77,7 +77,7 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
     needsMajority: quorum !== undefined && !quorum.twoNode,
   });
   await warnOfUntrustedInput(session, copies.includedFiles());
-  checkProblems(session, problems);
+  checkProblems(session, problems, configuration.resources.length > 0);
   printNotes(session, notes);
   const text = printWithSources(configuration, (path) => sources.find(path));
   if (call.options.apply) {
@@ -162,7 +162,7 @@ async function importMembership(call: Invocation, files: readonly InputFile[]): 
   const { session } = call;
   const { file, text } = singleFile(files);
   const imported = await readCorosyncConf(text, file);
-  checkProblems(session, imported.problems);
+  checkProblems(session, imported.problems, imported.text !== "");
   printNotes(session, imported.notes);
   if (call.options.apply) {
     if (!(await confirmDifferences(session, imported.notes))) return reportDeclined(session);
@@ -229,11 +229,15 @@ function singleFile(files: readonly InputFile[]): InputFile {
 
 // ---- diagnostics ----
 
-/** Throws if there are problems. With --force, prints them as warnings instead. */
-function checkProblems(session: Session, problems: readonly Problem[]): void {
+/** Throws if there are problems. With --force, prints them as warnings instead, if the import still has a result. */
+function checkProblems(session: Session, problems: readonly Problem[], hasResult: boolean): void {
   if (problems.length === 0) return;
   const lines = problems.map(formatProblem);
   if (!session.options.force) throw new CommandError(ExitCode.invalidConfiguration, lines.join("\n"));
+  if (!hasResult) {
+    const advice = "--force cannot skip these errors: correct them in a copy of the file, and import that";
+    throw new CommandError(ExitCode.invalidConfiguration, [...lines, advice].join("\n"));
+  }
   for (const line of lines) session.warn(line);
 }
 

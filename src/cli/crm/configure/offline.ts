@@ -42,7 +42,7 @@ export async function readForPreview(session: Session, text: string, options: Re
     : await readOffline(session, text, options);
   for (const warning of preview.warnings) session.warn(warning);
   const secrets = preview.isLive ? await readTokenFiles(session, preview.state.revision, preview) : undefined;
-  if (state?.quorate && session.isLive) await validateWithCluster(session, preview, secrets);
+  if (state?.quorate && session.isLive) await validateWithCluster(session, preview, secrets, options);
   else warnOfRequirements(session, preview);
   return { ...preview, secrets };
 }
@@ -55,6 +55,7 @@ async function validateWithCluster(
   session: Session,
   preview: Preview,
   secrets: SecretValues | undefined,
+  { dropInvalid }: ReadOptions,
 ): Promise<void> {
   const { configuration } = preview;
   try {
@@ -63,7 +64,7 @@ async function validateWithCluster(
     if (!(error instanceof RequestError)) throw error;
     // A preview needs neither quorum nor the permission to write.
     if (error.exitCode !== ExitCode.invalidConfiguration) warnOfRequirements(session, preview);
-    else if (session.options.force) session.warn(error.message);
+    else if (dropInvalid) session.warn(error.message);
     else throw error;
   }
 }

@@ -116,7 +116,10 @@ async function adaptToCorosync(session: Session, state: ClusterState, hosts: rea
     );
   if (!corosync && !session.options.force)
     throw refusal(`${problems.map(formatProblem).join("\n")}\nuse --force to go on without corosync's settings`);
-  if (!corosync) return imported;
+  if (!corosync) {
+    for (const problem of problems) session.warn(`ignoring corosync's settings: ${formatProblem(problem)}`);
+    return imported;
+  }
 
   const present = quorumValues(quorum);
   for (const [name, value] of Object.entries(quorumValues(corosync.membership.quorum)))
