@@ -2,7 +2,7 @@
  * Building blocks for the zod schemas of quorate.yaml, witness.yaml and cluster YAML, and the conversion of zod issues
  * into problems with a line and column.
  *
- * A schema receives every YAML scalar as a string, and a key without a value as null. `zod/mini` is used because it
+ * A schema receives every YAML scalar as a string, and null or a missing value as null. `zod/mini` is used because it
  * can be tree-shaken, which keeps the daemon's start-up fast.
  */
 import * as z from "zod/mini";

@@ -1,19 +1,31 @@
 /**
  * Parses YAML into a tree of scalars, lists and mappings, each with its source position.
  *
- * Scalars stay strings (`yes`, `010`, `1.10`), because their meaning depends on the option. Aliases are expanded,
- * within limits on size and depth, so that a small file cannot expand into a huge one. Tags and duplicate keys are
- * errors.
+ * Scalars stay strings (`yes`, `010`, `1.10`), because their meaning depends on the option. Only null is no string.
+ * Aliases and merge keys are expanded, within limits on size and depth, so that a small file cannot expand into a huge
+ * one. Tags and duplicate keys are errors.
  */
-import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
+import {
+  type Alias,
+  type Document,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  parseAllDocuments,
+  type Scalar,
+} from "yaml";
 import { type Position, quoted, type ReportProblem, START_OF_FILE } from "./problem.js";
+import { isNullWord } from "./yaml-null.js";
 
 export type YamlItem = YamlScalar | YamlList | YamlMapping;
 
 interface YamlScalar {
   readonly kind: "scalar";
   readonly text: string;
-  /** True for a key without a value. */
+  /** True for null, and for a key without a value. */
   readonly absent: boolean;
   readonly at: Position;
 }
@@ -62,7 +74,7 @@ export function readYaml(text: string, report: ReportProblem): YamlItem | undefi
   }
   for (const error of errors) report(positionAt(error.pos[0]), firstLine(error.message));
   if (errors.length > 0) return undefined;
-  if (!document.contents) {
+  if (!document.contents || (isScalar(document.contents) && document.contents.value && isNull(document.contents))) {
     report(START_OF_FILE, "the file is empty");
     return undefined;
   }
@@ -72,7 +84,7 @@ export function readYaml(text: string, report: ReportProblem): YamlItem | undefi
 function parseSingleDocument(text: string, lines: LineCounter, report: ReportProblem): Document.Parsed | undefined {
   try {
     const options = { schema: "failsafe", prettyErrors: false, uniqueKeys: false, lineCounter: lines } as const;
-    const documents = parseAllDocuments(text, options);
+    const documents = parseAllDocuments(text, { ...options, merge: true });
     const [first, second] = Array.isArray(documents) ? documents : [];
     if (!first) report(START_OF_FILE, "the file is empty");
     else if (second) {
@@ -96,6 +108,8 @@ class ItemConverter {
   private remainingItems = MAX_ITEMS;
   /** An alias refers to the most recent node with its anchor. */
   private readonly anchors = new Map<string, unknown>();
+  /** An alias inside an expanded node keeps its target, even if that anchor has been defined again since. */
+  private readonly targets = new Map<Alias, unknown>();
 
   constructor(
     private readonly positionAt: (offset: number) => Position,
@@ -105,8 +119,8 @@ class ItemConverter {
   convert(node: unknown, depth: number, aliasPosition?: Position): YamlItem | undefined {
     const at = aliasPosition ?? this.positionAt((node as Node | null)?.range?.[0] ?? 0);
     if (this.exceedsLimits(at, depth)) return undefined;
-    if (isAlias(node)) return this.expandAlias(node.source, depth, at);
-    this.recordAnchor(node);
+    if (isAlias(node)) return this.expandAlias(node, depth, at);
+    if (!aliasPosition) this.recordAnchor(node);
     if (isScalar(node)) return toScalar(node, at);
     if (isSeq(node)) {
       const items = node.items.flatMap((item) => this.convert(item, depth + 1, aliasPosition) ?? []);
@@ -120,9 +134,10 @@ class ItemConverter {
     if ((isScalar(node) || isSeq(node) || isMap(node)) && node.anchor) this.anchors.set(node.anchor, node);
   }
 
-  private expandAlias(name: string, depth: number, at: Position): YamlItem | undefined {
-    if (this.anchors.has(name)) return this.convert(this.anchors.get(name), depth + 1, at);
-    this.report(at, `no anchor &${name} is defined before this alias`);
+  private expandAlias(alias: Alias, depth: number, at: Position): YamlItem | undefined {
+    const target = this.targets.getOrInsert(alias, this.anchors.get(alias.source));
+    if (target) return this.convert(target, depth + 1, at);
+    this.report(at, `no anchor &${alias.source} is defined before this alias`);
     return undefined;
   }
 
@@ -132,7 +147,7 @@ class ItemConverter {
     aliasPosition?: Position,
   ): YamlEntry[] {
     const keyPositions = new Map<string, Position>();
-    const entries: YamlEntry[] = [];
+    const entries = new Map<string, YamlEntry>();
     for (const pair of pairs) {
       const key = this.convert(pair.key, depth + 1, aliasPosition);
       if (!key) continue;
@@ -140,6 +155,7 @@ class ItemConverter {
         this.report(key.at, "a key must be a string, not a list or mapping");
         continue;
       }
+      if (key.absent) this.report(key.at, `a key must be a name, but ${describeNull(key)}`);
       // zod would skip this key without an error.
       if (key.text === "__proto__") this.report(key.at, "the name __proto__ is not allowed");
       const firstUse = keyPositions.get(key.text);
@@ -151,9 +167,18 @@ class ItemConverter {
       const value = pair.value
         ? this.convert(pair.value, depth + 1, aliasPosition)
         : ({ kind: "scalar", text: "", absent: true, at: key.at } as const);
-      if (value) entries.push({ key: key.text, at: key.at, value });
+      if (value && isMergeKey(pair.key)) this.merge(value, entries);
+      else if (value) entries.set(key.text, { key: key.text, at: key.at, value });
     }
-    return entries;
+    return [...entries.values()];
+  }
+
+  /** Adds the entries of `<<: VALUE`. The mapping's own keys take precedence, and then the earlier sources. */
+  private merge(value: YamlItem, entries: Map<string, YamlEntry>): void {
+    for (const source of value.kind === "list" ? value.items : [value]) {
+      if (source.kind === "mapping") for (const entry of source.entries) entries.getOrInsert(entry.key, entry);
+      else reportWrongKind(source, "the value of the merge key <<", "mapping", this.report);
+    }
   }
 
   private exceedsLimits(at: Position, depth: number): boolean {
@@ -164,9 +189,22 @@ class ItemConverter {
   }
 }
 
-function toScalar(node: { value: unknown; type?: string }, at: Position): YamlScalar {
-  const text = typeof node.value === "string" ? node.value : "";
-  return { kind: "scalar", text, absent: text === "" && (node.type === undefined || node.type === "PLAIN"), at };
+function toScalar(node: Scalar, at: Position): YamlScalar {
+  return { kind: "scalar", text: node.source ?? "", absent: isNull(node), at };
+}
+
+function isNull({ source = "", type = "PLAIN", tag }: Scalar): boolean {
+  return type === "PLAIN" && tag === undefined && isNullWord(source);
+}
+
+/** The yaml package turns an unquoted `<<` into a symbol. */
+function isMergeKey(node: unknown): boolean {
+  return isScalar(node) && typeof node.value === "symbol";
+}
+
+function describeNull({ text }: YamlScalar): string {
+  if (text === "") return "it is empty";
+  return `it is ${text}, which means no value: set or remove it, or write "${text}" in quotes if you mean that text`;
 }
 
 // ---- typed access ----
@@ -179,7 +217,7 @@ export function reportWrongKind(
   kind: keyof typeof KIND_DESCRIPTIONS,
   report: ReportProblem,
 ): void {
-  const found = item.kind === "scalar" && item.absent ? "it is empty" : `it is ${KIND_DESCRIPTIONS[item.kind]}`;
+  const found = item.kind === "scalar" && item.absent ? describeNull(item) : `it is ${KIND_DESCRIPTIONS[item.kind]}`;
   report(item.at, `${label} must be ${KIND_DESCRIPTIONS[kind]}, but ${found}`);
 }
 

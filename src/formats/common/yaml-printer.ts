@@ -5,6 +5,7 @@
 
 import { Document, Pair, Scalar, YAMLMap, YAMLSeq } from "yaml";
 import { printable } from "../../core/model/printable.js";
+import { isNullWord } from "./yaml-null.js";
 
 /** A YAML value. Mappings are Maps because an object would reorder numeric keys. */
 export type YamlTree = string | readonly YamlTree[] | ReadonlyMap<string, YamlTree>;
@@ -56,16 +57,20 @@ function isMapping(tree: YamlTree): tree is ReadonlyMap<string, YamlTree> {
 
 /** Returns the length of the tree on one line. Infinite if it contains a mapping, which would be hard to read there. */
 function flowLength(tree: YamlTree): number {
-  if (typeof tree === "string") return tree.length + (PLAIN_VALUE.test(tree) ? 0 : 2);
+  if (typeof tree === "string") return tree.length + (isPlain(tree, PLAIN_VALUE) ? 0 : 2);
   const parts = isMapping(tree) ? [...tree].flat() : tree;
   const lengths = parts.map((part) => (isMapping(part) ? Number.POSITIVE_INFINITY : flowLength(part) + 2));
   return lengths.reduce((sum, length) => sum + length, isMapping(tree) ? 2 : 0);
 }
 
-/** Narrower than YAML requires, so that other parsers read the same text, and none takes it for null. */
-const PLAIN_VALUE = /^(?!null$)-?[\w./+]([\w./+:@%=-]*[\w./+@%=-])?$/i;
-const PLAIN_KEY = /^(?!null$)-?[\w./+][\w./+@%=-]*$/i;
+/** Narrower than YAML requires, so that other parsers read the same text. */
+const PLAIN_VALUE = /^-?[\w./+]([\w./+:@%=-]*[\w./+@%=-])?$/i;
+const PLAIN_KEY = /^-?[\w./+][\w./+@%=-]*$/i;
+
+function isPlain(text: string, pattern: RegExp): boolean {
+  return pattern.test(text) && !isNullWord(text);
+}
 
 function toScalar(text: string, plain: RegExp): Scalar {
-  return Object.assign(new Scalar(text), { type: plain.test(text) ? Scalar.PLAIN : Scalar.QUOTE_DOUBLE });
+  return Object.assign(new Scalar(text), { type: isPlain(text, plain) ? Scalar.PLAIN : Scalar.QUOTE_DOUBLE });
 }

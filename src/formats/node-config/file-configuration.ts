@@ -23,7 +23,7 @@ import { pick } from "../../core/model/records.js";
 import { readConfigurationItem } from "../cluster-yaml/parser.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { createProblemList, quoted, START_OF_FILE } from "../common/problem.js";
-import { type KeyPath, mapping, SettingsDocument } from "../common/settings-schema.js";
+import { type KeyPath, mapping, SettingsDocument, selected } from "../common/settings-schema.js";
 import { SourceMap } from "../common/source-map.js";
 import type { TokenFile } from "../common/token-file.js";
 import { readMapping, readYaml } from "../common/yaml-item.js";
@@ -31,13 +31,14 @@ import { applySetup, SetupConflict } from "../setups/configuration.js";
 import { parseSetup, SETUP_OPTIONS, type Setup, SetupOptionError, type SetupValues } from "../setups/options.js";
 import { readFenceEntries } from "./fence-entries.js";
 
-/** An option that may be repeated on the command line takes a list. */
-const OPTION = z.optional(
-  z.pipe(
-    z.transform((value) => (typeof value === "string" ? [value] : value)),
-    z.array(z.string()),
-  ),
+const VALUE_LIST = z.array(z.string());
+const SINGLE_VALUE = z.pipe(
+  z.string(),
+  z.transform((value) => [value]),
 );
+
+/** An option that may be repeated on the command line takes a list. */
+const OPTION = z.optional(selected<string[]>((value) => (Array.isArray(value) ? VALUE_LIST : SINGLE_VALUE)));
 
 const SETUP = mapping(
   Object.fromEntries(

@@ -1,10 +1,11 @@
 /** Prints a new `quorate.yaml` without default values, or updates the membership in an existing one. */
 
-import { Document, isMap, isSeq, parseDocument } from "yaml";
+import { Document, isMap, isSeq, parseDocument, Scalar, visit } from "yaml";
 import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/membership/membership-config.js";
 import { quorumValues } from "../../core/cib/options/quorum-options.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { allowsTwoNode } from "../../core/quorum/membership-validation.js";
+import { isNullWord } from "../common/yaml-null.js";
 import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "./quorate-config.js";
 
 export type PrintedConfig = Pick<
@@ -15,30 +16,50 @@ export type PrintedConfig = Pick<
 const HEADER = " quorated keeps `nodes` and `quorum` in sync with the cluster. Change them with `crm cluster`.";
 
 export function printQuorateYaml({ cluster, tokenMs, port, linkMode, membership, watchdog }: PrintedConfig): string {
-  const document = new Document({
+  const document = createDocument({
     cluster,
     ...(tokenMs === DEFAULT_TOKEN_MS ? {} : { token: formatDuration(tokenMs) }),
     ...(port === DEFAULT_PORT ? {} : { port }),
     ...(linkMode === "passive" ? {} : { link_mode: linkMode }),
     ...(watchdog ? { watchdog: { device: watchdog.device } } : {}),
+    ...membershipKeys(membership),
   });
   document.commentBefore = HEADER;
-  return printWithMembership(document, membership);
+  return document.toString({ lineWidth: 0 });
 }
 
 /** Replaces `nodes` and `quorum`. Other settings and comments are preserved. */
 export function withMembership(text: string, membership: MembershipConfig): string {
-  return printWithMembership(parseDocument(text), membership);
+  const document = parseVerbatim(text);
+  const replacement = parseVerbatim(createDocument(membershipKeys(membership)).toString({ lineWidth: 0 }));
+  for (const key of ["nodes", "quorum"]) {
+    if (replacement.has(key)) document.set(key, replacement.get(key));
+    else document.delete(key);
+  }
+  return document.toString({ lineWidth: 0 });
 }
 
-function printWithMembership(document: Document, membership: MembershipConfig): string {
-  const nodes = document.createNode(nodesById(membership).map((name) => nodeEntry(name, membership)));
+/** Keeps every scalar as text. YAML's default schema would print the mode 0644 as 644, and the password 1e3 as 1e+3. */
+function parseVerbatim(text: string): Document {
+  return parseDocument(text, { schema: "failsafe" });
+}
+
+function createDocument(settings: object): Document {
+  const document = new Document(settings, { aliasDuplicateObjects: false });
+  const nodes = document.get("nodes");
   if (isSeq(nodes)) for (const item of nodes.items) if (isMap(item)) item.flow = true;
-  document.set("nodes", nodes);
+  visit(document, {
+    Scalar(_, scalar) {
+      if (isNullWord(String(scalar.value))) scalar.type = Scalar.QUOTE_DOUBLE;
+    },
+  });
+  return document;
+}
+
+function membershipKeys(membership: MembershipConfig): object {
+  const nodes = nodesById(membership).map((name) => nodeEntry(name, membership));
   const quorum = nonDefaultQuorumValues(membership);
-  if (Object.keys(quorum).length > 0) document.set("quorum", quorum);
-  else document.delete("quorum");
-  return document.toString({ lineWidth: 0 });
+  return Object.keys(quorum).length > 0 ? { nodes, quorum } : { nodes };
 }
 
 function nodeEntry(name: string, { nodes }: MembershipConfig): object {
