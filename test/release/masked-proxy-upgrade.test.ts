@@ -6,12 +6,10 @@ import { test } from "node:test";
 import { activeNode } from "../../lab/cluster/running-cluster.js";
 import { SystemdCluster } from "../../lab/systemd/cluster.js";
 import { PACKAGE_NAME } from "../../lab/systemd/node.js";
-import { buildRelease, packageOf, type Release } from "../compatibility/releases.js";
+import { buildRelease, packageOf, SIXTH_RELEASE } from "../compatibility/releases.js";
 import { eventually } from "../lab/support/eventually.js";
 import { openLabForFile } from "../lab/support/in-lab.js";
 import { inSystemdLab } from "../lab/support/in-systemd-lab.js";
-
-const RELEASE: Release = { commit: "935b24243", version: "0.5.0" };
 
 function defineTests(): void {
   const lab = openLabForFile();
@@ -21,7 +19,7 @@ function defineTests(): void {
     const holder = cluster.node("lb1");
     const standby = cluster.node("lb2");
     copyFileSync(join(cluster.sharedDirectory, PACKAGE_NAME), join(cluster.sharedDirectory, "new.deb"));
-    copyFileSync(packageOf(RELEASE), join(cluster.sharedDirectory, PACKAGE_NAME));
+    copyFileSync(packageOf(SIXTH_RELEASE), join(cluster.sharedDirectory, PACKAGE_NAME));
     for (const node of cluster.nodes) await node.sh("systemctl mask --now haproxy");
     await cluster.form();
     // Without a clone, nothing on the standby shows that the proxy could start there.
@@ -52,4 +50,4 @@ function defineTests(): void {
   });
 }
 
-await inSystemdLab(import.meta.url, defineTests, { prepare: async () => buildRelease(RELEASE) });
+await inSystemdLab(import.meta.url, defineTests, { prepare: async () => buildRelease(SIXTH_RELEASE) });
