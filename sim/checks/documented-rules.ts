@@ -36,7 +36,7 @@ export const PROVIDER_VIP = "ocf:quorate:provider-vip";
 
 /** The defaults of `requires`, from docs/reference/options.md. Any other agent needs fencing. */
 const LEASED_BY_DEFAULT = ["vip", "routed-vip", "provider-vip"].map((type) => `ocf:quorate:${type}`);
-const QUORUM_BY_DEFAULT = ["haproxy", "nginx", "httpd", "lvs", "ping", "check", "notify"].map(
+const QUORUM_BY_DEFAULT = ["haproxy", "nginx", "httpd", "lvs", "ping", "check", "notify", "route"].map(
   (type) => `ocf:quorate:${type}`,
 );
 

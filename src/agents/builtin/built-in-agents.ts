@@ -26,6 +26,7 @@ import { builtInDescription } from "./descriptions.js";
 import { NOTIFY_AGENT } from "./notify/notify-agent.js";
 import { PROCESS_AGENT } from "./process/process-agent.js";
 import { PROVIDER_VIP_AGENT } from "./provider-vip/provider-vip-agent.js";
+import { ROUTE_AGENT } from "./route/route-agent.js";
 import { ROUTED_VIP_AGENT } from "./routed-vip/routed-vip-agent.js";
 import { Haproxy } from "./servers/haproxy/haproxy.js";
 import { HTTPD } from "./servers/httpd/httpd.js";
@@ -40,6 +41,7 @@ const AGENTS = new Map<string, () => BuiltInAgent>([
   ["notify", () => NOTIFY_AGENT],
   ["process", () => PROCESS_AGENT],
   ["provider-vip", () => PROVIDER_VIP_AGENT],
+  ["route", () => ROUTE_AGENT],
   ["routed-vip", () => ROUTED_VIP_AGENT],
   ["vip", () => new VipAgent()],
   ["haproxy", () => new ServerAgent(new Haproxy())],

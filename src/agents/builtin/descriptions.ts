@@ -1,4 +1,5 @@
 /** Finds the metadata of built-in agents, without loading their code or koffi. */
+
 import type { AgentName } from "../../core/cib/configuration.js";
 import { OWN_PROVIDER } from "../agent-files.js";
 import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./checks/description.js";
@@ -6,6 +7,7 @@ import type { AgentDescription } from "./description.js";
 import { NOTIFY_DESCRIPTION } from "./notify/description.js";
 import { PROCESS_DESCRIPTION } from "./process/description.js";
 import { PROVIDER_VIP_DESCRIPTION } from "./provider-vip/description.js";
+import { ROUTE_DESCRIPTION } from "./route/description.js";
 import { ROUTED_VIP_DESCRIPTION } from "./routed-vip/description.js";
 import { HAPROXY_DESCRIPTION, HTTPD_DESCRIPTION, LVS_DESCRIPTION, NGINX_DESCRIPTION } from "./servers/descriptions.js";
 import { VIP_DESCRIPTION } from "./vip/description.js";
@@ -21,6 +23,7 @@ const DESCRIPTIONS: readonly AgentDescription[] = [
   PING_DESCRIPTION,
   PROCESS_DESCRIPTION,
   PROVIDER_VIP_DESCRIPTION,
+  ROUTE_DESCRIPTION,
   ROUTED_VIP_DESCRIPTION,
   VIP_DESCRIPTION,
 ];

@@ -22,6 +22,7 @@ const PROXY_TUNING = ["server_states", "backend_wait", "max_old_workers"];
 const INERT_PARAMETERS: ReadonlyMap<string, readonly string[]> = new Map([
   ["ocf:quorate:vip", ["ip", "cidr_netmask", "nic", "label", "conflict_wait", "announce_interval", "drain_timeout"]],
   ["ocf:quorate:routed-vip", ["ip", "bfd", "convergence_time"]],
+  ["ocf:quorate:route", ["destination", "gateway", "device", "source", "table", "metric", "type", "onlink", "first"]],
   ["ocf:quorate:haproxy", [...PROXY_TUNING, "conf=/etc/haproxy/haproxy.cfg"]],
   ["ocf:quorate:nginx", [...PROXY_TUNING, "conf=/etc/nginx/nginx.conf"]],
   ["ocf:quorate:httpd", PROXY_TUNING],

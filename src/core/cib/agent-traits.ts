@@ -112,6 +112,7 @@ export const AGENT_TRAITS: ReadonlyMap<string, AgentTraits> = new Map<string, Ag
   ["ocf:quorate:check", { ...OBSERVER, requires: "quorum" }],
   ["ocf:quorate:ping", { ...OBSERVER, requires: "quorum" }],
   ["ocf:quorate:notify", { role: "notifier", requires: "quorum" }],
+  ["ocf:quorate:route", { ...APPLICATION, requires: "quorum", hasDefaultMonitor: true }],
   ["ocf:quorate:process", APPLICATION],
 
   ["ocf:*:IPaddr", ADDRESS],

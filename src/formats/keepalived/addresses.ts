@@ -1,24 +1,17 @@
 /**
- * Translates the addresses and routes of a virtual router. Addresses with the same interface, prefix length and label
+ * Translates the addresses of a virtual router. Addresses with the same interface, prefix length and label
  * on every node share a resource.
  */
 import type { Values } from "../../core/cib/configuration.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
-import { getOwn } from "../../core/model/records.js";
 import { defined } from "../common/defined.js";
 import type { GroupMember, ImportBuilder } from "./builder.js";
 import type { VirtualRouter } from "./failover-units.js";
 import { monitorOperation } from "./rules.js";
 import type { Address } from "./settings.js";
-import type { Statement } from "./statements.js";
 
 const VIP_AGENT = { class: "ocf", provider: "quorate", type: "vip" } as const;
-const ROUTE_AGENT = { class: "ocf", provider: "heartbeat", type: "Route" } as const;
-
-const ROUTE_PARAMS: Readonly<Record<string, string>> = {
-  ...{ to: "destination", src: "source", via: "gateway", gw: "gateway", dev: "device", table: "table" },
-};
 
 /**
  * Returns the address resources of a virtual router. `owners` maps each `ADDRESS%INTERFACE` that has been imported to
@@ -89,60 +82,4 @@ function addressParams({ ip, prefix, nic, label, from }: Address, builder: Impor
   if (isIpv6 && prefix !== "128")
     builder.addDifference(from, "lets outgoing connections use this address as their source", "marks it as deprecated");
   return defined({ cidr_netmask: prefix, nic, label: hasValidLabel && !isIpv6 ? label : undefined });
-}
-
-/**
- * Returns a resource for each route of a virtual router that can be imported. The nodes' routes are matched by their
- * position.
- */
-export function routeMembers(router: VirtualRouter, builder: ImportBuilder): readonly GroupMember[] {
-  const [first] = router;
-  const { name, routes } = first.instance;
-  const comparable = router.filter(({ instance }) => instance.routes.length === routes.length);
-  for (const { instance } of router.filter((definition) => !comparable.includes(definition)))
-    builder.addDifference(instance.from, "adds other routes on this node", `adds those of ${first.settings.node}`);
-  return routes.flatMap((from, index): GroupMember[] => {
-    const byNode = router.flatMap((definition) => {
-      const params = routeParams(
-        (comparable.includes(definition) && definition.instance.routes[index]) || from,
-        builder,
-      );
-      return params ? [[definition.settings.node, params] as const] : [];
-    });
-    if (byNode.length < router.length) return [];
-    const primitive = {
-      kind: "primitive",
-      agent: ROUTE_AGENT,
-      ...builder.paramsByNode(`${name}-route`, new Map(byNode)),
-      meta: optionsOf({ requires: "quorum" }),
-      operations: [monitorOperation("10")],
-    } as const;
-    return [{ name: `${name}-route`, primitive, from }];
-  });
-}
-
-/**
- * Returns the agent's parameters for a route. Supports `[src A] [to] NETWORK via GATEWAY dev NIC table N`. Reports any
- * other route and returns undefined.
- */
-function routeParams(statement: Statement, builder: ImportBuilder): Values | undefined {
-  const words = [statement.keyword, ...statement.values];
-  const params: Record<string, string> = {};
-  for (let index = 0; index < words.length; index++) {
-    const word = words[index] ?? "";
-    const param = getOwn(ROUTE_PARAMS, word);
-    if (param !== undefined) params[param] = words[++index] ?? "";
-    else if (word === "no_track")
-      builder.addDifference(statement, "does not restore the route if it is deleted", "does");
-    else if (/^(default|[\da-f.:]+(\/\d+)?)$/i.test(word) && params.destination === undefined)
-      params.destination = word;
-    else {
-      const reason = `does not, because ocf:heartbeat:Route has no \`${word}\`: add it with ocf:quorate:notify`;
-      builder.addDifference(statement, "adds this route", reason);
-      return undefined;
-    }
-  }
-  if (params.destination === "default" || params.destination?.endsWith("/0"))
-    builder.addDifference(statement, "adds this route in front of an existing default route", "fails if one exists");
-  return params;
 }

@@ -5,6 +5,7 @@
  * become resources and rules (checks.ts, placement.ts), and notify scripts become resources (notifications.ts). Virtual
  * servers stay as they are (lvs.ts). Whatever would behave differently gets a note.
  */
+
 import type { Configuration, Values } from "../../core/cib/configuration.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
@@ -16,7 +17,7 @@ import type { Problem } from "../common/problem.js";
 import type { ImportSources } from "../common/source-comments.js";
 import { checkId, vipId } from "../setups/objects.js";
 import { DEFAULT_NAMES } from "../setups/options.js";
-import { addressMembers, routeMembers } from "./addresses.js";
+import { addressMembers } from "./addresses.js";
 import { type GroupMember, ImportBuilder } from "./builder.js";
 import { CheckResources } from "./checks.js";
 import { type FailoverUnit, findFailoverUnits } from "./failover-units.js";
@@ -25,6 +26,7 @@ import { addLvs, type ImportedFile, LVS_FILE, type NodeStatements, TAKEOVER_LVS_
 import { addMailAlert, addNotifiers } from "./notifications.js";
 import { Placement, type PlacementContext } from "./placement.js";
 import { addManagedProxy, trackedProxy } from "./programs.js";
+import { routeMembers } from "./routes.js";
 import { monitorOperation } from "./rules.js";
 import { RunningProxy } from "./running-proxy.js";
 import type { ReadScript } from "./script-analysis.js";

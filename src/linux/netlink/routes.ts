@@ -20,22 +20,24 @@ import type { Dump } from "./socket.js";
 export const MAIN_TABLE = 254;
 export const LOCAL_TABLE = 255;
 
-const RTM_NEWROUTE = 24;
-const RTM_DELROUTE = 25;
-const RTM_GETROUTE = 26;
+export const RTM_NEWROUTE = 24;
+export const RTM_DELROUTE = 25;
+export const RTM_GETROUTE = 26;
 const RTM_NEWRULE = 32;
 const RTM_DELRULE = 33;
 const RTM_GETRULE = 34;
 
 const HEADER_BYTES = 12;
-const RTA_DST = 1;
-const RTA_OIF = 4;
-const RTA_GATEWAY = 5;
-const RTA_PRIORITY = 6;
-const RTA_PREFSRC = 7;
-const RTA_MULTIPATH = 9;
-const RTA_TABLE = 15;
-const RTA_VIA = 18;
+export const RTA = {
+  destination: 1,
+  interface: 4,
+  gateway: 5,
+  priority: 6,
+  source: 7,
+  multipath: 9,
+  table: 15,
+  via: 18,
+} as const;
 const ROUTE_TYPES = { unicast: 1, local: 2 } as const;
 const RTPROT_KERNEL = 2;
 const RTPROT_BOOT = 3;
@@ -47,6 +49,7 @@ const FRA_SRC = 2;
 const FRA_IIFNAME = 3;
 const FRA_PRIORITY = 6;
 const FRA_TABLE = 15;
+const FRA_PROTOCOL = 21;
 const FRA_IP_PROTO = 22;
 const FR_ACT_TO_TBL = 1;
 
@@ -54,6 +57,7 @@ export interface Route {
   readonly table: number;
   readonly destination: string;
   readonly prefix: number;
+  readonly metric: number;
   readonly nextHops: readonly NextHop[];
   /** The route belongs to an address of its interface (`proto kernel`). */
   readonly isConnected: boolean;
@@ -81,24 +85,25 @@ export function routes(family: Family, type: keyof typeof ROUTE_TYPES): Dump<Rou
 export function routeTo(address: string): Dump<Route> {
   const header = Buffer.from([familyOf(address), hostPrefix(address), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
   // The acknowledgement ends the reply, as NLMSG_DONE ends a dump.
-  const request = message(RTM_GETROUTE, NLM_F_ACK, header, attribute(RTA_DST, addressBytes(address)));
+  const request = message(RTM_GETROUTE, NLM_F_ACK, header, attribute(RTA.destination, addressBytes(address)));
   return { request, decode: decodeRoute };
 }
 
-function decodeRoute(payload: Buffer): Route {
+export function decodeRoute(payload: Buffer): Route {
   const attributes = new Attributes(payload, HEADER_BYTES);
-  const destination = attributes.get(RTA_DST);
-  const multipath = attributes.get(RTA_MULTIPATH);
-  const source = attributes.get(RTA_PREFSRC);
+  const destination = attributes.get(RTA.destination);
+  const multipath = attributes.get(RTA.multipath);
+  const source = attributes.get(RTA.source);
   return {
     ...(source && { source: addressText(source) }),
-    table: attributes.get(RTA_TABLE)?.readUInt32LE() ?? payload.readUInt8(4),
+    table: attributes.get(RTA.table)?.readUInt32LE() ?? payload.readUInt8(4),
     destination: destination ? addressText(destination) : payload[0] === AF_INET ? "0.0.0.0" : "::",
     prefix: payload.readUInt8(1),
+    metric: attributes.get(RTA.priority)?.readUInt32LE() ?? 0,
     isConnected: payload.readUInt8(5) === RTPROT_KERNEL,
     nextHops: multipath
       ? decodeMultipath(multipath)
-      : [decodeNextHop(attributes.get(RTA_OIF)?.readUInt32LE() ?? 0, attributes)],
+      : [decodeNextHop(attributes.get(RTA.interface)?.readUInt32LE() ?? 0, attributes)],
   };
 }
 
@@ -114,7 +119,7 @@ function decodeMultipath(bytes: Buffer): NextHop[] {
 
 function decodeNextHop(index: number, attributes: Attributes): NextHop {
   // RTA_VIA begins with an address family, because an IPv4 route may have an IPv6 gateway.
-  const gateway = attributes.get(RTA_GATEWAY) ?? attributes.get(RTA_VIA)?.subarray(2);
+  const gateway = attributes.get(RTA.gateway) ?? attributes.get(RTA.via)?.subarray(2);
   return gateway ? { index, gateway: addressText(gateway) } : { index };
 }
 
@@ -138,10 +143,10 @@ export function removeLocalRoute(address: string, table: number, metric = 0): Me
 function localRoute(address: string, table: number, metric: number, protocol: number, scope: number): Buffer {
   return Buffer.concat([
     Buffer.from([familyOf(address), hostPrefix(address), 0, 0, 0, protocol, scope, ROUTE_TYPES.local, 0, 0, 0, 0]),
-    attribute(RTA_DST, addressBytes(address)),
-    attribute(RTA_OIF, uint32(LOOPBACK_INDEX)),
-    attribute(RTA_PRIORITY, uint32(metric)),
-    attribute(RTA_TABLE, uint32(table)),
+    attribute(RTA.destination, addressBytes(address)),
+    attribute(RTA.interface, uint32(LOOPBACK_INDEX)),
+    attribute(RTA.priority, uint32(metric)),
+    attribute(RTA.table, uint32(table)),
   ]);
 }
 
@@ -186,5 +191,33 @@ export const RULES: Dump<Rule> = {
     const attributes = new Attributes(payload, HEADER_BYTES);
     const [to, nic, table] = [FRA_DST, FRA_IIFNAME, FRA_TABLE].map((type) => attributes.get(type));
     return to && nic && table && { to: addressText(to), arrivingOn: decodeString(nic), table: table.readUInt32LE() };
+  },
+};
+
+/** A rule of any kind, with the number of the program that has added it. */
+export interface ListedRule {
+  readonly protocol: number;
+  readonly priority: number;
+  readonly table: number;
+  /** Networks with their prefix lengths. */
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+}
+
+export const ALL_RULES: Dump<ListedRule> = {
+  request: RULES.request,
+  decode: (payload) => {
+    const attributes = new Attributes(payload, HEADER_BYTES);
+    const network = (type: number, prefix: number) => {
+      const address = attributes.get(type);
+      return address && `${addressText(address)}/${prefix}`;
+    };
+    return {
+      protocol: attributes.get(FRA_PROTOCOL)?.readUInt8() ?? 0,
+      priority: attributes.get(FRA_PRIORITY)?.readUInt32LE() ?? 0,
+      table: attributes.get(FRA_TABLE)?.readUInt32LE() ?? 0,
+      from: network(FRA_SRC, payload.readUInt8(2)),
+      to: network(FRA_DST, payload.readUInt8(1)),
+    };
   },
 };

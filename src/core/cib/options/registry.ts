@@ -406,7 +406,7 @@ export const RESOURCE_META = [
     "requires",
     oneOf("nothing", "quorum", "fencing", "unfencing", "lease"),
     "",
-    "Precondition for starting the resource: nothing, quorum, fencing of lost nodes, unfencing of its own node, or expiry of the previous holder's address lease. Only ocf:quorate:vip and routed-vip implement a lease, and they default to it. ocf:quorate:haproxy, nginx, httpd, lvs, ping, check and notify default to quorum, and other agents to fencing.",
+    "Precondition for starting the resource: nothing, quorum, fencing of lost nodes, unfencing of its own node, or expiry of the previous holder's address lease. Only ocf:quorate:vip and routed-vip implement a lease, and they default to it. ocf:quorate:haproxy, nginx, httpd, lvs, ping, check, notify and route default to quorum, and other agents to fencing.",
   ),
   option(
     "allow-migrate",

@@ -45,7 +45,7 @@ vrrp_instance VI_1 {
   }
   virtual_routes {
     198.18.9.0/24 via 198.18.0.1
-    blackhole 198.18.8.0/24
+    198.18.8.0/24 dev eth0 mtu 1400
   }
   track_script {
     chk_http
@@ -117,9 +117,9 @@ describe("the imported configuration", () => {
   test("reports unsupported settings with an alternative", () => {
     assert.deepEqual(noteLines(example, "ineffective", "unknown"), []);
     assert.deepEqual(
-      noteLines(example, "unsupported").filter((line) => line.includes("blackhole")),
+      noteLines(example, "unsupported").filter((line) => line.includes("mtu")),
       [
-        "1/keepalived.conf:34:5: blackhole 198.18.8.0/24 (and 1 more): keepalived adds this route; Quorate does not, because ocf:heartbeat:Route has no `blackhole`: add it with ocf:quorate:notify",
+        "1/keepalived.conf:34:5: 198.18.8.0/24 dev eth0 mtu 1400 (and 1 more): keepalived adds this route; Quorate does not, because ocf:quorate:route has no `mtu`: add it with ocf:quorate:notify",
       ],
     );
   });

@@ -18,12 +18,13 @@ const INTERFACES: readonly Link[] = [
   { index: 5, name: "q-unplugged", state: "no-carrier" },
 ];
 
-const CONNECTED = { table: MAIN_TABLE, isConnected: true };
+const CONNECTED = { table: MAIN_TABLE, metric: 0, isConnected: true };
 const ROUTES: readonly Route[] = [
   { ...CONNECTED, destination: "198.18.0.0", prefix: 16, nextHops: [{ index: 3 }] },
   { ...CONNECTED, destination: "198.18.0.0", prefix: 24, nextHops: [{ index: 2 }] },
   {
     table: MAIN_TABLE,
+    metric: 0,
     isConnected: false,
     destination: "0.0.0.0",
     prefix: 0,
