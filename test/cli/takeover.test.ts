@@ -7,6 +7,7 @@ import { withMaintenance } from "../../src/core/change/imported-placement.js";
 import { listChecks } from "../../src/core/cib/health/checks.js";
 import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../src/core/model/score.js";
+import type { Holdings } from "../../src/core/protocol/holdings.js";
 import { ADDRESS, type Model } from "./support/takeover/model.js";
 import { AGENT, type PacemakerModel } from "./support/takeover/pacemaker.js";
 import {
@@ -252,7 +253,22 @@ test("the rollback of to-pacemaker retires the other nodes if Pacemaker has not 
   model.assertSound();
 });
 
+const hold = (fields: Partial<Holdings>) => (model: Model) => Object.assign(model.machine("lb2").holdings, fields);
+const HELD_ADDRESS = { address: ADDRESS, prefix: 24, nic: "eth0", text: `${ADDRESS}/24 dev vrrp.51` };
+const PLANNED_ROUTE = { text: "default via 198.18.0.1", isPresent: true };
+
 testRefusals(FROM_PROXY, [
+  [/lb2 holds the address other, which/, hold({ addresses: [{ ...HELD_ADDRESS, prefix: 32, text: "other" }] })],
+  [/lb2 holds the rule from all table 9, .*lost at the next boot/, hold({ rules: [{ text: "from all table 9" }] })],
+  [
+    /lb2 holds the route default, .*deleted with keepalived's virtual interface/,
+    hold({ unplannedRoutes: [{ text: "default", isOnVirtualInterface: true }] }),
+  ],
+  [/keepalived on lb2 has not written/, hold({ isListed: false })],
+  [
+    /no node has the route default via 198.18.0.1/,
+    (model) => Object.assign(model.machine("lb1").holdings, { planned: { r: { ...PLANNED_ROUTE, isPresent: false } } }),
+  ],
   [/the cluster is in maintenance/, pauseQuorate],
   [/lb2 is in maintenance/, setAttribute("maintenance", "lb2")],
   [/lb2 is in standby/, setAttribute("standby", "lb2")],
@@ -401,5 +417,44 @@ test("from-keepalived reports no success if the address has stopped after its la
     return undefined;
   };
   const { error = "" } = await model.run(FROM_PRIMARY.command, { inject });
-  assert.match(error, /does not run; the takeover is complete, and the cluster is in charge$/);
+  assert.match(
+    error,
+    /does not run: address-check fails on lb1 .*; the takeover is complete, and the cluster is in charge$/,
+  );
+});
+
+test("keepalived's interfaces are deleted after the addresses have started, and the standbys are compared", async () => {
+  const model = await FROM_PROXY.prepare(PAIR);
+  hold({ addresses: [HELD_ADDRESS], interfaces: ["vrrp.51"] })(model);
+  const { error, output, calls } = await model.run(FROM_PROXY.command);
+  assert.equal(error, undefined);
+  assert.match(output, /Delete vrrp.51, once the addresses have been announced/);
+  const steps =
+    /^(retire keepalived on lb2|replace-configuration|clear-keepalived .*vrrp.51.* on lb2|compare-standbys)$/;
+  const order = calls.filter((call) => steps.test(call)).map((call) => call.split(" ")[0]);
+  assert.match(order.join(" "), /retire replace-configuration clear-keepalived .*compare-standbys$/);
+});
+
+for (const [message, after] of [
+  [/lb2 has lost its own route default via 198.18.0.9/, { ownRoutes: [] }],
+  [
+    /lb2 has lost the route default via 198.18.0.1/,
+    { planned: { "VI_1-route": { ...PLANNED_ROUTE, isPresent: false } } },
+  ],
+] as const)
+  test(`a loss leads to the way back: ${message.source}`, async () => {
+    const model = await FROM_PRIMARY.prepare(PAIR);
+    editFile("track_script", "virtual_routes {\ndefault via 198.18.0.1\n}\ntrack_script")(model);
+    hold({ planned: { "VI_1-route": PLANNED_ROUTE }, ownRoutes: ["default via 198.18.0.9"] })(model);
+    const inject = (call: string) => void (call.startsWith("clear-keepalived") && hold(after)(model));
+    const { error = "" } = await model.run(FROM_PRIMARY.command, { inject });
+    assert.match(error, message);
+    assert.deepEqual(model.inCharge(), ["keepalived"]);
+  });
+
+test("a takeover that no node can serve names the failing check", async () => {
+  const model = await FROM_PRIMARY.prepare(PAIR);
+  Object.assign(model, { primary: "none" });
+  const { error = "" } = await model.run(FROM_PRIMARY.command);
+  assert.match(error, /would not run \S+ on any node: \S+ fails on lb1 \(exit code\), \S+ fails on lb2/);
 });

@@ -35,8 +35,16 @@ export const HOST_QUERIES = [
   "survey-servers",
   "try-driver",
   "try-fence-agent",
+  "inspect-keepalived",
 ] as const;
-export const HOST_CHANGES = ["retire", "restore", "announce", "take-address", "accept-listener"] as const;
+export const HOST_CHANGES = [
+  "retire",
+  "restore",
+  "announce",
+  "take-address",
+  "accept-listener",
+  "clear-keepalived",
+] as const;
 
 /**
  * | Task              | Subject                   | Result                                                       |
@@ -59,6 +67,8 @@ export const HOST_CHANGES = ["retire", "restore", "announce", "take-address", "a
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |
  * | `take-address`    | The id of a `provider-vip`| Lets its holder take it once from an outside server          |
  * | `accept-listener` | `PORT UID`                | Records that listener as the service behind the port's checks|
+ *
+ * `inspect-keepalived` takes a `HoldingsQuery`, and returns `Holdings`. `clear-keepalived` takes `Leftovers`.
  */
 type HostTaskName = (typeof HOST_QUERIES)[number] | (typeof HOST_CHANGES)[number];
 

@@ -38,6 +38,7 @@ import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
 import { tryPorts } from "../address-probe/attempts.js";
 import { userName } from "../system/accounts.js";
+import { clearKeepalived, inspectKeepalived, silenceVirtualInterfaces } from "./keepalived-holdings.js";
 import {
   type Directories,
   findOwnUnit,
@@ -135,7 +136,12 @@ async function execute(
       const [port = Number.NaN, uid = Number.NaN] = subject.split(" ").map(Number);
       return executor.acceptListener(port, uid);
     }
+    case "inspect-keepalived":
+      return inspectKeepalived(JSON.parse(subject), findUnmanaged("keepalived", directories)[0]);
+    case "clear-keepalived":
+      return clearKeepalived(JSON.parse(subject), directories);
     case "retire":
+      if (subject === "keepalived") silenceVirtualInterfaces();
       return retire(parseProgram(subject), directories);
     case "restore":
       if (secrets) await storePacemakerSecrets(secrets);

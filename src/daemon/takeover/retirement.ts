@@ -27,8 +27,8 @@ import { unitOf } from "../../linux/programs.js";
 import type { AgentDirectories } from "../executor/ocf-environment.js";
 import { replaceFile } from "../store/durable-file.js";
 
-/** `persistent` keeps the records of retired programs across reboots. `watch` has the pids of running resources. */
-export type Directories = Pick<AgentDirectories, "persistent" | "watch">;
+/** `persistent` keeps the records of retired programs across reboots. `watch` has the pids of running resources, and `temporary` their state files. */
+export type Directories = Pick<AgentDirectories, "persistent" | "watch" | "temporary">;
 
 /** How a program ran. */
 interface Retirement {

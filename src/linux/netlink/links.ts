@@ -1,6 +1,6 @@
 /** Network interfaces (rtnetlink(7), struct ifinfomsg). */
 import { systemCall } from "../libc.js";
-import { Attributes, attribute, decodeString, message, NLM_F_DUMP, uint32 } from "./message.js";
+import { Attributes, attribute, decodeString, type Message, message, NLM_F_DUMP, uint32 } from "./message.js";
 import type { Dump } from "./socket.js";
 
 export const RTM_NEWLINK = 16;
@@ -74,6 +74,11 @@ function decodeLink(payload: Buffer): Link | undefined {
   if (!address || !broadcast || (flags & (IFF_LOOPBACK | IFF_NOARP)) !== 0) return link;
   const type = payload.readUInt16LE(2);
   return { ...link, hardware: { type, address: Buffer.from(address), broadcast: Buffer.from(broadcast) } };
+}
+
+/** Deletes a virtual interface, with its addresses and routes. Fails with ENODEV if it no longer exists. */
+export function removeLink(index: number): Message {
+  return message(RTM_DELLINK, 0, Buffer.concat([uint32(0), uint32(index), Buffer.alloc(8)]));
 }
 
 const nameToIndex = systemCall<[name: string]>("uint if_nametoindex(const char *)");

@@ -21,7 +21,7 @@ import type { Rule } from "./nftables-rules.js";
 import type { Dump, Query } from "./socket.js";
 
 /** NFPROTO_* (linux/netfilter.h) */
-const FAMILIES = { inet: 1, arp: 3, netdev: 5 } as const;
+const FAMILIES = { inet: 1, ip: 2, arp: 3, netdev: 5, ip6: 10 } as const;
 const NFNL_SUBSYS_NFTABLES = 10;
 const NFNL_MSG_BATCH_BEGIN = 16;
 const NFNL_MSG_BATCH_END = 17;

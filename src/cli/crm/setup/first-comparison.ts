@@ -1,8 +1,10 @@
 /** Compares the standbys of a set-up with its holder, while the administrator is still there to repair them. */
+import { includesAny } from "../../../core/change/watch.js";
+import type { Resource } from "../../../core/cib/configuration.js";
 import { at } from "../../../core/model/collections.js";
 import { sortedNames } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { ServiceAssessment } from "../../../core/services/assessment.js";
+import { assessServices, type ServiceAssessment } from "../../../core/services/assessment.js";
 import { comparedServices } from "../../../core/services/standbys.js";
 import { describeProblem } from "../../../status/health/problem.js";
 import {
@@ -16,6 +18,7 @@ import {
 import { buildStatusModel } from "../../../status/model.js";
 import { refreshComparisons } from "../../operations/readiness.js";
 import type { Session } from "../../operations/session.js";
+import { idsIn } from "./steps.js";
 
 /** Returns sentences about the standbys that match the holder, and warns about the others. */
 export async function compareStandbys(
@@ -35,6 +38,17 @@ export async function compareStandbys(
   if (doubt) session.warn(describeArpDoubt(doubt));
   const matching = comparisons.filter(({ differences }) => differences.length === 0);
   return [...Map.groupBy(matching, ({ holder, compared }) => `${holder} ${compared}`).values()].map(describeMatch);
+}
+
+/** Like `compareStandbys`, for the services that a takeover has made of the resources. */
+export function compareTakenOver(session: Session, state: ClusterState, resources: readonly Resource[]) {
+  const ids = idsIn(resources);
+  const services = assessServices(state, buildStatusModel(state, Date.now()).view, { maxSize: 0 });
+  return compareStandbys(
+    session,
+    state,
+    services.filter((service) => includesAny(service, ids)),
+  );
 }
 
 /** Returns one line for comparisons that have the same holder and aspects. */

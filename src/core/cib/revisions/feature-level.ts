@@ -48,6 +48,18 @@ export const FEATURES: readonly Feature[] = [
     path: ["request", "change-host", "task"],
     except: /^(?!accept-listener$)/,
   },
+  {
+    level: 5,
+    name: "the agent ocf:quorate:route",
+    path: ["configuration", "**", "agent", "type"],
+    except: /^(?!route$)/,
+  },
+  {
+    level: 5,
+    name: "a takeover from keepalived",
+    path: ["request", "*", "task"],
+    except: /^(?!(inspect|clear)-keepalived$)/,
+  },
 ];
 
 /** Returns the level of a build that has these features. */

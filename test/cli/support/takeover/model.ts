@@ -14,6 +14,7 @@ import { initialConfiguration } from "../../../../src/core/joining/initial-confi
 import { OcfRc } from "../../../../src/core/model/ocf.js";
 import { plannedActivity } from "../../../../src/core/protocol/activity.js";
 import type { Request, RequestOf } from "../../../../src/core/protocol/client-api.js";
+import type { Holdings } from "../../../../src/core/protocol/holdings.js";
 import {
   HOST_PROGRAMS,
   type HostReport,
@@ -27,6 +28,11 @@ export const ADDRESS = "198.18.0.100";
 /** Every sleep takes this long, so that a timeout needs only a few polls. */
 const SLEEP_MS = 25_000;
 
+const NO_HOLDINGS: Holdings = {
+  ...{ isListed: true, addresses: [], unplannedRoutes: [], rules: [] },
+  ...{ interfaces: [], planned: {}, ownRoutes: [] },
+};
+
 export type Command = (call: Invocation, surroundings: Surroundings) => Promise<number>;
 
 export interface Machine {
@@ -38,6 +44,7 @@ export interface Machine {
   readonly active: Set<string>;
   /** Replaces parts of the machine's report, and of the reports of its programs. */
   report: Partial<HostReport>;
+  holdings: Partial<Holdings>;
   readonly programReports: Record<string, Partial<ProgramReport>>;
 }
 
@@ -79,6 +86,7 @@ export abstract class Model {
       programs: new Map(programs.map((program) => [program, "running"])),
       active: new Set(),
       report: {},
+      holdings: {},
       programReports: {},
     }));
     this.quorate = new Manager(nodes, (action) => this.runAgent(action));
@@ -214,6 +222,8 @@ export abstract class Model {
           const kept = Object.entries(attributes).filter(([name]) => !request.remove.includes(name));
           return { attributes: { ...Object.fromEntries(kept), ...request.set } };
         });
+      case "compare-standbys":
+        return undefined;
       case "inspect-host":
       case "change-host":
         return this.runHostTask(request);
@@ -227,6 +237,7 @@ export abstract class Model {
     if (!machine.isOnline) throw commandFailed("the node does not answer");
     if (task === "report") return describeMachine(machine);
     if (task === "read-files") return [{ file: subject, text: this.file }];
+    if (task === "inspect-keepalived") return { ...NO_HOLDINGS, ...machine.holdings };
     if (task === "find-duplicates") return this.duplicates;
     const state = machine.programs.get(subject);
     if (task === "retire" && !state) throw commandFailed(`${subject} is not running`);

@@ -30,6 +30,7 @@ import {
 } from "../hosts.js";
 import { addressesIn, completeAll, idsIn, runningNodes, Steps, section } from "../steps.js";
 import { THIS_MACHINE } from "../surroundings.js";
+import { clearLeftovers, inspectHoldings } from "./holdings.js";
 import { importFromHosts } from "./hosts.js";
 import { holdersOf, type Place, placesIn } from "./plan.js";
 
@@ -225,17 +226,20 @@ async function resume(steps: Steps, before: readonly Host[]): Promise<string> {
   const hasServices = resources.flatMap(primitivesOf).some(({ agent }) => agent.type !== "check");
   if (!hasServices || !before.filter(usesKeepalived).every(isRetired))
     throw commandFailed("the cluster had not taken over completely, so it cannot resume");
+  const units = resources.filter(({ kind }) => kind !== "clone");
+  const online = nodesOf(before.filter(isRetired)).filter((node) => !offline.includes(node));
+  const holdings = await inspectHoldings(steps.session, state, { ...state.revision, units }, online);
   for (const program of HOST_PROGRAMS) {
     const hosts = before.filter(({ node, programs }) => programs[program].retiredCommand && !offline.includes(node));
     await steps.changeHosts(nodesOf(hosts), "retire", program);
   }
   // keepalived may have left addresses behind, which only a probe finds.
-  for (const { id } of resources.filter(({ kind }) => kind !== "clone"))
-    await steps.request({ kind: "refresh", resource: id });
+  for (const { id } of units) await steps.request({ kind: "refresh", resource: id });
   // A node that was lost meanwhile may return with keepalived and the proxy running.
   const lost = nodesOf(before).filter((node) => offline.includes(node));
   await steps.restrict({ kind: "ban", resources: resources.map(({ id }) => id), nodes: lost });
   await steps.settle();
+  await clearLeftovers(steps, holdings);
   for (const node of lost)
     steps.session.warn(
       `${node} is offline, and stays banned because it may start keepalived; when it is back, run: ${FORCED_RETURN}`,

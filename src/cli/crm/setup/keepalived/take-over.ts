@@ -28,6 +28,7 @@ import type { Session } from "../../../operations/session.js";
 import type { Invocation } from "../../command.js";
 import { distributeImportedFiles, registerImportedFiles } from "../../configure/imported-files.js";
 import { manageCommand } from "../../file/inputs.js";
+import { compareTakenOver } from "../first-comparison.js";
 import {
   describeRestores,
   type Host,
@@ -41,6 +42,14 @@ import { describeMode } from "../mode.js";
 import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "../steps.js";
 import { THIS_MACHINE } from "../surroundings.js";
 import { FORCED_RETURN, giveBack } from "./give-back.js";
+import {
+  clearLeftovers,
+  describeClearing,
+  describeLostRoute,
+  inspectHoldings,
+  type NodeHoldings,
+  requirePlanned,
+} from "./holdings.js";
 import { findDuplicates } from "./hosts.js";
 import { holdersOf, type ProxyTakeover, placesIn, planTakeover, type Takeover, withTakeover } from "./plan.js";
 
@@ -53,11 +62,8 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
   const state = await session.state();
   refuseMaintenance(state);
   const takeover = await planTakeover(session, state, await inspectHosts(session, state), options.proxy);
-  if (takeover.proxy)
-    refuseStandby(
-      state,
-      takeover.hosts.map(({ node }) => node),
-    );
+  const nodes = takeover.hosts.map(({ node }) => node);
+  if (takeover.proxy) refuseStandby(state, nodes);
   const { configuration: current, version: base } = state.revision;
   const configuration = withTakeover(current, takeover);
   const issues = await requireValid(state, configuration, !session.options.force);
@@ -67,11 +73,14 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
   for (const { kind, text } of formatImportNotes(takeover.imported.notes))
     if (kind === "unneeded") session.info(text);
     else session.warn(text);
+  const { units } = takeover;
+  const holdings = await inspectHoldings(session, state, { configuration, units }, nodes);
+  requirePlanned(session, holdings, units.length > 0);
   for (const issue of issues) session.warn(problemText(issue));
   session.print([
     ...section(`Mode: ${mode.name}`, [...mode.explanation, ...(vips.length > 0 ? describeExemptions(takeover) : [])]),
     ...(session.options.dryRun ? [] : describeChanges(current, configuration, session.options)),
-    ...section("Steps:", describeSteps(takeover)),
+    ...section("Steps:", describeSteps(takeover, holdings)),
     ...section("Commands that the nodes will run:", [
       ...describeCommands(takeover.additions, takeover.imported.files),
       ...takeover.hosts.flatMap((host) => describeRestores([host], programsToRetire(takeover, host))),
@@ -91,11 +100,12 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
       // keepalived's unit still runs, and is no competitor.
       await distributeImportedFiles(call, files, { conf: TAKEOVER_LVS_FILE, unit: "none" });
       await takeOverAddresses(steps, takeover);
+      await clearLeftovers(steps, holdings);
       await registerImportedFiles(call, files);
       const earliestEnd = session.clock.now() + ELECTION_MS;
       if (takeover.proxy) await takeOverProxy(steps, takeover, takeover.proxy);
       await session.clock.sleep(Math.max(0, earliestEnd - session.clock.now()));
-      await requireComplete(steps, takeover);
+      await requireComplete(steps, takeover, holdings);
     },
     backward: async () => {
       await giveBack(steps, placesIn(takeover.units));
@@ -104,7 +114,8 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
     finish: async () => {
       // A check may have failed since the last step.
       const served = await steps.waitFor((each) => describeStopped(each, takeover.units));
-      reportResult(session, served, takeover, mode.advice);
+      const compared = await compareTakenOver(session, served, takeover.additions.resources);
+      reportResult(session, served, takeover, compared, mode.advice);
     },
     unfinished: "the takeover is complete, and the cluster is in charge",
     repair: FORCED_RETURN,
@@ -123,7 +134,10 @@ function describeExemptions({ units }: Takeover): string[] {
   ];
 }
 
-function describeSteps({ hosts, units, proxy, additions, imported }: Takeover): string[] {
+function describeSteps(
+  { hosts, units, proxy, additions, imported }: Takeover,
+  holdings: readonly NodeHoldings[],
+): string[] {
   const held = placesIn(units).map((place) => `${place.address} on ${holdersOf(hosts, place)}`);
   return [
     ...imported.files.map(({ path }) => `Write the virtual servers to ${path} on all nodes, and check that file.`),
@@ -131,6 +145,7 @@ function describeSteps({ hosts, units, proxy, additions, imported }: Takeover): 
     `Disable keepalived on ${hosts.map(({ node }) => node).join(", ")}, and kill it, so that it leaves its addresses in place.`,
     ...imported.files.map(({ resource }) => `Start ${resource}, which takes over the kernel's IPVS table.`),
     ...(held.length > 0 ? [`Adopt ${held.join(", ")}.`] : []),
+    ...describeClearing(holdings),
     ...(usingAgent(additions.resources, "notify").length > 0
       ? ["Run the notify scripts as at a start of keepalived: BACKUP on every node, and then MASTER on the holder."]
       : []),
@@ -159,11 +174,9 @@ async function checkHosts(session: Session, state: ClusterState, takeover: Takeo
   const { proxy, units } = takeover;
   const configuration = withTakeover(state.revision.configuration, takeover);
   const after = withConfiguration(state, configuration);
-  const addresses = units
-    .flatMap(primitivesOf)
-    .filter(({ agent }) => agent.provider === "quorate" && isAddressAgent(agent));
+  const network = units.flatMap(primitivesOf).filter(({ agent }) => isAddressAgent(agent) || agent.type === "route");
   const trials = planTrials(state, after, Date.now()).trials.flatMap((trial): Trial[] => {
-    if (addresses.some(({ id }) => id === trial.resource)) return [{ ...trial, proposal: { isStrict: true } }];
+    if (network.some(({ id }) => id === trial.resource)) return [{ ...trial, proposal: { isStrict: true } }];
     if (trial.resource !== proxy?.clone.child.id) return [];
     // Even a preview tries the proxy, because root already runs this program with this file.
     const replaces = proxy.restarted.includes(trial.node) ? proxy.program : undefined;
@@ -206,7 +219,8 @@ async function takeOverAddresses(steps: Steps, takeover: Takeover): Promise<void
       forecast({ ...state, revision: { ...state.revision, configuration } }, [], Date.now()).view,
     );
     const stopped = units.flatMap(primitivesOf).find(({ id }) => !placed.get(id)?.active.length);
-    return stopped && `the cluster would not run ${stopped.id} on any node: a check fails, or the nodes are in standby`;
+    const cause = describeFailingChecks(state, checks) || "the nodes are in standby";
+    return stopped && `the cluster would not run ${stopped.id} on any node: ${cause}`;
   });
 
   steps.session.info(`stopping keepalived on ${nodes.join(", ")}`);
@@ -267,7 +281,7 @@ async function takeOverProxy(steps: Steps, takeover: Takeover, proxy: ProxyTakeo
   await steps.configure((current) => withTakeover(current, takeover));
 }
 
-async function requireComplete(steps: Steps, takeover: Takeover): Promise<void> {
+async function requireComplete(steps: Steps, takeover: Takeover, holdings: readonly NodeHoldings[]): Promise<void> {
   const { units, proxy } = takeover;
   await steps.settle(async (state) => {
     const hosts = await inspectHosts(steps.session, state);
@@ -276,7 +290,8 @@ async function requireComplete(steps: Steps, takeover: Takeover): Promise<void> 
       if (host) throw new CommandError(ExitCode.error, `something has started ${program} on ${host.node} again`);
     }
     const address = placesIn(units).find((each) => holdersOf(hosts, each).length !== 1)?.address;
-    return describeStopped(state, units) ?? (address && `${address} is not on exactly one node`);
+    const unserved = describeStopped(state, units) ?? (address && `${address} is not on exactly one node`);
+    return unserved ?? describeLostRoute(steps.session, state, units, holdings);
   });
   for (const { node } of takeover.hosts) {
     const [address] = await findDuplicates(steps.session, node, addressesIn(units));
@@ -290,7 +305,19 @@ async function requireComplete(steps: Steps, takeover: Takeover): Promise<void> 
 
 function describeStopped(state: ClusterState, resources: readonly Resource[]): string | undefined {
   const stopped = resources.find((resource) => !isHealthy(state, resource));
-  return stopped && `${stopped.id} does not run`;
+  const cause = stopped && describeFailingChecks(state, state.revision.configuration.resources);
+  return stopped && `${stopped.id} does not run${cause ? `: ${cause}` : ""}`;
+}
+
+/** Returns "" if none of the checks among the resources fails. */
+function describeFailingChecks({ status }: ClusterState, resources: readonly Resource[]): string {
+  const failures = resources.flatMap(primitivesOf).flatMap(({ id }) =>
+    Object.entries(status.nodes).flatMap(([node, { conditions }]) => {
+      const { state, reason, output } = conditions?.checks[id] ?? {};
+      return state === "failing" ? `${id} fails on ${node} (${[reason, output].filter(Boolean).join(": ")})` : [];
+    }),
+  );
+  return failures.join(", ");
 }
 
 function usingAgent(resources: readonly Resource[], type: string): Resource[] {
@@ -301,6 +328,7 @@ function reportResult(
   session: Session,
   state: ClusterState,
   { units, proxy, additions }: Takeover,
+  compared: readonly string[],
   advice: readonly string[],
 ) {
   const model = buildStatusModel(state, Date.now());
@@ -308,6 +336,7 @@ function reportResult(
   session.print([
     ...units.map((unit) => `${runningNodes(state, unit.id)} serves ${addressesIn([unit]).join(", ") || unit.id}.`),
     ...(proxy ? [`${proxy.program} runs on ${runningNodes(state, proxy.clone.id).join(", ")}.`] : []),
+    ...compared,
     "",
     ...section("Next steps:", [
       ...additions.resources.flatMap(primitivesOf).flatMap(({ id }) => suggestPrimaryCheck(model, id) ?? []),

@@ -8,6 +8,7 @@ import { commandFailed } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { formatChanges } from "../../../operations/change-lines.js";
 import type { Invocation } from "../../command.js";
+import { compareTakenOver } from "../first-comparison.js";
 import { describeRestores, offlineNodes } from "../hosts.js";
 import { idsIn, Steps, section } from "../steps.js";
 import { THIS_MACHINE } from "../surroundings.js";
@@ -89,7 +90,9 @@ export async function takeOver(
         "Test the fence devices: crm fence test NODE",
         `Go back: ${RETURN_COMMAND}`,
       ]);
-      session.print([...describeResult("Quorate", await session.state()), "", ...next.slice(0, -1)]);
+      const result = await session.state();
+      const compared = await compareTakenOver(session, result, result.revision.configuration.resources);
+      session.print([...describeResult("Quorate", result), ...compared, "", ...next.slice(0, -1)]);
     },
     unfinished: `the takeover is complete, and ${inCharge("Quorate")}`,
     repair: RETURN_COMMAND,
