@@ -14,7 +14,7 @@ import type { ImportBuilder } from "./builder.js";
 import { noteCommandDifferences } from "./commands.js";
 import { monitorOperation } from "./rules.js";
 import { type ReadScript, shellCommand } from "./script-analysis.js";
-import { type Check, lastStatement } from "./settings.js";
+import { type Check, DEFAULT_SCRIPT_USER, DEFAULT_SCRIPT_USERS, lastStatement } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 const CHECK_AGENT = { class: "ocf", provider: "quorate", type: "check" } as const;
@@ -78,7 +78,7 @@ export class CheckResources {
     params: Values,
   ): CheckClone {
     const attribute = this.builder.uniqueId(name);
-    const seconds = Math.ceil(Number(params.command_timeout ?? 0)) + AGENT_OVERHEAD_SECONDS;
+    const seconds = Number(params.command_timeout ?? 0) + AGENT_OVERHEAD_SECONDS;
     const options = seconds > DEFAULT_TIMEOUT_SECONDS ? { timeout: `${seconds}s` } : undefined;
     const child: Primitive = {
       kind: "primitive",
@@ -101,6 +101,10 @@ export class CheckResources {
       const message = "if another user can replace the program, keepalived ignores the check, and Quorate fails it";
       this.builder.addNote("unneeded", probe.from, message);
     }
+    if (isSecure && check.user === DEFAULT_SCRIPT_USERS) {
+      const message = `assuming that the user ${DEFAULT_SCRIPT_USER} exists: with enable_script_security, keepalived otherwise ignores the check, and Quorate runs it as root`;
+      this.builder.addNote("assumed", probe.from, message);
+    }
     if (probe.kind === "program") {
       const message = "assuming that root or a system account runs the program: other users' processes do not count";
       this.builder.addNote("assumed", probe.from, message);
@@ -117,15 +121,6 @@ export class CheckResources {
       const subject = isPlainProcess(check) ? "unlike Quorate, keepalived" : "this check";
       this.builder.addNote("assumed", probe.from, `${subject} will find no process, because ${reason}: shorten it`);
     }
-    for (const keyword of probe.kind === "command" ? ["interval", "timeout"] : []) {
-      const statement = lastStatement(from.block ?? [], keyword);
-      if (statement && Number(statement.values[0]) % 1 > 0)
-        this.builder.addDifference(
-          statement,
-          "2.2.7 rounds this down to whole seconds, at least 1",
-          "uses the fraction",
-        );
-    }
   }
 }
 
@@ -135,8 +130,8 @@ function checkParams(check: Check): Values {
     ...checkSubject(check),
     rise: rise > 1 ? String(rise) : undefined,
     fall: fall > 1 ? String(fall) : undefined,
-    // Without `timeout`, keepalived terminates a script after its interval, which is at least a second.
-    command_timeout: probe.kind === "command" ? (timeout ?? String(Math.max(1, Number(interval)))) : undefined,
+    // Without `timeout`, keepalived terminates a script after its interval.
+    command_timeout: probe.kind === "command" ? (timeout ?? interval) : undefined,
     // keepalived itself tracks processes, as root. Only root may read the executables of other users' processes.
     user: probe.kind === "program" && !isPlainProcess(check) ? "root" : user,
     secure: isSecure ? "true" : undefined,
@@ -192,7 +187,7 @@ function processCommand(words: readonly string[], block: readonly Statement[]): 
     ? `-f ${shellQuote(`^${pattern}${end}`)}`
     : `-x ${shellQuote(pattern)}`;
   const [min, max] = ["quorum", "quorum_max"].map(
-    (keyword) => /^\d+$/.exec(lastStatement(block, keyword)?.values[0] ?? "")?.[0],
+    (keyword) => /^\d+/.exec(lastStatement(block, keyword)?.values[0] ?? "")?.[0],
   );
   const isGenuine = "[ ! -u /proc/$p/exe ] && [ -e /proc/$p/exe ]";
   const count = `n=0; for p in $(pgrep -U $(seq -s, 0 999) ${selection}); do ${isGenuine} && n=$((n+1)); done`;

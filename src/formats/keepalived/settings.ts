@@ -1,14 +1,15 @@
 /**
  * Extracts one node's instances, sync groups and checks from keepalived.conf statements. Each setting keeps the
- * statement that it comes from. A missing value gets keepalived's default, and so does an invalid one, with a note.
+ * statement that it comes from. A mistake has the effect that it has in keepalived 2.2.7, and gets a note.
+ * test/lab/migration/keepalived-reading.test.ts compares the two.
  */
-import { parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
 import { quoted } from "../common/problem.js";
 import type { Statement } from "./statements.js";
+import { ValueReader } from "./values.js";
 
 export interface NodeSettings {
   readonly node: NodeName;
@@ -59,6 +60,8 @@ export interface NotifyScript {
   readonly event: string;
   readonly command: string;
   readonly user: string;
+  /** `enable_script_security` */
+  readonly isSecure: boolean;
   readonly from: Statement;
 }
 
@@ -99,7 +102,7 @@ export interface Check {
   readonly user?: string;
   /** `enable_script_security` */
   readonly isSecure?: boolean;
-  /** `interval` and `timeout` are in seconds, as written in the file. They may have a fraction. */
+  /** `interval` and `timeout` are in whole seconds. */
   readonly interval: string;
   readonly intervalFrom?: Statement;
   readonly timeout?: string;
@@ -118,9 +121,13 @@ interface MailSettings {
   readonly alert?: Statement;
 }
 
-const DEFAULT_SCRIPT_USERS = "keepalived_script root";
+export const DEFAULT_SCRIPT_USER = "keepalived_script";
+export const DEFAULT_SCRIPT_USERS = `${DEFAULT_SCRIPT_USER} root`;
 /** The priority of the address owner (RFC 5798), which always preempts and ignores weights. */
 export const OWNER_PRIORITY = 255;
+
+const MAX_TRACKED_WEIGHT = 254;
+const MAX_NUMBER = 1_000_000;
 
 export function readSettings(
   statements: readonly Statement[],
@@ -133,31 +140,44 @@ export function readSettings(
 class SettingsReader {
   private readonly checks: readonly Check[];
   private readonly globalDefs: readonly Statement[];
+  private readonly values: ValueReader;
+  private readonly isSecure: boolean;
 
   constructor(
     private readonly statements: readonly Statement[],
     private readonly onNote: (note: ImportNote) => void,
   ) {
+    this.values = new ValueReader((kind, from, message) => this.addNote(kind, from, message));
     this.globalDefs = this.findAll("global_defs").flatMap(({ block = [] }) => block);
+    this.isSecure = lastStatement(this.globalDefs, "enable_script_security") !== undefined;
+    const readChecks = (definition: string, keyword: string, kind: "command" | "program") =>
+      this.withoutRepeats(
+        this.findAll(definition).flatMap((from) => this.readCheck(from, keyword, kind)),
+        ({ name }) => name,
+      );
     this.checks = [
-      ...this.findAll("vrrp_script").flatMap((statement) => this.readCheck(statement, "script", "command")),
-      ...this.findAll("vrrp_track_process").flatMap((statement) => this.readCheck(statement, "process", "program")),
+      ...readChecks("vrrp_script", "script", "command"),
+      ...readChecks("vrrp_track_process", "process", "program"),
     ];
   }
 
   read(node: NodeName): NodeSettings {
     const { globalDefs } = this;
     const alert = lastStatement(globalDefs, "smtp_alert_vrrp") ?? lastStatement(globalDefs, "smtp_alert");
-    const blocks = this.findAll("vrrp_instance").flatMap(({ block = [] }) => block);
-    const sourceAddress = lastStatement(blocks, "unicast_src_ip") ?? lastStatement(blocks, "mcast_src_ip");
+    const instances = this.findNamed("vrrp_instance").map((statement) => this.readInstance(statement));
+    const blocks = instances.flatMap(({ from: { block = [] } }) => block);
+    const source = lastStatement(blocks, "unicast_src_ip") ?? lastStatement(blocks, "mcast_src_ip");
     return {
       node,
-      ...defined({ address: sourceAddress?.values.map(withoutSuffix)[0] }),
-      peers: listItems(blocks, "unicast_peer").map((peer) => ({ ...peer, keyword: withoutSuffix(peer.keyword) })),
-      instances: this.findAll("vrrp_instance").map((statement) => this.readInstance(statement)),
-      groups: this.findAll("vrrp_sync_group").map((statement) => this.readGroup(statement)),
+      ...defined({ address: source && this.values.host(source, source.values[0] ?? "") }),
+      peers: this.listItems(blocks, "unicast_peer").flatMap((peer) => {
+        const keyword = this.values.host(peer, peer.keyword);
+        return keyword === undefined ? [] : [{ ...peer, keyword }];
+      }),
+      instances,
+      groups: this.readGroups(instances.map(({ name }) => name)),
       mail: {
-        to: lastStatement(globalDefs, "notification_email")?.block ?? [],
+        to: this.listItems(globalDefs, "notification_email").flatMap(eachWord),
         ...defined({
           sender: lastStatement(globalDefs, "notification_email_from")?.values[0],
           server: lastStatement(globalDefs, "smtp_server")?.values.join(":"),
@@ -165,6 +185,30 @@ class SettingsReader {
         }),
       },
     };
+  }
+
+  /** Returns the instances or sync groups that keepalived accepts. */
+  private findNamed(keyword: string): readonly Statement[] {
+    const named = this.findAll(keyword).flatMap((from) => {
+      if (from.values.length === 1) return [{ from }];
+      this.addNote("unknown", from, "ignored, as in keepalived: the name must be one word");
+      return [];
+    });
+    return this.withoutRepeats(named, ({ from }) => from.values[0]).map(({ from }) => from);
+  }
+
+  /** Keeps the first of the items that have the same name. */
+  private withoutRepeats<T extends { from: Statement }>(items: readonly T[], nameOf: (item: T) => unknown): T[] {
+    return [...Map.groupBy(items, nameOf).values()].flatMap(([first, ...repeats]) => {
+      for (const { from } of repeats)
+        this.addNote("ineffective", from, "ignored, as in keepalived: an earlier entry has the same name");
+      return first ?? [];
+    });
+  }
+
+  private listItems(block: readonly Statement[], keyword: string): readonly Statement[] {
+    for (const list of block) if (list.keyword === keyword) this.values.noteSurplus(list, 0);
+    return listItems(block, keyword);
   }
 
   private findAll(keyword: string): readonly Statement[] {
@@ -175,22 +219,28 @@ class SettingsReader {
 
   private readInstance(from: Statement): Instance {
     const { block = [] } = from;
-    const priorityFrom = lastStatement(block, "priority");
-    const state = lastStatement(block, "state")?.values[0]?.toUpperCase();
+    const { values } = this;
+    const priorityFrom = values.last(block, "priority");
+    const state = this.readState(block);
+    const givenPriority = priorityFrom && (values.strictInteger(priorityFrom, 1, 255, "using 100") ?? 100);
     // keepalived 2.2.7 makes a MASTER without a priority the address owner.
-    const priority = this.readNumber(priorityFrom, state === "MASTER" && !priorityFrom ? OWNER_PRIORITY : 100, 1, 255);
-    const nicFrom = lastStatement(block, "interface");
-    const dontTrackPrimary = lastStatement(block, "dont_track_primary");
-    const routerId = lastStatement(block, "virtual_router_id")?.values[0];
+    const priority = givenPriority ?? (state === "MASTER" ? OWNER_PRIORITY : 100);
+    const nicFrom = values.last(block, "interface");
+    const dontTrackPrimary = values.last(block, "dont_track_primary", 0);
+    const routerId = block
+      .filter(({ keyword }) => keyword === "virtual_router_id")
+      .flatMap((statement) => values.strictInteger(statement, 1, 255, "ignored") ?? [])
+      .at(-1)
+      ?.toString();
     const refresh =
-      lastStatement(block, "garp_master_refresh") ?? lastStatement(this.globalDefs, "vrrp_garp_master_refresh");
-    const refreshSeconds = this.readNumber(refresh, 0, 0, 2 ** 32);
+      values.last(block, "garp_master_refresh") ?? lastStatement(this.globalDefs, "vrrp_garp_master_refresh");
+    const refreshSeconds = values.integer(refresh, 0, 0, 2 ** 32);
     if (routerId === undefined)
       this.addNote("assumed", from, "keepalived does not start without virtual_router_id; Quorate runs the instance");
     return {
       name: from.values[0] ?? "",
       from,
-      isBackup: state === "BACKUP",
+      isBackup: state?.toUpperCase() === "BACKUP",
       priority,
       priorityFrom: priorityFrom ?? from,
       ...this.readPreemption(
@@ -200,10 +250,31 @@ class SettingsReader {
       ...defined({ routerId, dontTrackPrimary, trackedInterface: dontTrackPrimary ? undefined : nicFrom }),
       addresses: this.readAddresses(block, nicFrom),
       ...(refreshSeconds > 0 && { garpRefresh: String(refreshSeconds) }),
-      routes: listItems(block, "virtual_routes"),
+      routes: this.listItems(block, "virtual_routes"),
       tracked: this.readTrackedChecks(from),
       ...this.readNotifications(block),
     };
+  }
+
+  /** Returns the initial state as it is written. keepalived takes every word but `MASTER` for BACKUP. */
+  private readState(block: readonly Statement[]): string | undefined {
+    let state: string | undefined;
+    for (const from of block.filter(({ keyword }) => keyword === "state")) {
+      const [word] = from.values;
+      this.values.noteSurplus(from, 1);
+      if (word === "BACKUP" && state === "MASTER") {
+        this.addNote("ineffective", from, "ignored, as in keepalived: the state is already MASTER");
+        continue;
+      }
+      if (word !== "MASTER" && word !== "BACKUP")
+        this.addNote(
+          "unknown",
+          from,
+          "read as BACKUP, as in keepalived, which knows only MASTER and BACKUP in capitals",
+        );
+      state = word;
+    }
+    return state;
   }
 
   /**
@@ -214,9 +285,13 @@ class SettingsReader {
     block: readonly Statement[],
     overriddenBy: string | false,
   ): Pick<Instance, "nopreempt" | "preemptDelay"> {
-    const nopreempt = lastStatement(block, "nopreempt");
-    const delay = lastStatement(block, "preempt_delay");
-    const seconds = delay ? this.readNumber(delay, 0, 0, 1000) : 0;
+    const written = this.values.last(block, "nopreempt", 0);
+    const isCancelled = block.findLast(({ keyword }) => /^(no)?preempt$/.test(keyword))?.keyword === "preempt";
+    if (written && isCancelled)
+      this.addNote("ineffective", written, "ignored, as in keepalived: a later preempt cancels it");
+    const nopreempt = isCancelled ? undefined : written;
+    const delay = this.values.last(block, "preempt_delay");
+    const seconds = delay ? Math.round(this.values.seconds(delay, 1000)) : 0;
     if (!overriddenBy) {
       const hasDelay = delay && seconds > 0 && !nopreempt;
       return defined({ nopreempt, preemptDelay: hasDelay ? { seconds, from: delay } : undefined });
@@ -227,7 +302,7 @@ class SettingsReader {
   }
 
   private readAddresses(block: readonly Statement[], nicFrom: Statement | undefined): readonly Address[] {
-    const read = (keyword: string) => listItems(block, keyword).flatMap((from) => this.readAddress(from, nicFrom));
+    const read = (keyword: string) => this.listItems(block, keyword).flatMap((from) => this.readAddress(from, nicFrom));
     const advertised = read("virtual_ipaddress").filter((address, _, [first]) => {
       if (address.ip.includes(":") === first?.ip.includes(":")) return true;
       const message = "ignored, as in keepalived: list another address family in virtual_ipaddress_excluded";
@@ -237,34 +312,33 @@ class SettingsReader {
     return [...advertised, ...read("virtual_ipaddress_excluded")];
   }
 
-  private readAddress(from: Statement, interfaceFrom: Statement | undefined): readonly Address[] {
-    const [ip = "", prefixText, ...extraFields] = from.keyword.split("/");
-    const address = parseIpAddress(ip);
-    const hostPrefix = ip.includes(":") ? 128 : 32;
-    const prefix = prefixText ?? String(hostPrefix);
-    if (!address || extraFields.length > 0 || !/^[1-9]\d*$/.test(prefix) || Number(prefix) > hostPrefix) {
-      this.addNote("unknown", from, "not an IP address; skipped");
-      return [];
-    }
-    const device = wordAfter(from, "dev");
+  private readAddress(written: Statement, interfaceFrom: Statement | undefined): readonly Address[] {
+    const line = this.values.address(written);
+    if (!line) return [];
+    const { device, ...address } = line;
     const nicFrom = device ? undefined : (interfaceFrom ?? lastStatement(this.globalDefs, "default_interface"));
-    const nic = device ?? nicFrom?.values[0] ?? "eth0";
-    return [
-      { ip, canonical: address.canonical, prefix, nic, from, ...defined({ nicFrom, label: wordAfter(from, "label") }) },
-    ];
+    return [{ ...address, nic: device ?? nicFrom?.values[0] ?? "eth0", ...defined({ nicFrom }) }];
   }
 
-  private readGroup(from: Statement): SyncGroup {
-    const { block = [] } = from;
-    const members = listItems(block, "group").flatMap((member) => {
-      if (this.findAll("vrrp_instance").some(({ values }) => values[0] === member.keyword)) return [member.keyword];
-      this.noteUnknownName(
-        member,
-        "vrrp_instance",
-        this.findAll("vrrp_instance").map(({ values }) => values[0] ?? ""),
-      );
-      return [];
+  private readGroups(instances: readonly string[]): readonly SyncGroup[] {
+    const grouped = new Set<string>();
+    return this.findNamed("vrrp_sync_group").map((from) => {
+      const [list, ...otherLists] = (from.block ?? []).filter(({ keyword }) => keyword === "group");
+      for (const other of otherLists)
+        this.addNote("ineffective", other, "ignored, as in keepalived: group is already set");
+      const members: string[] = [];
+      for (const member of this.listItems(list ? [list] : [], "group").flatMap(eachWord)) {
+        if (!instances.includes(member.keyword)) this.noteUnknownName(member, "vrrp_instance", instances);
+        else if (!grouped.has(member.keyword)) members.push(member.keyword);
+        else this.addNote("ineffective", member, "ignored, as in keepalived: the instance is already in a sync group");
+        grouped.add(member.keyword);
+      }
+      return this.readGroup(from, members);
     });
+  }
+
+  private readGroup(from: Statement, members: readonly string[]): SyncGroup {
+    const { block = [] } = from;
     return {
       name: from.values[0] ?? "",
       from,
@@ -281,7 +355,7 @@ class SettingsReader {
       const [command, ...user] = from.values;
       if (!match || command === undefined) return [];
       if (block.find(({ keyword }) => keyword === from.keyword) === from)
-        return [{ event: match[1] ?? "any", command, user: this.readUser(user), from }];
+        return [{ event: match[1] ?? "any", command, user: this.readUser(user), isSecure: this.isSecure, from }];
       this.addNote("ineffective", from, `ignored, as in keepalived: ${from.keyword} is already set`);
       return [];
     });
@@ -307,10 +381,10 @@ class SettingsReader {
     const { block = [] } = owner;
     const isEarlier = ({ from }: Check) => this.statements.indexOf(from) < this.statements.indexOf(owner);
     const readList = (list: string, definition: string) =>
-      listItems(block, list).flatMap((from) => {
+      this.listItems(block, list).flatMap((from) => {
         const checks = this.checks.filter((check) => check.from.keyword === definition && isEarlier(check));
         const check = checks.find(({ name }) => name === from.keyword);
-        if (check) return [this.readTrackedCheck(check, from)];
+        if (check) return this.readTrackedCheck(check, from);
         const isLater = this.findAll(definition).some(({ values }) => values[0] === from.keyword);
         this.noteUnknownName(
           from,
@@ -320,80 +394,76 @@ class SettingsReader {
         );
         return [];
       });
+    const interfaces = this.listItems(block, "track_interface").flatMap((from) =>
+      this.readTrackedCheck(linkCheck(from.keyword, from), from),
+    );
     return [
-      ...readList("track_script", "vrrp_script"),
-      ...readList("track_process", "vrrp_track_process"),
-      ...listItems(block, "track_interface").map((from) => this.readTrackedCheck(linkCheck(from.keyword, from), from)),
-    ];
+      readList("track_script", "vrrp_script"),
+      readList("track_process", "vrrp_track_process"),
+      interfaces,
+    ].flatMap((list) => this.withoutRepeats(list, ({ check }) => check.name));
   }
 
-  private readTrackedCheck(check: Check, from: Statement): TrackedCheck {
-    const weightText = wordAfter(from, "weight");
-    if (from.values.length > 0 && from.values[0] !== "weight")
+  /** Reads `NAME [weight NUMBER [reverse|noreverse]]`. */
+  private readTrackedCheck(check: Check, from: Statement): readonly TrackedCheck[] {
+    const [option, weightText, direction = ""] = from.values;
+    if (option !== undefined && (option !== "weight" || weightText === undefined)) {
       this.addNote(
         "unknown",
         from,
-        "keepalived 2.2.7 rejects options that do not begin with `weight`; Quorate tracks it",
+        "not tracked, as in keepalived: only `weight NUMBER` may follow the name on its line",
       );
+      return [];
+    }
+    const hasDirection = /^(no)?reverse$/.test(direction);
+    this.values.noteSurplus(from, hasDirection ? 3 : 2);
     const weight =
       weightText === undefined
         ? check.weight
-        : this.readNumber({ ...from, values: [weightText] }, check.weight, -254, 254);
-    const direction = from.values.find((word) => /^(no_?)?reverse$/.test(word));
-    return { check, from, weight, reverse: direction === undefined ? check.reverse : direction === "reverse" };
+        : this.values.integer(from, check.weight, -MAX_TRACKED_WEIGHT, MAX_TRACKED_WEIGHT, weightText);
+    return [{ check, from, weight, reverse: hasDirection ? direction === "reverse" : check.reverse }];
   }
 
   private readCheck(from: Statement, keyword: string, kind: "command" | "program"): readonly Check[] {
     const { block = [] } = from;
-    const statement = lastStatement(block, keyword);
-    if (!statement || statement.values.length === 0) {
+    const { values } = this;
+    const statement = kind === "command" ? values.last(block, keyword, Infinity) : values.first(block, keyword);
+    const target = statement?.values[0];
+    if (!statement || !target) {
       this.addNote("unknown", from, `has no ${keyword} and is skipped`);
       return [];
     }
     if (kind === "command" && statement.values.length > 1)
       this.addNote("ineffective", statement, "the arguments are ignored, as in keepalived: quote the whole command");
-    const weight = lastStatement(block, "weight");
-    return [
-      {
-        name: from.values[0] ?? "",
-        from,
-        probe: {
-          kind,
-          target: statement.values[0] ?? "",
-          from: statement,
-        },
-        interval: this.readSeconds(lastStatement(block, "interval")) ?? "1",
-        ...defined({ intervalFrom: lastStatement(block, "interval") }),
-        ...defined({ timeout: this.readSeconds(lastStatement(block, "timeout")) }),
-        rise: this.readNumber(lastStatement(block, "rise"), 1, 1, 1_000_000),
-        fall: this.readNumber(lastStatement(block, "fall"), 1, 1, 1_000_000),
-        weight: this.readNumber(weight, 0, -254, 254),
-        reverse: weight?.values.includes("reverse") ?? false,
-        ...(kind === "command" && {
-          user: this.readUser(lastStatement(block, "user")?.values ?? []),
-          isSecure: lastStatement(this.globalDefs, "enable_script_security") !== undefined,
-        }),
-      },
-    ];
+    const weight = values.last(block, "weight", Infinity);
+    if (weight) values.noteSurplus(weight, weight.values[1] === "reverse" ? 2 : 1);
+    // keepalived complains about a script's weight beyond the limit, and uses it.
+    const maxWeight = kind === "command" ? MAX_NUMBER : MAX_TRACKED_WEIGHT;
+    const check: Check = {
+      ...{ name: from.values[0] ?? "", from, probe: { kind, target, from: statement } },
+      ...{ interval: "1", rise: 1, fall: 1 },
+      weight: values.integer(weight, 0, -maxWeight, maxWeight),
+      reverse: block.some((each) => each.keyword === "weight" && each.values[1] === "reverse"),
+    };
+    return [kind === "command" ? { ...check, ...this.readScriptSettings(block) } : check];
   }
 
-  // ---- values ----
-
-  private readSeconds(statement: Statement | undefined): string | undefined {
-    const value = statement?.values[0];
-    if (statement === undefined || (value !== undefined && /^\d{1,6}(\.\d{1,6})?$/.test(value) && Number(value) > 0))
-      return value;
-    this.addNote("unknown", statement, "must be a positive number of seconds; using the default");
-    return undefined;
+  private readScriptSettings(block: readonly Statement[]): Partial<Check> {
+    const { values, isSecure } = this;
+    const positive = (statement: Statement | undefined) => values.integer(statement, 1, 1, MAX_NUMBER);
+    const intervalFrom = values.last(block, "interval");
+    const timeout = values.last(block, "timeout");
+    return {
+      interval: String(positive(intervalFrom)),
+      ...defined({ intervalFrom, timeout: timeout && String(positive(timeout)) }),
+      rise: positive(values.last(block, "rise")),
+      fall: positive(values.last(block, "fall")),
+      user: this.readUser(values.last(block, "user", 2)?.values ?? []),
+      isSecure,
+    };
   }
 
-  private readNumber(statement: Statement | undefined, fallback: number, min: number, max: number): number {
-    if (!statement) return fallback;
-    const value = Number(statement.values[0] ?? Number.NaN);
-    if (value >= min && value <= max) return Math.round(value);
-    this.addNote("unknown", statement, `must be a number from ${min} to ${max}; using ${fallback}`);
-    return fallback;
-  }
+  // ---- notes ----
 
   private noteUnknownName(from: Statement, keyword: string, names: readonly string[], where = ""): void {
     const hint = nearestName(from.keyword, names);
@@ -434,16 +504,7 @@ function listItems(block: readonly Statement[], keyword: string): readonly State
   return block.flatMap((statement) => (statement.keyword === keyword ? (statement.block ?? []) : []));
 }
 
-/**
- * Returns an IP address without its suffix, and any other text unchanged. keepalived accepts a prefix length or a range
- * after the address of a host (observed with `--config-test`).
- */
-function withoutSuffix(text: string): string {
-  const address = text.replace(/[/-].*/, "");
-  return parseIpAddress(address) ? address : text;
-}
-
-function wordAfter({ values }: Statement, word: string): string | undefined {
-  const index = values.indexOf(word);
-  return index < 0 ? undefined : values[index + 1];
+/** Returns a statement for each word of a line, for the lists that allow several items on one line. */
+function eachWord({ keyword, values, at }: Statement): readonly Statement[] {
+  return [keyword, ...values].map((word) => ({ keyword: word, values: [], at }));
 }

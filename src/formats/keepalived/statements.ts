@@ -8,12 +8,15 @@
  *     }
  *
  * Includes and parameters (`$NAME=VALUE`) are expanded, and lines for other nodes (`@lb2 priority 100`) are skipped.
- * Parsing continues after an error. keywords.ts and settings.ts interpret the statements.
+ * words.ts splits the lines, and blocks.ts says where blocks begin. Parsing continues after an error. keywords.ts and
+ * settings.ts interpret the statements.
  */
 import type { NodeName } from "../../core/model/names.js";
 import { getOwn } from "../../core/model/records.js";
-import type { FilePosition } from "../common/import-notes.js";
+import type { FilePosition, ImportNote } from "../common/import-notes.js";
 import { quoted } from "../common/problem.js";
+import { matchesBraces, opensBlock } from "./blocks.js";
+import { findLookalike, SPACE, splitWords, type Word, withoutComment } from "./words.js";
 
 export interface Statement {
   readonly keyword: string;
@@ -38,8 +41,12 @@ export interface ReadingContext {
   /** Returns the files that match an include pattern in `includingFile`. */
   readonly include: (pattern: string, includingFile: string) => readonly TextFile[];
   readonly reportError: ReportError;
-  /** Reports text whose meaning depends on something that the files do not tell. */
-  readonly reportAssumption?: (at: FilePosition, subject: string, message: string) => void;
+  readonly onNote?: (note: ImportNote) => void;
+  /**
+   * keepalived runs with this very file. Otherwise the file may have been damaged by copying or pasting, so signs of
+   * that are errors instead of notes.
+   */
+  readonly isInUse?: boolean;
   /** The names of all imported nodes. */
   readonly allNodes?: readonly NodeName[];
 }
@@ -48,7 +55,9 @@ export interface ReadingContext {
 const MAX_LINES = 100_000;
 const MAX_SUBSTITUTIONS = 100;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern detects control characters
-const CONTROL_CHARACTER = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/;
+const CONTROL_CHARACTER = /[\0-\x08\x0e-\x1f\x7f]/;
+const CONDITION = new RegExp(`^[${SPACE}]*@(\\^?)([^${SPACE}]*)`);
+const DEFINITION = new RegExp(`^[${SPACE}]*\\$(\\w+)=[${SPACE}]*(.*)$`, "s");
 
 export function readStatements(file: TextFile, context: ReadingContext): readonly Statement[] {
   const reader = new StatementReader(context);
@@ -56,22 +65,21 @@ export function readStatements(file: TextFile, context: ReadingContext): readonl
   return reader.finish();
 }
 
-interface Word {
-  readonly text: string;
-  readonly at: FilePosition;
-  readonly brace?: boolean;
-  readonly isQuoted?: boolean;
-  /** The word as it is written, if that differs from `text`. */
-  readonly quoted?: string | undefined;
-}
-
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
+
+interface OpenBlock {
+  readonly owner: Statement;
+  readonly block: Statement[];
+}
 
 class StatementReader {
   private readonly topLevel: Statement[] = [];
-  /** The open blocks, innermost last. */
-  private readonly openBlocks: { readonly at: FilePosition; readonly keyword: string; readonly block: Statement[] }[] =
-    [];
+  /** Innermost last. */
+  private readonly openBlocks: OpenBlock[] = [];
+  /** The statement that has just opened a block, until the next word shows whether its `{` follows. */
+  private awaitsBrace: Statement | undefined;
+  /** The number of ignored `{` whose `}` will be left over at the top level, where it needs no note of its own. */
+  private ignoredBraces = 0;
   private readonly parameters = new Map<string, string>();
   private linesLeft = MAX_LINES;
 
@@ -87,43 +95,25 @@ class StatementReader {
       if (this.linesLeft-- <= 0) return;
       const at = { file, line: index + 1, column: 1 };
       if (this.linesLeft === 0) this.context.reportError(at, `more than ${MAX_LINES} lines after expanding includes`);
-      const controlIndex = line.search(CONTROL_CHARACTER);
-      if (controlIndex >= 0) {
-        this.context.reportError(
-          { ...at, column: controlIndex + 1 },
-          "the line contains a control character and is skipped",
-        );
-        continue;
-      }
-      const continues = /\\\s*$/.test(line);
-      if (!isSkipping)
-        isSkipping = !this.readLine(this.applyCondition(splitWords(line, at, this.context)), includeStack, continues);
+      const code = withoutComment(line);
+      const continues = code.trimEnd().endsWith("\\");
+      if (!isSkipping) isSkipping = !this.readLine(code, at, includeStack, continues);
       isSkipping &&= continues;
     }
   }
 
   finish(): readonly Statement[] {
-    for (const { at, keyword } of this.openBlocks)
-      this.context.reportError(at, `the block of ${keyword} is never closed: a } is missing`);
+    for (const { owner } of this.openBlocks)
+      this.reportDamage(owner.at, owner.keyword, `the block of ${owner.keyword} is never closed: a } is missing`);
     return this.topLevel;
   }
 
-  /** Evaluates a leading `@NAME` or `@^NAME`. Returns the remaining words, or none if the condition is false. */
-  private applyCondition(words: readonly Word[]): readonly Word[] {
-    const [, negation, name] = /^@(\^?)(.*)$/.exec(words[0]?.text ?? "") ?? [];
-    if (name === undefined) return words;
-    const { allNodes, reportAssumption } = this.context;
-    if (words[0] && allNodes && !allNodes.includes(name)) {
-      const message = `assuming that no imported node has the configuration id ${name}; if one has, pass ${name}=FILE`;
-      reportAssumption?.(words[0].at, words[0].text, message);
-    }
-    return (name === this.context.node) === (negation === "") ? words.slice(1) : [];
-  }
-
   /** Returns false for an unsupported line, whose continuation lines must be skipped as well. */
-  private readLine(words: readonly Word[], includeStack: readonly string[], continues: boolean): boolean {
-    const [first] = words;
-    const [, parameter, valueStart = ""] = /^\$(\w+)=(.*)$/s.exec(first?.text ?? "") ?? [];
+  private readLine(code: string, at: FilePosition, includeStack: readonly string[], continues: boolean): boolean {
+    const line = this.applyCondition(code, at);
+    if (!this.checkCharacters(line, at)) return true;
+    const [, parameter, value = ""] = DEFINITION.exec(line) ?? [];
+    const [first] = splitWords(line, at);
     if (first && (/^~(SEQ|LST)/.test(first.text) || (parameter !== undefined && continues))) {
       this.context.reportError(
         first.at,
@@ -131,25 +121,50 @@ class StatementReader {
       );
       return false;
     }
-    if (parameter !== undefined) {
-      this.parameters.set(parameter, [valueStart, ...words.slice(1).map(({ text }) => text)].join(" ").trim());
-    } else {
-      this.addStatements(
-        this.applyCondition(words.flatMap((word) => this.substitute(word, includeStack.at(-1) ?? ""))),
-        includeStack,
-      );
+    if (parameter !== undefined) this.parameters.set(parameter, value.trimEnd());
+    else this.addStatements(splitWords(this.applyCondition(this.substitute(line, at), at), at), includeStack);
+    return true;
+  }
+
+  /** Evaluates a leading `@NAME` or `@^NAME`. Returns the line with spaces in its place, or nothing if it is false. */
+  private applyCondition(line: string, at: FilePosition): string {
+    const [condition, negation, name = ""] = CONDITION.exec(line) ?? [];
+    if (condition === undefined) return line;
+    const position = { ...at, column: condition.indexOf("@") + 1 };
+    if (!this.checkCharacters(condition, at)) return "";
+    if (this.context.allNodes?.includes(name) === false) {
+      const message = `assuming that no imported node has the configuration id ${name}; if one has, pass ${name}=FILE`;
+      this.addNote("assumed", position, condition.trim(), message);
     }
+    const isTrue = (name === this.context.node) === (negation === "");
+    return isTrue ? " ".repeat(condition.length) + line.slice(condition.length) : "";
+  }
+
+  /** Reports characters that the author cannot have meant. Returns false if the line must be skipped. */
+  private checkCharacters(line: string, at: FilePosition): boolean {
+    const { reportError } = this.context;
+    const control = line.search(CONTROL_CHARACTER);
+    if (control >= 0) {
+      reportError({ ...at, column: control + 1 }, "the line contains a control character and is skipped");
+      return false;
+    }
+    const undecoded = line.indexOf("\ufffd");
+    if (undecoded >= 0)
+      reportError({ ...at, column: undecoded + 1 }, "this byte is not valid UTF-8: save the file as UTF-8");
+    const lookalike = findLookalike(line);
+    if (lookalike) this.reportDamage({ ...at, column: lookalike.column }, "character", lookalike.message);
     return true;
   }
 
   private addStatements(words: readonly Word[], includeStack: readonly string[]): void {
     let statement: Word[] = [];
     for (const word of words) {
+      if (word.isOpen) this.context.reportError(word.at, "this quote is not closed on its line");
       if (!word.brace) statement.push(word);
       else {
         this.addStatement(statement, includeStack);
-        if (word.text === "{") this.openBlock(word.at, statement.length > 0);
-        else if (!this.openBlocks.pop()) this.context.reportError(word.at, "unmatched }: no block is open");
+        if (word.text === "{") this.readOpeningBrace(word.at);
+        else this.readClosingBrace(word.at);
         statement = [];
       }
     }
@@ -158,26 +173,67 @@ class StatementReader {
 
   private addStatement([first, ...values]: readonly Word[], includeStack: readonly string[]): void {
     if (!first) return;
+    this.noteMissingBrace();
     const statement: Mutable<Statement> = { keyword: first.text, values: values.map(({ text }) => text), at: first.at };
     if (values.some((word) => word.quoted)) statement.quotedValues = values.map((word) => word.quoted ?? word.text);
-    if (/^include[rmwba]?$/.test(first.text)) this.include(statement, includeStack);
-    else this.currentBlock.push(statement);
+    if (/^include[rmwba]?$/.test(first.text)) {
+      this.include(statement, includeStack);
+      return;
+    }
+    this.currentBlock.push(statement);
+    if (!opensBlock(statement.keyword, this.openBlocks.at(-1)?.owner.keyword)) return;
+    this.openBlock(statement);
+    this.awaitsBrace = statement;
   }
 
   private get currentBlock(): Statement[] {
     return this.openBlocks.at(-1)?.block ?? this.topLevel;
   }
 
-  /**
-   * Opens the block of the latest statement. `isOnStatementLine` is false if the brace starts a line, in which case it
-   * belongs to the previous statement.
-   */
-  private openBlock(at: FilePosition, isOnStatementLine: boolean): void {
-    const owner: Mutable<Statement> | undefined = this.currentBlock.at(-1);
+  private openBlock(owner: Mutable<Statement>): void {
     const block: Statement[] = [];
-    if (!owner || owner.block) this.context.reportError(at, "expected a keyword before {");
-    else owner.block = block;
-    this.openBlocks.push({ at: isOnStatementLine && owner ? owner.at : at, keyword: owner?.keyword ?? "{", block });
+    owner.block = block;
+    this.openBlocks.push({ owner, block });
+  }
+
+  private readOpeningBrace(at: FilePosition): void {
+    if (this.awaitsBrace) {
+      this.awaitsBrace = undefined;
+      return;
+    }
+    const outermost = this.openBlocks[0]?.owner;
+    const innermost = this.openBlocks.at(-1)?.owner;
+    const previous = this.currentBlock.at(-1);
+    const hasKeyword = previous !== undefined && !previous.block;
+    if (outermost && matchesBraces(outermost.keyword)) {
+      if (!hasKeyword) this.context.reportError(at, "expected a keyword before {");
+      this.openBlock(hasKeyword ? previous : { keyword: "{", values: [], at });
+      return;
+    }
+    this.ignoredBraces++;
+    const ignored = "keepalived ignores this brace, because it follows no keyword that opens a block here";
+    if (innermost) this.addNote("unknown", at, "{", `${ignored}; the next } therefore ends ${innermost.keyword}`);
+    // An unknown keyword at the top level has its own note, and its braces do no harm.
+    else if (!hasKeyword) this.addNote("unknown", at, "{", ignored);
+  }
+
+  private readClosingBrace(at: FilePosition): void {
+    this.noteMissingBrace();
+    if (this.openBlocks.pop()) return;
+    if (this.ignoredBraces > 0) this.ignoredBraces--;
+    else this.addNote("unknown", at, "}", "no block is open, so keepalived ignores this brace: check the braces above");
+  }
+
+  private noteMissingBrace(): void {
+    if (!this.awaitsBrace) return;
+    const { at, keyword } = this.awaitsBrace;
+    this.addNote(
+      "unknown",
+      at,
+      keyword,
+      "a { is missing; as in keepalived, the block runs from the next line to the next }",
+    );
+    this.awaitsBrace = undefined;
   }
 
   private include({ keyword, values, at }: Statement, includeStack: readonly string[]): void {
@@ -187,11 +243,7 @@ class StatementReader {
     if (files.length === 0 && !/[*?[{]/.test(pattern))
       reportError(at, `${keyword} ${pattern}: the file does not exist or is not readable`);
     else if (files.length === 0)
-      this.context.reportAssumption?.(
-        at,
-        `${keyword} ${pattern}`,
-        "matches no file here; assuming the same on the node",
-      );
+      this.addNote("assumed", at, `${keyword} ${pattern}`, "matches no file here; assuming the same on the node");
     for (const file of files) {
       const cycleStart = includeStack.indexOf(file.file);
       if (cycleStart < 0) this.read(file, includeStack);
@@ -199,23 +251,29 @@ class StatementReader {
     }
   }
 
-  /** Substitutes parameters. The result may be several words. */
-  private substitute(word: Word, file: string): readonly Word[] {
-    if (!word.text.includes("$")) return [word];
-    let { text } = word;
-    if (text.includes("_PWD"))
-      this.context.reportAssumption?.(word.at, text, "assuming that the file is in the same directory on the node");
+  private substitute(line: string, at: FilePosition): string {
+    const directory = /\$\{?_PWD\S*/.exec(line);
+    if (directory) {
+      const message = "assuming that the file is in the same directory on the node";
+      this.addNote("assumed", { ...at, column: directory.index + 1 }, directory[0], message);
+    }
+    let text = line;
     for (let round = 0; round < MAX_SUBSTITUTIONS; round++) {
-      const next = text.replace(
-        /\$\{(\w+)\}|\$(\w+)(?=\s|$)/,
-        (match, braced, bare) => this.parameterValue(braced ?? bare, file) ?? match,
-      );
+      // One parameter per round keeps the line short. A shell's variable is no parameter, and stays.
+      const [next = text] = text.matchAll(/\$\{(\w+)\}|\$(\w+)(?=\s|$)/g).flatMap((match) => {
+        const value = this.parameterValue(match[1] ?? match[2] ?? "", at.file);
+        return value === undefined
+          ? []
+          : [text.slice(0, match.index) + value + text.slice(match.index + match[0].length)];
+      });
       if (next === text || next.length > 10_000) break;
       text = next;
     }
-    if (text === word.text) return [word];
-    if (word.isQuoted) return [{ ...word, text, quoted: `"${text.replace(/["\\]/g, "\\$&")}"` }];
-    return text.split(/\s+/).flatMap((part) => (part === "" ? [] : [{ text: part, at: word.at }]));
+    for (const { 0: word, 1: name = "" } of text.matchAll(/\$(\w+)(?=[^\w\s])/g)) {
+      const message = `not replaced, as in keepalived, because no space follows: write \${${name}}`;
+      if (this.parameters.has(name)) this.addNote("ineffective", at, word, message);
+    }
+    return text;
   }
 
   private parameterValue(parameter: string, file: string): string | undefined {
@@ -226,36 +284,13 @@ class StatementReader {
     };
     return this.parameters.get(parameter) ?? getOwn(builtIns, parameter);
   }
-}
 
-/** Matches whitespace (including non-breaking spaces), a comment, a brace, or a word with optional quoted parts. */
-const TOKEN = /\s+|[#!].*|[{}]|(?:\$\{\w*\}|"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|\\.?|[^\s"'{}#!\\])+/gsu;
-const QUOTED = /"((?:\\.|[^"\\])*)("?)|'((?:\\.|[^'\\])*)('?)|\\(.?)/gsu;
+  private reportDamage(at: FilePosition, subject: string, message: string): void {
+    if (this.context.isInUse) this.addNote("unknown", at, subject, message);
+    else this.context.reportError(at, message);
+  }
 
-function splitWords(line: string, at: FilePosition, { reportError }: ReadingContext): readonly Word[] {
-  return [...line.matchAll(TOKEN)].flatMap(({ 0: token, index }): Word[] => {
-    const position = { ...at, column: index + 1 };
-    if (/^([\s#!]|\\$)/.test(token)) return [];
-    if (token === "{" || token === "}") return [{ text: token, at: position, brace: true }];
-    return [
-      {
-        text: unquote(token, () => reportError(position, "this quote is not closed on its line")),
-        at: position,
-        isQuoted: /["']/.test(token),
-        quoted: /["'\\]/.test(token) ? token : undefined,
-      },
-    ];
-  });
-}
-
-function unquote(token: string, reportError: () => void): string {
-  return token.replace(
-    QUOTED,
-    (_, double?: string, doubleEnd?: string, single?: string, singleEnd?: string, escaped?: string) => {
-      const inner = double ?? single;
-      if (inner === undefined) return escaped ?? "";
-      if (!(doubleEnd || singleEnd)) reportError();
-      return inner.replace(/\\(.)/gsu, (__, character: string) => ({ n: "\n", t: "\t" })[character] ?? character);
-    },
-  );
+  private addNote(kind: ImportNote["kind"], at: FilePosition, subject: string, message: string): void {
+    this.context.onNote?.({ kind, at, subject, message });
+  }
 }

@@ -20,6 +20,7 @@ import { DEFAULT_NAMES } from "../setups/options.js";
 import { addressMembers } from "./addresses.js";
 import { type GroupMember, ImportBuilder } from "./builder.js";
 import { CheckResources } from "./checks.js";
+import { DisabledScripts, type InspectScript } from "./disabled-scripts.js";
 import { type FailoverUnit, findFailoverUnits } from "./failover-units.js";
 import { checkKeywords } from "./keywords.js";
 import { addLvs, type ImportedFile, LVS_FILE, type NodeStatements, TAKEOVER_LVS_FILE } from "./lvs.js";
@@ -41,6 +42,8 @@ export interface NodeFile extends TextFile {
 
 export interface ImportContext {
   readonly readScript: ReadScript;
+  /** Absent if the nodes cannot be asked, in which case every script is imported. */
+  readonly inspectScript?: InspectScript;
   /** The directory of Quorate's alert agents. */
   readonly alertAgents: string;
   /** The cluster is known to have a witness or more than two nodes. */
@@ -63,7 +66,7 @@ export interface ImportedCluster {
   readonly files: readonly ImportedFile[];
   readonly sources: ImportSources;
   readonly notes: readonly ImportNote[];
-  /** Syntax errors. If there are any, the configuration is incomplete. */
+  /** Syntax errors, and scripts that the cluster would not run. If there are any, the configuration is incomplete. */
   readonly problems: readonly Problem[];
   /** The resource of each instance or sync group, and whether it needs `ImportContext.proxy`. */
   readonly units: readonly { readonly id: string; readonly usesProxy: boolean }[];
@@ -83,18 +86,23 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
     context.proxy && context.proxy !== "none"
       ? new RunningProxy(context.proxy, builder, context.readScript)
       : undefined;
+  const scripts = context.inspectScript && new DisabledScripts(context.inspectScript, builder);
   const nodes = files.map((file) => {
     const statements = readStatements(file, {
       node: file.node,
       allNodes: files.map(({ node }) => node),
       include: context.include,
-      reportAssumption: (at, subject, message) => builder.notes.push({ kind: "assumed", at, subject, message }),
+      isInUse: context.proxy !== undefined,
+      onNote: (note) => builder.notes.push(note),
       reportError: (at, message, hint) => problems.push({ ...at, message, ...defined({ hint }) }),
     });
     if (!file.isVrrpOnly) parsed.push({ node: file.node, statements });
     builder.notes.push(...checkKeywords(statements));
-    const settings = readSettings(statements, file.node, (note) => builder.notes.push(note));
-    return proxy?.removeChecks(settings) ?? settings;
+    const written = readSettings(statements, file.node, (note) => builder.notes.push(note));
+    const effective = scripts?.remove(written) ?? written;
+    const settings = proxy?.removeChecks(effective) ?? effective;
+    problems.push(...(scripts?.findUnprotected(settings) ?? []));
+    return settings;
   });
   const { readScript, alertAgents, needsMajority } = context;
   const units = findFailoverUnits(nodes, builder);

@@ -41,7 +41,7 @@ include services.conf`;
   const services = `virtual_server fwmark 1 {
   nat_mask 255.255.255.0
   real_server 198.18.0.21 $PORT {
-    MISC_CHECK { misc_path "/bin/check $PORT" }
+    MISC_CHECK { misc_path "/bin/check \${PORT}" }
     HTTP_GET { url { regex '^a\\d+ #' } }
     BFD_CHECK { name peer }
   }

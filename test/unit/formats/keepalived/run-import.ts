@@ -1,4 +1,5 @@
 /** Runs a keepalived import on in-memory files. */
+import type { InspectScript } from "../../../../src/formats/keepalived/disabled-scripts.js";
 import {
   type ImportedCluster,
   importKeepalived,
@@ -10,18 +11,20 @@ export interface ImportFixtures {
   readonly scripts?: Readonly<Record<string, string>>;
   /** File contents by include pattern. */
   readonly included?: Readonly<Record<string, string>>;
+  readonly inspectScript?: InspectScript;
   readonly proxy?: string;
   readonly isProxyChosen?: boolean;
 }
 
 export function runImport(
   files: readonly NodeFile[],
-  { scripts = {}, included = {}, proxy, isProxyChosen = false }: ImportFixtures = {},
+  { scripts = {}, included = {}, inspectScript, proxy, isProxyChosen = false }: ImportFixtures = {},
 ): ImportedCluster {
   return importKeepalived(files, {
     include: (file) => (included[file] === undefined ? [] : [{ file, text: included[file] }]),
     readScript: (command) => (command.startsWith("/") ? scripts[command.split(" ")[0] ?? ""] : ""),
     alertAgents: "/usr/lib/quorate/alert-agents",
+    ...(inspectScript && { inspectScript }),
     ...(proxy && { proxy, isProxyChosen }),
   });
 }

@@ -37,7 +37,8 @@ describe("keepalived.conf syntax", () => {
     for (const text of [
       "vrrp_instance VI {\n state MASTER\n virtual_ipaddress {\n 198.18.0.100 dev eth0\n }\n}",
       "vrrp_instance VI{\r\n\tstate  MASTER # 初始状态 }\r\n virtual_ipaddress { 198.18.0.100 dev eth0 } }",
-      "! first\nvrrp_instance VI\n\n{\nstate\u00a0MASTER!\nvirtual_ipaddress\n{ 198.18.0.100\u3000dev eth0\n} # } {\n}",
+      "! first\nvrrp_instance VI\n\n{\nstate\fMASTER!\nvirtual_ipaddress\n{ 198.18.0.100 dev eth0\n} # } {\n}",
+      '\ufeffvrrp_instance VI { # caf\ufffd\u00a0“\x1b\nstate "MASTER"# it\'s\nvirtual_ipaddress {198.18.0.100 dev eth0}}',
     ]) {
       assert.deepEqual(read(text), { text: plain, errors: [] });
     }
@@ -46,6 +47,17 @@ describe("keepalived.conf syntax", () => {
   test("keeps special characters inside quotes", () => {
     const script = read(`script "killall -0 haproxy || [ ! -e '/a b' ] # {" x'y z'\\ w`);
     assert.deepEqual(script, { text: "script killall -0 haproxy || [ ! -e '/a b' ] # { xy z w", errors: [] });
+  });
+
+  test("has single quotes and backslashes only in commands", () => {
+    assert.deepEqual(read("auth_pass it's\\x\nstate 'MASTER'"), {
+      text: "auth_pass it's\\x; state 'MASTER'",
+      errors: [],
+    });
+  });
+
+  test("takes typographic characters inside quotes as data", () => {
+    assert.deepEqual(read('script "echo “a\u00a0–b”"'), { text: "script echo “a\u00a0–b”", errors: [] });
   });
 
   test("evaluates node conditions and parameters", () => {
@@ -67,9 +79,42 @@ describe("keepalived.conf syntax", () => {
 
 describe("syntax errors", () => {
   const cases: readonly (readonly [title: string, text: string, error: string])[] = [
-    ["a missing closing brace", "a {\n  b {\n}\n", "k.conf:1:1: the block of a is never closed: a } is missing"],
-    ["an extra closing brace", "a {\n} }", "k.conf:2:3: unmatched }: no block is open"],
-    ["a block without a keyword", "{\na 1\n}", "k.conf:1:1: expected a keyword before {"],
+    [
+      "a missing closing brace",
+      "vrrp_sync_group G {\n  group {\n}\n",
+      "k.conf:1:1: the block of vrrp_sync_group is never closed: a } is missing",
+    ],
+    ["a block without a keyword", "virtual_server {\n{\n}\n}", "k.conf:2:1: expected a keyword before {"],
+    [
+      "a non-breaking space",
+      "priority\u00a0150",
+      "k.conf:1:9: keepalived reads a non-breaking space (U+00A0) as part of a word: replace it with a plain space",
+    ],
+    [
+      "a non-breaking space after a condition",
+      "@lb1\u00a0nopreempt",
+      "k.conf:1:5: keepalived reads a non-breaking space (U+00A0) as part of a word: replace it with a plain space",
+    ],
+    [
+      "typographic quotes",
+      "script “a b”",
+      'k.conf:1:8: keepalived reads a typographic quote (U+201C) as part of a word: replace it with "',
+    ],
+    [
+      "a typographic dash",
+      "weight –20",
+      "k.conf:1:8: keepalived reads a typographic dash (U+2013) as part of a word: replace it with -",
+    ],
+    [
+      "a zero-width space",
+      "nopreempt\u200b",
+      "k.conf:1:10: keepalived reads an invisible character (U+200B) as part of a word: delete it",
+    ],
+    [
+      "an undecodable byte in a value",
+      'script "/srv/caf\ufffd"',
+      "k.conf:1:17: this byte is not valid UTF-8: save the file as UTF-8",
+    ],
     ["an unterminated quote", 'script "a b\nc', "k.conf:1:8: this quote is not closed on its line"],
     [
       "a missing include file",
