@@ -51,7 +51,7 @@ export const HOST_CHANGES = [
  * |-------------------|---------------------------|--------------------------------------------------------------|
  * | `report`          |                           | `HostReport`                                                 |
  * | `read-files`      | An absolute glob          | A list of `{ file, text }`. Fails unless only root can write |
- * | `read-script`     | A command                 | The text of its program, or null if there is none            |
+ * | `read-script`     | A `ScriptQuery`, as JSON  | `ScriptReport`: the text of a script, or why it does not run |
  * | `find-duplicates` | Addresses, between spaces | Those that both the node and another machine have. IPv4 only |
  * | `find-listeners`  | The origin of a URL       | The names or uids of the local users who listen there        |
  * | `run-check`       | The id of a health check  | A `CheckAttempt`                                             |

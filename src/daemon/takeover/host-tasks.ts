@@ -11,7 +11,8 @@ import {
   findHostProcesses,
   readCommand,
 } from "../../agents/host-programs.js";
-import { findUntrustedMatch, readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
+import { findUntrustedMatch, readMatchingFiles } from "../../agents/keepalived-files.js";
+import { examineScript } from "../../agents/keepalived-scripts.js";
 import { findUntrustedComponent } from "../../agents/trusted-path.js";
 import type { InspectionRequest } from "../../core/address-probe/tasks.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
@@ -100,7 +101,7 @@ async function execute(
     case "read-files":
       return readTrustedFiles(subject);
     case "read-script":
-      return readScript(subject);
+      return examineScript(JSON.parse(subject));
     case "find-duplicates": {
       const held = new Network().holders(parseAddresses(subject));
       const targets = held.map(({ link, address }) => ({ index: link.index, address }));

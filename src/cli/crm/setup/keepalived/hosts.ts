@@ -1,8 +1,10 @@
 /** Reads keepalived's configuration from the nodes. */
 import { posix } from "node:path";
 import { configurationPaths } from "../../../../agents/host-programs.js";
+import type { ScriptQuery, ScriptReport } from "../../../../agents/keepalived-scripts.js";
 import type { NodeName } from "../../../../core/model/names.js";
 import { formatProblem } from "../../../../formats/common/problem.js";
+import type { InspectScript } from "../../../../formats/keepalived/disabled-scripts.js";
 import type { TextFile } from "../../../../formats/keepalived/statements.js";
 import {
   type ImportContext,
@@ -17,14 +19,18 @@ import { type Host, query, refusal } from "../hosts.js";
 
 /**
  * Imports the configuration that keepalived runs, or ran, with on each host. A file is named `NODE:PATH`. Throws
- * CommandError if a file is missing or invalid.
+ * CommandError if a file is missing or invalid. With `inspectsScripts`, the scripts that keepalived does not run are left
+ * out, and one that the cluster would not run is an error.
  *
  * The import cannot wait for a file, so it is repeated until it asks for none that has not been fetched.
  */
 export async function importFromHosts(
   session: Session,
   hosts: readonly Host[],
-  options: Pick<ImportContext, "proxy" | "isProxyChosen" | "needsMajority">,
+  {
+    inspectsScripts,
+    ...options
+  }: Pick<ImportContext, "proxy" | "isProxyChosen" | "needsMajority"> & { inspectsScripts?: boolean },
 ): Promise<ImportedCluster> {
   const files = await Promise.all(hosts.map((host) => readMainFile(session, host)));
   const answers = new Map<string, unknown>();
@@ -39,9 +45,19 @@ export async function importFromHosts(
     const found = lookUp<TextFile[]>(node, "read-files", posix.resolve(posix.dirname(path), pattern));
     return (found ?? []).map(({ file, text }) => ({ file: `${node}:${file}`, text }));
   };
-  const readScript = (command: string, file: string) => lookUp<string>(splitName(file)[0], "read-script", command);
+  const examine = (script: ScriptQuery, file: string) =>
+    lookUp<ScriptReport>(splitName(file)[0], "read-script", JSON.stringify(script));
+  const readScript = (command: string, file: string) => examine({ command }, file)?.text;
+  const inspectScript: InspectScript = (call, file) => examine(call, file)?.fault;
+  const context = {
+    include,
+    readScript,
+    alertAgents: alertAgents(),
+    ...options,
+    ...(inspectsScripts && { inspectScript }),
+  };
   for (;;) {
-    const imported = importKeepalived(files, { include, readScript, alertAgents: alertAgents(), ...options });
+    const imported = importKeepalived(files, context);
     if (missing.size === 0 && imported.problems.length > 0)
       throw new CommandError(ExitCode.invalidConfiguration, imported.problems.map(formatProblem).join("\n"));
     if (missing.size === 0) return imported;
