@@ -66,7 +66,12 @@ export async function planTakeover(session: Session, state: ClusterState, all: r
   const hosts = selectHosts(session, state, all);
   const needsMajority = !state.membership.quorum.twoNode;
   const importWith = (proxy: HostProxy | undefined) =>
-    importFromHosts(session, hosts, { needsMajority, proxy: proxy ?? "none", isProxyChosen: proxy === choice });
+    importFromHosts(session, hosts, {
+      needsMajority,
+      proxy: proxy ?? "none",
+      isProxyChosen: proxy === choice,
+      inspectsScripts: true,
+    });
   let program = await chooseProxy(session, hosts, choice, importWith);
   let imported = await importWith(program);
   if (program && imported.proxyScript) {
