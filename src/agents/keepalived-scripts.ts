@@ -97,8 +97,8 @@ function findInsecure(path: string): string | undefined {
 
 /** Returns whether the file is a text that execve(2) rejects. A shell would run some of these. */
 async function lacksInterpreter(file: string): Promise<boolean> {
-  await using handle = await open(file);
-  const { buffer, bytesRead } = await handle.read(Buffer.alloc(SHEBANG_BYTES));
+  const handle = await open(file);
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(SHEBANG_BYTES)).finally(() => handle.close());
   const start = buffer.toString("utf8", 0, bytesRead);
   if (start.includes("\0")) return false;
   const [, interpreter] = /^#![ \t]*([^ \t\n]+)/.exec(start) ?? [];
