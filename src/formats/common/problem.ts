@@ -5,6 +5,7 @@
  * that is read by accident would produce millions.
  */
 import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
+import { nameLookalike } from "./lookalikes.js";
 
 export interface Position {
   /** 1-based. */
@@ -42,7 +43,7 @@ export function createProblemList(
 
 /** Returns the problem as `FILE:LINE:COL: message (did you mean "x"?)`. */
 export function formatProblem(problem: Problem): string {
-  return `${problem.file}:${problem.line}:${problem.column}: ${problemText(problem)}`;
+  return `${problem.file}:${problem.line}:${problem.column}: ${nameLookalike(problemText(problem))}`;
 }
 
 /** Formats a problem without its position. */
