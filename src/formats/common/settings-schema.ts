@@ -218,9 +218,10 @@ export function parseSettings<Config>(
   file: string,
   name: string,
   read: (document: SettingsDocument) => Config | undefined,
+  uncheckedKeys: readonly string[] = [],
 ): SettingsResult<Config> {
   const { problems, report } = createProblemList(file);
-  const root = readYaml(text, report);
+  const root = readYaml(text, report, uncheckedKeys);
   const config = root && read(new SettingsDocument(root, name, report));
   return config && problems.length === 0
     ? { kind: "ok", config }

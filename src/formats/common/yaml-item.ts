@@ -17,7 +17,9 @@ import {
   parseAllDocuments,
   type Scalar,
 } from "yaml";
+import { LINE_END, resemblesUtf16, UTF16_MESSAGE } from "../../core/model/text.js";
 import { type Position, quoted, type ReportProblem, START_OF_FILE } from "./problem.js";
+import { findCauseOfError, findCharacterProblems } from "./yaml-characters.js";
 import { isNullWord } from "./yaml-null.js";
 
 export type YamlItem = YamlScalar | YamlList | YamlMapping;
@@ -54,13 +56,23 @@ const MAX_DEPTH = 40;
 const TOO_DEEP_MESSAGE = "the YAML is nested too deeply";
 
 /** Returns undefined, after reporting the reason, if the text is not a single valid YAML document. */
-export function readYaml(text: string, report: ReportProblem): YamlItem | undefined {
+export function readYaml(
+  text: string,
+  report: ReportProblem,
+  uncheckedKeys: readonly string[] = [],
+): YamlItem | undefined {
+  if (resemblesUtf16(text)) {
+    report(START_OF_FILE, UTF16_MESSAGE);
+    return undefined;
+  }
   if (text.length > MAX_FILE_LENGTH) {
     report(START_OF_FILE, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return undefined;
   }
   const lines = new LineCounter();
-  const document = parseSingleDocument(text, lines, report);
+  // The yaml package does not take a lone carriage return for a line end.
+  const source = text.replace(LINE_END, "\n");
+  const document = parseSingleDocument(source, lines, report);
   if (!document) return undefined;
   const positionAt = (offset: number): Position => {
     const { line, col } = lines.linePos(Math.min(offset, text.length));
@@ -72,6 +84,12 @@ export function readYaml(text: string, report: ReportProblem): YamlItem | undefi
     report(positionAt(tooDeep.pos[0]), TOO_DEEP_MESSAGE);
     return undefined;
   }
+  const characterProblems = findCharacterProblems(source, document, uncheckedKeys);
+  for (const { offset, message } of characterProblems) report(positionAt(offset), message);
+  // Any further errors would mostly be their consequences.
+  if (characterProblems.length > 0) return undefined;
+  const cause = errors.length > 0 ? findCauseOfError(source) : undefined;
+  if (cause) report(positionAt(cause.offset), cause.message);
   for (const error of errors) report(positionAt(error.pos[0]), firstLine(error.message));
   if (errors.length > 0) return undefined;
   if (!document.contents || (isScalar(document.contents) && document.contents.value && isNull(document.contents))) {

@@ -5,6 +5,7 @@
 
 import { Document, Pair, Scalar, YAMLMap, YAMLSeq } from "yaml";
 import { printable } from "../../core/model/printable.js";
+import { UNDECODABLE } from "../../core/model/text.js";
 import { isNullWord } from "./yaml-null.js";
 
 /** A YAML value. Mappings are Maps because an object would reorder numeric keys. */
@@ -25,7 +26,7 @@ export function printYaml(tree: YamlTree): string {
   const document = new Document(toNode(tree, -2, 0), { schema: "failsafe" });
   const text = document.toString({ lineWidth: 0, doubleQuotedAsJSON: true });
   // JSON strings leave some unprintable characters as they are.
-  return text.split("\n").map(printable).join("\n");
+  return text.split("\n").map(printable).join("\n").replaceAll(UNDECODABLE, "\\ufffd");
 }
 
 /** Prints `[a, b]` without the padding that mappings have. */
