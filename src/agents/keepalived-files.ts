@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { unlessThrown } from "../core/model/invariant.js";
 import { compilePattern } from "../core/model/pattern.js";
+import { decodeText, resemblesUtf16 } from "../core/model/text.js";
 import type { ReadScript } from "../formats/keepalived/script-analysis.js";
 import type { TextFile } from "../formats/keepalived/statements.js";
 import { SEARCH_PATH } from "./host-programs.js";
@@ -41,7 +42,8 @@ export class CopiedFiles {
 /** Reads the text files that match an absolute glob (`*`, `?`, `[...]`), sorted by name. */
 export function readMatchingFiles(pattern: string): readonly TextFile[] {
   return expandGlob(pattern).flatMap((file) => {
-    const text = readTextFile(file);
+    // A pattern would otherwise skip a file in UTF-16 without a word. The parser names the cause.
+    const text = readTextFile(file, { keepsUtf16: true });
     return text === undefined ? [] : [{ file, text }];
   });
 }
@@ -102,12 +104,12 @@ function localCopy(path: string, root: string): string {
 }
 
 /** Returns undefined if the file is missing, too large or binary. */
-function readTextFile(file: string): string | undefined {
+function readTextFile(file: string, { keepsUtf16 = false } = {}): string | undefined {
   try {
     const stats = statSync(file);
     if (!stats.isFile() || stats.size > MAX_FILE_BYTES) return undefined;
-    const text = readFileSync(file, "utf8");
-    return text.includes("\0") ? undefined : text;
+    const text = decodeText(readFileSync(file));
+    return text.includes("\0") && !(keepsUtf16 && resemblesUtf16(text)) ? undefined : text;
   } catch {
     return undefined;
   }

@@ -13,6 +13,7 @@
  */
 import type { NodeName } from "../../core/model/names.js";
 import { getOwn } from "../../core/model/records.js";
+import { resemblesUtf16, UTF16_MESSAGE } from "../../core/model/text.js";
 import type { FilePosition, ImportNote } from "../common/import-notes.js";
 import { quoted } from "../common/problem.js";
 import { matchesBraces, opensBlock } from "./blocks.js";
@@ -86,6 +87,10 @@ class StatementReader {
   constructor(private readonly context: ReadingContext) {}
 
   read({ file, text }: TextFile, includedFrom: readonly string[]): void {
+    if (resemblesUtf16(text)) {
+      this.context.reportError({ file, line: 1, column: 1 }, UTF16_MESSAGE);
+      return;
+    }
     const includeStack = [...includedFrom, file];
     let isSkipping = false;
     for (const [index, line] of text
