@@ -4,6 +4,7 @@
  */
 import { lstatSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { decodeText, findEncodingProblem } from "../core/model/text.js";
 import { isTrusted } from "./trusted-path.js";
 
 const DIRECTORY = "/var/lib/pacemaker/lrm/secrets";
@@ -29,5 +30,8 @@ export function readPacemakerSecret(resource: string, parameter: string, directo
   if (!stats) throw new Error(`the secret ${path} is missing: run \`cibsecret sync\` on a node that has it`);
   if (!stats.isFile() || stats.size > MAX_BYTES)
     throw new Error(`the secret ${path} must be a file of at most ${MAX_BYTES} bytes`);
-  return readFileSync(path, "utf8").trimEnd();
+  const secret = decodeText(readFileSync(path)).trimEnd();
+  const problem = findEncodingProblem(secret);
+  if (problem) throw new Error(`the secret ${path}: ${problem}`);
+  return secret;
 }

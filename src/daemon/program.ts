@@ -2,6 +2,8 @@
 import { readFile } from "node:fs/promises";
 import { type Command, CommanderError, type OptionValues } from "commander";
 import { describeUntrusted, examinePath } from "../agents/trusted-path.js";
+import { decodeText } from "../core/model/text.js";
+import { findArgumentProblem } from "../formats/common/lookalikes.js";
 import { refuseRepeatedOptions } from "../formats/common/repeated-options.js";
 import { type Log, type Logger, RateLimitedLog } from "./log.js";
 
@@ -53,6 +55,8 @@ export async function runProgram<Options extends OptionValues>(
     .exitOverride();
   refuseRepeatedOptions(command);
   try {
+    const problem = findArgumentProblem(argv);
+    if (problem) throw new StartupError(ExitCode.usage, `${command.name()}: ${problem}`);
     await run(command.parse(argv, { from: "user" }).opts<Options>());
     return ExitCode.ok;
   } catch (error) {
@@ -73,7 +77,7 @@ export async function findTrustProblem(program: string, file: string): Promise<s
 
 /** Throws StartupError if the file cannot be read. `adviceIfMissing` tells the user how to create it. */
 export async function readConfigFile(program: string, file: string, adviceIfMissing?: string): Promise<string> {
-  return readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
+  return readFile(file).then(decodeText, (error: NodeJS.ErrnoException) => {
     const reason = error.code === "ENOENT" && adviceIfMissing ? `no such file; ${adviceIfMissing}` : error.message;
     throw new StartupError(ExitCode.noInput, `${program}: cannot read ${file}: ${reason}`);
   });

@@ -3,6 +3,7 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import { shellQuote } from "../core/model/shell.js";
+import { decodeText, findEncodingProblem } from "../core/model/text.js";
 
 const RELOAD_MS = 2000;
 const MIN_TOKEN_LENGTH = 16;
@@ -14,9 +15,11 @@ export interface KeyPair {
 
 /** Throws if the file is unreadable, open to all users, or holds a token that could be guessed. */
 export function readToken(file: string): string {
-  const token = readFileSync(file, "utf8").trim();
+  const token = decodeText(readFileSync(file)).trim();
   if (statSync(file).mode & 0o006)
     throw new Error(`all users have access to ${file}: run \`chmod o= ${shellQuote(file)}\``);
+  const problem = findEncodingProblem(token);
+  if (problem) throw new Error(`${file}: ${problem}`);
   if (token.length < MIN_TOKEN_LENGTH || !/^[!-~]+$/.test(token)) {
     throw new Error(
       `${file} must contain one access token of at least ${MIN_TOKEN_LENGTH} ASCII characters without spaces: ` +

@@ -271,7 +271,7 @@ test("a change that would be ignored or corrupt a value is refused", async () =>
 
   const latin1 = Buffer.from(CIB.replace('"db"', '"caf\u00e9"'), "latin1");
   fs.writeFileSync(file, latin1);
-  assert.match((await run("crm_attribute -n batch-limit -v 1")).stderr, /not encoded in UTF-8/);
+  assert.match((await run("crm_attribute -n batch-limit -v 1")).stderr, /:\d+:\d+: a byte is not valid UTF-8/);
   assert.deepEqual(fs.readFileSync(file), latin1);
 
   fs.writeFileSync(file, CIB.replace('score="+10"', '$& custom="1"'));

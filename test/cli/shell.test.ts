@@ -66,7 +66,10 @@ test("a script stops at its first error unless forced", async () => {
   const error = "! ERROR: crm: unknown command 'shwo' of `crm node` (did you mean \"show\"?)\n";
   assert.equal(await runCrm(lines), `${error}exit 64\n`);
   assert.equal(await runCrm(lines, "-F", "-f", "-"), `lb1(1): member\n${error}exit 64\n`);
-  assert.equal(await runCrm('node show "lb1\n'), `! ERROR: crm: this " is not closed on its line\nexit 64\n`);
+  assert.equal(
+    await runCrm('node show "lb1\n'),
+    `! ERROR: crm: stdin:1:11: this " is not closed on its line\nexit 64\n`,
+  );
   assert.match(
     await runCrm("", "-f", join(home, "none.crm")),
     /^! ERROR: crm: cannot read .*none\.crm: ENOENT.*\nexit 66\n$/,

@@ -4,6 +4,7 @@ import { OverriddenOptionError } from "../../core/cib/options/changes.js";
 import { errorMessage } from "../../core/model/invariant.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { UnsupportedConfigurationError } from "../../core/scheduler/resolve/unsupported.js";
+import { nameLookalike } from "../../formats/common/lookalikes.js";
 import { ExitCode, refusalExitCode } from "./exit-codes.js";
 
 export class CommandError extends Error {
@@ -102,11 +103,14 @@ const MAX_LINE_LENGTH = 2000;
 /** Returns the lines of the message, with very long ones shortened. */
 export function errorLines(error: CommandError): readonly string[] {
   if (error instanceof CommandEnded) return [];
-  return error.message.split("\n").map((line) => {
-    const excess = line.length - MAX_LINE_LENGTH;
-    if (excess <= 0) return line;
-    return `${line.slice(0, MAX_LINE_LENGTH / 2)}[${excess} more characters]${line.slice(-MAX_LINE_LENGTH / 2)}`;
-  });
+  return error.message
+    .split("\n")
+    .map(nameLookalike)
+    .map((line) => {
+      const excess = line.length - MAX_LINE_LENGTH;
+      if (excess <= 0) return line;
+      return `${line.slice(0, MAX_LINE_LENGTH / 2)}[${excess} more characters]${line.slice(-MAX_LINE_LENGTH / 2)}`;
+    });
 }
 
 /** Converts any exception. One that is not a file or configuration error is a bug, and is reported with its stack. */

@@ -5,6 +5,7 @@
  * order in which options were given. `parseOptions` therefore records each occurrence under the option's long name.
  */
 import { Command, CommanderError, Option } from "commander";
+import { findArgumentProblem } from "../../formats/common/lookalikes.js";
 import { refuseRepeatedOptions } from "../../formats/common/repeated-options.js";
 import { notSupported, usageError } from "./command-error.js";
 
@@ -56,6 +57,7 @@ export class ParsedOptions {
 
 /** Throws a usage error for an unknown option, a missing value, a conflicting repetition or an unexpected operand. */
 export function parseOptions(program: ProgramSpec, argv: readonly string[]): ParsedOptions {
+  refuseMisreadArguments(argv);
   const parser = createParser(program.name).allowExcessArguments();
   const entries: [string, string][] = [];
   const names = new Map<Option, string>();
@@ -72,6 +74,12 @@ export function parseOptions(program: ProgramSpec, argv: readonly string[]): Par
   runParser(parser, program.allowsAbbreviations ? expandAbbreviations(parser, argv) : argv, names);
   if (!program.hasOperands && parser.args.length > 0) throw usageError(`unexpected argument '${parser.args[0]}'`);
   return new ParsedOptions(entries, parser.args);
+}
+
+/** Throws a usage error if an argument of the process has an undecodable byte, or a lookalike in place of syntax. */
+export function refuseMisreadArguments(argv: readonly string[]): void {
+  const problem = findArgumentProblem(argv);
+  if (problem) throw usageError(problem);
 }
 
 /** Leaves unknown and ambiguous options as they are, for the parser to report. */

@@ -6,7 +6,7 @@ import { shellLine } from "../../core/model/shell.js";
 import { mailAlert, webhookAlert } from "../../formats/common/named-alerts.js";
 import { usageError } from "../common/command-error.js";
 import { testAlerts, testNewAlerts } from "../operations/alert-tests.js";
-import { readText } from "../operations/configuration-text.js";
+import { readSecretLine, requireDecoded } from "../operations/configuration-text.js";
 import type { Commands, Invocation } from "./command.js";
 
 const nameOption = (name: string) => ({
@@ -64,8 +64,10 @@ async function webhookCommand(call: Invocation): Promise<void> {
 
 /** Returns a line that is typed without an echo, or the first line of a pipe. */
 async function readSecret({ session: { terminal } }: Invocation, prompt: string): Promise<string> {
-  const text = terminal.isTty && terminal.promptSecret ? await terminal.promptSecret(prompt) : await readText("-");
-  const [line] = text?.split(/\r?\n/) ?? [];
+  const line =
+    terminal.isTty && terminal.promptSecret
+      ? requireDecoded((await terminal.promptSecret(prompt)) ?? "", "-")
+      : await readSecretLine("-");
   if (!line) throw usageError("nothing was entered, and nothing was changed");
   return line;
 }

@@ -12,6 +12,7 @@ import { removeFile, writePrivateFile } from "../../agents/safe-path.js";
 import { BOOLEAN, checkValue, type OptionSpec, oneOf, TEXT } from "../../core/cib/options/option.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { suggestName } from "../../core/model/nearest-name.js";
+import { decodeText } from "../../core/model/text.js";
 import { usageError } from "../common/command-error.js";
 
 export const DISPLAY_STYLES = ["plain", "color", "color-always"];
@@ -102,7 +103,9 @@ function preferencesPath(): string {
 function readPreferencesFile(): PreferenceValues {
   // The file may be missing or unreadable.
   return (
-    unlessThrown(() => Object.fromEntries(readFileSync(preferencesPath(), "utf8").split("\n").flatMap(parseLine))) ?? {}
+    unlessThrown(() =>
+      Object.fromEntries(decodeText(readFileSync(preferencesPath())).split(/\r?\n/).flatMap(parseLine)),
+    ) ?? {}
   );
 }
 

@@ -1,39 +1,65 @@
-/** Reads a configuration file and detects its format: YAML, crm syntax or CIB XML. */
-import { isUtf8 } from "node:buffer";
+/** Reads the text that a command is given in a file or a pipe: a configuration or a secret. */
 import { readFile, realpath, stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { findExposure } from "../../agents/path-audit.js";
 import { requireTrustedPath } from "../../agents/trusted-path.js";
 import { errorMessage } from "../../core/model/invariant.js";
+import { decodeText, findEncodingProblem, firstLine, resemblesUtf16, UTF16_MESSAGE } from "../../core/model/text.js";
+import { formatProblem, START_OF_FILE } from "../../formats/common/problem.js";
+import { detectSyntax } from "../../formats/common/syntax.js";
 import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
+import { findXmlEncodingProblem } from "../../formats/xml/encoding.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
 const MAX_BYTES = 128 * 1024 * 1024;
 
-export type TextFormat = "yaml" | "crm" | "xml";
-
-/** Detects the format from the first line that is not a comment: XML begins with `<`, YAML with a key and a colon. */
-export function detectFormat(text: string): TextFormat {
-  const firstLine = text.split(/\r?\n/).find((candidate) => /^\s*[^\s#]/.test(candidate)) ?? "";
-  if (/^\ufeff?\s*</.test(firstLine)) return "xml";
-  return /^\s*(---|%YAML|[{"']|[\w-]+:(\s|$))/.test(firstLine) ? "yaml" : "crm";
+/** Reads a configuration file, or standard input for `-`. Throws CommandError (exit code 66) if it is unusable. */
+export async function readText(file: string): Promise<string> {
+  const text = await readUncheckedText(file);
+  const name = file === "-" ? "stdin" : file;
+  // The other syntaxes leave undecodable bytes to their tokenizers. The XML reader also reads what Quorate has stored.
+  const problem = resemblesUtf16(text)
+    ? formatProblem({ file: name, ...START_OF_FILE, message: UTF16_MESSAGE })
+    : detectSyntax(text) === "xml" && findXmlEncodingProblem(text, name);
+  if (problem) throw new CommandError(ExitCode.noInput, problem);
+  return text;
 }
 
-/** Reads a file, or standard input for `-`. Throws CommandError (exit code 66) if it is unreadable or too large. */
-export async function readText(file: string): Promise<string> {
+/** Reads a file that holds a secret, or standard input for `-`. Throws CommandError unless all of it is UTF-8. */
+export async function readSecretText(file: string): Promise<string> {
+  return requireDecoded(await readUncheckedText(file), file);
+}
+
+/** Returns the first line of a file or of standard input, as a secret. Throws CommandError unless it is UTF-8. */
+export async function readSecretLine(file: string): Promise<string> {
+  return requireDecoded(firstLine(await readUncheckedText(file)), file);
+}
+
+/** Throws CommandError (exit code 65) if a secret has an undecodable byte. `file` is `-` for a pipe or a prompt. */
+export function requireDecoded(secret: string, file: string): string {
+  const problem = findEncodingProblem(secret);
+  if (problem) throw new CommandError(ExitCode.data, `${file === "-" ? "the input" : file}: ${problem}`);
+  return secret;
+}
+
+/** Returns the text with any undecodable bytes. Throws CommandError (exit code 66) if it is unreadable or too large. */
+export async function readUncheckedText(file: string): Promise<string> {
   try {
-    if (file === "-") return decode(await readStandardInput());
-    // The daemon refuses its quorate.yaml if another user can change it, so a command must not load it either.
-    if (await isNodeFile(file)) await requireTrustedPath(file);
-    const { size } = await stat(file);
-    if (size > MAX_BYTES)
-      throw new CommandError(ExitCode.noInput, `${file} is too large for a configuration (the limit is 128 MiB)`);
-    return decode(await readFile(file));
+    return decodeText(await (file === "-" ? readStandardInput() : readBytes(file)));
   } catch (error) {
     if (error instanceof CommandError) throw error;
     throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${errorMessage(error)}`);
   }
+}
+
+async function readBytes(file: string): Promise<Buffer> {
+  // The daemon refuses its quorate.yaml if another user can change it, so a command must not load it either.
+  if (await isNodeFile(file)) await requireTrustedPath(file);
+  const { size } = await stat(file);
+  if (size > MAX_BYTES)
+    throw new CommandError(ExitCode.noInput, `${file} is too large for a configuration (the limit is 128 MiB)`);
+  return readFile(file);
 }
 
 interface WarningOutput {
@@ -77,20 +103,6 @@ export async function isNodeFile(file: string): Promise<boolean> {
     resolve(file) === nodeFile ||
     (await realpath(file).catch(() => file)) === (await realpath(nodeFile).catch(() => nodeFile))
   );
-}
-
-/** Throws Error if the bytes are not UTF-8. Decoding would otherwise corrupt values such as passwords. */
-export function decodeXml(bytes: Buffer): string {
-  if (isUtf8(bytes)) return bytes.toString("utf8");
-  throw new Error("the XML is not encoded in UTF-8; to convert it, run: xmllint --encode UTF-8 FILE");
-}
-
-/**
- * Returns the text of a file. Only XML is decoded strictly, because other formats may have comments in any encoding.
- */
-function decode(bytes: Buffer): string {
-  const text = bytes.toString("utf8");
-  return detectFormat(text) === "xml" ? decodeXml(bytes) : text;
 }
 
 async function readStandardInput(): Promise<Buffer> {

@@ -13,7 +13,7 @@ import {
 } from "../../formats/common/token-file.js";
 import { asCommandError, CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { findUntrustedPaths, readText } from "./configuration-text.js";
+import { findUntrustedPaths, readSecretText } from "./configuration-text.js";
 import type { Session } from "./session.js";
 
 /** Returns the token in the file. `-` is standard input, or a prompt without an echo. Throws CommandError. */
@@ -42,7 +42,7 @@ export function checkPassword(text: string, source: string): string {
 /** The content is sent to the endpoint, so another user must not be able to point the name at one of root's files. */
 async function readSecretFile(file: string, kind: "token" | "password"): Promise<string> {
   const [untrusted] = await findUntrustedPaths([file]);
-  if (untrusted === undefined) return readText(file);
+  if (untrusted === undefined) return readSecretText(file);
   throw new CommandError(
     ExitCode.notPermitted,
     `another user can change ${untrusted}, and so what is sent as the ${kind}: keep the ${kind} in a directory of root`,

@@ -10,6 +10,7 @@ import { describeUntrusted, examinePath } from "../../agents/trusted-path.js";
 import type { Keyring } from "../../core/cib/membership/credentials.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { shellQuote } from "../../core/model/shell.js";
+import { decodeText, resemblesUtf16, UTF16_MESSAGE } from "../../core/model/text.js";
 import type { KeyFileContent, KeyFileFault } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { replaceFile } from "../store/durable-file.js";
@@ -117,7 +118,7 @@ export async function readClusterKey(
         fault: "untrusted",
         reason: `the key file ${path} is refused: ${describeUntrusted(untrusted)}`,
       };
-    return validateKeyFile(path, await stat(path), await readFile(path, "latin1"), hint);
+    return validateKeyFile(path, await stat(path), decodeText(await readFile(path)), hint);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const problem =
@@ -136,6 +137,7 @@ function validateKeyFile(path: string, file: Stats, text: string, hint: string):
       fault: "exposed",
       reason: `the key file ${path} is accessible to other users (mode ${octal(file.mode)}); run: chmod 600 ${shellQuote(path)}`,
     };
+  if (resemblesUtf16(text)) return { ok: false, fault: "malformed", reason: `the key file ${path}: ${UTF16_MESSAGE}` };
   if (!/^[0-9a-fA-F]*$/.test(digits))
     return {
       ok: false,

@@ -4,8 +4,6 @@ import { createHash } from "node:crypto";
 import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
 import { readFenceAgents } from "../../agents/fence-reports.js";
 import { cachedAgentMetadata } from "../../agents/metadata-cache.js";
-import { findAddressConflicts } from "../../core/cib/addresses/address-conflicts.js";
-import { nodeIdsByName } from "../../core/cib/membership/membership-config.js";
 import type { FileContent } from "../../core/protocol/host-io.js";
 import type { Problem } from "../../formats/common/problem.js";
 import type { TokenFile } from "../../formats/common/token-file.js";
@@ -37,17 +35,12 @@ async function parse(text: string, path: string, checksAgents: boolean): Promise
   if (settings.kind === "problems" || !settings.config.hasResources) return settings;
   const { cluster, membership } = settings.config;
   const fenceAgents = await readFenceAgents(listFenceAgents(text));
-  const result = parseFileConfiguration(text, path, { nodeIds: nodeIdsByName(membership), fenceAgents });
+  const result = parseFileConfiguration(text, path, { nodeIds: {}, fenceAgents });
   if (result.kind === "problems") return { ...result, lacksAgent: fenceAgents.some(({ profile }) => !profile) };
   const { configuration, tokenFiles = [] } = result;
   const agents = checksAgents && (await lookUpAgents(configuration, cachedAgentMetadata));
   const issues = agents ? checkAgainstAgents(configuration, agents, configuration) : [];
-  const conflicts = configuration.resources.flatMap((resource) =>
-    findAddressConflicts({ ...configuration, resources: [resource] }, membership).map(
-      (message) => ({ severity: "error", path: ["resources", resource.id], part: "value", message }) as const,
-    ),
-  );
-  const problems = [...issues, ...conflicts].filter(({ severity }) => severity === "error").map(result.locate);
+  const problems = issues.filter(({ severity }) => severity === "error").map(result.locate);
   if (problems.length > 0) return { kind: "problems", problems };
   const shared = JSON.stringify([cluster, Object.entries(membership.nodes).sort(), membership.quorum, configuration]);
   const digest = createHash("sha256").update(shared).digest("hex").slice(0, 16);

@@ -10,6 +10,7 @@ import type { Name } from "../../core/model/names.js";
 import { type PublicText, publicText } from "../../core/model/public-text.js";
 import { memoize } from "../../core/model/records.js";
 import { shellQuote } from "../../core/model/shell.js";
+import { decodeText } from "../../core/model/text.js";
 import { parsePassword, parseToken, type TokenFile, tokenSecrets } from "../../formats/common/token-file.js";
 
 /**
@@ -21,7 +22,8 @@ const searchForPassword = memoize((configuration: Configuration) => ({ isFound: 
 /** Returns the content of a file, or "" if it is missing, unreadable or untrusted. */
 export function readIfTrusted(path: string): Promise<string> {
   return requireTrustedPath(path)
-    .then(() => readFile(path, "utf8"))
+    .then(() => readFile(path))
+    .then(decodeText)
     .catch(() => "");
 }
 
@@ -68,7 +70,7 @@ export async function readTokens(files: readonly TokenFile[]): Promise<Tokens> {
     const kind = passwordParameter ? publicText`password` : publicText`token`;
     if (token === undefined)
       return {
-        problem: publicText`is not loaded, because its ${kind}-file in line ${position.line} is unusable; create that file with the ${kind} as its only line, and let only root change it`,
+        problem: publicText`is not loaded, because its ${kind}-file in line ${position.line} is unusable; create that file with the ${kind} as its only line, in UTF-8, and let only root change it`,
       };
     secrets = { ...secrets, ...tokenSecrets(resources, token, passwordParameter) };
   }

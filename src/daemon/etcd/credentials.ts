@@ -5,6 +5,7 @@ import { resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { requireTrustedPath } from "../../agents/trusted-path.js";
 import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
+import { decodeText, findEncodingProblem, firstLine } from "../../core/model/text.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
 
@@ -21,8 +22,17 @@ export async function readCredentials(options: EtcdOptions): Promise<EtcdCredent
     ca: await readFile(options.caFile),
     cert: await readFile(options.certFile),
     key: await readFile(options.keyFile),
-    password: (await readFile(options.passwordFile, { isSent: true }))?.toString().replace(/\r?\n$/, ""),
+    password: await readPassword(options.passwordFile),
   };
+}
+
+async function readPassword(file: string | undefined): Promise<string | undefined> {
+  const content = await readFile(file, { isSent: true });
+  if (content === undefined) return undefined;
+  const password = firstLine(decodeText(content));
+  const problem = findEncodingProblem(password);
+  if (problem) throw new Error(`${file}: ${problem}`);
+  return password;
 }
 
 async function readFile(file: string | undefined, { isSent = false } = {}): Promise<Buffer | undefined> {

@@ -86,8 +86,11 @@ export class ElementReader {
     const text = element.attributes[attribute];
     if (text === undefined) return undefined;
     const value = parse(text);
-    if (value === undefined)
-      this.problems.warning(element, `${quoted(text)} is not a valid ${typeName} and is ignored`, attribute);
-    return value;
+    if (value !== undefined) return value;
+    const message = `${quoted(text)} is not a valid ${typeName}`;
+    const isInRule = attribute === "score" || /^rule$|expression$/.test(element.tag);
+    if (isInRule && this.problems.refusesInRule(text)) this.problems.error(element, message, attribute);
+    else this.problems.warning(element, `${message} and is ignored`, attribute);
+    return undefined;
   }
 }

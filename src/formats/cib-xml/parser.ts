@@ -17,7 +17,16 @@ export function parseCibXml(text: string, file: string, context: ConfigurationCo
   const reportBundle: ReportProblem = context.dropInvalid
     ? (position, message) => skippedBundles.report(position, `skipped: ${message}`)
     : report;
-  const document = readCib(text, file, { sourceMap, reportBundle, keepLegacyProperties: true });
+  // `show xml` prints an invalid value that is already stored, and that text must load again.
+  const isStored = (value: string) =>
+    context.base?.xmlNotes?.some(({ attributes }) => attributes?.some(({ written }) => written === value));
+  const refusesInRule = (value: string) => !context.dropInvalid && !isStored(value);
+  const document = readCib(text, file, {
+    sourceMap,
+    reportBundle,
+    keepLegacyProperties: true,
+    refusesInRule,
+  });
   const { configuration, problems: errors, problemKind, warnings } = document;
   if (errors.length > 0)
     return { kind: "problems", problems: errors, ...(problemKind === "data" ? { wrongFormat: true } : {}) };

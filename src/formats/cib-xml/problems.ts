@@ -13,6 +13,8 @@ export class CibProblems {
   constructor(
     private readonly text: string,
     file: string,
+    /** See `ReadCibOptions`. */
+    readonly refusesInRule: (value: string) => boolean = () => false,
   ) {
     this.errorList = createProblemList(file);
     this.warningList = createProblemList(file);

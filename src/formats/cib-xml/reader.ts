@@ -57,14 +57,19 @@ export interface ReadCibOptions {
   readonly reportBundle?: ReportProblem;
   /** Whether to leave the legacy properties of an old schema for the caller to translate. */
   readonly keepLegacyProperties?: boolean;
+  /**
+   * Decides whether an invalid score or part of a rule is an error. By default it is ignored with a warning, as in
+   * Pacemaker, which can turn a ban into nothing.
+   */
+  readonly refusesInRule?: (value: string) => boolean;
 }
 
 export function readCib(
   text: string,
   fileName: string,
-  { sourceMap, notes = true, reportBundle, keepLegacyProperties }: ReadCibOptions = {},
+  { sourceMap, notes = true, reportBundle, keepLegacyProperties, refusesInRule }: ReadCibOptions = {},
 ): CibDocument {
-  const problems = new CibProblems(text, fileName);
+  const problems = new CibProblems(text, fileName, refusesInRule);
   const histories: HistoriesByElement = new Map();
   const root = readRoot(text, histories, problems);
   if (!root) return { ...EMPTY_DOCUMENT, problems: problems.errors, problemKind: "data" };

@@ -25,7 +25,7 @@ export function parseToken(text: string): string | undefined {
 
 /** Returns the only line of the text, or undefined. Unlike a token, a password can have spaces and any letters. */
 export function parsePassword(text: string): string | undefined {
-  const password = text.replace(/^\uFEFF/, "").replace(/[\r\n]+$/, "");
+  const password = text.replace(/[\r\n]+$/, "");
   const isOneLine = password.trim() !== "" && !/[\r\n\0\uFFFD]/.test(password);
   return isOneLine && utf8Length(password) <= LIMITS.valueBytes ? password : undefined;
 }

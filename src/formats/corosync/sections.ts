@@ -1,4 +1,7 @@
 /** The syntax of corosync.conf(5): nested sections with `key: value` lines. */
+
+import { LINE_END } from "../../core/model/text.js";
+import { findLookalikeInLine, findUndecodable } from "../common/lookalikes.js";
 import { type Position, quoted, type ReportProblem, START_OF_FILE } from "../common/problem.js";
 
 export interface CorosyncEntry {
@@ -17,13 +20,15 @@ export interface Section {
 export function readSections(text: string, report: ReportProblem): Section {
   const root: Section = { name: "", at: START_OF_FILE, entries: [], sections: [] };
   const openSections = [root];
-  for (const [index, line] of text.split(/\r?\n/).entries()) {
+  for (const [index, line] of text.split(LINE_END).entries()) {
     const at = { line: index + 1, column: line.search(/\S/) + 1 };
     const trimmed = line.trim();
     const [, section] = /^([^\s:{}]+)\s*\{$/.exec(trimmed) ?? [];
     const [, key, value = ""] = /^([^\s:{}]+)\s*:\s*(.*)$/.exec(trimmed) ?? [];
     const current = openSections.at(-1) ?? root;
     if (trimmed === "" || trimmed.startsWith("#")) continue;
+    const problem = findUndecodable(trimmed) ?? findLookalikeInLine(trimmed);
+    if (problem) report({ ...at, column: at.column + problem.offset }, problem.message);
     if (section !== undefined) {
       const subsection = { name: section, at, entries: [], sections: [] };
       current.sections.push(subsection);

@@ -7,8 +7,13 @@
  * and inside '...' nothing is special. A quote must be closed within its statement, so that a missing one cannot
  * swallow the rest of the file.
  *
+ * Outside quotes, a lookalike of a space, a hyphen or a quote is an error (lookalikes.ts).
+ *
  * In `xml <...>`, everything after the keyword is one word, and its quotes are kept.
  */
+
+import { LINE_END, resemblesUtf16, UNDECODABLE, UTF16_MESSAGE } from "../../core/model/text.js";
+import { type CharacterProblem, findLookalike, findUndecodable, hasLookalike } from "../common/lookalikes.js";
 import { type Position, type ReportProblem, START_OF_FILE } from "../common/problem.js";
 
 export interface Word {
@@ -24,6 +29,10 @@ export interface Word {
 
 export type Statement = readonly [Word, ...Word[]];
 
+/** Writes a stored U+FFFD inside "...". The character itself stands for an undecodable byte, and is refused. */
+export const UNDECODABLE_ESCAPE = "\\ufffd";
+
+const XML_KEYWORD = /^xml\s+(?=<)/i;
 const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 
 export function splitStatements(text: string, report: ReportProblem): readonly Statement[] {
@@ -31,10 +40,35 @@ export function splitStatements(text: string, report: ReportProblem): readonly S
     report(START_OF_FILE, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return [];
   }
+  if (resemblesUtf16(text)) {
+    report(START_OF_FILE, UTF16_MESSAGE);
+    return [];
+  }
   return joinLines(text).flatMap((line): Statement[] => {
+    const problem = findCharacterProblem(line.text);
+    if (problem) report(positionFinder(line)(problem.offset), problem.message);
     const [first, ...rest] = scanLine(line, report);
     return first ? [[first, ...rest]] : [];
   });
+}
+
+/** A word with its quoted parts. A quote that is not closed counts as a letter, because a lookalike may have closed it. */
+const WRITTEN_WORD = /(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^ \t\r])+/gs;
+const QUOTED_PART = /"(?:\\.|[^"\\])*"|'[^']*'|\\./gs;
+
+function findCharacterProblem(statement: string): CharacterProblem | undefined {
+  const undecodable = findUndecodable(statement);
+  // The XML reader knows the quotes of an `xml` statement.
+  if (undecodable || !hasLookalike(statement) || XML_KEYWORD.test(statement)) return undecodable;
+  for (const { 0: word, index } of statement.matchAll(WRITTEN_WORD)) {
+    const unquoted = word.replace(QUOTED_PART, (part) => "_".repeat(part.length));
+    const [prefix = "", name] = /^([\w$][\w.:#-]*)=/.exec(unquoted) ?? [];
+    const value = unquoted.slice(prefix.length);
+    // Any kind of space would end the word, even in a description.
+    const problem = findLookalike(value, /[\s"']/.test(value) ? undefined : name);
+    if (problem) return { ...problem, offset: index + prefix.length + problem.offset };
+  }
+  return undefined;
 }
 
 /** The text of one statement. Each piece says where the part that starts at `offset` is in the file. */
@@ -46,7 +80,7 @@ interface JoinedLine {
 function joinLines(text: string): readonly JoinedLine[] {
   const lines: JoinedLine[] = [];
   let unfinished: JoinedLine | undefined;
-  for (const [index, line] of text.split("\n").entries()) {
+  for (const [index, line] of text.split(LINE_END).entries()) {
     if (/^\s*#/.test(line)) continue;
     const joined = unfinished ?? { text: "", pieces: [] };
     if (!unfinished) lines.push(joined);
@@ -89,7 +123,7 @@ function isContinued(line: string): boolean {
 function scanLine(line: JoinedLine, report: ReportProblem): readonly Word[] {
   const { text } = line;
   const positionOf = positionFinder(line);
-  const xmlStart = /^xml\s+(?=<)/i.exec(text)?.[0].length;
+  const xmlStart = XML_KEYWORD.exec(text)?.[0].length;
   const words: Word[] = [];
   let offset = 0;
   while (offset < text.length) {
@@ -142,6 +176,11 @@ function scanQuoted(line: string, start: number, quote: string): { text: string;
   let text = "";
   for (let offset = start + 1; offset < line.length; offset++) {
     if (line[offset] === quote) return { text, next: offset + 1, closed: true };
+    if (quote === '"' && line.startsWith(UNDECODABLE_ESCAPE, offset)) {
+      text += UNDECODABLE;
+      offset += UNDECODABLE_ESCAPE.length - 1;
+      continue;
+    }
     if (quote === '"' && line[offset] === "\\" && /["\\]/.test(line[offset + 1] ?? "")) offset++;
     text += line[offset];
   }

@@ -2,7 +2,8 @@
 
 import type { AttributeSet, Condition, DateCondition, Options, Rule, Spelled } from "../../core/cib/configuration.js";
 import { isPlain } from "../../core/cib/options/attribute-sets.js";
-import { parseScore, type Score } from "../../core/model/score.js";
+import { isMistypedScore } from "../../core/cib/validation/rules.js";
+import type { Score } from "../../core/model/score.js";
 import { spell } from "../common/spelling.js";
 import { significantDateParts } from "./rules.js";
 import { attributeName, compound, type Line, label, pair, type Token, valueReference, word } from "./tokens.js";
@@ -14,7 +15,7 @@ export function printScore(owner: Spelled & { readonly score?: Score }): string 
 
 /** Returns `NAME:` for a place where `SCORE:` is allowed too. A name that looks like a score is quoted. */
 export function nameLabel(name: string): Token {
-  return label(name, { isQuoted: parseScore(name) !== undefined || /^(mandatory|advisory)$/i.test(name) });
+  return label(name, { isQuoted: isMistypedScore(name) || /^(mandatory|advisory)$/i.test(name) });
 }
 
 export function printPairs(values: Readonly<Record<string, string | undefined>>): Token[] {

@@ -17,6 +17,7 @@ import type {
   Rule,
   Values,
 } from "../../core/cib/configuration.js";
+import { isMistypedScore } from "../../core/cib/validation/rules.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { getOwn } from "../../core/model/records.js";
@@ -147,7 +148,12 @@ class RuleReader {
     if (name === undefined) return {};
     const word = this.take("a score");
     const score = word.quoted ? undefined : parseScoreWord(word);
-    return score === undefined ? { scoreAttribute: name } : { score };
+    if (score !== undefined) return { score };
+    if (!word.quoted && isMistypedScore(name)) {
+      const message = `${quoted(name)} must be a score, such as 100 or -inf; if it is a node attribute, put it in quotes`;
+      this.fail(word.at, message);
+    }
+    return { scoreAttribute: name };
   }
 
   private readCondition(): Condition {

@@ -4,8 +4,10 @@
  * whatever its input.
  */
 import { printable } from "../../core/model/printable.js";
+import { UNDECODABLE } from "../../core/model/text.js";
 import type { XmlElement } from "../xml/element.js";
 import { printXmlFlat } from "../xml/printer.js";
+import { UNDECODABLE_ESCAPE } from "./lexer.js";
 
 /** Words that end a list of names or values, wherever they appear. */
 const SECTION_WORDS = [
@@ -80,7 +82,7 @@ const ENDS_LABEL_OR_SET = /[:)\]]$/;
  * unprintable characters, so these do not parse back. Validation refuses them.
  */
 function quote(text: string): string {
-  return `"${printable(text.replace(/["\\]/g, "\\$&"))}"`;
+  return `"${printable(text.replace(/["\\]/g, "\\$&")).replaceAll(UNDECODABLE, UNDECODABLE_ESCAPE)}"`;
 }
 
 function quoteUnless(plain: RegExp, text: string): string {

@@ -37,7 +37,10 @@ export function readXmlStatement(keyword: Word, words: readonly Word[], report: 
   const templateIds = externalTemplates(section);
   const stubs = templateIds.map((id) => `<template id="${id}" class="ocf" provider="heartbeat" type="unknown"/>`);
   const sectionText = printXmlFlat(section).replace("<resources>", `<resources>${stubs.join("")}`);
-  const cib = readCib(`<cib><configuration>${sectionText}</configuration></cib>`, "", { notes: false });
+  const cib = readCib(`<cib><configuration>${sectionText}</configuration></cib>`, "", {
+    notes: false,
+    refusesInRule: () => true,
+  });
   for (const { message } of cib.problems) report(keyword.at, `xml: ${message}`);
   // Resources in other statements are unknown here. Validation checks the references to them.
   if (section.tag !== "constraints") for (const { message } of cib.warnings) report.warning(keyword.at, message);

@@ -11,9 +11,11 @@
  */
 
 import * as z from "zod/mini";
+import { findAddressConflicts } from "../../core/cib/addresses/address-conflicts.js";
 import { declarationKeys } from "../../core/cib/applied-file/declarations.js";
 import { type Configuration, EMPTY_CONFIGURATION, type Options } from "../../core/cib/configuration.js";
 import { mapResources } from "../../core/cib/editing/map-resources.js";
+import { nodeIdsByName } from "../../core/cib/membership/membership-config.js";
 import { definedNames, effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../core/cib/options/changes.js";
 import { SETUP_META, type SetupKind } from "../../core/cib/setups/setup-owner.js";
@@ -30,6 +32,7 @@ import { readMapping, readYaml } from "../common/yaml-item.js";
 import { applySetup, SetupConflict } from "../setups/configuration.js";
 import { parseSetup, SETUP_OPTIONS, type Setup, SetupOptionError, type SetupValues } from "../setups/options.js";
 import { readFenceEntries } from "./fence-entries.js";
+import { checkSettings } from "./quorate-yaml.js";
 
 const VALUE_LIST = z.array(z.string());
 const SINGLE_VALUE = z.pipe(
@@ -52,14 +55,17 @@ const SETUP = mapping(
 const SETUPS = z.object({ setup: z._default(z.array(SETUP), []) });
 
 /**
- * Returns the validated cluster configuration that a quorate.yaml declares, or its problems. Ignores the other keys of
- * the file, which `parseQuorateYaml` checks.
+ * Returns the validated cluster configuration that a quorate.yaml declares, or the problems of the whole file. The
+ * daemon and the commands all read the file here, so they agree. If `given` has no nodes, those of the file apply.
  */
-export function parseFileConfiguration(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
+export function parseFileConfiguration(text: string, file: string, given: ConfigurationContext): ConfigurationResult {
   const { problems, report } = createProblemList(file);
   const root = readYaml(text, report);
   if (!root) return { kind: "problems", problems };
   const document = new SettingsDocument(root, "quorate.yaml", report);
+  const membership = checkSettings(document);
+  const isOffline = Object.keys(given.nodeIds).length === 0;
+  const context = isOffline && membership ? { ...given, nodeIds: nodeIdsByName(membership) } : given;
   const item = readMapping(root, "quorate.yaml", report).find(({ key }) => key === "configuration")?.value;
   if (!item && !document.has(["setup"]) && !document.has(["fence"]))
     report(
@@ -104,6 +110,10 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
   }
   const defaults = findDefaults(configuration, written?.configuration ?? EMPTY_CONFIGURATION, setups);
   const fence = readFenceEntries(document, configuration, context, sourceMap);
+  for (const resource of fence.configuration.resources) {
+    const conflicts = membership && findAddressConflicts({ ...fence.configuration, resources: [resource] }, membership);
+    for (const message of conflicts ?? []) report(sourceMap.find(["resources", resource.id]), message);
+  }
   const result = validateParsed(fence.configuration, context, { file, sourceMap, problems, report, defaults });
   if (result.kind !== "ok") return result;
   return { ...result, tokenFiles: [...tokenFiles, ...fence.passwordFiles], fenceDevices: fence.devices };
@@ -133,6 +143,8 @@ function checkPreferredNode(
   preferred: readonly string[],
   nodes: readonly string[],
 ): void {
+  // As in validation, no nodes mean that the cluster is not known.
+  if (nodes.length === 0) return;
   for (const node of preferred.filter((each) => !nodes.includes(each)))
     document.report(path, `prefer names ${quoted(node)}, which is not in the list of nodes`, nearestName(node, nodes));
 }

@@ -4,6 +4,7 @@ import { Document, isMap, isSeq, parseDocument, Scalar, visit } from "yaml";
 import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/membership/membership-config.js";
 import { quorumValues } from "../../core/cib/options/quorum-options.js";
 import { formatDuration } from "../../core/model/duration.js";
+import { LINE_END } from "../../core/model/text.js";
 import { allowsTwoNode } from "../../core/quorum/membership-validation.js";
 import { isNullWord } from "../common/yaml-null.js";
 import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "./quorate-config.js";
@@ -30,7 +31,7 @@ export function printQuorateYaml({ cluster, tokenMs, port, linkMode, membership,
 
 /** Replaces `nodes` and `quorum`. Other settings and comments are preserved. */
 export function withMembership(text: string, membership: MembershipConfig): string {
-  const document = parseVerbatim(text);
+  const document = parseVerbatim(text.replace(LINE_END, "\n"));
   const replacement = parseVerbatim(createDocument(membershipKeys(membership)).toString({ lineWidth: 0 }));
   for (const key of ["nodes", "quorum"]) {
     if (replacement.has(key)) document.set(key, replacement.get(key));

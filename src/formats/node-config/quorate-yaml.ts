@@ -111,28 +111,43 @@ function joinScalars(value: unknown): unknown {
   return Array.isArray(value) && value.every((item) => typeof item === "string") ? value.join(" ") : value;
 }
 
+/** The keys that file-configuration.ts reads. A mistake in them must not keep a node from restarting. */
+const RESOURCE_KEYS = ["setup", "fence", "configuration"];
+
 /** Reports all problems in one run. `file` is used only in their positions. */
 export function parseQuorateYaml(text: string, file: string): SettingsResult<QuorateConfig> {
-  return parseSettings(text, file, "quorate.yaml", (document) => {
-    const settings = document.validate(SETTINGS);
-    const membership = readMembership(document);
-    if (!settings) return undefined;
-    const { cluster, node, watchdog, reboot } = settings;
-    return {
-      cluster,
-      ...defined({ node, reboot }),
-      keyFile: settings.key,
-      tokenMs: settings.token,
-      port: settings.port,
-      linkMode: settings.link_mode,
-      membership,
-      ...(["setup", "fence", "configuration"].some((key) => document.has([key])) && { hasResources: true }),
-      stateDir: settings.state,
-      runDir: settings.run,
-      ...(watchdog && { watchdog: { device: watchdog.device, ...defined({ timeoutMs: watchdog.timeout }) } }),
-      logLevel: settings.log,
-    };
-  });
+  return parseSettings(text, file, "quorate.yaml", readSettings, RESOURCE_KEYS);
+}
+
+/**
+ * Reports the problems of the settings, and returns the nodes and quorum options if they are valid. A file without `nodes`
+ * starts no daemon, but can be applied to a cluster.
+ */
+export function checkSettings(document: SettingsDocument): MembershipConfig | undefined {
+  if (document.has(["nodes"])) return readSettings(document)?.membership;
+  document.validate(z.partial(SETTINGS, { cluster: true, nodes: true }));
+  return undefined;
+}
+
+function readSettings(document: SettingsDocument): QuorateConfig | undefined {
+  const settings = document.validate(SETTINGS);
+  const membership = readMembership(document);
+  if (!settings) return undefined;
+  const { cluster, node, watchdog, reboot } = settings;
+  return {
+    cluster,
+    ...defined({ node, reboot }),
+    keyFile: settings.key,
+    tokenMs: settings.token,
+    port: settings.port,
+    linkMode: settings.link_mode,
+    membership,
+    ...(RESOURCE_KEYS.some((key) => document.has([key])) && { hasResources: true }),
+    stateDir: settings.state,
+    runDir: settings.run,
+    ...(watchdog && { watchdog: { device: watchdog.device, ...defined({ timeoutMs: watchdog.timeout }) } }),
+    logLevel: settings.log,
+  };
 }
 
 interface NodeEntry {

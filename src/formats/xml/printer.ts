@@ -55,6 +55,8 @@ const CHARACTER_REFERENCES: Readonly<Record<string, string>> = {
   "\t": "&#9;",
   "\n": "&#10;",
   "\r": "&#13;",
+  // In a file, the character itself stands for an undecodable byte.
+  "\ufffd": "&#65533;",
 };
 
 /** Escapes the text content of an XML or HTML element. Unlike in attributes, line breaks and tabs can stay. */
@@ -67,6 +69,6 @@ export function escapeText(text: string): string {
  * section 2.2) become U+FFFD.
  */
 function escapeAttribute(value: string): string {
-  const escaped = value.replace(/[&<>"\t\n\r]/g, (character) => CHARACTER_REFERENCES[character] ?? character);
-  return replaceUnprintable(escaped, (code) => (code < 0x20 || code >= 0xd800 ? "\ufffd" : `&#${code};`));
+  const escaped = value.replace(/[&<>"\t\n\r\ufffd]/g, (character) => CHARACTER_REFERENCES[character] ?? character);
+  return replaceUnprintable(escaped, (code) => (code < 0x20 || code >= 0xd800 ? "&#65533;" : `&#${code};`));
 }

@@ -8,6 +8,7 @@
  * large share of the run time of crm_simulate.
  */
 import { getOwn } from "../../core/model/records.js";
+import { type CharacterProblem, hasLookalike, lookalikeAt } from "../common/lookalikes.js";
 import { COMMENT_TAG, type XmlElement } from "./element.js";
 
 /** Upper limits on a document: its length in characters, its number of elements and its nesting depth. */
@@ -68,12 +69,27 @@ export function readXml(
     return { kind: "ok", root: new XmlReader(text, limits, consume, lenient, comments).readDocument() };
   } catch (error) {
     if (!(error instanceof XmlSyntaxError)) throw error;
-    return { kind: "error", offset: error.offset, message: error.message };
+    const { offset, message } = (lenient ? undefined : findLookalikeInMarkup(text, error.offset)) ?? error;
+    return { kind: "error", offset, message };
   }
 }
 
+/** Matches a comment, a value with its plain quotes, or else one character. */
+const MARKUP_TOKEN = /<!--.*?(?:-->|$)|"[^"<]*"(?=[\s/>?])|'[^'<]*'(?=[\s/>?])|([^\0-~])/gs;
+
+/** Returns the lookalike that has caused the error at `offset`. A typographic quote may show only in a later line. */
+function findLookalikeInMarkup(text: string, offset: number): CharacterProblem | undefined {
+  const lineEnd = text.indexOf("\n", offset);
+  const end = lineEnd < 0 ? text.length : lineEnd;
+  const match = text
+    .matchAll(MARKUP_TOKEN)
+    .find(({ 1: character = "", index }) => index > end || (index > 0 && hasLookalike(character)));
+  return match && match.index <= end ? lookalikeAt(text, match.index) : undefined;
+}
+
 const MAX_NAME_LENGTH = 200;
-const NAME = /[A-Za-z_:\u0080-\uffff][\w:.\u0080-\uffff-]*/y;
+/** As in XML 1.0, the ranges leave out punctuation, and with it the lookalikes of spaces, hyphens and quotes. */
+const NAME = /[A-Za-z_:\u00c0-\u1fff\u3001-\ufdcf][\w:.\u00b7\u00c0-\u1fff\u3001-\ufdcf-]*/y;
 
 class XmlReader {
   private offset = 0;

@@ -4,10 +4,11 @@ import { lstat } from "node:fs/promises";
 import { replaceFile } from "../../../agents/safe-path.js";
 import { type Backup, InvalidBackup, type PassphraseSource, parseBackup } from "../../../client/backup-file.js";
 import { keyId } from "../../../client/join-client.js";
+import { firstLine } from "../../../core/model/text.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { CommandError, failingAs, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { readText } from "../../operations/configuration-text.js";
+import { readText, readUncheckedText, requireDecoded } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import type { CommandOption, Invocation } from "../command.js";
 
@@ -50,11 +51,16 @@ export async function readBackup(call: Invocation): Promise<Backup> {
 /** Returns the passphrase from `--passphrase-file` or a prompt. A `new` passphrase must be typed twice. */
 export async function readPassphrase({ options, session }: Invocation, kind: "new" | "existing"): Promise<string> {
   const { isTty, promptSecret } = session.terminal;
-  if (options.passphraseFile !== undefined)
-    return requireNotEmpty((await readText(String(options.passphraseFile))).split(/\r?\n/)[0]);
+  // An existing backup may have been encrypted with undecodable bytes, and must still open.
+  const checked = (passphrase: string | undefined, file: string) =>
+    kind === "new" ? requireDecoded(requireNotEmpty(passphrase), file) : requireNotEmpty(passphrase);
+  if (options.passphraseFile !== undefined) {
+    const file = String(options.passphraseFile);
+    return checked(firstLine(await readUncheckedText(file)), file);
+  }
   if (!isTty || !promptSecret)
     throw usageError("an encrypted backup needs a passphrase, and cannot prompt here: use --passphrase-file FILE");
-  const passphrase = requireNotEmpty(await promptSecret("Passphrase: "));
+  const passphrase = checked(await promptSecret("Passphrase: "), "-");
   if (kind === "new" && passphrase !== (await promptSecret("Repeat the passphrase: ")))
     throw usageError("the passphrases differ");
   return passphrase;

@@ -34,7 +34,7 @@ import {
 } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { waitForState } from "../../operations/changes/wait.js";
-import { readText } from "../../operations/configuration-text.js";
+import { readSecretText } from "../../operations/configuration-text.js";
 import { pairWarning } from "../../operations/pair-quorum.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
@@ -193,12 +193,12 @@ async function readTokenText({
   if (tokenFile !== undefined) {
     if ((argument ?? clusterNode) !== undefined)
       throw usageError("--token-file cannot be combined with a join token or with -c");
-    return readText(String(tokenFile));
+    return readSecretText(String(tokenFile));
   }
   if (clusterNode !== undefined) return fetchToken(String(clusterNode));
   if (argument !== undefined && argument !== "-") return argument;
   if (session.terminal.isTty) return (await session.terminal.prompt("Join token: ")) ?? "";
-  if (argument === "-") return readText(argument);
+  if (argument === "-") return readSecretText(argument);
   throw usageError(`specify a join token, - for standard input, or --token-file; ${NEW_TOKEN_HINT}`);
 }
 

@@ -12,6 +12,7 @@ import { basename, join } from "node:path";
 import { type JoinWelcome, keyId } from "../../../client/join-client.js";
 import { describeMembershipChanges } from "../../../core/cib/membership/membership-changes.js";
 import type { NodeName } from "../../../core/model/names.js";
+import { decodeText } from "../../../core/model/text.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 import { printQuorateYaml, withMembership } from "../../../formats/node-config/quorate-yaml-printer.js";
@@ -78,5 +79,5 @@ function updateConfig({ cluster, port, membership }: JoinWelcome, node: NodeName
 
 function readOrEmpty(path: string): string {
   refuseUntrusted(path);
-  return existsSync(path) ? readFileSync(path, "utf8") : "";
+  return existsSync(path) ? decodeText(readFileSync(path)) : "";
 }

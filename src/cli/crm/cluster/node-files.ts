@@ -21,6 +21,7 @@ import { dirname } from "node:path";
 import { describeUntrusted, examinePathSync } from "../../../agents/trusted-path.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { mapValues } from "../../../core/model/records.js";
+import { decodeText } from "../../../core/model/text.js";
 import { formatProblem } from "../../../formats/common/problem.js";
 import { DEFAULT_PATHS, lastValidPath, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
@@ -52,7 +53,7 @@ export function readNodeConfig(): QuorateConfig | undefined {
 
 function parseTrustedFile(path: string): QuorateConfig {
   refuseUntrusted(path);
-  const parsed = parseQuorateYaml(readFileSync(path, "utf8"), path);
+  const parsed = parseQuorateYaml(decodeText(readFileSync(path)), path);
   if (parsed.kind === "ok") return parsed.config;
   throw invalidConfiguration(parsed.problems.map(formatProblem).join("\n"));
 }

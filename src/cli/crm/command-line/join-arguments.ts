@@ -1,6 +1,7 @@
 /** Joins command arguments back into a line, either for the crm syntax parser or for the configuration history. */
 import { isSecretName, OBSCURED } from "../../../core/cib/secrets/passwords.js";
 import { obscureWebhooks } from "../../../core/cib/secrets/url-secrets.js";
+import { hasLookalike } from "../../../formats/common/lookalikes.js";
 
 /** Restores the quotes that the user's shell removed. In `name=value`, only the value is quoted. */
 export function joinAsCrmSyntax(words: readonly string[]): string {
@@ -9,7 +10,9 @@ export function joinAsCrmSyntax(words: readonly string[]): string {
 
 function quoteArgument(word: string): string {
   // Scripts written for crmsh pass `\#uname`, and expect the parser to remove the backslash.
-  if (/^(\\#)?[^\s"'\\]+$/.test(word)) return word;
+  // The value of a pair may have had quotes, so a lookalike in it is data. In any other word, the lexer refuses it.
+  const hasQuotedValue = /^[\w.$-]+=/.test(word) && hasLookalike(word);
+  if (/^(\\#)?[^ \t\r\n"'\\]+$/.test(word) && !hasQuotedValue) return word;
   const [, name = "", value = ""] = /^([^\s"'\\=]+=)?(.*)$/s.exec(word) ?? [];
   return `${name}"${value.replace(/["\\]/g, "\\$&")}"`;
 }

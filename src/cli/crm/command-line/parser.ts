@@ -12,7 +12,7 @@ import { mapValues } from "../../../core/model/records.js";
 import { defined } from "../../../formats/common/defined.js";
 import { refuseUnsupportedEnvironment } from "../../common/cib-environment.js";
 import { notSupported, usageError } from "../../common/command-error.js";
-import { createParser, runParser } from "../../common/command-line.js";
+import { createParser, refuseMisreadArguments, runParser } from "../../common/command-line.js";
 import type { CommonOptions } from "../../operations/session.js";
 import { type Command, type CommandOption, PREVIEW_OPTIONS } from "../command.js";
 import { DISPLAY_STYLES, overridePreferences, preference } from "../preferences.js";
@@ -89,6 +89,7 @@ const UNSUPPORTED_OPTIONS: Readonly<Record<string, string>> = {
 };
 
 export function parseTopLevelArguments(argv: readonly string[]): TopLevelArguments {
+  refuseMisreadArguments(argv);
   for (const word of argv) refuseControlCharacters(word);
   const parser = createParser("crm").argument("[words...]").passThroughOptions();
   addOptions(parser, [...COMMON_OPTIONS, ...GLOBAL_OPTIONS]);

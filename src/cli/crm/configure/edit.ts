@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { withConfiguration } from "../../../core/change/change.js";
 import { removeObjects, sectionIds } from "../../../core/cib/editing/removal.js";
+import { decodeText } from "../../../core/model/text.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { definedIds } from "../../../formats/crm/parser.js";
 import { CommandError, commandFailed } from "../../common/command-error.js";
@@ -30,7 +31,7 @@ export async function edit(call: Invocation): Promise<number> {
   await writeFile(file, originalText, { mode: 0o600 });
   for (;;) {
     await runEditor(file);
-    const text = await readFile(file, "utf8");
+    const text = decodeText(await readFile(file));
     try {
       const exitCode = text === originalText ? reportUnchanged(session) : await stageEdited(call, state, text, ids);
       await rm(directory, { recursive: true });
@@ -71,7 +72,7 @@ async function stageEdited(
   const readOptions = {
     file: "edited",
     checkAgents: !call.session.options.force,
-    format: "crm",
+    kind: "crm text",
     isEdited: true,
   } as const;
   if (!ids) {

@@ -6,9 +6,9 @@ import type { AppliedFile } from "../../../core/cib/revisions/revision.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import { isDescriptor, isNodeFile } from "../../operations/configuration-text.js";
 
-/** Returns the source of `text`, which was read from `file`. `alias` is the path that `--as` states. */
+/** Returns the source of a text from `file`. `listsNodes` is true for a whole quorate.yaml. `alias` is the path that `--as` states. */
 export async function describeSource(
-  text: string,
+  listsNodes: boolean,
   file: string,
   alias: string | undefined,
   applied: AppliedFile | undefined,
@@ -18,7 +18,6 @@ export async function describeSource(
     .flatMap((record) => record.name ?? [])
     .filter((each) => each !== NODE_FILE && (each === name || !existsSync(each)));
   if (alias !== undefined) return { name: alias === NODE_FILE ? NODE_FILE : await nameOf(alias), vacatedNames };
-  const listsNodes = /^cluster *:/m.test(text) && /^nodes *:/m.test(text);
   return { name, vacatedNames, resemblesNodeFile: listsNodes && (name === undefined || basename(name) === NODE_FILE) };
 }
 

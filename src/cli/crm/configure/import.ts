@@ -12,12 +12,13 @@ import type { MembershipConfig } from "../../../core/cib/membership/membership-c
 import { isNodeName } from "../../../core/model/names.js";
 import { formatImportNotes, type ImportNote } from "../../../formats/common/import-notes.js";
 import { formatProblem, type Problem } from "../../../formats/common/problem.js";
+import { detectKind, type FileKind } from "../../../formats/file-kind.js";
 import type { ImportedFile } from "../../../formats/keepalived/lvs.js";
 import type { NodeFile } from "../../../formats/keepalived/translation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { alertAgents } from "../../common/installation.js";
-import { detectFormat, readInput, warnOfUntrustedInput } from "../../operations/configuration-text.js";
+import { readInput, warnOfUntrustedInput } from "../../operations/configuration-text.js";
 import { reportDeclined, type Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { loadText } from "./load.js";
@@ -25,15 +26,20 @@ import { readForPreview } from "./offline.js";
 
 export async function importFiles(call: Invocation): Promise<number> {
   const files = await Promise.all(call.args.map((argument) => readInputFile(call, argument)));
-  const [first] = files;
-  const text = first?.text ?? "";
-  if (/^\s*(totem|nodelist)\s*\{/m.test(text)) return importMembership(call, files);
-  if (
-    /^\s*(global_defs|vrrp_\w+|virtual_server\w*|static_\w+|include\w?)\b/m.test(text) &&
-    detectFormat(text) !== "xml"
-  )
+  const kind = await detectKind(files[0]?.text ?? "");
+  if (kind === "corosync.conf") return importMembership(call, files);
+  if (kind === "keepalived.conf") {
+    for (const { file, text } of files.slice(1)) await requireNoOtherKind(file, text);
     return importKeepalivedFiles(call, files);
-  return importConfiguration(call, files);
+  }
+  return importConfiguration(call, files, kind);
+}
+
+/** A file of only comments or parameters counts as crm text, and is a valid keepalived.conf too. */
+async function requireNoOtherKind(file: string, text: string): Promise<void> {
+  const kind = await detectKind(text);
+  if (kind !== "keepalived.conf" && kind !== "crm text")
+    throw usageError(`${file} is a ${kind}; specify one keepalived.conf per node`);
 }
 
 interface InputFile {
@@ -196,19 +202,19 @@ const STATUS_NOT_LOADED =
   "promotion scores, tickets and the rest of the status are not loaded: to take over running resources, use `crm setup from-pacemaker`";
 
 /** Fails with all problems or, with --force, skips the objects that have problems. */
-async function importConfiguration(call: Invocation, files: readonly InputFile[]): Promise<number> {
+async function importConfiguration(call: Invocation, files: readonly InputFile[], kind: FileKind): Promise<number> {
   const { session } = call;
   const { text, file } = singleFile(files);
   const { force } = session.options;
   const policy = call.options.apply && !force ? "refuse" : "warn";
-  const importPolicy = detectFormat(text) === "yaml" ? undefined : policy;
-  const readOptions = { file, method: "replace", checkAgents: !force, dropInvalid: force, importPolicy } as const;
+  const importPolicy = kind === "CIB XML" || kind === "crm text" ? policy : undefined;
+  const readOptions = { file, kind, method: "replace", checkAgents: !force, dropInvalid: force, importPolicy } as const;
   if (call.options.apply) {
     if (/<lrm_rsc_op\b/.test(text)) session.warn(STATUS_NOT_LOADED);
     return loadText(call, text, readOptions);
   }
   const { configuration, locate } = await readForPreview(session, text, readOptions);
-  if (detectFormat(text) === "xml") {
+  if (kind === "CIB XML") {
     const { previewTakeover, savedCluster } = await import("./import-placement.js");
     previewTakeover(session, text, savedCluster(text, configuration));
   }

@@ -21,7 +21,7 @@ export async function load(call: Invocation): Promise<number> {
     file,
     method: parseMethod(method),
     checkAgents: !session.options.force,
-    ...(args[0] === "xml" ? { format: "xml" } : {}),
+    ...(args[0] === "xml" ? { kind: "CIB XML" } : {}),
   });
 }
 

@@ -69,7 +69,7 @@ async function mergeStatement(keyword: string, call: Invocation, state: ClusterS
   const { configuration, warnings } = await readConfiguration(statementText(keyword, call), state, {
     method: "update",
     checkAgents: !call.session.options.force,
-    format: "crm",
+    kind: "crm text",
   });
   return { configuration, warnings: warnings.filter((warning) => !existingIssues.includes(warning)) };
 }

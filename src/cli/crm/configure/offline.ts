@@ -1,18 +1,20 @@
 /** Lets `import`, `verify FILE` and `plan FILE` run without a daemon, so that users can try them before they migrate. */
 
+import { nodesById } from "../../../core/cib/membership/membership-config.js";
 import { mentionedNodes } from "../../../core/cib/mentioned-nodes.js";
 import { clusterProperty } from "../../../core/cib/options/registry.js";
 import type { SecretValues } from "../../../core/cib/revisions/revision.js";
 import { secretParameters } from "../../../core/cib/secrets/secret-values.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { hasNodeStates } from "../../../formats/cib-xml/status.js";
+import { detectKind } from "../../../formats/file-kind.js";
 import { CommandError, RequestError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { detectFormat, readText } from "../../operations/configuration-text.js";
+import { readText } from "../../operations/configuration-text.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { readTokenFiles } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";
-import { type ParsedConfiguration, type ReadOptions, readConfiguration } from "./reader.js";
+import { type ParsedConfiguration, type ReadOptions, readConfiguration, readNodeSettings } from "./reader.js";
 
 /** Stand-ins for a configuration that names no node. */
 const PLACEHOLDER_NODES = ["node1", "node2"];
@@ -28,7 +30,7 @@ export interface Preview extends ParsedConfiguration {
 
 /**
  * Reads and validates a configuration for the selected CIB, and prints its warnings. If no daemon runs, the cluster is
- * taken from the text: a CIB's own nodes and status, or else an idle cluster of the nodes that the text mentions.
+ * taken from the text: a CIB's own nodes and status, or else an idle cluster of the nodes that the text lists or mentions.
  */
 export async function readForPreview(session: Session, text: string, options: ReadOptions): Promise<Preview> {
   const state = await session.pendingChanges.state().catch((error: unknown) => {
@@ -80,9 +82,13 @@ function warnOfRequirements(session: Session, { configuration, tokenFiles }: Pre
     session.warn("fence-reaction=panic: only a cluster whose nodes have a reboot command can load this");
 }
 
-/** Throws CommandError if loading the file would fail. */
+/** Throws CommandError if the file is invalid. */
 export async function verifyFile(session: Session, file: string): Promise<number> {
-  await readForPreview(session, await readText(file), { file, method: "replace", checkAgents: !session.options.force });
+  const text = await readText(file);
+  const kind = await detectKind(text);
+  const settings = kind === "quorate.yaml" ? await readNodeSettings(text) : undefined;
+  if (settings && !settings.hasResources) session.warn(`${file} has only the settings of a node, and nothing to apply`);
+  else await readForPreview(session, text, { file, kind, method: "replace", checkAgents: !session.options.force });
   return ExitCode.ok;
 }
 
@@ -91,14 +97,18 @@ async function readOffline(session: Session, text: string, options: ReadOptions)
     import("../../operations/backends/file-state.js"),
     import("../../../formats/cib-xml/reader.js"),
   ]);
-  const document = detectFormat(text) === "xml" ? readCib(text, "") : undefined;
-  const cibNodes = document?.status.imported.nodes.map(({ name }) => name) ?? [];
-  const parsed = await readConfiguration(text, idleState(cibNodes), options);
+  const kind = options.kind ?? (await detectKind(text));
+  const settings = kind === "quorate.yaml" ? await readNodeSettings(text) : undefined;
+  const document = kind === "CIB XML" ? readCib(text, "") : undefined;
+  const listed = settings
+    ? nodesById(settings.membership)
+    : (document?.status.imported.nodes.map(({ name }) => name) ?? []);
+  const parsed = await readConfiguration(text, idleState(listed), { ...options, kind });
   if (document && hasNodeStates(document.status)) {
     session.info("no daemon answers; using the nodes and the status in the file");
     return { ...parsed, state: documentState(document), isLive: false };
   }
-  const named = cibNodes.length > 0 ? cibNodes : mentionedNodes(parsed.configuration);
+  const named = listed.length > 0 ? listed : mentionedNodes(parsed.configuration);
   const nodes = named.length > 0 ? named : PLACEHOLDER_NODES;
   session.info(`no daemon answers; assuming an idle cluster with the nodes ${nodes.join(", ")}`);
   return { ...parsed, state: idleState(nodes), isLive: false };

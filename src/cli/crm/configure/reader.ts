@@ -24,10 +24,11 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ConfigurationContext, ConfigurationResult } from "../../../formats/common/configuration-result.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
 import type { TokenFile } from "../../../formats/common/token-file.js";
-import { CommandError } from "../../common/command-error.js";
+import { detectKind, type FileKind } from "../../../formats/file-kind.js";
+import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
+import { CommandError, invalidConfiguration } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { changedResources, findAgentIssues } from "../../operations/configuration-issues.js";
-import { detectFormat, type TextFormat } from "../../operations/configuration-text.js";
 import { describeSource } from "./file-source.js";
 import type { ImportPolicy } from "./import-review.js";
 import { mergeConfiguration } from "./merge.js";
@@ -58,8 +59,8 @@ export interface ReadOptions {
   readonly isEdited?: boolean;
   /** Whether to end the operating state that the text does not name (core/cib/operating-state.ts). */
   readonly resetsState?: boolean;
-  /** The required format. By default it is detected from the text. */
-  readonly format?: TextFormat;
+  /** The required kind. By default it is detected from the text. */
+  readonly kind?: FileKind;
   /** Set if the text is a configuration of Pacemaker. */
   readonly importPolicy?: ImportPolicy | undefined;
 }
@@ -83,11 +84,13 @@ export async function readConfiguration(
   state: ClusterState,
   options: ReadOptions,
 ): Promise<ParsedConfiguration> {
-  const { file, method, checkAgents, dropInvalid = false, format } = options;
+  const { file, method, checkAgents, dropInvalid = false } = options;
+  const kind = options.kind ?? (await detectKind(text));
   const base = state.revision.configuration;
   const merge = method === "update" ? { merge: (loaded: Configuration) => mergeConfiguration(base, loaded) } : {};
   const { applied } = state.revision;
-  const source = await describeSource(text, file ?? "-", options.alias, applied);
+  const listsNodes = kind === "quorate.yaml" && (await readNodeSettings(text)) !== undefined;
+  const source = await describeSource(listsNodes, file ?? "-", options.alias, applied);
   const identify = (declared: DeclaredFile) => identifyFile(applied, source, declared);
   const context = {
     nodeIds: nodeIdsByName(state.membership),
@@ -100,14 +103,14 @@ export async function readConfiguration(
     }),
   };
   const formatter = file === undefined ? problemText : formatProblem;
-  const parse = await loadParser(text, format ?? detectFormat(text));
   const name = file === "-" ? "stdin" : (file ?? "");
+  const parse = await loadParser(text, kind, name);
   const result = parse(text, name, context);
   if (result.kind === "problems")
     throw problemsError(result.problems, formatter, result.wrongFormat ? ExitCode.data : undefined);
   const policy = options.importPolicy ?? (comesFromPacemaker(result.configuration, base) ? "warn" : undefined);
   // A YAML file can have Pacemaker's version from an import, but its alerts are written for Quorate.
-  const isImport = policy !== undefined && detectFormat(text) !== "yaml";
+  const isImport = policy !== undefined && (kind === "CIB XML" || kind === "crm text");
   const identity = identify(result.declared);
   const superseded = supersededKeys(method, identity, applied);
   const withUsers = completeAlertUsers(state, result.configuration, superseded, options, isImport);
@@ -212,13 +215,29 @@ function comesFromPacemaker(loaded: Configuration, base: Configuration): boolean
   return version !== undefined && version !== effectiveValues(base.properties)["dc-version"];
 }
 
-/** Loads only the parser that is needed. */
-async function loadParser(text: string, format: TextFormat) {
-  if (format === "xml") return (await import("../../../formats/cib-xml/parser.js")).parseCibXml;
-  if (format === "crm") return (await import("../../../formats/crm/parser.js")).parseCrmText;
-  // Only quorate.yaml has this key.
-  if (/^cluster *:/m.test(text)) return loadFileParser(text);
-  return (await import("../../../formats/cluster-yaml/parser.js")).parseClusterYaml;
+/** Loads only the parser that is needed. Throws CommandError for a file that holds no cluster configuration. */
+async function loadParser(text: string, kind: FileKind, file: string) {
+  switch (kind) {
+    case "CIB XML":
+      return (await import("../../../formats/cib-xml/parser.js")).parseCibXml;
+    case "crm text":
+      return (await import("../../../formats/crm/parser.js")).parseCrmText;
+    case "cluster YAML":
+      return (await import("../../../formats/cluster-yaml/parser.js")).parseClusterYaml;
+    case "quorate.yaml":
+      return loadFileParser(text);
+    case "witness.yaml":
+      throw invalidConfiguration(`${file} is a ${kind}, which only quorate-witness reads`);
+    case "corosync.conf":
+    case "keepalived.conf":
+      throw invalidConfiguration(`${file} is a ${kind}: convert it with \`crm configure import\``);
+  }
+}
+
+/** Returns the settings of a quorate.yaml, or undefined if a daemon could not start from them. */
+export async function readNodeSettings(text: string): Promise<QuorateConfig | undefined> {
+  const parsed = (await import("../../../formats/node-config/quorate-yaml.js")).parseQuorateYaml(text, "");
+  return parsed.kind === "ok" ? parsed.config : undefined;
 }
 
 async function loadFileParser(text: string) {

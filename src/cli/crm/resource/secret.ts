@@ -10,7 +10,7 @@ import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { exactValue } from "../../common/output.js";
-import { readText } from "../../operations/configuration-text.js";
+import { readSecretLine } from "../../operations/configuration-text.js";
 import { requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 import { hasParameter, requireSinglePart } from "./single-part.js";
@@ -38,7 +38,7 @@ export async function secretCommand({ args, session }: Invocation): Promise<void
   const actions = [...SECRET_CHANGES, "show", "check"];
   if (!change)
     throw usageError(`unknown action '${action}'${suggestName(action, actions)}; known: ${actions.join(", ")}`);
-  const value = argument === "-" ? ((await readText("-")).split("\n")[0] ?? "") : argument;
+  const value = argument === "-" ? await readSecretLine("-") : argument;
   const line = ["crm resource secret", resource, action, name, ...(argument === undefined ? [] : [OBSCURED])].join(" ");
   const request = { kind: "change-secret", resource, name, change, comment: session.options.comment ?? line } as const;
   await session.request(value === undefined ? request : { ...request, value });

@@ -12,16 +12,17 @@ import { createServer, type Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { applyEdit } from "../../../core/cib/editing/edits.js";
 import { isSameVersion } from "../../../core/cib/revisions/revision.js";
+import { decodeText } from "../../../core/model/text.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { CibDocument } from "../../../formats/cib-xml/reader.js";
 import { quoted } from "../../../formats/common/problem.js";
 import { withCommentsOf } from "../../../formats/xml/comments.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
+import { findXmlEncodingProblem } from "../../../formats/xml/encoding.js";
 import { printXml } from "../../../formats/xml/printer.js";
 import { readXml } from "../../../formats/xml/reader.js";
 import { CommandError, invalidConfiguration, noSuchObject } from "../../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
-import { decodeXml } from "../configuration-text.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backend.js";
 import { parseChange, parseElement, parseText, versionOf } from "./conversion.js";
 import { withConfiguration, withNextVersion, withTicket, withTransientAttributes } from "./file-edits.js";
@@ -91,14 +92,21 @@ export class CibFile implements CibBackend {
   /** Returns the content of the file. Throws CommandError (exit code 105) if it does not exist. */
   async text(): Promise<string> {
     try {
-      const text = this.pipedText ?? decodeXml(readFileSync(this.path));
+      const text = this.pipedText ?? decodeText(readFileSync(this.path));
+      this.checkEncoding(text);
       if (!statSync(this.path).isFile()) this.pipedText = text;
       return text;
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
+      if (error instanceof CommandError) throw error;
       if (code === "ENOENT") throw await this.notFound();
       throw invalidConfiguration(`cannot read ${this.path}: ${message}`);
     }
+  }
+
+  protected checkEncoding(text: string): void {
+    const problem = findXmlEncodingProblem(text, this.path);
+    if (problem) throw invalidConfiguration(problem);
   }
 
   protected async notFound(): Promise<CommandError> {

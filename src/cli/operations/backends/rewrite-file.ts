@@ -1,9 +1,11 @@
 /** Replaces the content of a user's file. The calls are synchronous, to keep the check close to the write. */
 
+import { isUtf8 } from "node:buffer";
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 import { openForWriting, withPinnedPath } from "../../../agents/safe-path.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
+import { decodeText } from "../../../core/model/text.js";
 import { failingAs } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 
@@ -26,7 +28,9 @@ function rewriteEntry(path: string, text: string, expected: string): boolean {
   try {
     const stats = fs.fstatSync(file);
     const isAtomic = stats.nlink === 1 && !isHeldOpen(stats, file) && createLike(temporary, text, stats);
-    if (fs.readFileSync(path, "utf8") !== expected) return false;
+    const current = fs.readFileSync(path);
+    if (decodeText(current) !== expected) return false;
+    if (!isUtf8(current)) throw new Error("the bytes that are not valid UTF-8 would be lost: save the file as UTF-8");
     if (isAtomic) fs.renameSync(temporary, path);
     else overwrite(file, Buffer.from(text), stats.size);
     return true;

@@ -93,6 +93,9 @@ export class ShadowCib extends CibFile {
    * Replaces the shadow file, or returns false if its content is not `expected`. CIB_shadow_dir may be shared, so this
    * never writes into an existing file or through a link.
    */
+  /** Quorate has written the file, so a replacement character in it is a stored value. */
+  protected override checkEncoding(): void {}
+
   protected override async store(text: string, expected?: string): Promise<boolean> {
     try {
       if (expected !== undefined && (await this.text()) !== expected) return false;

@@ -1,11 +1,11 @@
 /** Reads the cluster to simulate from CIB XML, from YAML or from the live cluster. Each reader is loaded on demand. */
-import { isAscii } from "node:buffer";
-import { readFileSync } from "node:fs";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import type { CibDocument } from "../../../formats/cib-xml/reader.js";
 import { formatProblem } from "../../../formats/common/problem.js";
+import { detectSyntax } from "../../../formats/common/syntax.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { readText } from "../configuration-text.js";
 import type { SimulationSource } from "./options.js";
 
 export interface LoadedCluster {
@@ -19,21 +19,10 @@ export interface LoadedCluster {
 export async function readSource(source: SimulationSource, keepXmlDetails: boolean): Promise<LoadedCluster> {
   if (source.kind === "live") return (await import("./live-source.js")).readLiveCluster(Date.now(), keepXmlDetails);
   const name = source.kind === "stdin" ? "standard input" : source.path;
-  const text = readText(source.kind === "stdin" ? 0 : source.path, name);
-  if (/^\uFEFF?\s*</.test(text)) return readXmlSource(text, name, keepXmlDetails);
+  const text = await readText(source.kind === "stdin" ? "-" : source.path);
+  if (detectSyntax(text) === "xml") return readXmlSource(text, name, keepXmlDetails);
   const { readYamlCluster } = await import("./yaml-source.js");
   return { input: readYamlCluster(text, name, Date.now()), document: undefined };
-}
-
-function readText(pathOrDescriptor: number | string, name: string): string {
-  try {
-    const bytes = readFileSync(pathOrDescriptor);
-    // ASCII needs no decoding, which is several times faster for a large CIB.
-    return bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
-  } catch (error) {
-    const reason = error instanceof Error ? error.message.replace(/, .*/, "") : String(error);
-    throw new CommandError(ExitCode.noInput, `cannot read ${name}: ${reason}`);
-  }
 }
 
 async function readXmlSource(text: string, name: string, keepXmlDetails: boolean): Promise<LoadedCluster> {

@@ -9,6 +9,7 @@ import type { MembershipConfig } from "../../../core/cib/membership/membership-c
 import { idleStatus } from "../../../core/cib/status.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { mapValues } from "../../../core/model/records.js";
+import { decodeText } from "../../../core/model/text.js";
 import { leaseInput, type ScheduleInput } from "../../../core/scheduler/input.js";
 import { parseClusterYaml } from "../../../formats/cluster-yaml/parser.js";
 import { createProblemList, formatProblem } from "../../../formats/common/problem.js";
@@ -34,7 +35,7 @@ export function readYamlCluster(text: string, file: string, now: number): Schedu
 
 function readMembership(file: string): MembershipConfig | undefined {
   if (!existsSync(file)) return undefined;
-  const result = parseQuorateYaml(readFileSync(file, "utf8"), file);
+  const result = parseQuorateYaml(decodeText(readFileSync(file)), file);
   if (result.kind === "problems") throw invalidConfiguration(result.problems.map(formatProblem).join("\n"));
   return result.config.membership;
 }

@@ -1,5 +1,6 @@
 /** Validates attribute sets and rules. */
 import { calendarFields, DURATION_FIELDS, parseTime } from "../../model/iso8601.js";
+import { nearestName } from "../../model/nearest-name.js";
 import type { AttributeSet, Condition, DateCondition, Options, Rule, Values } from "../configuration.js";
 import { type Path, setPath } from "../path.js";
 import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
@@ -19,7 +20,19 @@ export function checkAttributeSets(issues: Issues, path: Path, options: Options 
 
 export function checkRule(issues: Issues, path: Path, rule: Rule): void {
   if (rule.conditions.length === 0) issues.error(path, "a rule needs at least one condition");
+  // Only a warning, because a stored configuration can have such a rule, and a backup of it must load.
+  if (rule.scoreAttribute !== undefined && isMistypedScore(rule.scoreAttribute))
+    issues.warning(
+      path,
+      `the rule takes its score from a node attribute named ${quoteInput(rule.scoreAttribute)}; if that was meant as a score, write one such as 100 or -inf, without quotes`,
+    );
   for (const condition of rule.conditions) checkCondition(issues, path, condition);
+}
+
+/** Returns whether the name of a rule's score attribute is more probably an attempt at a score: `--inf`, `1.5`, `infinty`. */
+export function isMistypedScore(name: string): boolean {
+  const isName = /^[A-Za-z_#%][\w.:#%-]*$/.test(name);
+  return !isName || /^inf(in\w{0,5})?$/i.test(name) || nearestName(name, ["infinity", "mandatory"]) !== undefined;
 }
 
 function checkCondition(issues: Issues, path: Path, condition: Condition): void {

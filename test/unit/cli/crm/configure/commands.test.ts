@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mergeConfiguration } from "../../../../../src/cli/crm/configure/merge.js";
 import { parseSettings } from "../../../../../src/cli/crm/configure/options.js";
-import { detectFormat } from "../../../../../src/cli/operations/configuration-text.js";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
+import { detectSyntax } from "../../../../../src/formats/common/syntax.js";
 import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../status/cluster-states.js";
 
 test("YAML, crm syntax and XML are detected from the start of the text", () => {
@@ -22,7 +22,7 @@ test("YAML, crm syntax and XML are detected from the start of the text", () => {
     ["\ufeff<?xml version='1.0'?>\n<cib/>", "xml"],
     ["\n  <cib>", "xml"],
   ];
-  for (const [text, form] of texts) assert.equal(detectFormat(text), form, text);
+  for (const [text, form] of texts) assert.equal(detectSyntax(text), form, text);
 });
 
 test("NAME=VALUE sets an option and NAME= removes it", () => {
