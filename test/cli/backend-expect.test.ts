@@ -73,7 +73,10 @@ test("mistakes are refused", async () => {
 test("a file keeps the expectations until it declares them", async () => {
   const apply = async (option: string) => {
     const entry = `load-balancer: { vip: 198.18.0.100, proxy: haproxy${option} }`;
-    writeFileSync(join(runner.folder, "quorate.yaml"), `cluster: sim\nnodes: []\nsetup:\n  - ${entry}\n`);
+    writeFileSync(
+      join(runner.folder, "quorate.yaml"),
+      `cluster: sim\nnodes: [{ name: lb1, id: 1, address: 198.18.0.11 }]\nsetup:\n  - ${entry}\n`,
+    );
     await crm("configure apply quorate.yaml");
     return stored();
   };
@@ -98,7 +101,10 @@ test("at a terminal, a proposal is stored only if the answer is yes", async () =
 
 test("each way to store an expectation for an unknown backend warns", async () => {
   const entry = "load-balancer: { vip: 198.18.0.100, proxy: haproxy, expect: [bd=one] }";
-  writeFileSync(join(runner.folder, "quorate.yaml"), `cluster: sim\nnodes: []\nsetup:\n  - ${entry}\n`);
+  writeFileSync(
+    join(runner.folder, "quorate.yaml"),
+    `cluster: sim\nnodes: [{ name: lb1, id: 1, address: 198.18.0.11 }]\nsetup:\n  - ${entry}\n`,
+  );
   for (const command of [
     "--force backend expect bd one",
     "resource meta lb-proxy set backend-expect bd=one",
