@@ -80,7 +80,7 @@ const KEY_TYPES = {
 /** The type number of a concatenation has this many bits for each part. */
 const KEY_TYPE_BITS = 6;
 
-/** enum nf_inet_hooks, NF_ARP_IN and NF_ARP_OUT */
+/** enum nf_inet_hooks, NF_ARP_IN, NF_ARP_OUT and NF_NETDEV_INGRESS */
 const HOOKS = {
   prerouting: 0,
   input: 1,
@@ -89,6 +89,7 @@ const HOOKS = {
   ingress: 5,
   "arp input": 0,
   "arp output": 1,
+  "netdev ingress": 0,
 } as const;
 
 export interface Table {
@@ -179,7 +180,7 @@ export function flushRules(table: Table): Message {
 
 export interface Chain {
   readonly name: string;
-  /** Without it, packets enter the chain only from a rule. The hook `ingress` needs a device. */
+  /** Without it, packets enter the chain only from a rule. An ingress hook needs a device. */
   readonly filter?: { readonly hook: keyof typeof HOOKS; readonly priority: number; readonly device?: string };
   readonly rules: readonly Rule[];
 }

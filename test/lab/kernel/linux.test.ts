@@ -13,7 +13,13 @@ import { type Machine, macAddress } from "../../../lab/namespaces/machine.js";
 import { removeOrphanedDrains } from "../../../src/agents/builtin/vip/handover/leftovers.js";
 import { listListeners, measureUsage } from "../../../src/agents/builtin/vip/handover/move-listings.js";
 import { addRoutes } from "../../../src/agents/builtin/vip/handover/routes.js";
-import { relayRules } from "../../../src/agents/builtin/vip/handover/rules.js";
+import {
+  addIngressHooks,
+  type DrainRules,
+  forwardRules,
+  relayRules,
+  removeRules,
+} from "../../../src/agents/builtin/vip/handover/rules.js";
 import { listSockets, listTranslated, resetConnections } from "../../../src/agents/builtin/vip/handover/sockets.js";
 import { Network } from "../../../src/agents/builtin/vip/network.js";
 import { NetworkProber } from "../../../src/daemon/executor/network-probe.js";
@@ -34,6 +40,13 @@ const NEEDS_ROOT = { skip: !isRealRoot() && "needs root" };
 
 /** Blocks, so that no event is handled before all commands have run. */
 const ip = (...commands: readonly string[]) => execFileSync("ip", ["-batch", "-"], { input: commands.join("\n") });
+
+const indexOf = (nic: string): number => new Network().link(nic)?.index ?? assert.fail(`no interface ${nic}`);
+
+function loadRules(rules: readonly DrainRules[]): void {
+  addIngressHooks(rules);
+  execFileSync("nft", [rules.map(({ script }) => script).join("")]);
+}
 
 async function watchNetwork(context: TestContext) {
   const changes: NetworkChange[] = [];
@@ -280,6 +293,28 @@ await inLab(import.meta.url, () => {
       assert.deepEqual(listTranslated(["198.18.0.2"]), []);
     });
 
+    for (const nic of ['lan"0', "lan\\", "lan*", "*", "a;b", "$lan", "#lan", "@lan", "{'}", "läñ网", "1"]) {
+      test(`the rules of a drain apply to the interface ${nic}`, (context) => {
+        execFileSync("ip", ["link", "add", "name", nic, "type", "veth", "peer", "name", "odd-peer"]);
+        context.after(() => ip("link delete odd-peer"));
+        const index = indexOf(nic);
+        // An interface whose name is the index of the first.
+        ip(`link add name ${index} type veth peer name decoy-peer`);
+        context.after(() => ip("link delete decoy-peer"));
+        const drain = { address: "198.18.0.77", nic, since: 0, deadline: 300_000, round: 0, baseline: 0 };
+        const forward = { ...drain, id: "new", node: "lb1", nextHop: "198.18.0.1", connections: [], keepUntil: 0 };
+        const rules = [relayRules({ ...drain, id: "old" }, index), forwardRules(forward, index, 0)];
+        const listRules = () => String(execFileSync("nft", ["list", "ruleset"]));
+        const clean = listRules();
+        loadRules(rules);
+        loadRules(rules);
+        const names = Array.from(listRules().matchAll(/(?:device|iif) "(\S+)"/g), ([, name]) => name);
+        assert.deepEqual(names, Array(8).fill(nic));
+        removeRules(["old", "new"]);
+        assert.equal(listRules(), clean);
+      });
+    }
+
     test("the routes and rules of a drain are removed once its state is lost", (context) => {
       const timing = { since: 0, deadline: 300_000, round: 0, baseline: 0 };
       const holds = ["198.18.0.77", "2001:2::77"].map((address, index) => ({
@@ -292,7 +327,7 @@ await inLab(import.meta.url, () => {
       const describeKernel = () => String(execFileSync("sh", ["-c", script]));
       const clean = describeKernel();
       addRoutes(holds, new Network(), 0);
-      execFileSync("nft", [holds.map(relayRules).join("")]);
+      loadRules(holds.map((hold) => relayRules(hold, indexOf(hold.nic))));
       const draining = describeKernel();
       const directory = temporaryDirectory(context);
       writeFileSync(join(directory, "vip-web.handover"), "");

@@ -13,7 +13,7 @@ import { removeAddresses } from "../addresses.js";
 import { Network, readNetwork } from "../network.js";
 import { runNft } from "./nft.js";
 import { addRoutes, probeNextHops, removeRoutes } from "./routes.js";
-import { forwardRules, relayRules, removeRules, waitRules } from "./rules.js";
+import { addIngressHooks, type DrainRules, forwardRules, relayRules, removeRules, waitRules } from "./rules.js";
 import { resetConnections } from "./sockets.js";
 import { tickleClients } from "./tickles.js";
 
@@ -71,17 +71,20 @@ export class HandoverHost {
         return;
       case "add-routes":
         return addRoutes(effect.holds, await readNetwork(), now());
-      case "load-relay":
-        return this.loadRules(effect.holds.map(relayRules));
+      case "load-relay": {
+        const network = await readNetwork();
+        return this.loadRules(effect.holds.map((hold) => relayRules(hold, indexOf(hold.nic, network))));
+      }
       case "remove-addresses":
         await this.call?.endWatch();
         return removeAddresses((await readNetwork()).holders(effect.holds.map(({ address }) => address)));
-      case "load-forwards":
-        await resolveNextHops(effect.forwards);
+      case "load-forwards": {
+        const [network] = await Promise.all([readNetwork(), resolveNextHops(effect.forwards)]);
         return this.loadRules([
-          ...effect.forwards.map((forward) => forwardRules(forward, now())),
+          ...effect.forwards.map((forward) => forwardRules(forward, indexOf(forward.nic, network), now())),
           ...effect.waits.map((wait) => waitRules(wait, now())),
         ]);
+      }
       case "write-offer":
         return writeFileSync(this.offerFile, effect.text, { mode: 0o600 });
       case "tickle":
@@ -91,9 +94,18 @@ export class HandoverHost {
     }
   }
 
-  private async loadRules(rules: readonly string[]): Promise<void> {
-    if (rules.length > 0) await runNft(rules.join("\n"), this.environment, this.signal);
+  private async loadRules(rules: readonly DrainRules[]): Promise<void> {
+    if (rules.length === 0) return;
+    this.signal?.throwIfAborted();
+    addIngressHooks(rules);
+    await runNft(rules.map(({ script }) => script).join("\n"), this.environment, this.signal);
   }
+}
+
+function indexOf(nic: string, network: Network): number {
+  const link = network.link(nic);
+  if (!link) throw new Error(`the interface ${nic} no longer exists`);
+  return link.index;
 }
 
 function isCleanUp(effect: Effect): effect is CleanUp {

@@ -4,6 +4,9 @@
  *
  * Packets are passed on at the ingress hook, so the connection tracking, NAT, firewall and reverse path filter of the
  * forwarding node never see them.
+ *
+ * No script contains the name of an interface, because nft(8) cannot escape a quote, and takes a final `*` for a wildcard.
+ * Rules use the index. A hook needs the name, so it is added through netlink.
  */
 import { isIPv6 } from "node:net";
 import {
@@ -16,6 +19,8 @@ import {
 } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import {
+  addChain,
+  addTable,
   counters,
   deleteEmptyTable,
   type Table,
@@ -31,6 +36,31 @@ const INET: Table = { family: "inet", name: TABLE_NAME };
 /** Forwarded packets get this TTL. It ends any loop, and lets the old holder tell them from other packets. */
 const FORWARD_TTL = 16;
 const IS_SYN = "tcp flags & (syn | ack) == syn";
+
+/** The rules of one drain. `addIngressHooks` must precede the script. */
+export interface DrainRules {
+  readonly ingress?: IngressHook;
+  readonly script: string;
+}
+
+interface IngressHook {
+  readonly name: string;
+  readonly device: string;
+  readonly priority: number;
+  /** The chain to which it jumps. `removeRules` needs that to be the older one. */
+  readonly target: string;
+}
+
+/** Adds the chains that the scripts expect. They are empty, and so have no effect until a script has been loaded. */
+export function addIngressHooks(rules: readonly DrainRules[]): void {
+  const chains = rules
+    .flatMap(({ ingress }) => ingress ?? [])
+    .flatMap(({ name, device, priority, target }) => [
+      ...addChain(NETDEV, { name: target, rules: [] }),
+      ...addChain(NETDEV, { name, filter: { hook: "netdev ingress", device, priority }, rules: [] }),
+    ]);
+  if (chains.length > 0) sharedSocket(NETLINK_NETFILTER).requestAtOnce(transaction([addTable(NETDEV), ...chains]));
+}
 
 /** Removes the nftables rules of the drains, and any table that becomes empty. */
 export function removeRules(ids: readonly DrainId[]): void {
@@ -69,20 +99,21 @@ const idOf = (name: string): DrainId => name.slice(name.indexOf("-") + 1);
  * address. Until one does, the packets wait in the kernel's neighbour queue. The rules also count the forwarded packets
  * that have passed this node's firewall.
  */
-export function relayRules({ id, address, nic }: Hold): string {
+export function relayRules({ id, address, nic }: Hold, nicIndex: number): DrainRules {
+  const ingress = { name: `ingress-${id}`, device: nic, priority: -10, target: `relay-${id}` };
   const { ip, ttl, connection, connectionType } = syntax(address);
-  const relay = `fwd ${ip} to ${address} device "${nic}"`;
-  const count = `${ttl} ${FORWARD_TTL - 2}-${FORWARD_TTL - 1} iifname "${nic}" meta l4proto tcp`;
+  const relay = `fwd ${ip} to ${address} device ${byIndex(nicIndex)}`;
+  const count = `${ttl} ${FORWARD_TTL - 2}-${FORWARD_TTL - 1} iif ${byIndex(nicIndex)} meta l4proto tcp`;
   const relayTable = inTable(NETDEV, [
     ["add set", `relayed-${id} { type ${connectionType}; flags dynamic, timeout; timeout 1m; size 65536; }`],
-    ...chain(`relay-${id}`, [
+    ...replaceRules(ingress.target, [
       `${IS_SYN} update @relayed-${id} { ${connection} }`,
       `${IS_SYN} ${relay}`,
       `${connection} @relayed-${id} ${relay}`,
       `meta l4proto udp ${relay}`,
     ]),
-    ...baseChain(`ingress-${id}`, `ingress device "${nic}" priority -10`, [
-      `${ip} daddr ${address} meta pkttype host fib daddr type != local jump relay-${id}`,
+    ...replaceRules(ingress.name, [
+      `${ip} daddr ${address} meta pkttype host fib daddr type != local jump ${ingress.target}`,
     ]),
   ]);
   const counterTable = inTable(INET, [
@@ -91,34 +122,37 @@ export function relayRules({ id, address, nic }: Hold): string {
       baseChain(`count_${hook}-${id}`, `${hook} priority 1000`, [`${count} counter name received-${id}`]),
     ),
   ]);
-  return relayTable + counterTable;
+  return { ingress, script: relayTable + counterTable };
 }
 
 /**
  * Returns the new holder's rules, which forward established connections to the old holder. A SYN or SYN-ACK starts a
  * new connection, which replaces an old one with the same ports.
  */
-export function forwardRules({ id, address, nic, nextHop, connections, deadline }: Forward, now: Millis): string {
+export function forwardRules(forward: Forward, nicIndex: number, now: Millis): DrainRules {
+  const { id, address, nic, nextHop, connections, deadline } = forward;
+  const ingress = { name: `ingress-${id}`, device: nic, priority: -20, target: `pass_on-${id}` };
   const { ip, ttl, connection, connectionType } = syntax(address);
   const options = `flags dynamic, timeout; timeout ${seconds(deadline - now)}; size ${connections.length + 1};`;
-  return inTable(NETDEV, [
+  const script = inTable(NETDEV, [
     ["add counter", `sent-${id}`],
     ["add set", `held-${id} { type ${connectionType}; ${options} ${elements(connections)} }`],
-    ...chain(`pass_on-${id}`, [
+    ...replaceRules(ingress.target, [
       `tcp flags & syn == syn delete @held-${id} { ${connection} }`,
       "tcp flags & syn == syn accept",
       `${ttl} > ${FORWARD_TTL} ${ttl} set ${FORWARD_TTL}`,
-      `counter name sent-${id} fwd ${ip} to ${nextHop} device "${nic}"`,
+      `counter name sent-${id} fwd ${ip} to ${nextHop} device ${byIndex(nicIndex)}`,
     ]),
     // The packets of all other addresses pass this chain too, and a comparison costs less than a lookup.
-    ...baseChain(`ingress-${id}`, `ingress device "${nic}" priority -20`, [
-      `${ip} daddr ${address} meta pkttype host ${connection} @held-${id} jump pass_on-${id}`,
+    ...replaceRules(ingress.name, [
+      `${ip} daddr ${address} meta pkttype host ${connection} @held-${id} jump ${ingress.target}`,
     ]),
   ]);
+  return { ingress, script };
 }
 
 /** Returns the new holder's rules that drop SYNs to a port until a socket has been found for one of them. */
-export function waitRules({ id, listeners, deadline }: ListenerWait, now: Millis): string {
+export function waitRules({ id, listeners, deadline }: ListenerWait, now: Millis): DrainRules {
   const families = [
     listeners.filter((each) => !isIPv6(addressOf(each))),
     listeners.filter((each) => isIPv6(addressOf(each))),
@@ -134,8 +168,11 @@ export function waitRules({ id, listeners, deadline }: ListenerWait, now: Millis
     const awaited = `${IS_SYN} ${ip} daddr . tcp dport ${set}`;
     return [`${awaited} socket wildcard <= 1 delete ${set} { ${ip} daddr . tcp dport } accept`, `${awaited} drop`];
   });
-  return inTable(INET, [...sets, ...baseChain(`prerouting-${id}`, "prerouting priority raw", rules)]);
+  return { script: inTable(INET, [...sets, ...baseChain(`prerouting-${id}`, "prerouting priority raw", rules)]) };
 }
+
+/** nft(8) first tries a number as the name of an interface. No name has 16 characters. */
+const byIndex = (index: number): string => `"${String(index).padStart(16, "0")}"`;
 
 function syntax(address: Address) {
   const [ip, type, ttl] = isIPv6(address) ? ["ip6", "ipv6_addr", "ip6 hoplimit"] : ["ip", "ipv4_addr", "ip ttl"];
@@ -151,14 +188,12 @@ function inTable({ family, name }: Table, commands: readonly Command[]): string 
   return `add table ${family} ${name}\n${lines.join("")}`;
 }
 
-/** Returns the commands that add the chain, and replace any rules that it has. */
-function chain(name: string, rules: readonly string[], declaration = ""): Command[] {
-  const additions = rules.map((rule): Command => ["add rule", `${name} ${rule}`]);
-  return [["add chain", `${name} ${declaration}`], ["flush chain", name], ...additions];
+function replaceRules(chain: string, rules: readonly string[]): Command[] {
+  return [["flush chain", chain], ...rules.map((rule): Command => ["add rule", `${chain} ${rule}`])];
 }
 
 function baseChain(name: string, hook: string, rules: readonly string[]): Command[] {
-  return chain(name, rules, `{ type filter hook ${hook}; }`);
+  return [["add chain", `${name} { type filter hook ${hook}; }`], ...replaceRules(name, rules)];
 }
 
 const seconds = (duration: Millis) => `${Math.max(1, Math.ceil(duration / 1000))}s`;

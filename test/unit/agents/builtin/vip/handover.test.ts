@@ -34,10 +34,22 @@ test("only a held IPv4 address goes to lo, where it expires shortly after the dr
 });
 
 test("the old holder relays new connections and UDP", () => {
-  const rules = relayRules(HOLD);
-  assert.match(rules, / relay-d1 tcp flags & \(syn \| ack\) == syn fwd ip to 198.18.0.100 device "q-front"$/m);
+  const rules = relayRules(HOLD, 2).script;
+  assert.match(rules, / relay-d1 tcp flags & \(syn \| ack\) == syn fwd ip to 198.18.0.100 device "0{15}2"$/m);
   assert.match(rules, / relay-d1 meta l4proto udp fwd ip to 198.18.0.100 /m);
-  assert.match(relayRules({ ...HOLD, address: "2001:2::100" }), /ip6 hoplimit 14-15 .* counter name received/);
+  assert.match(
+    relayRules({ ...HOLD, address: "2001:2::100" }, 2).script,
+    /ip6 hoplimit 14-15 .* counter name received/,
+  );
+});
+
+test("the name of an interface reaches only its hook, and no script", () => {
+  const nic = 'lan"0*';
+  const forward = { ...DRAIN, nic, node: "lb1", nextHop: "198.18.0.1", connections: [], keepUntil: 0 };
+  for (const { ingress, script } of [relayRules({ ...HOLD, nic }, 2), forwardRules(forward, 2, 0)]) {
+    assert.equal(ingress?.device, nic);
+    assert.doesNotMatch(script, /lan/);
+  }
 });
 
 test("the new holder forwards the offered connections until the deadline", () => {
@@ -48,15 +60,15 @@ test("the new holder forwards the offered connections until the deadline", () =>
     connections: ["198.18.0.100 80 198.18.0.9 4000"],
     keepUntil: 0,
   };
-  const rules = forwardRules(forward, 1000);
+  const rules = forwardRules(forward, 2, 1000).script;
   assert.match(rules, /timeout 30s; size 2; elements = { 198.18.0.100 \. 80 \. 198.18.0.9 \. 4000 }/);
   assert.match(rules, /ip daddr \. tcp dport \. ip saddr \. tcp sport @held-d1 jump/);
-  assert.match(rules, /ip ttl > 16 ip ttl set 16\n.* counter name sent-d1 fwd ip to 198.18.0.1 device "q-front"/);
-  assert.match(forwardRules(forward, 40_000), /timeout 1s;/, "a timeout of 0 would never end");
+  assert.match(rules, /ip ttl > 16 ip ttl set 16\n.* counter name sent-d1 fwd ip to 198.18.0.1 device "0{15}2"/);
+  assert.match(forwardRules(forward, 2, 40_000).script, /timeout 1s;/, "a timeout of 0 would never end");
 });
 
 test("the new holder waits for the listeners of both families", () => {
-  const rules = waitRules({ ...DRAIN, listeners: ["198.18.0.100 80", "2001:2::100 443"] }, 1000);
+  const rules = waitRules({ ...DRAIN, listeners: ["198.18.0.100 80", "2001:2::100 443"] }, 1000).script;
   assert.match(rules, /awaited_ip-d1 { type ipv4_addr .*timeout 30s.*{ 198.18.0.100 \. 80 }/);
   assert.match(rules, /awaited_ip6-d1 { type ipv6_addr .*{ 2001:2::100 \. 443 }/);
   assert.match(rules, /accept\n.*@awaited_ip6-d1 drop/);
