@@ -108,6 +108,11 @@ test("a node that joins without its values does not block pushes", { skip }, asy
 test("bad input is refused before anything is sent", async () => {
   const { version } = cluster.state.revision;
   assert.match(await crmFile("add /srv/a --from /dev/zero", 65), /too large/);
+  const paths = Array.from({ length: 501 }, (_, index) => `/srv/absent${index}`).join(" ");
+  assert.match(
+    await crmFile(`add ${paths}`, 78),
+    /^ERROR: file.add: too many managed files: \d+, and the limit is 500\s*$/,
+  );
   assert.match(await crmFile("add /srv/a --from one --from empty", 65), /the source empty is empty/);
   assert.match(await crmFile("add /srv/a --from absent", 66), /cannot read absent/);
   assert.match(await crmFile("add /srv/a /srv/b --from one", 64), /one source for each path/);

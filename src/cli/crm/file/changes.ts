@@ -24,6 +24,7 @@ import { describeNothingManaged } from "./inputs.js";
 import { clusterState, managedFiles, requireFile, selectFiles, withLinkTargets } from "./paths.js";
 import { warnOfRollbackSettings } from "./permissions.js";
 import { type Proposal, proposeProxyFiles, proposePush, warnOfNewFiles } from "./proposal.js";
+import { FileQuota } from "./quota.js";
 import {
   describeDisplaced,
   describeHiddenEdits,
@@ -55,8 +56,12 @@ async function addPresentFiles(call: Invocation, state: ClusterState): Promise<n
   }
   const paths = args.map((name) => resolve(name));
   const updates: FileUpdate[] = [];
-  for (const [index, sources] of (await chooseSources(call, paths)).entries())
-    updates.push(await registration(session, state, paths[index] ?? "", sources, options));
+  const quota = new FileQuota(managedFiles(state));
+  for (const [index, sources] of (await chooseSources(call, paths, quota)).entries()) {
+    const update = await registration(session, state, paths[index] ?? "", sources, options);
+    quota.record([update]);
+    updates.push(update);
+  }
   const all = await addLinkTargets(call, state, updates);
   return options.from === undefined
     ? rollOutEdits(call, state, { updates: all, confirmation: undefined })
@@ -65,13 +70,16 @@ async function addPresentFiles(call: Invocation, state: ClusterState): Promise<n
 
 /**
  * Returns the sources of each path, and warns if another user can change one: a proxy's configuration can run code as root.
- * That is no reason to refuse, because the account that renews certificates often owns them.
+ * That is no reason to refuse, because the account that renews certificates often owns them. Throws CommandError if the
+ * files exceed the quota.
  */
 async function chooseSources(
   { options, session }: Invocation,
   paths: readonly string[],
+  quota: FileQuota,
 ): Promise<(readonly string[])[]> {
   const sources = assignSources(paths, options.from);
+  await quota.reserve(paths, sources);
   await warnOfUntrustedInput(session, sources.flat());
   return sources;
 }
@@ -126,9 +134,11 @@ export async function pushFiles(call: Invocation): Promise<number> {
 
 async function pushSelected(call: Invocation, state: ClusterState, files: readonly ManagedFile[]): Promise<number> {
   const { args, options, session } = call;
+  const quota = new FileQuota(managedFiles(state));
   const sources = await chooseSources(
     call,
     files.map(({ path }) => path),
+    quota,
   );
   const unsettled = fileProblems(state, Date.now()).flatMap(({ kind, path }) =>
     (kind === "outdated" && args.length > 0) || (kind === "refused-renewal" && options.from !== undefined) ? path : [],
@@ -137,6 +147,7 @@ async function pushSelected(call: Invocation, state: ClusterState, files: readon
   for (const [index, file] of files.entries()) {
     // The same content is sent again if a node is outdated, because the cluster may have lost it, and to end a warning.
     const found = await findEdit(session, state, file, sources[index], unsettled.includes(file.path));
+    quota.record(found);
     edits.push(...found.map((edit) => ({ ...edit, ...(options.keepPrevious === true && { keepPrevious: true }) })));
   }
   if (args.length > 0 && options.from === undefined) await warnOfNewFiles(session, state, resourcesOf(files));

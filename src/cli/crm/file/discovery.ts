@@ -13,6 +13,7 @@ import { readCopies } from "../../operations/changes/files.js";
 import type { Session } from "../../operations/session.js";
 import { type NodeInputs, queryInputs } from "./inputs.js";
 import { managedFiles } from "./paths.js";
+import type { FileQuota } from "./quota.js";
 import { readLocalEntry } from "./sources.js";
 
 export interface ProposedFile {
@@ -40,8 +41,16 @@ export type Discovery = { readonly proxy: ResourceId } & (
   | { readonly kind: "unknown"; readonly reason: string }
 );
 
-/** Returns the files that the proxy on this node reads, without those that are already managed for it. */
-export async function discoverFiles(session: Session, state: ClusterState, proxy: ResourceId): Promise<Discovery> {
+/**
+ * Returns the files that the proxy on this node reads, without those that are already managed for it. Throws CommandError
+ * as soon as the proposed ones exceed `quota`.
+ */
+export async function discoverFiles(
+  session: Session,
+  state: ClusterState,
+  proxy: ResourceId,
+  quota?: FileQuota,
+): Promise<Discovery> {
   const answers = await queryInputs(session, state, proxy);
   const own = answers.find(({ node }) => node === state.self);
   if (own?.kind !== "listed")
@@ -52,8 +61,11 @@ export async function discoverFiles(session: Session, state: ClusterState, proxy
   const findings = new Map<string, ProposedFile | OmittedFile>();
   for (const input of own.files) {
     if (isRegistered(input.path) && isRegistered(input.realPath)) continue;
-    for (const finding of await examineInput(session, state, input))
-      if (!isRegistered(finding.path)) findings.set(finding.path, finding);
+    for (const finding of await examineInput(session, state, input)) {
+      if (isRegistered(finding.path)) continue;
+      findings.set(finding.path, finding);
+      if (finding.kind === "proposed") await quota?.reserve([finding.path]);
+    }
   }
   const all = [...findings.values(), ...findReadElsewhere(state, own.files, answers)];
   return {

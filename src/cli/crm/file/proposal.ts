@@ -15,6 +15,7 @@ import { confirmDeletions } from "./deletions.js";
 import { type Discovery, discoverFiles, type ProposedFile } from "./discovery.js";
 import { INCOMPLETE_REASON, listProxies, manageCommand } from "./inputs.js";
 import { managedFiles } from "./paths.js";
+import { FileQuota } from "./quota.js";
 import { findEdit, registration } from "./updates.js";
 
 type Listing = Extract<Discovery, { kind: "listed" }>;
@@ -33,14 +34,16 @@ export interface Proposal {
  */
 export async function proposeProxyFiles({ options, session }: Invocation, state: ClusterState): Promise<Proposal> {
   const proxies = requireProxies(state, options);
+  const managed = managedFiles(state).filter(({ resources }) => resources.some((id) => proxies.includes(id)));
+  const quota = new FileQuota(managedFiles(state));
+  await quota.reserve(managed.map(({ path }) => path));
   const listings: Listing[] = [];
   for (const proxy of proxies) {
-    const discovery = await discoverFiles(session, state, proxy);
+    const discovery = await discoverFiles(session, state, proxy, quota);
     if (discovery.kind === "unknown")
       throw commandFailed(`${describeFailure(state, discovery)}; name them: ${addPathCommand(state, proxy)}`);
     listings.push(discovery);
   }
-  const managed = managedFiles(state).filter(({ resources }) => resources.some((id) => proxies.includes(id)));
   const edits: FileUpdate[] = [];
   for (const file of managed) edits.push(...(await findEdit(session, state, file)));
   const proposal = await propose(session, state, listings, edits);

@@ -43,16 +43,25 @@ export async function readLocalEntry(path: string): Promise<Entry> {
 /** Throws CommandError if a source is unreadable or empty, or the content is too large. */
 export async function readContent(path: string, sources: readonly string[]): Promise<Buffer> {
   const parts: Buffer[] = [];
+  let size = 0;
   for (const source of sources) {
-    const part = await readBounded(source);
+    const part = await readBounded(source, FILE_LIMITS.fileBytes - size);
     // Most likely, the program that should have produced it has failed.
     if (part.length === 0) throw new CommandError(ExitCode.data, `the source ${source} is empty; nothing was changed`);
     // PEM blocks must begin on a new line.
     if (parts.length > 0 && parts.at(-1)?.at(-1) !== NEWLINE[0]) parts.push(NEWLINE);
     parts.push(part);
+    size += part.length;
+    requireFileSize(path, size);
   }
   const content = sources.length > 0 ? Buffer.concat(parts) : await readLocalFile(path);
-  if (content.length <= FILE_LIMITS.fileBytes) return content;
+  requireFileSize(path, content.length);
+  return content;
+}
+
+/** Throws CommandError if a content of this size is too large for the managed file at `path`. */
+export function requireFileSize(path: string, bytes: number): void {
+  if (bytes <= FILE_LIMITS.fileBytes) return;
   const limit = `${FILE_LIMITS.fileBytes / 2 ** 20} MiB`;
   throw new CommandError(
     ExitCode.data,
@@ -63,18 +72,19 @@ export async function readContent(path: string, sources: readonly string[]): Pro
 async function readLocalFile(path: string): Promise<Buffer> {
   const stats = await stat(path).catch(() => undefined);
   if (stats && !stats.isFile()) throw new CommandError(ExitCode.data, `${path} is not a regular file`);
-  return readBounded(path);
+  requireFileSize(path, stats?.size ?? 0);
+  return readBounded(path, FILE_LIMITS.fileBytes);
 }
 
-/** Returns the content of a source. Stops soon after the size limit, because the source may be endless. */
-async function readBounded(source: string): Promise<Buffer> {
+/** Returns the content of a source. Stops soon after `maxBytes`, because the source may be endless. */
+async function readBounded(source: string, maxBytes: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   try {
     for await (const chunk of source === "-" ? process.stdin : await openSource(source)) {
       chunks.push(chunk);
       size += chunk.length;
-      if (size > FILE_LIMITS.fileBytes) break;
+      if (size > maxBytes) break;
     }
   } catch (error) {
     throw new CommandError(ExitCode.noInput, `cannot read ${source}: ${(error as Error).message}`);

@@ -1,5 +1,6 @@
 /** The changes of the managed files in a revision: beginning and ending a rollout, unregistering, and renames. */
 
+import { sum } from "../../model/collections.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { ResourceId } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
@@ -48,7 +49,7 @@ export function beginRollout(
   if (files.results.some((result) => result.id === id) || files.current.some(({ rollout }) => rollout === id))
     return { code: "already-exists", message: `the rollout id ${id} has been used before` };
   if (updates.length === 0) return invalid("a rollout needs at least one file");
-  if (updates.length > FILE_LIMITS.files) return tooManyFiles();
+  if (updates.length > FILE_LIMITS.files) return invalid(tooManyFiles(updates.length));
   if (acceptedLosses.length > MAX_REPORTED || !acceptedLosses.every(isLossName))
     return invalid(`a rollout accepts up to ${MAX_REPORTED} losses, each of the form ${LOSS_NAME_SYNTAX}`);
   const candidates: ManagedFile[] = [];
@@ -59,17 +60,14 @@ export function beginRollout(
     candidates.push(candidate);
   }
   const after = withFiles(files.current, candidates);
-  if (after.length > FILE_LIMITS.files) return tooManyFiles();
+  const limitError = fileLimitError(after.map(({ size }) => size));
+  if (limitError) return invalid(limitError);
   const brokenLink = findBrokenLink(
     after,
     candidates.map(({ path }) => path),
     (resource) => nameInCommand(configuration, resource, "server"),
   );
   if (brokenLink) return invalid(brokenLink);
-  if (totalSize(after) > FILE_LIMITS.totalBytes)
-    return invalid(
-      `all managed files would take ${mib(totalSize(after))}: the limit is ${mib(FILE_LIMITS.totalBytes)}`,
-    );
   const values = after.flatMap(({ template }) => Object.entries(template?.values ?? {}).flat());
   if (values.join("").length > FILE_LIMITS.templateValues)
     return invalid(`the values of all templates may have at most ${FILE_LIMITS.templateValues} characters`);
@@ -298,12 +296,19 @@ function rolloutInProgress(files: readonly ManagedFile[]): Refusal {
   return { code: "conflict", message: `a rollout of ${paths} is in progress: try again when it has finished` };
 }
 
-function tooManyFiles(): Refusal {
-  return invalid(`at most ${FILE_LIMITS.files} files can be managed`);
+/** Returns the limit that managed files with these sizes in bytes exceed together, or undefined. */
+export function fileLimitError(sizes: readonly number[]): string | undefined {
+  if (sizes.length > FILE_LIMITS.files) return tooManyFiles(sizes.length);
+  if (sum(sizes) <= FILE_LIMITS.totalBytes) return undefined;
+  return `all managed files would take ${mib(sum(sizes))}: the limit is ${mib(FILE_LIMITS.totalBytes)}`;
+}
+
+function tooManyFiles(count: number): string {
+  return `too many managed files: ${count}, and the limit is ${FILE_LIMITS.files}`;
 }
 
 function totalSize(files: readonly ManagedFile[]): number {
-  return files.reduce((sum, { size }) => sum + size, 0);
+  return sum(files.map(({ size }) => size));
 }
 
 function mib(bytes: number): string {
