@@ -53,7 +53,7 @@ interface YamlEntry {
 const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 const MAX_ITEMS = 200_000;
 const MAX_DEPTH = 40;
-const TOO_DEEP_MESSAGE = "the YAML is nested too deeply";
+const TOO_DEEP_MESSAGE = `the YAML is nested too deeply: the limit is ${MAX_DEPTH} levels`;
 
 /** Returns undefined, after reporting the reason, if the text is not a single valid YAML document. */
 export function readYaml(

@@ -280,7 +280,7 @@ nodes:
       assert.ok(problems(piece.repeat(3000)).length > 0);
       assert.match(
         problems(piece.repeat(sampled(100_000))).join("\n"),
-        /^q.yaml:1:\d+: the YAML is nested too deeply$/,
+        /^q.yaml:1:\d+: the YAML is nested too deeply: the limit is 40 levels$/,
       );
     }
   });
