@@ -1,5 +1,6 @@
 /** Records the source position of each configuration path (core/cib/path.ts) in a CIB, for validation errors. */
 import type { Path } from "../../core/cib/path.js";
+import { operationPaths } from "../../core/cib/validation/resource-paths.js";
 import type { SourceMap } from "../common/source-map.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { readNodeName } from "./configuration.js";
@@ -100,11 +101,12 @@ class PositionRecorder {
   }
 
   private recordOperations(parentPath: Path, operations: readonly XmlElement[]): void {
-    for (const operation of operations) {
-      const { name = "" } = operation.attributes;
-      const sameName = operations.filter((other) => (other.attributes.name ?? "") === name);
-      const isRepeated = sameName.filter((other) => other.attributes.name === name).length > 1;
-      const path = [...parentPath, "op", name, ...(isRepeated ? [String(sameName.indexOf(operation))] : [])];
+    const paths = operationPaths(
+      parentPath,
+      operations.map(({ attributes }) => ({ name: attributes.name ?? "" })),
+    );
+    for (const [index, operation] of operations.entries()) {
+      const path = paths[index] ?? parentPath;
       this.record(path, operation);
       for (const attribute of Object.keys(operation.attributes))
         this.record([...path, attribute], operation, attribute);

@@ -12,6 +12,7 @@ import {
   type Constraint,
   childResources,
   type Group,
+  type OperationConfig,
   type Primitive,
   type Resource,
 } from "../../core/cib/configuration.js";
@@ -34,6 +35,8 @@ interface ResourceDefinition {
   readonly resource: UnresolvedResource;
   readonly at: Position;
   readonly positions: readonly RelativePosition[];
+  /** The operations of later `monitor` statements. */
+  monitors?: OperationConfig[];
 }
 
 export class CrmBuilder {
@@ -65,11 +68,11 @@ export class CrmBuilder {
   }
 
   /** Returns false if there is no primitive with this id. */
-  changeOperations(id: string, change: (operations: Primitive["operations"]) => Primitive["operations"]): boolean {
+  addMonitor(id: string, monitor: OperationConfig): boolean {
     const definition = this.definitions.get(id);
     if (definition?.resource.kind !== "primitive") return false;
-    const resource = { ...definition.resource, operations: change(definition.resource.operations) };
-    this.definitions.set(id, { ...definition, resource });
+    definition.monitors ??= [];
+    definition.monitors.push(monitor);
     return true;
   }
 
@@ -130,7 +133,7 @@ export class CrmBuilder {
   }
 
   private assemble(definition: ResourceDefinition, parentPath: Path, parents: ReadonlyMap<string, string>): Resource {
-    const { resource: unresolved } = definition;
+    const { resource: unresolved, monitors } = definition;
     const path = [...parentPath, unresolved.id];
     this.sourceMap.recordObject(path, definition.at, definition.positions);
     const assembleMembers = (references: readonly MemberReference[]) =>
@@ -140,7 +143,7 @@ export class CrmBuilder {
       });
     switch (unresolved.kind) {
       case "primitive":
-        return unresolved;
+        return monitors ? { ...unresolved, operations: [...unresolved.operations, ...monitors] } : unresolved;
       case "group": {
         const members = assembleMembers(unresolved.members).filter((member) => member.kind === "primitive");
         if (members.length === 0) this.recordInvalidReference(path, unresolved.members[0]);

@@ -8,6 +8,7 @@ import type { OperationConfig, Options } from "../../core/cib/configuration.js";
 import { definedNames, effectiveValues, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import type { Path } from "../../core/cib/path.js";
+import { operationPaths } from "../../core/cib/validation/resource-paths.js";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
 import { makeXmlId } from "../cib-xml/ids.js";
 import { defined } from "../common/defined.js";
@@ -35,10 +36,12 @@ interface OperationClause {
 export function readOperations(sections: readonly Section[], report: Reporter): readonly ParsedOperation[] {
   const clauses = groupClauses(sections, report);
   const listId = readListId(sections, report);
-  return clauses.map((clause) => {
-    const sameName = clauses.filter(({ name }) => name.text === clause.name.text);
-    const occurrence = sameName.length > 1 ? [String(sameName.indexOf(clause))] : [];
-    const { config, positions } = readOperation(clause, ["op", clause.name.text, ...occurrence], report);
+  const paths = operationPaths(
+    [],
+    clauses.map(({ name }) => ({ name: name.text })),
+  );
+  return clauses.map((clause, index) => {
+    const { config, positions } = readOperation(clause, paths[index] ?? [], report);
     return { config: listId === undefined ? config : { id: idInList(listId, config), ...config }, positions };
   });
 }

@@ -144,7 +144,8 @@ class CrmReader {
   private readonly alerts: Map<string, Alert>;
   private readonly aclRoles: Map<string, AclRole>;
   private readonly aclTargets: Map<string, AclTarget>;
-  private fencingTopology: readonly FencingLevel[];
+  /** Each list replaces the earlier levels of its targets. */
+  private readonly levelLists: (readonly FencingLevel[])[];
 
   /** The reader of each statement, by its keyword. */
   private readonly readers: Readonly<Record<string, (keyword: Word, words: readonly Word[]) => void>> = {
@@ -197,7 +198,7 @@ class CrmReader {
     this.alerts = new Map(alerts.map((alert) => [alert.id, alert]));
     this.aclRoles = new Map(aclRoles.map((role) => [role.id, role]));
     this.aclTargets = new Map(aclTargets.map((target) => [target.id, target]));
-    this.fencingTopology = base.fencingTopology;
+    this.levelLists = [base.fencingTopology];
   }
 
   /** Returns the configuration that the text defines. `problems` is the list that the reporter appends to. */
@@ -213,7 +214,7 @@ class CrmReader {
       rscDefaults: this.optionStatements.rsc_defaults.finish(),
       opDefaults: this.optionStatements.op_defaults.finish(),
       nodes: Object.fromEntries(this.nodes),
-      fencingTopology: this.fencingTopology,
+      fencingTopology: latestLevels(this.levelLists),
       resources,
       constraints,
       ...defined({
@@ -260,7 +261,7 @@ class CrmReader {
       if (this.builder.reserveId(alert.id, at)) this.alerts.set(alert.id, alert);
     for (const role of objects.aclRoles ?? []) this.addAclRole({ role, positions: [] }, at);
     for (const target of objects.aclTargets ?? []) this.addAclTarget(target, at, []);
-    this.replaceFencingLevels(objects.fencingTopology);
+    this.levelLists.push(objects.fencingTopology);
   }
 
   // ---- nodes and options ----
@@ -359,16 +360,18 @@ class CrmReader {
       }
     }
     if (words.length === 0) this.report(keyword.at, "fencing_topology: NODE: DEVICE... is missing");
-    const levelsByTarget = new Map<string, readonly Word[]>();
+    const byTarget = new Map<string, { at: Position; levels: Word[] }>();
     for (const { names, at, levels } of targets) {
       if (levels.length === 0) this.report(at, `${names.join(" ")} has no device`);
       for (const name of names) {
         // The levels of a repeated target continue its numbering.
-        const allLevels = [...(levelsByTarget.get(name) ?? []), ...levels];
-        levelsByTarget.set(name, allLevels);
-        this.readFencingLevels(name, at, allLevels);
+        const allLevels = byTarget.get(name)?.levels ?? [];
+        for (const level of levels) allLevels.push(level);
+        byTarget.delete(name);
+        byTarget.set(name, { at, levels: allLevels });
       }
     }
+    for (const [name, { at, levels }] of byTarget) this.readFencingLevels(name, at, levels);
   }
 
   private readFencingLevels(target: string, at: Position, words: readonly Word[]): void {
@@ -379,14 +382,12 @@ class CrmReader {
       this.sourceMap.recordList([...path, String(index)], word.at, Array(devices.length).fill(word.at));
       return { ...parseFencingTarget(target), index: index + 1, devices };
     });
-    this.replaceFencingLevels(levels);
+    this.levelLists.push(levels);
   }
+}
 
-  private replaceFencingLevels(levels: readonly FencingLevel[]): void {
-    const targets = new Set(levels.map(formatLevelTarget));
-    this.fencingTopology = [
-      ...this.fencingTopology.filter((level) => !targets.has(formatLevelTarget(level))),
-      ...levels,
-    ];
-  }
+/** Returns the levels of each target from the last list that has any. */
+function latestLevels(lists: readonly (readonly FencingLevel[])[]): FencingLevel[] {
+  const latest = new Map(lists.flatMap((list) => list.map((level) => [formatLevelTarget(level), list] as const)));
+  return lists.flatMap((list) => list.filter((level) => latest.get(formatLevelTarget(level)) === list));
 }

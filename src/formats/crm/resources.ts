@@ -62,10 +62,10 @@ export class CrmResourceReader {
     const [intervalText = "", timeout] = timing.text.split(":");
     const interval = readInterval(intervalText, timing.at, this.report);
     if (extraWord) this.report(extraWord.at, `unexpected ${quoted(extraWord.text)} after the interval`);
-    const isAdded = this.builder.changeOperations(id, (operations) => [
-      ...operations,
+    const isAdded = this.builder.addMonitor(
+      id,
       withSpelling({ name: "monitor", interval, options: defined({ role, timeout }) }, { interval: intervalText }),
-    ]);
+    );
     if (!isAdded) this.report(target.at, `monitor: no primitive ${quoted(id)} is defined before this line`);
   }
 

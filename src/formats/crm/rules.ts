@@ -17,6 +17,7 @@ import type {
   Rule,
   Values,
 } from "../../core/cib/configuration.js";
+import { LIMITS, nestingError } from "../../core/cib/validation/limits.js";
 import { isMistypedScore } from "../../core/cib/validation/rules.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -79,6 +80,8 @@ export function readRule(
 class RuleSyntaxError extends Error {}
 
 class RuleReader {
+  private depth = 0;
+
   constructor(
     private readonly words: readonly Word[],
     private nextIndex: number,
@@ -113,6 +116,8 @@ class RuleReader {
   }
 
   private readRule(): Rule {
+    // Validation has the exact limit. This one keeps the recursion from overflowing the stack.
+    if (++this.depth > LIMITS.depth) this.fail(this.lastWord.at, nestingError("the rule"));
     const { id, role, roleText } = this.readHeader();
     const written = { role: roleText, score: writtenScore(this.peek()) };
     const scoreFields = this.readScore();
@@ -127,6 +132,7 @@ class RuleReader {
       conditions.push(this.readCondition());
     }
     const fields = { id: id ?? "", boolean: boolean ?? "and", ...scoreFields, ...defined({ role }), conditions };
+    this.depth--;
     return withSpelling({ kind: "rule", ...fields }, written);
   }
 

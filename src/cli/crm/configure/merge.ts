@@ -35,7 +35,7 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
     rscDefaults: mergeSection("rscDefaults"),
     opDefaults: mergeSection("opDefaults"),
     nodes: mergeNodes(base.nodes, update.nodes),
-    resources: update.resources.reduce(withResource, base.resources),
+    resources: mergeResources(base.resources, update.resources),
     constraints: replaceById(base.constraints, update.constraints),
     fencingTopology: [
       ...base.fencingTopology.filter((level) => !updatedFencingTargets.has(formatLevelTarget(level))),
@@ -95,6 +95,28 @@ function replaceById<T extends { readonly id: string }>(base: readonly T[] = [],
     ...base.map((entry) => updatesById.get(entry.id) ?? entry),
     ...update.filter((entry) => !baseIds.has(entry.id)),
   ];
+}
+
+/** Merges each resource only into the trees that share an id with it, so that the time is linear in the update. */
+function mergeResources(base: readonly Resource[], update: readonly Resource[]): readonly Resource[] {
+  const trees = new Map<string, Resource>();
+  const rootsById = new Map<string, Set<string>>();
+  const idsOf = (resource: Resource): string[] => [resource, ...descendantsOf(resource)].map(({ id }) => id);
+  const store = (tree: Resource): void => {
+    trees.set(tree.id, tree);
+    for (const id of idsOf(tree)) rootsById.getOrInsertComputed(id, () => new Set()).add(tree.id);
+  };
+  for (const tree of base) store(tree);
+  for (const added of update) {
+    const roots = new Set(idsOf(added).flatMap((id) => [...(rootsById.get(id) ?? [])]));
+    const merged = withResource(
+      [...roots].flatMap((id) => trees.get(id) ?? []),
+      added,
+    );
+    for (const id of roots.difference(new Set(merged.map(({ id }) => id)))) trees.delete(id);
+    for (const tree of merged) store(tree);
+  }
+  return [...trees.values()];
 }
 
 function withResource(resources: readonly Resource[], added: Resource): readonly Resource[] {

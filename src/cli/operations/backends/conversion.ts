@@ -5,13 +5,20 @@ import type { Configuration } from "../../../core/cib/configuration.js";
 import { restoreIds } from "../../../core/cib/editing/restore-ids.js";
 import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js";
 import type { RevisionVersion } from "../../../core/cib/revisions/revision.js";
+import { countIssues, describeSize } from "../../../core/cib/validation/limits.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
+import { sum } from "../../../core/model/collections.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { schedulerInputElement } from "../../../formats/cib-xml/print-status.js";
 import { CIB_FEATURE_SET, printCib } from "../../../formats/cib-xml/printer.js";
-import { type CibDocument, type ReadCibOptions, readCib } from "../../../formats/cib-xml/reader.js";
+import {
+  type CibDocument,
+  type ReadCibOptions,
+  readCib,
+  readConfigurationElement,
+} from "../../../formats/cib-xml/reader.js";
 import { formatProblem, problemText } from "../../../formats/common/problem.js";
-import type { XmlElement } from "../../../formats/xml/element.js";
+import { childOf, type XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
 import { formatDate } from "../../../status/text/date.js";
 import { invalidConfiguration } from "../../common/command-error.js";
@@ -69,6 +76,23 @@ export function parseChange(before: XmlElement, after: XmlElement, options?: Rea
   if (added.length === 0) return document;
   const summary = "nothing was changed, because these parts of the new CIB would have no effect:";
   throw invalidConfiguration([summary, ...added].join("\n"));
+}
+
+/**
+ * Throws CommandError (exit code 78) if the CIB is certain to exceed a limit of the cluster. The exact sizes are known only
+ * after `rebasedConfiguration`, which prints the configuration several times.
+ */
+export function refuseExcess(cib: XmlElement, { membership }: ClusterState): void {
+  const section = childOf(cib, "configuration");
+  if (!section) return;
+  const excess =
+    describeSize("the configuration", valueLength(section)) ??
+    countIssues(readConfigurationElement(section), Object.keys(membership.nodes).length)[0]?.message;
+  if (excess) throw invalidConfiguration(excess);
+}
+
+function valueLength({ attributes, children }: XmlElement): number {
+  return (attributes.value?.length ?? 0) + sum(children.map(valueLength));
 }
 
 /**

@@ -32,12 +32,16 @@ export class LiveCib implements CibBackend {
 
   /** Writes only the `<configuration>`. The cluster maintains the status and the version itself. */
   async writeXml(element: XmlElement, base: CibXml, comment: string): Promise<void> {
-    const [state, { parseChange, rebasedConfiguration }] = await Promise.all([this.state(), import("./conversion.js")]);
+    const [state, { parseChange, rebasedConfiguration, refuseExcess }] = await Promise.all([
+      this.state(),
+      import("./conversion.js"),
+    ]);
     const { version, configuration: before } = state.revision;
     if (!isSameVersion(version, base.version)) {
       const change = `from version ${formatVersion(base.version)} to ${formatVersion(version)}`;
       throw new CommandError(ExitCode.outdated, `the configuration changed ${change}; run the command again`);
     }
+    refuseExcess(element, state);
     const configuration = rebasedConfiguration(parseChange(base.element, element).configuration, state);
     if (configuration === before) await this.request(confirmationRequest(state));
     else {

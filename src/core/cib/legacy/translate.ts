@@ -106,10 +106,13 @@ class Translator {
 
   private definition<D extends Primitive | Template>(path: Path, definition: D): D {
     const paths = operationPaths(path, definition.operations);
+    const enabled = new Set<string>();
     const operations = definition.operations.flatMap((each, index) => {
       const operationPath = paths[index] ?? path;
+      const key = `${each.interval} ${each.name}`;
       // A command that adds such an operation gets an error from validation instead.
-      const reason = this.context.isInInput(operationPath) && whyIgnored(each, definition.operations.slice(0, index));
+      const reason = this.context.isInInput(operationPath) && whyIgnored(each, enabled.has(key));
+      if (parseBoolean(each.options.enabled ?? "") !== false) enabled.add(key);
       if (!reason) return [this.operation(operationPath, each)];
       this.issues.warning(operationPath, `op ${each.name} of ${definition.id} was removed: ${reason}`);
       return [];
@@ -221,13 +224,9 @@ class Translator {
  * Returns why Pacemaker ignores the operation (observed with `crm_simulate`), or undefined if it does not. crmsh stores
  * such operations with a warning.
  */
-function whyIgnored({ name, interval }: OperationConfig, earlier: readonly OperationConfig[]): string | undefined {
+function whyIgnored({ name, interval }: OperationConfig, isDuplicate: boolean): string | undefined {
   if (interval > 0 && ["start", "stop", "promote", "demote"].includes(name))
     return "Pacemaker ignores it because it has an interval; to apply it, set interval=0";
-  const isDuplicate = earlier.some(
-    (other) =>
-      other.name === name && other.interval === interval && parseBoolean(other.options.enabled ?? "") !== false,
-  );
   if (!isDuplicate) return undefined;
   const advice = name === "monitor" ? "; give each monitor a different interval" : "";
   return `only the first ${name} with an interval of ${formatDuration(interval)} is used${advice}`;

@@ -13,6 +13,8 @@ export interface Issue {
   readonly hint?: string;
   /** The configuration is valid in Pacemaker, but Quorate does not implement the feature (unsupported.ts). */
   readonly unsupported?: true;
+  /** The configuration exceeds a limit (limits.ts), and has not been validated further. */
+  readonly exceedsLimit?: true;
 }
 
 /** Collects the issues that validation finds. */

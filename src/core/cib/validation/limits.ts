@@ -10,7 +10,7 @@ import { patternSize } from "../../model/pattern.js";
 import { memoize } from "../../model/records.js";
 import { type Configuration, type Constraint, primitivesOf, type Resource, type Values } from "../configuration.js";
 import { effectiveValues, possibleValues } from "../options/attribute-sets.js";
-import { type Issue, Issues, quoteInput } from "./issue.js";
+import { type Issue, quoteInput } from "./issue.js";
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -88,32 +88,59 @@ export function sizeError(subject: string, value: object): string | undefined {
   return describeSize(subject, estimateBytes(value));
 }
 
-function describeSize(subject: string, bytes: number): string | undefined {
-  if (bytes === Number.POSITIVE_INFINITY) return `${subject} is nested too deeply: use at most 16 levels of rules`;
+export function nestingError(subject: string): string {
+  return `${subject} is nested too deeply: use at most 16 levels of rules`;
+}
+
+/** Returns why the name is too long, or undefined. */
+export function nameLengthError(name: string): string | undefined {
+  if (name.length <= LIMITS.nameLength) return undefined;
+  return `${quoteInput(name)} has ${name.length} characters, and the limit for a name is ${LIMITS.nameLength}`;
+}
+
+/** Returns the limit that `subject` exceeds if it has this many bytes, or undefined. */
+export function describeSize(subject: string, bytes: number): string | undefined {
+  if (bytes === Number.POSITIVE_INFINITY) return nestingError(subject);
   return bytes > LIMITS.bytes ? `${subject} is larger than the limit of ${LIMITS.bytes / MIB} MiB` : undefined;
 }
 
 /** Returns the limits that a configuration exceeds. It is unsafe to validate or schedule one that exceeds any. */
 export function limitIssues(configuration: Configuration, nodeCount: number): readonly Issue[] {
-  const issues = new Issues();
-  const { resources, constraints } = configuration;
-  const objects = [...resources, ...constraints];
+  // Counting is cheaper than measuring, and names the cause better.
+  const counts = countIssues(configuration, nodeCount);
+  if (counts.length > 0) return counts;
+  const objects = [...configuration.resources, ...configuration.constraints];
   const rest = { ...configuration, resources: [], constraints: [] };
   const tooLarge = describeSize("the configuration", estimateBytes(rest) + totalOf(objects, "bytes"));
-  if (tooLarge) {
-    issues.keyError([], tooLarge);
-    return issues.list;
-  }
-  const check: LimitCheck = (path, subject, actual, limit) => {
-    if (actual > limit) issues.keyError(path, `too many ${subject}: ${actual}, and the limit is ${limit}`);
-  };
-  checkResources(check, configuration, nodeCount);
-  if (issues.list.length === 0) {
+  if (tooLarge) return [limitIssue([], tooLarge)];
+  const { issues, check } = createCheck();
+  checkResourceSizes(check, configuration, nodeCount);
+  if (issues.length === 0) {
     const idBytes = estimateXmlIdBytes(rest, 0) + totalOf(objects, "xmlIdBytes");
     check([], "bytes in the ids of the CIB's XML elements", idBytes, LIMITS.xmlIdBytes);
   }
+  checkPatterns(check, configuration);
+  return issues;
+}
+
+/** Returns the exceeded limits on numbers of objects, which do not depend on ids or on other details of the format. */
+export function countIssues(configuration: Configuration, nodeCount: number): readonly Issue[] {
+  const { issues, check } = createCheck();
+  checkResourceCounts(check, configuration, nodeCount);
   checkConstraints(check, configuration);
-  return issues.list;
+  return issues;
+}
+
+function limitIssue(path: readonly string[], message: string): Issue {
+  return { severity: "error", path, part: "key", message, exceedsLimit: true };
+}
+
+function createCheck(): { readonly issues: readonly Issue[]; readonly check: LimitCheck } {
+  const issues: Issue[] = [];
+  const check: LimitCheck = (path, subject, actual, limit) => {
+    if (actual > limit) issues.push(limitIssue(path, `too many ${subject}: ${actual}, and the limit is ${limit}`));
+  };
+  return { issues, check };
 }
 
 /** The depth of a resource or constraint in its configuration. */
@@ -138,28 +165,36 @@ function totalOf(objects: readonly (Resource | Constraint)[], size: "bytes" | "x
 /** Reports an error if `actual` exceeds `limit`. `subject` completes the phrase "too many ...". */
 type LimitCheck = (path: readonly string[], subject: string, actual: number, limit: number) => void;
 
-function checkResources(check: LimitCheck, configuration: Configuration, nodeCount: number): void {
-  const { resources, templates = [], rscDefaults, opDefaults } = configuration;
-  const defaultBytes = estimateBytes([rscDefaults, opDefaults]);
-  const templateBytes = new Map(templates.map((template) => [template.id, estimateBytes(template)]));
+function checkResourceCounts(check: LimitCheck, { resources, templates = [] }: Configuration, nodeCount: number): void {
   for (const { id, operations } of templates)
     check(["templates", id], `operations in ${id}`, operations.length, LIMITS.operations);
   let instances = 0;
-  let expandedBytes = 0;
   for (const resource of resources) {
     const path = ["resources", resource.id];
     const count = instanceCount(resource, nodeCount);
     check(path, `instances of ${resource.id} (clone-max)`, count, LIMITS.cloneInstances);
-    const inherited = defaultBytes + parentBytes(resource);
-    for (const primitive of primitivesOf(resource)) {
-      const bytes = measure(primitive).bytes + inherited + (templateBytes.get(primitive.template ?? "") ?? 0);
-      check(path, `bytes in the definition of ${primitive.id}`, bytes, LIMITS.resourceBytes);
-      check(path, `operations in ${primitive.id}`, primitive.operations.length, LIMITS.operations);
+    for (const { id, operations } of primitivesOf(resource)) {
+      check(path, `operations in ${id}`, operations.length, LIMITS.operations);
       instances += count;
-      expandedBytes += count * bytes;
     }
   }
   check(["resources"], "resource instances", instances, LIMITS.instances);
+}
+
+function checkResourceSizes(check: LimitCheck, configuration: Configuration, nodeCount: number): void {
+  const { resources, templates = [], rscDefaults, opDefaults } = configuration;
+  const defaultBytes = estimateBytes([rscDefaults, opDefaults]);
+  const templateBytes = new Map(templates.map((template) => [template.id, estimateBytes(template)]));
+  let expandedBytes = 0;
+  for (const resource of resources) {
+    const count = instanceCount(resource, nodeCount);
+    const inherited = defaultBytes + parentBytes(resource);
+    for (const primitive of primitivesOf(resource)) {
+      const bytes = measure(primitive).bytes + inherited + (templateBytes.get(primitive.template ?? "") ?? 0);
+      check(["resources", resource.id], `bytes in the definition of ${primitive.id}`, bytes, LIMITS.resourceBytes);
+      expandedBytes += count * bytes;
+    }
+  }
   check(["resources"], "bytes in the definitions of all resource instances", expandedBytes, LIMITS.expandedBytes);
 }
 
@@ -197,6 +232,9 @@ function checkConstraints(
   }
   check(["constraints"], "pairs of resources in constraints", pairs, LIMITS.constraintPairs);
   check(["fencing_topology"], "fencing levels", fencingTopology.length, LIMITS.fencingLevels);
+}
+
+function checkPatterns(check: LimitCheck, { constraints, fencingTopology }: Configuration): void {
   const patterns = [
     ...constraints.flatMap((each) =>
       each.kind === "location-rule" && each.of.kind === "pattern" ? each.of.pattern : [],
@@ -233,9 +271,9 @@ export function attributeError(before: Values, set: Values, remove: readonly str
   const names = [...Object.keys(set), ...remove];
   if (names.length > LIMITS.attributes) return `at most ${LIMITS.attributes} attributes can be changed at once`;
   // Names such as fail-count-RESOURCE#OPERATION_INTERVAL contain another name.
-  const invalidName = names.find(
-    (name) => name.length > 2 * LIMITS.nameLength || name in {} || /^$|\p{Cc}/u.test(name),
-  );
+  const longName = names.find((name) => name.length > 2 * LIMITS.nameLength);
+  if (longName) return `${quoteInput(longName)} is longer than ${2 * LIMITS.nameLength} characters`;
+  const invalidName = names.find((name) => name in {} || /^$|\p{Cc}/u.test(name));
   if (invalidName !== undefined) return `${quoteInput(invalidName)} is not a valid attribute name`;
   const oversizedEntry = Object.entries(set).find(([, value]) => utf8Length(value) > LIMITS.valueBytes);
   if (oversizedEntry) return `the value of ${oversizedEntry[0]} is longer than ${LIMITS.valueBytes} bytes`;

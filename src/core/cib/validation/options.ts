@@ -17,20 +17,21 @@ import {
 } from "../options/option.js";
 import type { Path } from "../path.js";
 import { type Issues, likelyName, quoteInput, reportUnknownName } from "./issue.js";
-import { LIMITS, utf8Length } from "./limits.js";
+import { LIMITS, nameLengthError, utf8Length } from "./limits.js";
 import { type OptionScope, unsupportedReason } from "./unsupported.js";
 
 /** Reports an invalid id. Ids are restricted to ASCII XML ids, so that every tool can print them unquoted. */
 export function checkId(issues: Issues, path: Path, label: string, id: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_.-]*$/.test(id) && id.length <= LIMITS.nameLength && !(id in {})) return;
   const rule = 'start with a letter and use only letters, digits, ".", "_" and "-"';
-  issues.keyError(path, `${label} ${quoteInput(id)} is not a valid id: ${rule}`);
+  issues.keyError(path, `${label} ${nameLengthError(id) ?? `${quoteInput(id)} is not a valid id: ${rule}`}`);
 }
 
 /** Returns true for a valid parameter or attribute name, which may contain `:` and `#`. Otherwise reports an error. */
 export function checkName(issues: Issues, path: Path, name: string): boolean {
   if (/^[A-Za-z0-9_#][A-Za-z0-9_.:#-]*$/.test(name) && name.length <= LIMITS.nameLength && !(name in {})) return true;
-  issues.keyError(path, `${quoteInput(name)} is not a valid name: use only letters, digits, ".", "_" and "-"`);
+  const rule = 'use only letters, digits, ".", "_" and "-"';
+  issues.keyError(path, nameLengthError(name) ?? `${quoteInput(name)} is not a valid name: ${rule}`);
   return false;
 }
 

@@ -22,11 +22,12 @@ function withPaths(resource: Resource, parentPath: Path): ResourceWithPath[] {
  * only if several operations have the same name.
  */
 export function operationPaths(path: Path, operations: readonly Pick<OperationConfig, "name">[]): Path[] {
+  const byName = Map.groupBy(operations, ({ name }) => name);
   const countsByName = new Map<string, number>();
   return operations.map(({ name }) => {
     const position = countsByName.get(name) ?? 0;
     countsByName.set(name, position + 1);
-    const isOnlyOne = operations.filter((other) => other.name === name).length === 1;
+    const isOnlyOne = byName.get(name)?.length === 1;
     return [...path, "op", name, ...(isOnlyOne ? [] : [String(position)])];
   });
 }

@@ -3,7 +3,7 @@
 import { parseBoolean } from "../../model/boolean.js";
 import { findTicket, type TicketChange, type Tickets } from "../tickets.js";
 import { quoteInput } from "./issue.js";
-import { LIMITS, utf8Length } from "./limits.js";
+import { LIMITS, nameLengthError, utf8Length } from "./limits.js";
 
 /** These limits keep the status small enough for one message. */
 const MAX_TICKETS = 100;
@@ -12,7 +12,10 @@ const MAX_VALUE_BYTES = 256;
 
 export function ticketNameError(name: string): string | undefined {
   if (/^\w[\w.-]*$/.test(name) && name.length <= LIMITS.nameLength && !(name in {})) return undefined;
-  return `${quoteInput(name)} is not a valid ticket name: use only letters, digits, ".", "_" and "-"`;
+  return (
+    nameLengthError(name) ??
+    `${quoteInput(name)} is not a valid ticket name: use only letters, digits, ".", "_" and "-"`
+  );
 }
 
 /** Returns why the change is invalid, or undefined. */
@@ -28,7 +31,7 @@ export function ticketChangeError(tickets: Tickets | undefined, change: TicketCh
 
 function attributeError([name, value]: readonly [string, string]): string | undefined {
   if (!/^(?!xml|id$)[a-z_][\w.-]*$/i.test(name) || name.length > LIMITS.nameLength || name in {})
-    return `${quoteInput(name)} is not a valid name for a ticket attribute`;
+    return nameLengthError(name) ?? `${quoteInput(name)} is not a valid name for a ticket attribute`;
   if (name === "granted" || name === "standby")
     return parseBoolean(value) === undefined ? `${name} is ${quoteInput(value)}, but must be true or false` : undefined;
   if (name === "last-granted" && !/^\d{1,11}$/.test(value))

@@ -99,12 +99,15 @@ export function validateChange(
   const existingErrorCounts = new Map<string, number>();
   for (const key of validateConfiguration(before, beforeContext).filter(isError).map(issueKey))
     existingErrorCounts.set(key, (existingErrorCounts.get(key) ?? 0) + 1);
-  return issues.map((issue) => {
+  const rated = issues.map((issue): Issue => {
     const count = existingErrorCounts.get(issueKey(issue));
     if (!count) return issue;
     existingErrorCounts.set(issueKey(issue), count - 1);
     return { ...issue, severity: "warning" };
   });
+  // One excess usually causes others, such as too many instances after too high a clone-max.
+  const excess = rated.find((issue) => issue.exceedsLimit && isError(issue));
+  return excess ? [excess] : rated;
 }
 
 export function isError({ severity }: Issue): boolean {
