@@ -1,4 +1,5 @@
 /** Reads the text that a command is given in a file or a pipe: a configuration or a secret. */
+import { createReadStream } from "node:fs";
 import { readFile, realpath, stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { findExposure } from "../../agents/path-audit.js";
@@ -46,7 +47,7 @@ export function requireDecoded(secret: string, file: string): string {
 /** Returns the text with any undecodable bytes. Throws CommandError (exit code 66) if it is unreadable or too large. */
 export async function readUncheckedText(file: string): Promise<string> {
   try {
-    return decodeText(await (file === "-" ? readStandardInput() : readBytes(file)));
+    return decodeText(await (file === "-" ? readStream(process.stdin, "standard input") : readBytes(file)));
   } catch (error) {
     if (error instanceof CommandError) throw error;
     throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${errorMessage(error)}`);
@@ -56,8 +57,9 @@ export async function readUncheckedText(file: string): Promise<string> {
 async function readBytes(file: string): Promise<Buffer> {
   // The daemon refuses its quorate.yaml if another user can change it, so a command must not load it either.
   if (await isNodeFile(file)) await requireTrustedPath(file);
-  const { size } = await stat(file);
-  if (size > MAX_BYTES)
+  const stats = await stat(file);
+  if (!stats.isFile()) return readStream(createReadStream(file), file);
+  if (stats.size > MAX_BYTES)
     throw new CommandError(ExitCode.noInput, `${file} is too large for a configuration (the limit is 128 MiB)`);
   return readFile(file);
 }
@@ -105,17 +107,15 @@ export async function isNodeFile(file: string): Promise<boolean> {
   );
 }
 
-async function readStandardInput(): Promise<Buffer> {
+/** Stops at the size limit, because a pipe or a device may be endless. */
+async function readStream(stream: AsyncIterable<unknown>, name: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
-  for await (const chunk of process.stdin) {
+  for await (const chunk of stream) {
     const bytes = Buffer.from(chunk as Buffer);
     size += bytes.length;
     if (size > MAX_BYTES)
-      throw new CommandError(
-        ExitCode.noInput,
-        "standard input is too large for a configuration (the limit is 128 MiB)",
-      );
+      throw new CommandError(ExitCode.noInput, `${name} is too large for a configuration (the limit is 128 MiB)`);
     chunks.push(bytes);
   }
   return Buffer.concat(chunks);
