@@ -8,6 +8,7 @@ import type { OperationConfig, Options } from "../../core/cib/configuration.js";
 import { definedNames, effectiveValues, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import type { Path } from "../../core/cib/path.js";
+import { LIMITS } from "../../core/cib/validation/limits.js";
 import { operationPaths } from "../../core/cib/validation/resource-paths.js";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
 import { makeXmlId } from "../cib-xml/ids.js";
@@ -32,9 +33,17 @@ interface OperationClause {
   readonly sections: Section[];
 }
 
+/** Validation applies the limit after duplicates have been removed, so the parser stops only far beyond it. */
+const MAX_CLAUSES = 10 * LIMITS.operations;
+
 /** Returns the operations of a primitive with their source positions, given all of its sections. */
 export function readOperations(sections: readonly Section[], report: Reporter): readonly ParsedOperation[] {
   const clauses = groupClauses(sections, report);
+  const excess = clauses[MAX_CLAUSES];
+  if (excess) {
+    report(excess.name.at, `too many operations: ${clauses.length}, and the limit is ${LIMITS.operations}`);
+    return [];
+  }
   const listId = readListId(sections, report);
   const paths = operationPaths(
     [],

@@ -15,6 +15,7 @@ for (const [name, text, expected] of [
     /256 characters, and the limit for a name is 255/,
   ],
   ["monitor statements", PRIMITIVE + repeat(101, (n) => `\nmonitor r ${n}s`), /operations in r: 101, .* is 100$/],
+  ["op clauses", PRIMITIVE + " op monitor".repeat(2000), /too many operations: 2000, and the limit is 100$/],
   ["clone-max", `${PRIMITIVE}\nclone c r meta clone-max=1000000000`, /\(clone-max\): 1000000000, .* is 1000$/],
   ["a large constraint", `order o Mandatory:${repeat(1001, (n) => ` r${n}`)}`, /resources in o: 1001, .* is 1000$/],
   ["fencing levels", `fencing_topology${repeat(1001, (n) => ` n${n}: f`)}`, /fencing levels: 1001, .* is 1000$/],
