@@ -11,13 +11,15 @@
  * words.ts splits the lines, and blocks.ts says where blocks begin. Parsing continues after an error. keywords.ts and
  * settings.ts interpret the statements.
  */
+
 import type { NodeName } from "../../core/model/names.js";
 import { getOwn } from "../../core/model/records.js";
 import { resemblesUtf16, UTF16_MESSAGE } from "../../core/model/text.js";
 import type { FilePosition, ImportNote } from "../common/import-notes.js";
+import { findUndecodable } from "../common/lookalikes.js";
 import { quoted } from "../common/problem.js";
 import { matchesBraces, opensBlock } from "./blocks.js";
-import { findLookalike, SPACE, splitWords, type Word, withoutComment } from "./words.js";
+import { findLookalikeOutsideQuotes, SPACE, splitWords, type Word, withoutComment } from "./words.js";
 
 export interface Statement {
   readonly keyword: string;
@@ -153,11 +155,10 @@ class StatementReader {
       reportError({ ...at, column: control + 1 }, "the line contains a control character and is skipped");
       return false;
     }
-    const undecoded = line.indexOf("\ufffd");
-    if (undecoded >= 0)
-      reportError({ ...at, column: undecoded + 1 }, "this byte is not valid UTF-8: save the file as UTF-8");
-    const lookalike = findLookalike(line);
-    if (lookalike) this.reportDamage({ ...at, column: lookalike.column }, "character", lookalike.message);
+    const undecoded = findUndecodable(line);
+    if (undecoded) reportError({ ...at, column: undecoded.offset + 1 }, undecoded.message);
+    const lookalike = findLookalikeOutsideQuotes(line);
+    if (lookalike) this.reportDamage({ ...at, column: lookalike.offset + 1 }, "character", lookalike.message);
     return true;
   }
 

@@ -4,7 +4,9 @@
  * Only ASCII whitespace separates words. Double quotes work on every line, but single quotes and backslashes only in a
  * command: `state 'MASTER'` is an unknown state, and `auth_pass it's` is a password.
  */
+
 import type { FilePosition } from "../common/import-notes.js";
+import { type CharacterProblem, findLookalikeInLine } from "../common/lookalikes.js";
 
 export interface Word {
   readonly text: string;
@@ -27,15 +29,6 @@ const PLAIN_QUOTING = new RegExp(DOUBLE_QUOTED, "gs");
 const COMMAND_QUOTING = new RegExp(String.raw`${DOUBLE_QUOTED}|${SINGLE_QUOTED}|\\(.?)`, "gs");
 const TOKEN = new RegExp(String.raw`[{}]|(?:\$\{\w*\}|[^${SPACE}{}])+`, "g");
 
-/** Characters that word processors and web pages put in the place of ASCII syntax. */
-const LOOKALIKES: readonly (readonly [pattern: RegExp, name: string, cure: string])[] = [
-  [/[\u00a0\u2007\u202f]/, "a non-breaking space", "replace it with a plain space"],
-  [/(?! )\p{Z}/u, "a Unicode space", "replace it with a plain space"],
-  [/\p{Cf}/u, "an invisible character", "delete it"],
-  [/[\u2018-\u201f]/, "a typographic quote", 'replace it with "'],
-  [/[\u2010-\u2015\u2212]/, "a typographic dash", "replace it with -"],
-];
-
 export function withoutComment(line: string): string {
   const start = maskQuoted(line).search(/[#!]/);
   return start < 0 ? line : line.slice(0, start);
@@ -53,15 +46,13 @@ export function splitWords(line: string, at: FilePosition): readonly Word[] {
   });
 }
 
-/** Describes the first character outside quotes that looks like syntax, but is not. `line` has no comment. */
-export function findLookalike(line: string): { readonly column: number; readonly message: string } | undefined {
-  for (const { 0: character, index } of maskQuoted(line).matchAll(/\P{ASCII}/gu)) {
-    const [, name, cure] = LOOKALIKES.find(([pattern]) => pattern.test(character)) ?? [];
-    if (name === undefined) continue;
-    const code = character.codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0");
-    return { column: index + 1, message: `keepalived reads ${name} (U+${code}) as part of a word: ${cure}` };
-  }
-  return undefined;
+/**
+ * Returns the first character outside quotes that looks like syntax, but is not. A quote that stays open excuses
+ * nothing, because a typographic quote may have been meant to close it. `line` has no comment.
+ */
+export function findLookalikeOutsideQuotes(line: string): CharacterProblem | undefined {
+  const quoting = quotingOf(line);
+  return findLookalikeInLine(line.replace(quoting, (part) => (unquote(part, quoting).isOpen ? part : mask(part))));
 }
 
 function quotingOf(line: string): RegExp {
@@ -70,7 +61,11 @@ function quotingOf(line: string): RegExp {
 
 /** Replaces all quoted characters by a neutral one, so that a search finds only syntax. */
 function maskQuoted(line: string): string {
-  return line.replace(quotingOf(line), (part) => "-".repeat(part.length));
+  return line.replace(quotingOf(line), mask);
+}
+
+function mask(text: string): string {
+  return "-".repeat(text.length);
 }
 
 function unquote(token: string, quoting: RegExp): Pick<Word, "text" | "isOpen"> {

@@ -136,7 +136,7 @@ nodelist {
   {
     kind: "keepalived.conf",
     sample: `vrrp_script alive {
-  script "/usr/bin/pgrep main"
+  script "/usr/bin/main"
   weight -20
 }
 vrrp_instance VI_1 {
@@ -228,26 +228,24 @@ for (const format of FORMATS) {
   test(`${kind}: a wrong encoding is named, with its place`, () => {
     const line = sample.slice(0, sample.indexOf("main")).split("\n").length;
     const latin1 = decodeText(Buffer.from(sample.replace("main", "grün"), "latin1"));
-    if (kind !== "keepalived.conf")
-      assert.match(errorsOf(read(latin1)), new RegExp(`f:${line}:\\d+: .*not valid UTF-8`));
+    assert.match(errorsOf(read(latin1)), new RegExp(`f:${line}:\\d+: .*not valid UTF-8`));
     if (kind === "corosync.conf") return;
     for (const text of [sample, `\ufeff${sample}`])
       for (const bytes of [Buffer.from(text, "utf16le"), Buffer.from(text, "utf16le").swap16()])
         assert.match(errorsOf(read(decodeText(bytes))), /^f:1:1: .*UTF-16/);
   });
 
-  if (kind !== "keepalived.conf")
-    test(`${kind}: a pasted lookalike changes nothing, or is named`, async () => {
-      const clean = read(sample);
-      // Within plain quotes, a lookalike is data.
-      const places = [...sample.matchAll(/(?<=")[^"\s=]*(?=")|([ "-])/g)].filter(([, character]) => character);
-      const property = fc.property(fc.constantFrom(...places), ({ 0: character, index }) => {
-        const outcome = read(sample.slice(0, index) + LOOKALIKES[character] + sample.slice(index + 1));
-        if ("value" in outcome) assert.deepEqual(outcome, clean);
-        else assert.match(outcome.errors, /f:\d+:\d+: .*(non-breaking space|typographic (dash|quote))/);
-      });
-      await fc.assert(property, RUNS);
+  test(`${kind}: a pasted lookalike changes nothing, or is named`, async () => {
+    const clean = read(sample);
+    // Within plain quotes, a lookalike is data.
+    const places = [...sample.matchAll(/(?<=")[^"\s=]*(?=")|([ "-])/g)].filter(([, character]) => character);
+    const property = fc.property(fc.constantFrom(...places), ({ 0: character, index }) => {
+      const outcome = read(sample.slice(0, index) + LOOKALIKES[character] + sample.slice(index + 1));
+      if ("value" in outcome) assert.deepEqual(outcome, clean);
+      else assert.match(outcome.errors, /f:\d+:\d+: .*(non-breaking space|typographic (dash|quote))/);
     });
+    await fc.assert(property, RUNS);
+  });
 }
 
 test("quoted lookalikes are data, and a stored replacement character loads again in each syntax", () => {

@@ -1,6 +1,8 @@
 /** The syntax of keepalived.conf. */
+
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { UNDECODABLE_MESSAGE } from "../../../../src/core/model/text.js";
 import { readStatements, type Statement } from "../../../../src/formats/keepalived/statements.js";
 
 interface ReadResult {
@@ -88,33 +90,17 @@ describe("syntax errors", () => {
     [
       "a non-breaking space",
       "priority\u00a0150",
-      "k.conf:1:9: keepalived reads a non-breaking space (U+00A0) as part of a word: replace it with a plain space",
+      "k.conf:1:9: found a non-breaking space (U+00A0): type a plain space",
     ],
     [
       "a non-breaking space after a condition",
       "@lb1\u00a0nopreempt",
-      "k.conf:1:5: keepalived reads a non-breaking space (U+00A0) as part of a word: replace it with a plain space",
+      "k.conf:1:5: found a non-breaking space (U+00A0): type a plain space",
     ],
-    [
-      "typographic quotes",
-      "script “a b”",
-      'k.conf:1:8: keepalived reads a typographic quote (U+201C) as part of a word: replace it with "',
-    ],
-    [
-      "a typographic dash",
-      "weight –20",
-      "k.conf:1:8: keepalived reads a typographic dash (U+2013) as part of a word: replace it with -",
-    ],
-    [
-      "a zero-width space",
-      "nopreempt\u200b",
-      "k.conf:1:10: keepalived reads an invisible character (U+200B) as part of a word: delete it",
-    ],
-    [
-      "an undecodable byte in a value",
-      'script "/srv/caf\ufffd"',
-      "k.conf:1:17: this byte is not valid UTF-8: save the file as UTF-8",
-    ],
+    ["typographic quotes", "script “a b”", `k.conf:1:8: found a typographic quote (U+201C): type a plain " or '`],
+    ["a typographic dash", "weight –20", "k.conf:1:8: found a typographic dash (U+2013): type a plain -"],
+    ["a zero-width space", "nopreempt\u200b", "k.conf:1:10: found an invisible character (U+200B): delete it"],
+    ["an undecodable byte in a value", 'script "/srv/caf\ufffd"', `k.conf:1:17: ${UNDECODABLE_MESSAGE}`],
     ["an unterminated quote", 'script "a b\nc', "k.conf:1:8: this quote is not closed on its line"],
     [
       "a missing include file",
