@@ -50,12 +50,6 @@ export const FEATURES: readonly Feature[] = [
   },
   {
     level: 5,
-    name: "the agent ocf:quorate:route",
-    path: ["configuration", "**", "agent", "type"],
-    except: /^(?!route$)/,
-  },
-  {
-    level: 5,
     name: "a takeover from keepalived",
     path: ["request", "*", "task"],
     except: /^(?!(inspect|clear)-keepalived$)/,
