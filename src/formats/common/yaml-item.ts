@@ -5,6 +5,7 @@
  * Aliases and merge keys are expanded, within limits on size and depth, so that a small file cannot expand into a huge
  * one. Tags and duplicate keys are errors.
  */
+
 import {
   type Alias,
   type Document,
@@ -17,6 +18,7 @@ import {
   parseAllDocuments,
   type Scalar,
 } from "yaml";
+import { memoizeRecent } from "../../core/model/records.js";
 import { LINE_END, resemblesUtf16, UTF16_MESSAGE } from "../../core/model/text.js";
 import { type Position, quoted, type ReportProblem, START_OF_FILE } from "./problem.js";
 import { findCauseOfError, findCharacterProblems } from "./yaml-characters.js";
@@ -69,11 +71,11 @@ export function readYaml(
     report(START_OF_FILE, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return undefined;
   }
-  const lines = new LineCounter();
   // The yaml package does not take a lone carriage return for a line end.
   const source = text.replace(LINE_END, "\n");
-  const document = parseSingleDocument(source, lines, report);
-  if (!document) return undefined;
+  const parsed = parseSingleDocument(source, report);
+  if (!parsed) return undefined;
+  const { document, lines } = parsed;
   const positionAt = (offset: number): Position => {
     const { line, col } = lines.linePos(Math.min(offset, text.length));
     return line > 0 ? { line, column: col } : START_OF_FILE;
@@ -99,16 +101,28 @@ export function readYaml(
   return new ItemConverter(positionAt, report).convert(document.contents, 0);
 }
 
-function parseSingleDocument(text: string, lines: LineCounter, report: ReportProblem): Document.Parsed | undefined {
+/** Cached, because a command reads a text once to find its kind, and again with the reader of that kind. */
+const parseDocuments = memoizeRecent(
+  (text: string) => [text],
+  (text) => {
+    const lines = new LineCounter();
+    const options = { schema: "failsafe", prettyErrors: false, uniqueKeys: false, merge: true } as const;
+    return { documents: parseAllDocuments(text, { ...options, lineCounter: lines }), lines };
+  },
+);
+
+function parseSingleDocument(
+  text: string,
+  report: ReportProblem,
+): { readonly document: Document.Parsed; readonly lines: LineCounter } | undefined {
   try {
-    const options = { schema: "failsafe", prettyErrors: false, uniqueKeys: false, lineCounter: lines } as const;
-    const documents = parseAllDocuments(text, { ...options, merge: true });
+    const { documents, lines } = parseDocuments(text);
     const [first, second] = Array.isArray(documents) ? documents : [];
     if (!first) report(START_OF_FILE, "the file is empty");
     else if (second) {
       const { line, col } = lines.linePos(second.range[0]);
       report({ line, column: col }, "a second document starts here, but the file must contain only one");
-    } else return first;
+    } else return { document: first, lines };
   } catch (error) {
     // The yaml package is recursive and overflows the stack on deep nesting. It catches most such errors itself.
     if (!(error instanceof RangeError)) throw error;
