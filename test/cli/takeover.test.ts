@@ -261,8 +261,12 @@ testRefusals(FROM_PROXY, [
   [/lb2 holds the address other, which/, hold({ addresses: [{ ...HELD_ADDRESS, prefix: 32, text: "other" }] })],
   [/lb2 holds the rule from all table 9, .*lost at the next boot/, hold({ rules: [{ text: "from all table 9" }] })],
   [
-    /lb2 holds the route default, .*deleted with keepalived's virtual interface/,
+    /lb2 has the route default, .*deleted with keepalived's virtual interface/,
     hold({ unplannedRoutes: [{ text: "default", isOnVirtualInterface: true }] }),
+  ],
+  [
+    /lb2 could not add the route far, .* no network that contains 198.19.0.1/,
+    hold({ planned: { r: { text: "far", isPresent: false, distantGateway: "198.19.0.1" } } }),
   ],
   [/keepalived on lb2 has not written/, hold({ isListed: false })],
   [
@@ -425,7 +429,9 @@ test("from-keepalived reports no success if the address has stopped after its la
 
 test("keepalived's interfaces are deleted after the addresses have started, and the standbys are compared", async () => {
   const model = await FROM_PROXY.prepare(PAIR);
-  hold({ addresses: [HELD_ADDRESS], interfaces: ["vrrp.51"] })(model);
+  // The planned address brings the network of this gateway.
+  const planned = { r: { ...PLANNED_ROUTE, distantGateway: "198.18.0.1" } };
+  hold({ addresses: [HELD_ADDRESS], interfaces: ["vrrp.51"], planned })(model);
   const { error, output, calls } = await model.run(FROM_PROXY.command);
   assert.equal(error, undefined);
   assert.match(output, /Delete vrrp.51, once the addresses have been announced/);

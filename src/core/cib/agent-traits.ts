@@ -11,11 +11,12 @@ interface AgentTraits {
   /**
    * - `address`: manages nothing but IP addresses.
    * - `proxy`: a proxy or web server. It provides no file, device or interface to other resources.
+   * - `route`: manages nothing but a route.
    * - `observer`: only reports on its own node.
    * - `notifier`: only tells a script about other resources.
    * - `application`: may do anything.
    */
-  readonly role: "address" | "proxy" | "observer" | "notifier" | "application";
+  readonly role: "address" | "proxy" | "route" | "observer" | "notifier" | "application";
   /** The parameter that holds the addresses. */
   readonly addressParameter?: string;
   /**
@@ -112,7 +113,7 @@ export const AGENT_TRAITS: ReadonlyMap<string, AgentTraits> = new Map<string, Ag
   ["ocf:quorate:check", { ...OBSERVER, requires: "quorum" }],
   ["ocf:quorate:ping", { ...OBSERVER, requires: "quorum" }],
   ["ocf:quorate:notify", { role: "notifier", requires: "quorum" }],
-  ["ocf:quorate:route", { ...APPLICATION, requires: "quorum", hasDefaultMonitor: true }],
+  ["ocf:quorate:route", { role: "route", requires: "quorum", hasDefaultMonitor: true }],
   ["ocf:quorate:process", APPLICATION],
 
   ["ocf:*:IPaddr", ADDRESS],

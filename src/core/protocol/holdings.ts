@@ -22,9 +22,16 @@ export interface Holdings {
   /** The name of keepalived's tables in nftables, if the kernel has one. */
   readonly firewallTable?: string | undefined;
   /** The planned route resources, by id. */
-  readonly planned: Readonly<Record<ResourceId, { readonly text: string; readonly isPresent: boolean }>>;
+  readonly planned: Readonly<Record<ResourceId, PlannedRoute>>;
   /** The node's own routes with the destination of a planned route, in the words of `ip route`. */
   readonly ownRoutes: readonly string[];
+}
+
+interface PlannedRoute {
+  readonly text: string;
+  readonly isPresent: boolean;
+  /** The gateway, unless the node or another planned route reaches it directly. A planned address may still do so. */
+  readonly distantGateway?: string | undefined;
 }
 
 export interface HeldItem {

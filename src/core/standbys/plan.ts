@@ -53,7 +53,8 @@ export function planComparisons(input: ScheduleInput): ComparisonPlan {
   const services = planAddressProbes(input.configuration, found).map((plan): StandbyPlan => {
     const parts = found.find(({ id }) => id === plan.service)?.parts ?? [];
     const primitives = parts.map(({ id }) => primitiveOf(id));
-    const movingParts = primitives.flatMap(({ id, clone, agent }) => (clone || isAddressAgent(agent) ? [] : id));
+    const moving = primitives.filter(({ clone, agent }) => !clone && !isAddressAgent(agent));
+    const movingParts = moving.flatMap(({ id, agent }) => (traitsOf(agent).role === "route" ? [] : id));
     const hasScript = parts.some(({ id }) => notified.has(id));
     return {
       ...plan,
@@ -61,7 +62,7 @@ export function planComparisons(input: ScheduleInput): ComparisonPlan {
       nodes: [...allowed].flatMap(([node, own]) => (primitives.every((each) => own.has(each)) ? node : [])),
       movingParts,
       replicas: primitives.flatMap(({ id, clone }) => (clone ? id : [])),
-      mayAddRoute: hasScript || movingParts.some((id) => !plan.servers.some(({ resource }) => resource === id)),
+      mayAddRoute: hasScript || moving.some(({ id }) => !plan.servers.some(({ resource }) => resource === id)),
       mayListenLater:
         hasScript ||
         parts.some(({ mustBePromoted }) => mustBePromoted) ||

@@ -12,7 +12,7 @@ import {
 import { Network } from "../../agents/builtin/vip/network.js";
 import { errorMessage, unlessThrown } from "../../core/model/invariant.js";
 import type { Holdings, HoldingsQuery, Leftovers } from "../../core/protocol/holdings.js";
-import { AF_INET, AF_INET6 } from "../../linux/inet.js";
+import { AF_INET, AF_INET6, isInNetwork } from "../../linux/inet.js";
 import { announceAddresses } from "../../linux/neighbour.js";
 import { linkIndex, removeLink } from "../../linux/netlink/links.js";
 import { deleteTable, tableNames, transaction } from "../../linux/netlink/nftables.js";
@@ -20,6 +20,7 @@ import {
   addRoute,
   ENTRY_TYPES,
   type ListedEntry,
+  type RouteEntry,
   removeRoute,
   routeEntries,
 } from "../../linux/netlink/route-entries.js";
@@ -42,8 +43,10 @@ export async function inspectKeepalived(query: HoldingsQuery, pid: number | unde
   const network = new Network();
   const virtual = (dump?.interfaces ?? []).flatMap((name) => network.link(name) ?? []);
   const isVirtual = (index: number | undefined) => virtual.some((link) => link.index === index);
+  const linkOf = ({ type, index = 0 }: ListedEntry) =>
+    type === ENTRY_TYPES.unicast ? network.links.get(index) : undefined;
   const withRealDevice = (entry: ListedEntry) => {
-    const link = entry.type === ENTRY_TYPES.unicast ? network.links.get(entry.index ?? 0) : undefined;
+    const link = linkOf(entry);
     const device = link && network.baseName(link);
     return { ...entry, device, index: device ? linkIndex(device) : entry.index };
   };
@@ -69,7 +72,8 @@ export async function inspectKeepalived(query: HoldingsQuery, pid: number | unde
       ...{ text: `${address}/${prefix} dev ${link.name}`, isOnVirtualInterface: isVirtual(link.index) },
     })),
     unplannedRoutes: listRoutes(isUnplanned).map((entry) => ({
-      text: describeRoute(withRealDevice(entry)),
+      text:
+        describeRoute({ ...entry, device: linkOf(entry)?.name }) + (entry.isPart ? " (one of several next hops)" : ""),
       isOnVirtualInterface: isVirtual(entry.index),
     })),
     rules: listRules(),
@@ -78,7 +82,8 @@ export async function inspectKeepalived(query: HoldingsQuery, pid: number | unde
     planned: Object.fromEntries(
       related.map(({ id, route, entries }) => {
         const isPresent = entries.some((entry) => isIdentical(route, withRealDevice(entry)));
-        return [id, { text: describeRoute(route), isPresent }];
+        const distantGateway = isPresent ? undefined : findDistantGateway(route, [...planned.values()]);
+        return [id, { text: describeRoute(route), isPresent, distantGateway }];
       }),
     ),
     ownRoutes: [...new Set(ownRoutes.map((entry) => describeRoute(withRealDevice(entry))))],
@@ -95,6 +100,13 @@ function readPlanned(query: HoldingsQuery): Map<string, RouteSettings> {
       }
     }),
   );
+}
+
+function findDistantGateway({ gateway, isOnLink }: RouteSettings, planned: readonly RouteEntry[]): string | undefined {
+  if (!gateway || isOnLink) return undefined;
+  const reaches = (each: RouteEntry) =>
+    each.type === ENTRY_TYPES.unicast && !each.gateway && isInNetwork(gateway, each.destination, each.prefix);
+  return planned.some(reaches) || listRoutes(reaches).length > 0 ? undefined : gateway;
 }
 
 function isKeepalivedRoute(entry: ListedEntry, dump: KeepalivedDump | undefined): boolean {

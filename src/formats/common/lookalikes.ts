@@ -12,8 +12,9 @@ export interface CharacterProblem {
   readonly message: string;
 }
 
-/** Parts of character classes. `SPACES` includes those without a width, and the soft hyphen. */
-export const SPACES = "\u00a0\u00ad\u2000-\u200b\u202f\u205f\u2060\u3000\ufeff";
+/** Parts of character classes. `SPACES` includes those without a width, the soft hyphen, and the marks of writing direction. */
+const WITHOUT_WIDTH = "\u00ad\u200b-\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff";
+export const SPACES = `\u00a0\u2000-\u200a\u202f\u205f\u3000${WITHOUT_WIDTH}`;
 export const QUOTES = "\u00ab\u00bb\u2018-\u201f\u2032\u2033";
 const DASHES = "\u2010-\u2015\u2212";
 
@@ -30,7 +31,7 @@ function describeLookalike(character: string): string {
 }
 
 function repairOf(character: string): string {
-  if (/[\u00ad\u200b\u2060\ufeff]/.test(character)) return "delete it";
+  if (new RegExp(`[${WITHOUT_WIDTH}]`).test(character)) return "delete it";
   if (SPACE.test(character)) return "type a plain space";
   return DASH.test(character) ? "type a plain -" : `type a plain " or '`;
 }

@@ -13,6 +13,7 @@
  */
 
 import type { NodeName } from "../../core/model/names.js";
+import { replaceUnprintable } from "../../core/model/printable.js";
 import { getOwn } from "../../core/model/records.js";
 import { resemblesUtf16, UTF16_MESSAGE } from "../../core/model/text.js";
 import type { FilePosition, ImportNote } from "../common/import-notes.js";
@@ -57,8 +58,6 @@ export interface ReadingContext {
 /** The limit for all files together. Files that include others repeatedly would grow exponentially. */
 const MAX_LINES = 100_000;
 const MAX_SUBSTITUTIONS = 100;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern detects control characters
-const CONTROL_CHARACTER = /[\0-\x08\x0e-\x1f\x7f]/;
 const CONDITION = new RegExp(`^[${SPACE}]*@(\\^?)([^${SPACE}]*)`);
 const DEFINITION = new RegExp(`^[${SPACE}]*\\$(\\w+)=[${SPACE}]*(.*)$`, "s");
 
@@ -150,7 +149,7 @@ class StatementReader {
   /** Reports characters that the author cannot have meant. Returns false if the line must be skipped. */
   private checkCharacters(line: string, at: FilePosition): boolean {
     const { reportError } = this.context;
-    const control = line.search(CONTROL_CHARACTER);
+    const control = replaceUnprintable(line.replace(/[\f\v\r]/g, " "), () => "\0").indexOf("\0");
     if (control >= 0) {
       reportError({ ...at, column: control + 1 }, "the line contains a control character and is skipped");
       return false;

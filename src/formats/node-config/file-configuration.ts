@@ -67,7 +67,8 @@ export function parseFileConfiguration(text: string, file: string, given: Config
   const isOffline = Object.keys(given.nodeIds).length === 0;
   const context = isOffline && membership ? { ...given, nodeIds: nodeIdsByName(membership) } : given;
   const item = readMapping(root, "quorate.yaml", report).find(({ key }) => key === "configuration")?.value;
-  if (!item && !document.has(["setup"]) && !document.has(["fence"]))
+  // A misspelt key is the more likely cause.
+  if (problems.length === 0 && !item && !document.has(["setup"]) && !document.has(["fence"]))
     report(
       START_OF_FILE,
       'the file has neither "setup" nor "configuration": to delete all resources, write "setup: []"',

@@ -121,7 +121,11 @@ await inLab(import.meta.url, () => {
       assert.deepEqual(held.unplannedRoutes, [{ text: `${network} dev wan0 table 9`, isOnVirtualInterface: false }]);
       assert.deepEqual(held.rules, [{ text: `from ${own}/${flag === "-4" ? 32 : 128} table 9 priority 50` }]);
       assert.deepEqual(held.ownRoutes, [`${network} via ${other} dev wan0 metric 2000`]);
-      assert.deepEqual(held.planned.two, { text: `default via ${gateway}`, isPresent: true });
+      assert.deepEqual(held.planned.two, {
+        text: `default via ${gateway}`,
+        isPresent: true,
+        distantGateway: undefined,
+      });
       await start(routes.one);
       clearKeepalived({ routes, interfaces: [] }, { temporary: state, persistent: state, watch: `${state}/none` });
       assert.deepEqual(ip(`${flag} route show ${network}`).match(/proto \w+/g), ["proto 81"]);
@@ -137,6 +141,18 @@ await inLab(import.meta.url, () => {
     assert.match(ip("route get 198.19.0.1"), /via 198.18.0.1 /);
     await start({ destination: "default", gateway: "198.19.9.1", device: "wan0", onlink: "yes", first: "true" }, "two");
     assert.match(ip("route get 198.19.0.1"), /via 198.19.9.1 /);
+  });
+
+  test("a gateway is distant unless the node or a planned route reaches it directly", async () => {
+    const via = (gateway: string) => ({ destination: "198.18.9.0/24", gateway });
+    const direct = { destination: "198.19.2.1", device: "wan0" };
+    const routes = { near: via("198.18.0.1"), far: via("198.19.1.1"), planned: via("198.19.2.1"), direct };
+    ip("route add default via 198.18.0.1");
+    const { planned } = await inspectKeepalived(routes, undefined);
+    assert.deepEqual(
+      Object.values(planned).flatMap(({ distantGateway }) => distantGateway ?? []),
+      ["198.19.1.1"],
+    );
   });
 
   test("a stop removes the route that was started, even if the parameters have changed", async () => {

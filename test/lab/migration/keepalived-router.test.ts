@@ -128,7 +128,8 @@ await inLab(import.meta.url, () => {
       await startKeepalived(configuration());
       const { code, stdout, stderr } = await crm("setup from-keepalived --yes");
       assert.equal(code, 0, stdout + stderr);
-      assert.match(stdout + stderr, /lb2 (could not be compared )?with lb1/);
+      assert.match(stdout + stderr, /Compared lb2 with lb1/);
+      assert.doesNotMatch(stdout + stderr, /starts only when it moves/);
       await expectRoutesOn("lb1", "lb2");
       assert.doesNotMatch((await crm("history events")).stdout, /lb. lost/);
       for (const node of NODES) assert.doesNotMatch(await sh(node, "ip link; nft list tables"), /vrrp|keepalived/);

@@ -99,6 +99,8 @@ describe("syntax errors", () => {
     ],
     ["typographic quotes", "script “a b”", `k.conf:1:8: found a typographic quote (U+201C): type a plain " or '`],
     ["a typographic dash", "weight –20", "k.conf:1:8: found a typographic dash (U+2013): type a plain -"],
+    ["a mark of direction", "interface \u200eeth0", "k.conf:1:11: found an invisible character (U+200E): delete it"],
+    ["a line separator", "interface \u2028eth0", "k.conf:1:11: the line contains a control character and is skipped"],
     ["a zero-width space", "nopreempt\u200b", "k.conf:1:10: found an invisible character (U+200B): delete it"],
     ["an undecodable byte in a value", 'script "/srv/caf\ufffd"', `k.conf:1:17: ${UNDECODABLE_MESSAGE}`],
     ["an unterminated quote", 'script "a b\nc', "k.conf:1:8: this quote is not closed on its line"],

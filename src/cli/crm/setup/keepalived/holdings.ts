@@ -1,4 +1,6 @@
 /** Compares the parts of the network that keepalived holds with the plan of a takeover, and with its result. */
+
+import { isDeepStrictEqual } from "node:util";
 import { withConfiguration } from "../../../../core/change/change.js";
 import { type Configuration, formatAgent, primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
 import { addressesIn } from "../../../../core/cib/setups/setups.js";
@@ -7,6 +9,7 @@ import type { NodeName } from "../../../../core/model/names.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { HeldItem, Holdings, HoldingsQuery, Leftovers } from "../../../../core/protocol/holdings.js";
 import { currentView } from "../../../../core/scheduler/current.js";
+import { isInNetwork } from "../../../../linux/inet.js";
 import type { Session } from "../../../operations/session.js";
 import { query, refusal } from "../hosts.js";
 import { completeAll, idsIn, runningNodes, type Steps } from "../steps.js";
@@ -14,8 +17,7 @@ import { completeAll, idsIn, runningNodes, type Steps } from "../steps.js";
 export interface NodeHoldings extends Holdings {
   readonly node: NodeName;
   readonly routes: HoldingsQuery;
-  /** `ADDRESS/PREFIX INTERFACE` for each address that the plan has for this node. */
-  readonly plannedAddresses: readonly string[];
+  readonly plannedAddresses: readonly { readonly address: string; readonly prefix: number; readonly nic: string }[];
 }
 
 /** `units` are the resources in `configuration` that replace keepalived's instances. */
@@ -37,7 +39,7 @@ export async function inspectHoldings(
         .map((each) => [each.id, each.parametersOn(own)] as const);
     const routes = Object.fromEntries(parameters("ocf:quorate:route"));
     const plannedAddresses = parameters("ocf:quorate:vip").flatMap(([, values]) =>
-      addressesIn(values).map((address) => `${address}/${values.cidr_netmask} ${values.nic}`),
+      addressesIn(values).map((address) => ({ address, prefix: Number(values.cidr_netmask), nic: values.nic ?? "" })),
     );
     result.push({ node, routes, plannedAddresses, ...(await inspect(session, node, routes)) });
   }
@@ -55,10 +57,11 @@ function inspect(session: Session, node: NodeName, routes: HoldingsQuery): Promi
 export function requirePlanned(session: Session, holdings: readonly NodeHoldings[], hasInstances: boolean): void {
   const problems = [
     ...holdings.flatMap(describeUnplanned),
+    ...holdings.flatMap(describeUnreachable),
     ...holdings.flatMap(({ node, isListed }) =>
       isListed || !hasInstances
         ? []
-        : `keepalived on ${node} has not written /tmp/keepalived.data on SIGUSR1, so its addresses and interfaces are unknown`,
+        : `keepalived on ${node} has not written /tmp/keepalived.data on SIGUSR1, so its addresses and interfaces are unknown: if it has just started, wait a moment`,
     ),
     ...Object.entries(holdings[0]?.planned ?? {}).flatMap(([id, { text }]) =>
       holdings.some(({ planned }) => planned[id]?.isPresent)
@@ -72,17 +75,29 @@ export function requirePlanned(session: Session, holdings: readonly NodeHoldings
 
 function describeUnplanned({ node, addresses, plannedAddresses, unplannedRoutes, rules }: NodeHoldings): string[] {
   const describe = (kind: string) => (item: HeldItem) =>
-    `keepalived on ${node} holds the ${kind} ${item.text}, which the cluster would not take over: ` +
-    (item.isOnVirtualInterface
-      ? "it would be deleted with keepalived's virtual interface"
-      : "it would not fail over, and would be lost at the next boot unless the node's network configuration has it");
+    item.isOnVirtualInterface
+      ? `${node} has the ${kind} ${item.text}, which the cluster would not take over: it would be deleted with keepalived's virtual interface`
+      : `keepalived on ${node} holds the ${kind} ${item.text}, which the cluster would not take over: it would not fail over, ` +
+        "and would be lost at the next boot unless the node's network configuration has it";
   return [
     ...addresses
-      .filter(({ address, prefix, nic }) => !plannedAddresses.includes(`${address}/${prefix} ${nic}`))
+      .filter(
+        ({ address, prefix, nic }) =>
+          !plannedAddresses.some((each) => isDeepStrictEqual(each, { address, prefix, nic })),
+      )
       .map(describe("address")),
     ...unplannedRoutes.map(describe("route")),
     ...rules.map(describe("rule")),
   ];
+}
+
+/** keepalived skips a route that it cannot add, whereas a resource that fails takes its addresses with it. */
+function describeUnreachable({ node, planned, plannedAddresses }: NodeHoldings): string[] {
+  return Object.values(planned).flatMap(({ text, distantGateway: gateway }) =>
+    gateway && !plannedAddresses.some(({ address, prefix }) => isInNetwork(gateway, address, prefix))
+      ? `${node} could not add the route ${text}, and so could not serve: it has no network that contains ${gateway}`
+      : [],
+  );
 }
 
 /** Returns the steps of `clearLeftovers`, for the plan. */

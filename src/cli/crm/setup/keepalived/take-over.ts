@@ -3,7 +3,7 @@
 import { DEFAULT_CONFIGURATIONS } from "../../../../agents/host-programs.js";
 import { withConfiguration } from "../../../../core/change/change.js";
 import { planTrials, type Trial } from "../../../../core/change/trials.js";
-import { isAddressAgent } from "../../../../core/cib/agent-traits.js";
+import { isAddressAgent, traitsOf } from "../../../../core/cib/agent-traits.js";
 import { primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
 import { effectiveValues } from "../../../../core/cib/options/attribute-sets.js";
 import type { Millis } from "../../../../core/model/duration.js";
@@ -174,7 +174,9 @@ async function checkHosts(session: Session, state: ClusterState, takeover: Takeo
   const { proxy, units } = takeover;
   const configuration = withTakeover(state.revision.configuration, takeover);
   const after = withConfiguration(state, configuration);
-  const network = units.flatMap(primitivesOf).filter(({ agent }) => isAddressAgent(agent) || agent.type === "route");
+  const network = units
+    .flatMap(primitivesOf)
+    .filter(({ agent }) => isAddressAgent(agent) || traitsOf(agent).role === "route");
   const trials = planTrials(state, after, Date.now()).trials.flatMap((trial): Trial[] => {
     if (network.some(({ id }) => id === trial.resource)) return [{ ...trial, proposal: { isStrict: true } }];
     if (trial.resource !== proxy?.clone.child.id) return [];
