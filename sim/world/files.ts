@@ -186,7 +186,11 @@ export class Files {
           (resources.length === 0 || resources.includes(resource)) && !text.includes("unread"),
       )
       .map(([path, { target }]) => ({ path, realPath: target ?? path, type: "configuration" as const }));
-    return { files, isComplete: true, isRunning: this.#loaded.has(resource) };
+    const isRunning = this.#loaded.has(resource);
+    const unloaded = files
+      .map(({ path }) => path)
+      .filter((path) => isRunning && this.loadedText(resource, path) !== this.onDisk.get(path)?.text);
+    return { files, isComplete: true, isRunning, ...(unloaded.length > 0 && { unloaded }) };
   }
 
   #runContentTask(task: ContentTask): FileTaskResult {

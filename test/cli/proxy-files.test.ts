@@ -102,6 +102,11 @@ test("a reload loads the edit of a managed file only with consent", AS_ROOT, asy
   await crm("resource reload proxy --yes");
   cluster.step(`file lb2 ${at("main")} newer`);
   assert.match(await crm("resource reload proxy lb2", 107), /load the edit of main on lb2/, "before any monitor");
+  cluster.runFor(70_000);
+  assert.match(await crm("file list"), /drifted/);
+  assert.match(await crm("resource reload proxy lb2", 107), /load the edit of main on lb2/, "once the drift is known");
+  await crm("resource reload proxy lb2 --yes");
+  await crm("resource reload proxy lb2");
 });
 
 test("no copy is easier to read than its original, unless the mode is named", AS_ROOT, async (context) => {

@@ -109,6 +109,8 @@ export interface ProxyInputs {
   /** False if it may read others. */
   readonly isComplete: boolean;
   readonly isRunning: boolean;
+  /** The paths that have changed since the proxy loaded them. Absent if there are none, or if it cannot tell. */
+  readonly unloaded?: readonly string[];
   /** The account of the workers, with their primary group first. Present if a file has `perRequest`. */
   readonly workers?: Account;
   /** A file through which another user can add to the list. */

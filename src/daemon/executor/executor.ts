@@ -386,7 +386,10 @@ export class Executor {
     if (!environment.ok) throw new Error(environment.reason);
     const inputs = await this.builtIns.listInputs(type, environment.variables);
     // Our agent does not know the process that an init script has started, so the status decides.
-    return isOwn ? inputs : { ...inputs, isRunning: true };
+    if (!isOwn) return { ...inputs, isRunning: true };
+    const loaded = await this.readLoadState(spec).catch(() => undefined);
+    const unloaded = loaded?.kind === "known" ? loaded.changes.map(({ path }) => path) : [];
+    return unloaded.length > 0 ? { ...inputs, unloaded } : inputs;
   }
 
   /** Resolves with what a proxy has loaded, or with undefined for any other resource. Bypasses the resource's queue. */

@@ -4,6 +4,7 @@ import { fileState } from "../../../core/cib/files/file-status.js";
 import { forNode, listPaths, type ManagedFile, NO_FILES } from "../../../core/cib/files/managed-files.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import type { ProxyInputs } from "../../../core/protocol/file-tasks.js";
 import { contentHash } from "../../../formats/managed-files/content.js";
 import { renderTemplate } from "../../../formats/managed-files/template.js";
 import { editedPaths, findUnloaded } from "../../../status/resources/unloaded-files.js";
@@ -31,19 +32,33 @@ export async function confirmLoad(
   // The status learns of an edit only at the next monitor, and a script reloads sooner.
   for (const proxy of listProxies(state).filter((id) => resources.includes(id)))
     for (const node of findActiveNodes(proxy, state, Date.now()).filter(isReloaded))
-      for (const file of files.current.filter((each) => each.resources.includes(proxy)))
-        if (
-          fileState(files, file, state.status, node).state === "current" &&
-          (await isEdited(session, file, node).catch(ignoring()))
-        )
-          edits.push(`${file.path} on ${node}`);
+      for (const file of files.current.filter((each) => each.resources.includes(proxy))) {
+        const known = fileState(files, file, state.status, node).state;
+        // A drift may be older than the last reload, so only the proxy can tell.
+        const isNew =
+          (known === "current" && (await isEdited(session, file, node).catch(ignoring()))) ||
+          (known === "drifted" && (await isUnloaded(session, proxy, file, node).catch(ignoring())));
+        if (isNew) edits.push(`${file.path} on ${node}`);
+      }
   if (edits.length === 0) return undefined;
   return {
     notice: [
       "A reload cannot be rolled back, and copies nothing to the other nodes. To roll an edit out, run `crm file push` on its node. To undo it, run `crm file restore PATH`.",
     ],
-    question: `Do you want to load the edit of ${listPaths(edits)}`,
+    question: `Do you want to load the edit of ${listPaths([...new Set(edits)])}`,
   };
+}
+
+/** Throws CommandError unless the user is root. */
+async function isUnloaded(
+  session: Session,
+  proxy: ResourceId,
+  { path }: ManagedFile,
+  node: NodeName,
+): Promise<boolean> {
+  const reply = await session.requestLive({ kind: "inspect-host", node, task: "list-inputs", subject: proxy });
+  const inputs: ProxyInputs | null = JSON.parse(reply);
+  return inputs?.unloaded?.includes(path) === true;
 }
 
 /** Throws CommandError if the user may not read the file, which only root may. */
