@@ -1,5 +1,6 @@
 /** Compares the parts of the network that keepalived holds with the plan of a takeover, and with its result. */
 
+import { BlockList, isIPv6 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
 import { withConfiguration } from "../../../../core/change/change.js";
 import { type Configuration, formatAgent, primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
@@ -9,7 +10,6 @@ import type { NodeName } from "../../../../core/model/names.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { HeldItem, Holdings, HoldingsQuery, Leftovers } from "../../../../core/protocol/holdings.js";
 import { currentView } from "../../../../core/scheduler/current.js";
-import { isInNetwork } from "../../../../linux/inet.js";
 import type { Session } from "../../../operations/session.js";
 import { query, refusal } from "../hosts.js";
 import { completeAll, idsIn, runningNodes, type Steps } from "../steps.js";
@@ -93,8 +93,11 @@ function describeUnplanned({ node, addresses, plannedAddresses, unplannedRoutes,
 
 /** keepalived skips a route that it cannot add, whereas a resource that fails takes its addresses with it. */
 function describeUnreachable({ node, planned, plannedAddresses }: NodeHoldings): string[] {
+  const familyOf = (address: string) => (isIPv6(address) ? "ipv6" : "ipv4");
+  const networks = new BlockList();
+  for (const { address, prefix } of plannedAddresses) networks.addSubnet(address, prefix, familyOf(address));
   return Object.values(planned).flatMap(({ text, distantGateway: gateway }) =>
-    gateway && !plannedAddresses.some(({ address, prefix }) => isInNetwork(gateway, address, prefix))
+    gateway && !networks.check(gateway, familyOf(gateway))
       ? `${node} could not add the route ${text}, and so could not serve: it has no network that contains ${gateway}`
       : [],
   );
