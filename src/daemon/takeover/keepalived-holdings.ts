@@ -68,8 +68,11 @@ export async function inspectKeepalived(query: HoldingsQuery, pid: number | unde
   return {
     isListed: dump !== undefined,
     addresses: addresses.map(({ address, prefix, link }) => ({
-      ...{ address, prefix, nic: network.baseName(link) },
-      ...{ text: `${address}/${prefix} dev ${link.name}`, isOnVirtualInterface: isVirtual(link.index) },
+      address,
+      prefix,
+      nic: network.baseName(link),
+      text: `${address}/${prefix} dev ${link.name}`,
+      isOnVirtualInterface: isVirtual(link.index),
     })),
     unplannedRoutes: listRoutes(isUnplanned).map((entry) => ({
       text:

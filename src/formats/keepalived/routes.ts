@@ -11,8 +11,16 @@ const ROUTE_AGENT = { class: "ocf", provider: "quorate", type: "route" } as cons
 
 /** By keyword, the parameter that gets the next word. */
 const VALUE_KEYWORDS: Readonly<Record<string, string>> = {
-  ...{ to: "destination", src: "source", via: "gateway", gw: "gateway" },
-  ...{ dev: "device", oif: "device", table: "table", metric: "metric", priority: "metric", preference: "metric" },
+  to: "destination",
+  src: "source",
+  via: "gateway",
+  gw: "gateway",
+  dev: "device",
+  oif: "device",
+  table: "table",
+  metric: "metric",
+  priority: "metric",
+  preference: "metric",
 };
 const TYPES = ["blackhole", "unreachable", "prohibit"];
 /** The agent chooses the scope itself, and keepalived overrides the protocol with its own. */

@@ -8,7 +8,6 @@ import { ENTRY_TYPES, type RouteEntry } from "../../../linux/netlink/route-entri
 import { LOCAL_TABLE, MAIN_TABLE } from "../../../linux/netlink/routes.js";
 import { notConfigured, notInstalled, readIfPresent } from "../agent.js";
 
-const IPV6_METRIC = 1024;
 const MAX_NUMBER = 2 ** 32 - 1;
 const RESERVED_TABLES: Readonly<Record<string, number>> = { main: MAIN_TABLE, local: LOCAL_TABLE, default: 253 };
 /** ip-route(8) reads these. The administrator's files come first. */
@@ -36,10 +35,15 @@ export function readRoute(values: Readonly<Record<string, string | undefined>>):
     throw notConfigured(`a route of the type ${values.type} takes neither gateway nor device`);
   if (!device && (isOnLink || /^fe[89ab].:/.test(gateway ?? "")))
     throw notConfigured(`parameter device is required with ${isOnLink ? "onlink" : "a link-local gateway"}`);
-  const metric = readNumber("metric", values.metric || "0") || (family === AF_INET6 ? IPV6_METRIC : 0);
+  const metric = readNumber("metric", values.metric || "0") || defaultMetric(network.destination);
   const position = parseBoolean(values.first ?? "") ? "first" : "last";
   const table = readTable(values.table || "main");
   return { ...network, type, table, metric, gateway, device, source, isOnLink, position };
+}
+
+/** Returns the metric that the kernel gives a route without one. */
+export function defaultMetric(destination: string): number {
+  return familyOf(destination) === AF_INET6 ? 1024 : 0;
 }
 
 function readAddress(name: string, text: string | undefined): string | undefined {

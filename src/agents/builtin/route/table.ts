@@ -1,13 +1,13 @@
 /** Finds the routes of resources in the kernel's tables, and the records of which resource has started which route. */
 import { globSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { AF_INET6, familyOf } from "../../../linux/inet.js";
 import { linkIndex } from "../../../linux/netlink/links.js";
 import { ENTRY_TYPES, type ListedEntry, type RouteEntry, routeEntries } from "../../../linux/netlink/route-entries.js";
 import { MAIN_TABLE } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
 import { readIfPresent } from "../agent.js";
-import type { RouteSettings } from "./settings.js";
+import { defaultMetric, type RouteSettings } from "./settings.js";
 
 /** The letter Q. Neither the kernel nor iproute2 assigns this number to a program. */
 export const OWN_PROTOCOL = 81;
@@ -48,9 +48,7 @@ export function isIdentical(route: RouteSettings, entry: ListedEntry): boolean {
 
 /** Returns the routes of the resources that are started on this node, by the path of their records. */
 export function readRecords(stateDirectory: string): Map<string, RouteSettings> {
-  const files = globSync(`route-*.${RECORD}`, { cwd: stateDirectory }).map((name) =>
-    join(stateDirectory, basename(name)),
-  );
+  const files = globSync(`route-*.${RECORD}`, { cwd: stateDirectory }).map((name) => join(stateDirectory, name));
   return new Map(files.map((file) => [file, JSON.parse(readIfPresent(file))]));
 }
 
@@ -58,7 +56,6 @@ export function readRecords(stateDirectory: string): Map<string, RouteSettings> 
 export function describeRoute(route: Omit<RouteSettings, "position">): string {
   const { type, destination, prefix, gateway, device, source, table, metric } = route;
   const [typeName] = Object.entries(ENTRY_TYPES).find(([, number]) => number === type) ?? [`type ${type}`];
-  const isDefaultMetric = metric === (familyOf(destination) === AF_INET6 ? 1024 : 0);
   return [
     type !== ENTRY_TYPES.unicast && typeName,
     prefix === 0 && gateway ? "default" : `${destination}/${prefix}`,
@@ -66,7 +63,7 @@ export function describeRoute(route: Omit<RouteSettings, "position">): string {
     device && `dev ${device}`,
     source && `src ${source}`,
     table !== MAIN_TABLE && `table ${table}`,
-    !isDefaultMetric && `metric ${metric}`,
+    metric !== defaultMetric(destination) && `metric ${metric}`,
   ]
     .filter(Boolean)
     .join(" ");
