@@ -1,12 +1,18 @@
 // Tags: fast
 /** The `route` agent, and the handover of keepalived's routes to it, against the kernel of this file's own namespace. */
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { beforeEach, type TestContext, test } from "node:test";
 import { BuiltInAgents } from "../../../src/agents/builtin/built-in-agents.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { OcfRc } from "../../../src/core/model/ocf.js";
-import { clearKeepalived, inspectKeepalived } from "../../../src/daemon/takeover/keepalived-holdings.js";
+import {
+  clearKeepalived,
+  inspectKeepalived,
+  silenceVirtualInterfaces,
+} from "../../../src/daemon/takeover/keepalived-holdings.js";
+import { readSetting } from "../../../src/linux/sysctl.js";
 import { temporaryDirectory } from "../../unit/daemon/temporary-directory.js";
 import { inLab } from "../support/in-lab.js";
 
@@ -153,6 +159,29 @@ await inLab(import.meta.url, () => {
       Object.values(planned).flatMap(({ distantGateway }) => distantGateway ?? []),
       ["198.19.1.1"],
     );
+  });
+
+  test("a virtual interface of keepalived is silenced and then deleted, and another macvlan is left alone", () => {
+    ip("link add vrrp.8 link wan0 address 00:00:5e:00:02:08 type macvlan", "link add own0 link wan0 type macvlan");
+    const arpIgnore = (name: string) => readSetting(`net/ipv4/conf/${name}/arp_ignore`);
+    const before = ["own0", "wan0"].map(arpIgnore);
+    silenceVirtualInterfaces();
+    assert.equal(arpIgnore("vrrp.8"), 1);
+    assert.deepEqual(["own0", "wan0"].map(arpIgnore), before);
+    const directories = { temporary: state, persistent: state, watch: `${state}/none` };
+    // A rollback can repeat the task.
+    for (let round = 0; round < 2; round++) clearKeepalived({ routes: {}, interfaces: ["vrrp.8"] }, directories);
+    assert.deepEqual(ip("-br link show type macvlan").match(/^[\w.]+/gm), ["own0"]);
+  });
+
+  test("a route is found and removed after the record of its start has been lost", async (context) => {
+    const before = listAll();
+    const params = { destination: "198.18.9.0/24", gateway: "198.18.0.1" };
+    await start(params);
+    state = temporaryDirectory(context);
+    await expectCodes(params, [["monitor", OcfRc.ok]]);
+    await stop(params);
+    assert.equal(listAll(), before);
   });
 
   test("a stop removes the route that was started, even if the parameters have changed", async () => {

@@ -340,3 +340,14 @@ test("an address leaves its holder only for a node that has passed, and only wit
   };
   assert.equal(arrivals(withConditions(inMaintenance, { n1: blocked({ leavesFor: ["n3"] }) })), "");
 });
+
+test("a route that moves with the address does not prevent the comparison of listeners", () => {
+  const route = "primitive way ocf:quorate:route params destination=default gateway=198.18.0.1";
+  const state = running([...PROXY, route, "colocation with-route inf: vip way"]);
+  const { differences = [] } = compare(state, { listeners: ports(80, 443) }, { hasDefaultRoute: false }) ?? {};
+  // The standby gets its default route with the address, so only the port differs.
+  assert.deepEqual(
+    differences.map(({ subject }) => subject),
+    ["port 443"],
+  );
+});
