@@ -16,7 +16,8 @@ export const THIRD_RELEASE: Release = { commit: "1206b27fe", version: "0.2.0" };
 const FOURTH_RELEASE: Release = { commit: "37499cdb5", version: "0.3.0" };
 const FIFTH_RELEASE: Release = { commit: "89eec79fe", version: "0.4.0" };
 export const SIXTH_RELEASE: Release = { commit: "935b24243", version: "0.5.0" };
-export const PREVIOUS_RELEASE: Release = { commit: "1205d511c", version: "0.6.0" };
+const SEVENTH_RELEASE: Release = { commit: "1205d511c", version: "0.6.0" };
+export const PREVIOUS_RELEASE: Release = { commit: "2cb90b959", version: "0.7.0" };
 
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [
@@ -26,6 +27,7 @@ export const RELEASES: readonly Release[] = [
   FOURTH_RELEASE,
   FIFTH_RELEASE,
   SIXTH_RELEASE,
+  SEVENTH_RELEASE,
   PREVIOUS_RELEASE,
 ];
 
