@@ -1,7 +1,9 @@
 /** `built-in-agent TYPE ACTION`: runs a built-in agent as a program. The files in resource-agents call it. */
+
 import { fork } from "node:child_process";
 import { OcfRc } from "../../core/model/ocf.js";
 import { OWN_PROVIDER } from "../agent-files.js";
+import { settleWrites } from "../kept-files.js";
 import { BuiltInAgents } from "./built-in-agents.js";
 import { actionsOf, formatMetadata } from "./description.js";
 import { builtInDescription } from "./descriptions.js";
@@ -48,6 +50,7 @@ async function run(agents: BuiltInAgents, type: string, action: string): Promise
     environment: process.env,
     timeoutMs: Number.POSITIVE_INFINITY,
   });
+  await settleWrites();
   return { rc: result.kind === "exited" ? result.rc : OcfRc.error, stderr: result.stderr };
 }
 

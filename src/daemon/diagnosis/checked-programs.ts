@@ -3,14 +3,15 @@
  * port with its unit. The unit is therefore recorded while the check passes, in a file that survives a reboot.
  */
 
-import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { findLocalListeners } from "../../agents/builtin/checks/listeners.js";
 import { readProcess } from "../../agents/builtin/processes.js";
+import { readKeptFile, writeKeptFile } from "../../agents/kept-files.js";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
 import type { CheckResult } from "../../core/cib/health/check-results.js";
 import { type CheckTarget, checkedPort } from "../../core/cib/health/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
 import type { Excerpt } from "../../core/protocol/diagnosis.js";
@@ -59,19 +60,18 @@ export class CheckedPrograms {
     if (target.kind === "process" || target.kind === "command") return [await failedUnitsExcerpt()];
     const local = await inspectPort(target);
     if (!local) return [];
-    const unit = (await this.recordedUnit(local)) ?? listeningUnit(local);
+    const unit = this.recordedUnit(local) ?? listeningUnit(local);
     return [await portExcerpt(local, unit), ...(unit ? await unitExcerpts(unit) : [await failedUnitsExcerpt()])];
   }
 
   private async recordUnit(target: CheckTarget): Promise<void> {
     const local = await inspectPort(target);
     const unit = local && listeningUnit(local);
-    if (local && unit && unit !== (await this.recordedUnit(local)))
-      await writeFile(this.fileOf(local), unit, { mode: 0o600 });
+    if (local && unit && unit !== this.recordedUnit(local)) await writeKeptFile(this.fileOf(local), unit);
   }
 
-  private recordedUnit(local: LocalPort): Promise<string | undefined> {
-    return readFile(this.fileOf(local), "utf8").catch(() => undefined);
+  private recordedUnit(local: LocalPort): string | undefined {
+    return unlessThrown(() => readKeptFile(this.fileOf(local)));
   }
 
   private fileOf({ host, port }: LocalPort): string {

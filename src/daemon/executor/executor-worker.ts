@@ -1,6 +1,8 @@
 /** The worker that runs agents. Looking them up, parsing their meta-data and starting processes can all block. */
 
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { settleWrites } from "../../agents/kept-files.js";
 import { DAEMON_UNIT } from "../../agents/systemd/job-order.js";
 import { SystemdScopes, setScopeMover } from "../../agents/systemd/scopes.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
@@ -43,6 +45,8 @@ export type ExecutorEvents = Required<Omit<ExecutorCallbacks, "warn">> & {
 
 /** Clients wait for this thread during a move, so it goes before the other workers and the compiler's threads. */
 const NICE = -10;
+/** A frozen disk must not hold up the exit. */
+const LAST_WRITES_MS = 2000;
 
 export function runExecutorWorker(): void {
   // A file that was open in the shell that started the daemon must not reach other users' programs.
@@ -95,11 +99,12 @@ export function runExecutorWorker(): void {
     testFirewalls,
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
-    close: () => {
+    close: async () => {
       agentWatch?.abort();
       executor?.close();
       tools?.close();
       scopes?.close();
+      await Promise.race([settleWrites(), delay(LAST_WRITES_MS)]);
     },
   };
   const { main, logger } = connectToMain<ExecutorEvents>(service);

@@ -429,19 +429,19 @@ export class Executor {
     return environment.ok ? environment.variables : {};
   }
 
-  /** Prepares the agents' directories, once for all operations that begin together. */
+  /** Prepares the agents' directories in memory, once for all operations that begin together. */
   private prepareDirectories(): void {
     if (this.isPrepared) return;
     this.isPrepared = true;
     setImmediate(() => {
       this.isPrepared = false;
     });
-    const { temporary, watch, handoverData, persistent } = this.directories;
+    const { temporary, watch, handoverData } = this.directories;
     this.bestEffort("share the agents' state with Pacemaker", () => shareAgentState(temporary));
     this.bestEffort("create the agents' directories", () => {
       // Services that third-party agents start as other users read their files from HA_RSCTMP.
       mkdirSync(temporary, { recursive: true, mode: 0o755 });
-      for (const directory of [watch, handoverData, persistent]) mkdirSync(directory, { recursive: true, mode: 0o700 });
+      for (const directory of [watch, handoverData]) mkdirSync(directory, { recursive: true, mode: 0o700 });
     });
     this.bestEffort("make room for the agents' files", () => this.spareSpace.ensureWritable());
   }

@@ -2,7 +2,8 @@
  * The files of the start guards. A drop-in asserts that a permit exists (systemd.unit(5), "Conditions and Asserts").
  * The drop-in outlasts a reboot and the permit does not, so a node boots with all its guarded units refused.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdir, rm, rmdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { localUnitDirectory } from "../../agents/systemd/unit-name.js";
 import { unlessThrown } from "../../core/model/invariant.js";
@@ -67,15 +68,15 @@ export class GuardFiles {
     ];
     const file = dropInPath(unit);
     // A recursive mkdir would report a read-only file system as ENOENT.
-    if (!existsSync(dirname(file))) mkdirSync(dirname(file), { mode: 0o755 });
+    if (!existsSync(dirname(file))) await mkdir(dirname(file), { mode: 0o755 });
     await replaceFile(file, `${lines.join("\n")}\n`, 0o644);
     await syncDirectory(localUnitDirectory());
   }
 
-  removeDropIn(unit: string): void {
-    rmSync(dropInPath(unit), { force: true });
+  async removeDropIn(unit: string): Promise<void> {
+    await rm(dropInPath(unit), { force: true });
     // The directory may contain other drop-ins.
-    unlessThrown(() => rmdirSync(dirname(dropInPath(unit))));
+    await rmdir(dirname(dropInPath(unit))).catch(() => undefined);
   }
 }
 

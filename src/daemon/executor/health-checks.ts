@@ -11,7 +11,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Environment } from "../../agents/builtin/agent.js";
 import { createChecker, progressFile, readProgress, writeProgress } from "../../agents/builtin/checks/check-agent.js";
 import { type Checker, runAttempt } from "../../agents/builtin/checks/checker.js";
-import { removeRecord } from "../../agents/builtin/checks/listener-files.js";
+import { writeRecord } from "../../agents/builtin/checks/listener-files.js";
 import { acceptListener, ListenerTrust, type TrustSettings } from "../../agents/builtin/checks/listener-trust.js";
 import { type PortWatch, watchPort } from "../../agents/builtin/checks/listener-watch.js";
 import { unitName } from "../../agents/systemd/unit-name.js";
@@ -143,7 +143,8 @@ export class HealthChecks {
 
   private forgetListener(file: string): void {
     const isShared = this.loops.values().some(({ trust }) => trust?.file === file);
-    if (!isShared) tryTo(this.host, `remove ${file}`, () => removeRecord(file));
+    if (isShared) return;
+    writeRecord(file, undefined).catch((error) => this.host.warn(`could not remove ${file}: ${errorSummary(error)}`));
   }
 
   private savedProgress(resource: ResourceId): CheckProgress {

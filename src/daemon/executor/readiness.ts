@@ -1,5 +1,5 @@
 /** The host's part of the readiness tests: chooses how to check a resource, and checks the node as a whole. */
-import { accessSync, constants, statfsSync } from "node:fs";
+import { access, constants, statfs } from "node:fs/promises";
 import type { AgentMetadata } from "../../agents/metadata.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
@@ -24,15 +24,15 @@ export function notInstalled(exitReason: string): ReadinessResult {
  * Returns the readiness of the node itself. It is at worst degraded, because a node with a full disk can still run
  * resources. The status has room for one exposed path.
  */
-export function checkWholeNode(stateDirectory: string, exposures: readonly string[]): ReadinessResult {
-  const exitReason = findDiskProblem(stateDirectory) || (exposures[0] ?? "");
+export async function checkWholeNode(stateDirectory: string, exposures: readonly string[]): Promise<ReadinessResult> {
+  const exitReason = (await findDiskProblem(stateDirectory)) || (exposures[0] ?? "");
   return { method: "ready", kind: "exited", rc: exitReason ? OcfRc.degraded : OcfRc.ok, exitReason };
 }
 
-function findDiskProblem(directory: string): string {
+async function findDiskProblem(directory: string): Promise<string> {
   try {
-    accessSync(directory, constants.W_OK);
-    const { bavail, bsize, files, ffree } = statfsSync(directory);
+    await access(directory, constants.W_OK);
+    const { bavail, bsize, files, ffree } = await statfs(directory);
     if (files > 0 && ffree === 0) return `no free inodes in ${directory}, so changes cannot be saved`;
     // Without the exact amount, the status does not change at every check.
     return bavail * bsize >= MIN_FREE_BYTES

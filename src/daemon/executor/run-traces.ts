@@ -6,13 +6,15 @@
  * standard error goes there too.
  *
  * Traces are limited in size and number, so tracing a monitor for months cannot fill the disk. Passwords are masked.
- * Files are written in the background, and a write error loses only the trace.
+ * Files are written in the background, and a write error loses only the trace. While the disk is slow, only the newest
+ * trace of each operation waits for it.
  */
 
 import { closeSync, openSync } from "node:fs";
-import { readdir, unlink, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, readdir, unlink, writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import { type AgentResult, type AgentRun, runAgent } from "../../agents/agent-process.js";
+import { queueWrite } from "../../agents/kept-files.js";
 import { withPinnedPath } from "../../agents/safe-path.js";
 import { isProviderAddress } from "../../core/cib/agent-traits.js";
 import { isSecretName, OBSCURED } from "../../core/cib/secrets/passwords.js";
@@ -20,6 +22,7 @@ import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { OperationRun } from "../../core/protocol/host-io.js";
+import { unlessCode } from "../../linux/errors.js";
 
 /** The number of trace files kept per resource and operation. */
 export const MAX_TRACES = 100;
@@ -41,7 +44,8 @@ export class RunTraces {
     const hidden = [...(spec.trace.hidden ?? []), ...(isProviderAddress(spec.agent) ? ["token"] : [])];
     const text = withoutSecrets(formatTrace(run, spec, result, startedAt, new Date()), run.environment, hidden);
     const directory = spec.trace.directory ?? join(this.directory, spec.resource);
-    void writeTrace(directory, runName(spec), startedAt, text).catch((error: Error) =>
+    const name = runName(spec);
+    void queueWrite(join(directory, name), () => writeTrace(directory, name, startedAt, text)).catch((error: Error) =>
       this.onError(`${spec.resource}: cannot write the trace of ${spec.operation}: ${error.message}`),
     );
     return result;
@@ -57,7 +61,7 @@ function runName({ resource, operation, interval }: OperationRun): string {
  * Its descriptor keeps them from redirecting the asynchronous calls.
  */
 async function writeTrace(path: string, name: string, startedAt: Date, text: string): Promise<void> {
-  const descriptor = withPinnedPath(`${path}/`, { directoryMode: 0o700 }, (pinned) => openSync(pinned, "r"));
+  const descriptor = await openDirectory(path);
   const directory = `/proc/self/fd/${descriptor}`;
   try {
     const isTrace = (file: string) => file.startsWith(`${name}.`) && STAMP.test(file.slice(name.length + 1));
@@ -68,6 +72,16 @@ async function writeTrace(path: string, name: string, startedAt: Date, text: str
   } finally {
     closeSync(descriptor);
   }
+}
+
+/** Resolves with a descriptor of the directory, which it creates if necessary. */
+async function openDirectory(path: string): Promise<number> {
+  const open = () => withPinnedPath(`${path}/`, {}, (pinned) => openSync(pinned, "r"));
+  const existing = unlessCode(["ENOENT"], open);
+  if (existing !== undefined) return existing;
+  const parent = await openDirectory(dirname(path));
+  await mkdir(`/proc/self/fd/${parent}/${basename(path)}`, { mode: 0o700 }).finally(() => closeSync(parent));
+  return open();
 }
 
 /**

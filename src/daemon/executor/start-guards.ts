@@ -157,7 +157,7 @@ export class StartGuards {
       try {
         if (deepEqual(owners, existing.get(unit))) continue;
         if (owners) await this.files.writeDropIn(unit, owners);
-        else this.files.removeDropIn(unit);
+        else await this.files.removeDropIn(unit);
         this.needsReload = true;
       } catch (error) {
         this.warn(`could not update the start guard of ${unit}: ${errorSummary(error)}`);

@@ -154,12 +154,9 @@ export class ListenerTrust {
   }
 
   private save(record: ListenerRecord): void {
-    try {
-      if (this.settings.isTrial) this.trial = record;
-      else writeRecord(this.file, record);
-    } catch (error) {
-      this.settings.warn(`could not write ${this.file}: ${errorSummary(error)}`);
-    }
+    const warn = (error: unknown) => this.settings.warn(`could not write ${this.file}: ${errorSummary(error)}`);
+    if (this.settings.isTrial) this.trial = record;
+    else writeRecord(this.file, record).catch(warn);
   }
 
   private describeRefusal(candidate: Listener, { own, peers: [peer] }: ListenerRecord): PublicText {
@@ -200,7 +197,7 @@ export async function acceptListener(directory: string, port: number, uid: numbe
     const socket = (await findLocalListeners(each.host, port, each.protocol))?.find((one) => one.uid === uid);
     if (!socket) continue;
     const { isSystemAccount: _, ...own } = await identifyListener(socket, process.env);
-    writeRecord(recordFile(directory, each), { own, peers: [] });
+    await writeRecord(recordFile(directory, each), { own, peers: [] });
     isFound = true;
   }
   if (!isFound) throw new Error(`uid ${uid} does not listen on port ${port}: start the service first`);

@@ -10,8 +10,8 @@
  */
 
 import { readFileSync, rmSync, statSync } from "node:fs";
-import { mkdir, rename, rm, writeFile } from "node:fs/promises";
-import { dirname, isAbsolute, join } from "node:path";
+import { isAbsolute, join } from "node:path";
+import { queueWrite, replaceDurably } from "../../kept-files.js";
 import { findExposure, findRedirection } from "../../path-audit.js";
 import { isSystemdRunning } from "../../systemd/unit-name.js";
 import { type AgentCall, AgentFailure, failure, isShortage, replaceRunFile } from "../agent.js";
@@ -259,19 +259,8 @@ export class ConfigurationWatch {
     const save = async () => {
       const stamps = `${stamp},${stampOf(await statFile(call, file))}`;
       if (stamps === this.saved || text === (await readText(call, file))) this.saved = stamps;
-      else if (await hasServed()) await onDisk(call, () => replaceDurably(file, text));
+      else if (await hasServed()) await queueWrite(file, () => replaceDurably(file, Buffer.from(text, "latin1")));
     };
     if (text && !unit) await advisory(call, `save the last good configuration as ${file}`, save());
-  }
-}
-
-/** Replaces a file atomically. The old file survives a full disk and a power failure. */
-async function replaceDurably(file: string, text: string): Promise<void> {
-  try {
-    await mkdir(dirname(file), { recursive: true, mode: 0o755 });
-    await writeFile(`${file}.new`, text, { encoding: "latin1", mode: 0o600, flush: true });
-    await rename(`${file}.new`, file);
-  } finally {
-    await rm(`${file}.new`, { force: true }).catch(() => undefined);
   }
 }

@@ -1,4 +1,5 @@
 /** Who may answer a check that names no user, with real sockets of other users. */
+
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { cpSync, readFileSync } from "node:fs";
@@ -11,6 +12,7 @@ import { PACKAGE_ROOT } from "../../../../src/agents/agent-files.js";
 import { AgentCall } from "../../../../src/agents/builtin/agent.js";
 import { checkHealth } from "../../../../src/agents/builtin/servers/health.js";
 import type { Inspection } from "../../../../src/agents/builtin/servers/server.js";
+import { settleWrites } from "../../../../src/agents/kept-files.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import type { ListenerHints } from "../../../../src/core/cib/health/check-listeners.js";
 import type { CheckResult } from "../../../../src/core/cib/health/check-results.js";
@@ -88,6 +90,7 @@ test(
     const first = createNode(context);
     assert.deepEqual((await first.start({ target })).listener, { port, uid: SERVICE });
     first.checks.close();
+    await settleWrites();
 
     const copy = temporaryDirectory(context);
     cpSync(first.recordDirectory, copy, { recursive: true });

@@ -1,6 +1,7 @@
 /** Runs operations with the bundled Dummy and process agents. */
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import fs, { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { AGENT_TOOLS, SEARCH_PATH } from "../../../../src/agents/agent-files.js";
@@ -19,6 +20,7 @@ const HEARTBEAT_DUMMY: AgentName = { class: "ocf", provider: "heartbeat", type: 
 
 function setUpExecutor(context: TestContext) {
   const run = temporaryDirectory(context);
+  mkdirSync(testPaths(run).stateDirectory);
   const events = new Inbox<string>();
   const callbacks = { processGone: events.put, addressGone: events.put, handoverData: events.put, warn: events.put };
   const pausedLeases: string[] = [];
@@ -196,4 +198,24 @@ test("the check of the whole node warns of a program that other users can create
   const { rc, exitReason } = await subject.checkReadiness(undefined, [{ owner: "web", path: "/tmp/absent/check" }]);
   assert.match(`${rc} ${exitReason}`, /^190 web gives root access to whoever can change \/tmp\/absent\/check/);
   assert.equal((await subject.checkReadiness(undefined, [{ owner: "web", path: "/bin/sh" }])).rc, 0);
+});
+
+test("operations make no synchronous call on the state directory, whose disk may hang", async (context) => {
+  const { subject, run, operate } = setUpExecutor(context);
+  const functions = Object.keys(fs).filter((name) => name.endsWith("Sync") && Reflect.get(fs, name)) as "statSync"[];
+  const mocks = functions.map((name) => context.mock.method(fs, name));
+  syncBuiltinESMExports();
+  context.after(() => {
+    context.mock.restoreAll();
+    syncBuiltinESMExports();
+  });
+  subject.setLeaseDeadline("web", 1);
+  for (const operation of ["start", "monitor", "stop"]) await operate(DUMMY, operation);
+  await subject.checkReadiness(undefined);
+  const paths = mocks.flatMap(({ mock }) => mock.calls.map((call) => String(call.arguments[0])));
+  assert.ok(paths.some((path) => path.startsWith(run)));
+  assert.deepEqual(
+    paths.filter((path) => path.startsWith(testPaths(run).stateDirectory)),
+    [],
+  );
 });

@@ -104,7 +104,7 @@ test("maintenance neither installs nor removes a guard", async (context) => {
 test("a refresh undoes changes by hand", async (context) => {
   const { guards, files, set } = openHost(context);
   await set(guard("db"));
-  files.removeDropIn("db@a.service");
+  await files.removeDropIn("db@a.service");
   files.grant("db.service");
   await guards.refresh();
   assert.deepEqual([Object.fromEntries(files.readDropIns()), files.listPermits()], [DB_GUARDED, []]);

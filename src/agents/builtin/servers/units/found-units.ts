@@ -4,13 +4,15 @@
  * A record is the file `units/UNIT` in the agents' persistent directory, with the line `RUNS AGENT RESOURCE`.
  * deploy/debian/prerm reads it too.
  */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Millis } from "../../../../core/model/duration.js";
-import { unlessThrown } from "../../../../core/model/invariant.js";
+import { errorSummary, unlessThrown } from "../../../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../../../core/model/names.js";
 import { shellQuote } from "../../../../core/model/shell.js";
 import type { ProxyRelease } from "../../../../core/protocol/host-io.js";
+import { listKeptFiles, readKeptFile, writeKeptFile } from "../../../kept-files.js";
 import { TimeLimit } from "../../../systemd/time-limit.js";
 import { removeDropIns } from "../../../systemd/unit-drop-in.js";
 import { SystemdUnits } from "../../../systemd/units.js";
@@ -48,7 +50,9 @@ export function rememberUnit(call: AgentCall, name: string, state: "running" | "
     // A disabled unit that runs on only one node is part of a failover service, and may depend on shared storage.
     const whenRunning = isClone(call) && !isWantedUnit(name) ? "yes" : "if-enabled";
     const runs = known?.runs ?? (state === "running" ? whenRunning : "no");
-    writeRecord(directory, { name, runs, agent: call.type, resource: call.instance });
+    writeRecord(directory, { name, runs, agent: call.type, resource: call.instance }).catch((error) =>
+      call.log(`cannot remember the state of ${name}: ${errorSummary(error)}`),
+    );
   });
 }
 
@@ -85,16 +89,16 @@ export async function releaseUnits(
   release: ProxyRelease,
   { persistent, temporary }: { readonly persistent: string; readonly temporary: string },
 ): Promise<void> {
-  releaseOldMasks(persistent, resource, release);
+  const writes = [releaseOldMasks(persistent, resource, release)];
   const units = readRecords(persistent).filter((each) => primitiveId(each.resource) === resource);
   for (const unit of units) {
     for (const key of STATE_KEYS)
       rmSync(join(temporary, `${unit.agent}-${unit.resource}.${key}`), { recursive: true, force: true });
-    if (release.kind === "pass-on") writeRecord(persistent, { ...unit, resource: release.successor });
-    else rmSync(join(persistent, RECORDS, unit.name));
+    if (release.kind === "pass-on") writes.push(writeRecord(persistent, { ...unit, resource: release.successor }));
+    else writes.push(writeKeptFile(join(persistent, RECORDS, unit.name), undefined));
   }
-  if (release.kind === "pass-on") return;
-  await Promise.all(units.map((unit) => resetUnit(unit.name, release.kind === "restore" && runsWithoutCluster(unit))));
+  const reset = (unit: FoundUnit) => resetUnit(unit.name, release.kind === "restore" && runsWithoutCluster(unit));
+  await Promise.all([...writes, ...(release.kind === "pass-on" ? [] : units.map(reset))]);
 }
 
 async function resetUnit(name: string, shouldRun: boolean): Promise<void> {
@@ -117,17 +121,14 @@ function runsWithoutCluster({ name, runs }: FoundUnit): boolean {
 /** Skips a damaged record. */
 function readRecords(persistent: string): FoundUnit[] {
   const directory = join(persistent, RECORDS);
-  const names = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith(".service")) : [];
+  const names = listKeptFiles(directory).filter((name) => name.endsWith(".service"));
   return names.flatMap((name): FoundUnit[] => {
-    const [runs, agent, resource] = readIfPresent(join(directory, name)).trim().split(" ");
+    const [runs, agent, resource] = (readKeptFile(join(directory, name)) ?? "").trim().split(" ");
     const isValid = runs === "yes" || runs === "if-enabled" || runs === "no";
     return isValid && agent && resource ? [{ name, runs, agent, resource }] : [];
   });
 }
 
-function writeRecord(persistent: string, { name, runs, agent, resource }: FoundUnit): void {
-  const file = join(persistent, RECORDS, name);
-  mkdirSync(join(persistent, RECORDS), { recursive: true, mode: 0o700 });
-  writeFileSync(`${file}.new`, `${runs} ${agent} ${resource}\n`, { mode: 0o600 });
-  renameSync(`${file}.new`, file);
+function writeRecord(persistent: string, { name, runs, agent, resource }: FoundUnit): Promise<void> {
+  return writeKeptFile(join(persistent, RECORDS, name), `${runs} ${agent} ${resource}\n`);
 }

@@ -6,12 +6,14 @@
  * The directory `old-masks` in the agents' persistent directory has a file for each such resource, with one line
  * `TIME PATH` for each mask. The directory itself shows that the node has been examined.
  */
+
 import { existsSync, lstatSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { primitiveId, type ResourceId } from "../../../../core/model/names.js";
 import type { ProxyRelease } from "../../../../core/protocol/host-io.js";
+import { readKeptFile, writeKeptFile } from "../../../kept-files.js";
 import { localUnitDirectory, runtimeUnitDirectory } from "../../../systemd/unit-name.js";
-import { type AgentCall, readIfPresent } from "../../agent.js";
+import type { AgentCall } from "../../agent.js";
 
 const RECORDS = "old-masks";
 
@@ -42,17 +44,18 @@ export function recordOldMasks(
 /** Returns whether the unit has only masks under which the resource could already start before the upgrade. */
 export function hasOldMask({ environment, instance }: AgentCall, unit: string): boolean {
   if (!environment.QUORATE_KEEP) return false;
-  const recorded = readIfPresent(join(environment.QUORATE_KEEP, RECORDS, primitiveId(instance))).split("\n");
+  const recorded = readKeptFile(join(environment.QUORATE_KEEP, RECORDS, primitiveId(instance)))?.split("\n") ?? [];
   const masks = identifyMasks(unit);
   return masks.length > 0 && masks.every((mask) => recorded.includes(mask));
 }
 
 /** Removes the record of a deleted resource, or gives it to its successor. */
-export function releaseOldMasks(persistent: string, resource: ResourceId, release: ProxyRelease): void {
+export async function releaseOldMasks(persistent: string, resource: ResourceId, release: ProxyRelease): Promise<void> {
   const file = join(persistent, RECORDS, resource);
-  if (!existsSync(file)) return;
-  if (release.kind === "pass-on") renameSync(file, join(persistent, RECORDS, release.successor));
-  else rmSync(file);
+  const text = readKeptFile(file);
+  if (text === undefined) return;
+  const copied = release.kind === "pass-on" && writeKeptFile(join(persistent, RECORDS, release.successor), text);
+  await Promise.all([copied, writeKeptFile(file, undefined)]);
 }
 
 /** A mask is a link to /dev/null or an empty file (systemd.unit(5)). Its time tells it from a later one. */
