@@ -47,7 +47,7 @@ export class FaultInjector<State> {
         if (world.machine(fault.node).daemon && world.machine(fault.node).responds) world.killDaemon(fault.node);
         return;
       case "hang":
-        world.machine(fault.node).daemon?.components[fault.component].hang();
+        world.setHanging(fault.node, fault.component, true);
         return;
       case "bad-gate":
         world.setGate(fault.node, fault.broken ? "broken" : "works", fault.delayMs);
@@ -161,7 +161,7 @@ export class FaultInjector<State> {
         this.#restart(fault.node);
         return;
       case "hang":
-        world.machine(fault.node).daemon?.components[fault.component].release();
+        world.setHanging(fault.node, fault.component, false);
         return;
       case "bad-gate":
         world.setGate(fault.node, "works");

@@ -25,7 +25,7 @@ interface Equipment {
   readonly devices: readonly string[];
   readonly witness: boolean;
   readonly etcd: boolean;
-  /** Whether an address may be leased, which adds faults of the lease gate. */
+  /** Whether an address may be leased, which adds faults of the lease gate, and more hangs. */
   readonly leased: boolean;
 }
 
@@ -143,6 +143,7 @@ const DEVICE_GENERATORS: readonly Weighted<FaultGenerator>[] = [
 ];
 
 const GATE_GENERATORS: readonly Weighted<FaultGenerator>[] = [
+  [4, ({ random, node }) => withRandomDuration(random, 40_000, hang(node, random))],
   [6, ({ random, node }) => withRandomDuration(random, 60_000, { kind: "bad-gate", node, broken: true, delayMs: 0 })],
   [
     3,
@@ -258,13 +259,17 @@ export function partialFailure(
   links: number,
   random: Random,
 ): Extract<Fault, { kind: "hang" | "bad-tcp" }> {
-  if (random.chance(0.3)) return { kind: "hang", node, component: random.pick(["disk", "executor"] as const) };
+  if (random.chance(0.3)) return hang(node, random);
   const others = nodes.filter((other) => other !== node);
   const peers = random.chance(0.3) ? [random.pick(others)] : others;
   const outbound = peers.map((peer) => [node, peer] as const);
   const inbound = peers.map((peer) => [peer, node] as const);
   const pairs = random.pick([outbound, inbound, [...outbound, ...inbound]]);
   return { kind: "bad-tcp", pairs, ...randomLink(links, random), tcp: random.pick(["drop", "reset", "mtu"] as const) };
+}
+
+function hang(node: NodeName, random: Random): Extract<Fault, { kind: "hang" }> {
+  return { kind: "hang", node, component: random.pick(["disk", "executor"] as const) };
 }
 
 export function lossyNode(node: NodeName, random: Random): Extract<Fault, { kind: "lossy-node" }> {

@@ -1,4 +1,4 @@
-/** Draws test cases for three rare situations: a stop after a failed start, a start by hand, and a slow holder. */
+/** Draws test cases for rare situations: a stop after a failed start, a start by hand, a slow holder and a sick node. */
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { faultStep } from "../faults/fault-step.js";
@@ -19,7 +19,10 @@ const STARTUP_MS: Millis = 4000;
 
 /** Returns a test case for two or three nodes. */
 export function drawSidePath(random: Random, nodeCount: number): SidePath {
-  return random.pick([drawFailedRecovery, drawStartByHand, drawSlowHolder])(random, Math.min(nodeCount, 3));
+  return random.pick([drawFailedRecovery, drawStartByHand, drawSlowHolder, drawSickNode])(
+    random,
+    Math.min(nodeCount, 3),
+  );
 }
 
 /** A start fails and leaves a server that no probe finds. No cleanup follows, because it would waive the owed stop. */
@@ -92,6 +95,11 @@ function drawSlowHolder(random: Random, nodeCount: number): SidePath {
     configuration: drawFailOpenSetups(random, machines),
     steps: [{ at: 0, text: "check slow-holder" }],
   };
+}
+
+function drawSickNode(random: Random, nodeCount: number): SidePath {
+  const steps = ["check sick-node", "check convergence"].map((text) => ({ at: 0, text }));
+  return { ...drawSlowHolder(random, nodeCount), steps };
 }
 
 /** Returns the steps in their order. Each pause is drawn up to one of `longestPauses`. */

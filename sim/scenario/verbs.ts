@@ -100,6 +100,7 @@
  *   check placement                           fail checks or backends on some nodes and on all, and follow the address
  *   check planned                             run planned commands, and compare each with its prediction and its wait
  *   check cables                              pull a cable or fail a switch, and judge the service while that lasts
+ *   check sick-node                           freeze the disk or the executor of a node, and follow the address
  *   check slow-holder                         let the leases of one node or of all lapse, and follow the address
  *   check standbys                            damage the ports of nodes, and judge the warnings, moves and forecasts
  *   check provider                            let the provider and the nodes fail, and judge repairs, status and calls
@@ -157,13 +158,14 @@ import { checkRemovedNodes } from "../checks/removed-nodes.js";
 import { checkResumedNode } from "../checks/resumed-node.js";
 import { checkReturningNodes } from "../checks/returning-nodes.js";
 import { checkServiceRecovery } from "../checks/service-recovery.js";
+import { checkSickNode } from "../checks/sick-node.js";
 import { checkSlowHolder } from "../checks/slow-holder.js";
 import { checkSoundMajority } from "../checks/sound-majority.js";
 import { checkStandbys } from "../checks/standbys.js";
 import { parseFaultStep } from "../faults/fault-step.js";
 import { directedPairs } from "../faults/injector.js";
 import { MAX_SLEW } from "../world/clock.js";
-import { HANGING_COMPONENTS, type Hangable } from "../world/hanging-component.js";
+import { HANGING_COMPONENTS } from "../world/hanging-component.js";
 import { HEALTH_STATES } from "../world/health-checks.js";
 import { redeemJoinToken } from "../world/joining.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
@@ -257,6 +259,7 @@ const CHECKS = {
   planned: checkPlanned,
   cables: checkCables,
   "slow-holder": checkSlowHolder,
+  "sick-node": checkSickNode,
   standbys: checkStandbys,
   assessment: <State>(world: World<State>) => checkAssessment(world),
   provider: <State>(world: World<State>, _faults: unknown, runStep: (line: string) => void) =>
@@ -341,8 +344,8 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     setLinks(scenario, args, args.positional[1], {
       messageDelayMs: requireDuration(requireArgument(args.positional, 0)),
     }),
-  hang: (scenario, { positional }) => withoutOutput(() => findComponent(scenario, positional).hang()),
-  release: (scenario, { positional }) => withoutOutput(() => findComponent(scenario, positional).release()),
+  hang: (scenario, { positional }) => withoutOutput(() => setHanging(scenario, positional, true)),
+  release: (scenario, { positional }) => withoutOutput(() => setHanging(scenario, positional, false)),
   reported: (scenario, { positional }) => formatReport(scenario, requireArgument(positional, 0)),
   address: (scenario, { positional }) =>
     withoutOutput(() =>
@@ -811,10 +814,10 @@ function formatFencingHistory<State>(scenario: Scenario<State>, node: NodeName):
   return records.reverse();
 }
 
-function findComponent<State>(scenario: Scenario<State>, words: readonly string[]): Hangable {
+function setHanging<State>(scenario: Scenario<State>, words: readonly string[], isHanging: boolean): void {
   const { daemon, name } = scenario.world.machine(requireArgument(words, 0));
   if (!daemon) throw new RangeError(`${name} has no running daemon`);
-  return daemon.components[oneOf(HANGING_COMPONENTS, requireArgument(words, 1))];
+  scenario.world.setHanging(name, oneOf(HANGING_COMPONENTS, requireArgument(words, 1)), isHanging);
 }
 
 function formatReport<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {

@@ -15,7 +15,7 @@ import { sameViewId } from "../../src/core/model/view-id.js";
 import { runSchedulerJob } from "../../src/core/planner/scheduler-job.js";
 import type { Announcement, Endpoint } from "../../src/core/protocol/announcement.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import type { DiskRecord, NodeEffect, WatchdogAction } from "../../src/core/protocol/host-io.js";
+import type { DiskRecord, NodeEffect, OperationResult, WatchdogAction } from "../../src/core/protocol/host-io.js";
 import type { PeerMessage } from "../../src/core/protocol/peer-messages.js";
 import { PREFLIGHT_TIMEOUT_MS } from "../../src/core/protocol/preflight.js";
 import { announcementCodec, heartbeatCodec, peerMessageCodec } from "../../src/wire/message-codecs.js";
@@ -113,13 +113,15 @@ export class Effects<State> {
       }
       case "run-file-task":
         if (!["inspect", "sweep", "read-chunks"].includes(effect.task.kind)) this.world.markActivity();
-        machine.resources.files.run(
-          effect.task,
-          () => machine.daemon === daemon,
-          (result) =>
-            daemon.components.executor.runWhenReleased(() =>
-              this.loop.deliver(daemon, { kind: "file-task-finished", correlationId: effect.correlationId, result }),
-            ),
+        daemon.components.disk.runWhenReleased(() =>
+          machine.resources.files.run(
+            effect.task,
+            () => machine.daemon === daemon,
+            (result) =>
+              daemon.components.executor.runWhenReleased(() =>
+                this.loop.deliver(daemon, { kind: "file-task-finished", correlationId: effect.correlationId, result }),
+              ),
+          ),
         );
         return;
       case "probe-network": {
@@ -243,11 +245,16 @@ export class Effects<State> {
       case "use-lease-gate":
         if (effect.enabled) this.lifecycle.reportGate(machine, daemon);
         return;
-      case "lease":
+      case "withdraw-operation":
+        // The worst case is that the executor already has it.
+        return;
+      case "lease": {
+        const addUntil = effect.addUntil && machine.clockTime(effect.addUntil);
         if (effect.seconds !== undefined) machine.resources.lease(effect.resource, effect.seconds);
-        machine.resources.allowAdding(effect.resource, effect.addUntil && machine.clockTime(effect.addUntil));
+        daemon.components.executor.runWhenReleased(() => machine.resources.allowAdding(effect.resource, addUntil));
         machine.resources.setGate(effect.resource, effect.gateUntil && machine.clockTime(effect.gateUntil));
         return;
+      }
       case "probe-firewall":
         this.#probeFirewall(daemon, effect.peer);
         return;
@@ -415,7 +422,7 @@ export class Effects<State> {
       }
     }
     this.world.operationChecks.requested(daemon.node, operation);
-    machine.resources.run(operation, (result) => {
+    const finish = (result: OperationResult) => {
       this.world.operationChecks.finished(daemon.node, operation, result);
       this.world.invariants.deletionOrder.finished(daemon.node, operation, result);
       if (operation.operation === "start") this.world.invariants.finishedStart(daemon.node, operation.resource);
@@ -424,7 +431,8 @@ export class Effects<State> {
         this.world.segment.announce(daemon.node, operation.resource);
       const deliver = () => this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result });
       daemon.components.executor.runWhenReleased(deliver, "operation");
-    });
+    };
+    daemon.components.executor.runWhenReleased(() => machine.resources.run(operation, finish), "operation");
   }
 
   /**

@@ -4,6 +4,10 @@ type WorkKind = "operation" | "other";
 export class Hangable {
   #held: { readonly work: () => void; readonly kind: WorkKind }[] | undefined;
 
+  get isHanging(): boolean {
+    return this.#held !== undefined;
+  }
+
   holds(kind: WorkKind): boolean {
     return this.#held?.some((each) => each.kind === kind) ?? false;
   }

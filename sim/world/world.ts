@@ -27,6 +27,7 @@ import { Disk } from "./disk.js";
 import { Effects } from "./effects.js";
 import type { Environment } from "./environment.js";
 import { FenceDevices } from "./fence-devices.js";
+import type { HangingComponent } from "./hanging-component.js";
 import type { GateCondition } from "./lease-gate.js";
 import { Lifecycle } from "./lifecycle.js";
 import { Machine } from "./machine.js";
@@ -34,6 +35,8 @@ import type { WorldOptions } from "./options.js";
 import { type AgentFault, type Precondition, Resources } from "./resources.js";
 import { WorldState } from "./state.js";
 import { Watchdog } from "./watchdog.js";
+
+const PING_TIMEOUT_MS: Millis = 1000;
 
 /** The time until a daemon learns that a resource's process has exited or its address was removed. */
 const DETECTION_MS = 100;
@@ -161,6 +164,17 @@ export class World<State> extends WorldState<State> {
 
   resume(node: NodeName): void {
     this.#lifecycle.resume(this.machine(node));
+  }
+
+  /** Lets a component of the node's daemon hang, or releases it. The host notices a silent executor after a moment. */
+  setHanging(node: NodeName, component: HangingComponent, isHanging: boolean): void {
+    const { daemon } = this.machine(node);
+    if (!daemon) return;
+    const { executor } = daemon.components;
+    const report = () => this.#loop.deliver(daemon, { kind: "executor-silence", isSilent: executor.isHanging });
+    if (isHanging) daemon.components[component].hang();
+    else daemon.components[component].release();
+    if (component === "executor") this.queue.after(isHanging ? PING_TIMEOUT_MS : 0, report);
   }
 
   /** Makes the daemon take `lagMs` per input. With 0, it is fast again once its backlog is processed. */

@@ -287,7 +287,8 @@ export class Daemon {
       ownFiles,
       node: this.settings.self,
     };
-    return this.register(new ExecutorProxy(paths, events, this.logger, this.callbacks.onFatal));
+    const onSilence = (isSilent: boolean) => loop.input({ kind: "executor-silence", isSilent });
+    return this.register(new ExecutorProxy(paths, events, onSilence, this.logger, this.callbacks.onFatal));
   }
 
   private nodeSettings(
@@ -378,7 +379,7 @@ export class Daemon {
         store.persist(record).then((failure) => ({ kind: "persisted", correlationId, ...failure })),
       "run-operation": ({ correlationId, operation }) =>
         gate
-          .around(operation, () => executor.runOperation(operation))
+          .around(operation, () => executor.runOperation(correlationId, operation))
           .then((result) => ({ kind: "operation-finished", correlationId, result })),
       "run-scheduler": ({ correlationId, job }) =>
         store.runScheduler(job).then((result) => ({ kind: "scheduler-finished", correlationId, result })),

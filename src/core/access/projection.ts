@@ -212,7 +212,7 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
   });
   return {
     ...pick(conditions, "addresses", "installing", "backends", "comparisons", "certificates", "slowness"),
-    ...pick(conditions, "probes", "probeDoubts"),
+    ...pick(conditions, "probes", "probeDoubts", "isExecutorHung"),
     checks: mapValues(conditions.checks, (result) => {
       const shown = output(result.output ?? "", EMPTY);
       return {

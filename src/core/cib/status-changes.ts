@@ -169,6 +169,7 @@ export function conditionsChange(
   const {
     files,
     installing,
+    isExecutorHung,
     slowness,
     backends = {},
     retried = {},
@@ -182,6 +183,7 @@ export function conditionsChange(
   const conditions = {
     ...others,
     ...(files && { files }),
+    ...(isExecutorHung && { isExecutorHung }),
     ...(slowness && { slowness }),
     ...(installing !== undefined && { installing }),
     ...(Object.keys(backends).length > 0 && { backends }),

@@ -88,8 +88,8 @@ export function enterPhase(context: FencerContext, attempt: FencingAttempt, phas
 
 /**
  * Returns the members that may run a device, in order of preference: a node that ran an interrupted attempt, nodes
- * where the device is started, then the DC, then the rest. The target is excluded, unless it must run the action
- * itself.
+ * where the device is started, then the DC, then the rest. A node whose executor hangs comes last. The target is
+ * excluded, unless it must run the action itself.
  */
 export function candidateExecutors(
   device: FenceDevice,
@@ -106,7 +106,9 @@ export function candidateExecutors(
   if (candidates.length === 0 && action !== "reboot" && action !== "off") return env.members;
   const started = candidates.filter((node) => isStarted(device.id, node, env));
   const delegates = interruptedAttempts(env.status.fencing, target).map(({ delegate }) => delegate);
-  return [...new Set([...candidates.filter((node) => delegates.includes(node)), ...started, ...candidates])];
+  const ordered = [...new Set([...candidates.filter((node) => delegates.includes(node)), ...started, ...candidates])];
+  const isHung = (node: NodeName) => env.status.nodes[node]?.conditions?.isExecutorHung;
+  return [...ordered.filter((node) => !isHung(node)), ...ordered.filter(isHung)];
 }
 
 function isStarted(device: ResourceId, node: NodeName, { status }: FencerEnvironment): boolean {

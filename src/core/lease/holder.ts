@@ -96,6 +96,8 @@ export interface HolderEnvironment {
   isActive(resource: ResourceId): boolean;
   /** Returns whether an agent is adding the address. */
   isBeingAdded(resource: ResourceId): boolean;
+  /** Returns whether the node has given the address up, although its hung executor may still add it. */
+  isOvertaken(resource: ResourceId): boolean;
   /** Returns whether an operation on this node has stopped the resource, or has found it inactive. */
   wasFoundInactive(resource: ResourceId): boolean;
   mayBeActiveElsewhere(resource: ResourceId): boolean;
@@ -235,6 +237,7 @@ function isPresent(resource: ResourceId, env: HolderEnvironment): boolean {
 
 function updateAddress(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
   const address = addressState(state, resource);
+  if (env.isOvertaken(resource)) return keepClosed(state, resource, env);
   if (!isPresent(resource, env)) return release(state, resource, env);
   if (!address && state.beginning.includes(resource)) return limitFound(state, resource, env);
   if (env.mustAbandon(resource)) return isLease(address) ? expire(state, resource, env, "abandoned") : result(state);
@@ -246,6 +249,13 @@ function updateAddress(state: HolderState, resource: ResourceId, env: HolderEnvi
   return address.endsAt > env.now
     ? maintain(state, resource, address, env)
     : handleLapse(state, resource, address, env);
+}
+
+/** Ends the lease of an overtaken address. Its gate stays closed, and the deadline for adding it stays in the past. */
+function keepClosed(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
+  if (!isLease(addressState(state, resource))) return markReleased(state, resource, env);
+  const { state: expired, effects } = expire(state, resource, env);
+  return result(markReleased(expired, resource, env).state, ...effects.filter(({ kind }) => kind === "lease"));
 }
 
 /** Takes a lease for an address that a probe has found here, or that expired while it stayed assigned to this node. */
@@ -371,7 +381,7 @@ function expire(
 ): HolderStep {
   const removedAt = lifetimeClaimMs(lifetimeEnd(addressState(state, resource)) ?? env.now + INITIAL_LIFETIME_MS);
   const next = withAddress(withoutLease(state, resource, env), resource, { kind: "expired", removedAt });
-  const addUntil = env.isBeingAdded(resource) ? env.now : undefined;
+  const addUntil = env.isBeingAdded(resource) || env.isOvertaken(resource) ? env.now : undefined;
   return result(next, hostEffect(state, { resource, gateUntil: env.now, seconds: 0, addUntil }), { kind, resource });
 }
 

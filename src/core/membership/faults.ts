@@ -25,7 +25,7 @@ export const FAULT_KINDS = [
  * - `delayed`: a message to the peer `subject` has been on its way for over a second
  * - `worker`: the worker process `subject` was recently replaced
  * - `slow`: the peer `subject` keeps acknowledging heartbeats more than a token late
- * - `disk`, `executor`: a write or an agent run does not complete; `subject` is empty
+ * - `disk`, `executor`: a write or an agent run does not complete; `subject` is empty, except in `HUNG_EXECUTOR`
  * - `storage`: the newest revision is not on the node's disk, which may be full; `subject` is empty
  * - `lease`: the lease of the resource `subject` has expired, and its address is down
  */
@@ -33,6 +33,9 @@ export interface AnnouncedFault {
   readonly kind: (typeof FAULT_KINDS)[number];
   readonly subject: Name;
 }
+
+/** The executor's process does not respond at all, so the node runs no operation, check or alert. */
+export const HUNG_EXECUTOR: AnnouncedFault = { kind: "executor", subject: "executor-worker" };
 
 /** Packet loss between a node and its peers, for the status. */
 export interface PacketLoss {
@@ -55,6 +58,10 @@ export interface FaultReport {
 
 export function isLocalFault({ kind }: AnnouncedFault): boolean {
   return kind === "disk" || kind === "executor";
+}
+
+export function isHungExecutor({ kind, subject }: AnnouncedFault): boolean {
+  return kind === HUNG_EXECUTOR.kind && subject === HUNG_EXECUTOR.subject;
 }
 
 export function isPeerFault({ kind }: AnnouncedFault): boolean {
@@ -94,7 +101,9 @@ export function describeFault(
     case "disk":
       return publicText`writes to the state directory of ${node} do not complete; check its disk and its load`;
     case "executor":
-      return publicText`an agent on ${node} has not returned long after its timeout; check for processes that cannot be killed`;
+      return isHungExecutor({ kind, subject })
+        ? publicText`the executor on ${node} does not respond, so nothing is started, monitored or checked there; check its disks and network file systems`
+        : publicText`an agent on ${node} has not returned long after its timeout; check for processes that cannot be killed`;
     case "storage":
       return publicText`${node} has not stored the current configuration, so changes may be refused; check whether its disk is full`;
     case "lease":

@@ -82,6 +82,8 @@ export type NodeInput =
   | { readonly kind: "network-changed"; readonly hasSameNetworks?: boolean }
   /** A worker process of the daemon has died or hung. `reason` begins with its name. */
   | { readonly kind: "worker-failed"; readonly worker: Name; readonly reason: string }
+  /** The executor has left a ping unanswered or is being replaced, or it responds again. */
+  | { readonly kind: "executor-silence"; readonly isSilent: boolean }
   | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }
   | { readonly kind: "alert-finished"; readonly result: AlertResult }
   /** A message from alerts/verdict-tracker.ts. `follows` is the `entryKey` of the last message that the tracker knew. */
@@ -205,6 +207,8 @@ export type NodeEffect =
   | { readonly kind: "send"; readonly to: readonly NodeName[]; readonly message: PeerMessage }
   | { readonly kind: "persist"; readonly correlationId: number; readonly record: DiskRecord }
   | { readonly kind: "run-operation"; readonly correlationId: number; readonly operation: OperationRun }
+  /** The host skips the operation if it has not begun, unless it is a stop. `operation-finished` follows in any case. */
+  | { readonly kind: "withdraw-operation"; readonly correlationId: number }
   /**
    * Checks whether a resource could start, or without `operation` the node as a whole. It must not wait for the
    * resource's operations or delay them. Completed by `readiness-checked`.

@@ -22,6 +22,8 @@ import type { ExecutorEvents, ExecutorService } from "./executor-worker.js";
 
 /** A failed stop gets the node fenced, and several checks can each bring down a worker before they are suspended. */
 const MAX_REPETITIONS = 4;
+/** Another node may have delivered a message about the verdict by then. If none has, the core tries again. */
+const MAX_MESSAGE_WAIT_MS = 10_000;
 
 export class ExecutorProxy {
   private readonly worker: RestartingWorker<ExecutorService>;
@@ -34,6 +36,8 @@ export class ExecutorProxy {
   /** The fence agents whose metadata a replacement reads again. */
   private fenceAgents: readonly string[] | undefined;
   private readonly runningStops = new Set<Promise<unknown>>();
+  /** The correlation IDs of the operations that the core no longer wants. */
+  private readonly withdrawn = new Set<number>();
   private readonly suspensions = new CheckSuspensions(
     () => Promise.allSettled(this.runningStops),
     (resource) =>
@@ -45,11 +49,12 @@ export class ExecutorProxy {
   constructor(
     private readonly paths: Omit<ExecutorPaths, "tools">,
     events: ExecutorEvents,
+    onSilence: (isSilent: boolean) => void,
     private readonly logger: Logger,
     onFatal: (error: unknown) => void,
   ) {
     this.worker = new RestartingWorker(
-      { program: "executor-worker", served: events, reopen: this.prepare, onFatal },
+      { program: "executor-worker", served: events, reopen: this.prepare, onSilence, onFatal },
       logger,
     );
   }
@@ -59,8 +64,8 @@ export class ExecutorProxy {
   }
 
   /** Runs an operation in the worker, and returns its result. Never rejects. */
-  async runOperation(run: OperationRun): Promise<OperationResult> {
-    const running = this.runWithRepetitions(run);
+  async runOperation(correlationId: number, run: OperationRun): Promise<OperationResult> {
+    const running = this.runWithRepetitions(correlationId, run);
     if (run.operation === "stop") this.runningStops.add(running);
     try {
       const result = await running;
@@ -72,11 +77,13 @@ export class ExecutorProxy {
       return { ...interrupted(error), queueMs: 0 };
     } finally {
       this.runningStops.delete(running);
+      this.withdrawn.delete(correlationId);
     }
   }
 
   /** The effects that only the worker executes. If it dies meanwhile, they complete with a failure. */
   readonly effects = {
+    "withdraw-operation": ({ correlationId }) => void this.withdrawn.add(correlationId),
     "check-readiness": async ({ correlationId, operation, paths }) => {
       const failed = (error: unknown) => ({ ...interrupted(error), method: "none", kind: "not-run" }) as const;
       const result = await this.worker.call("checkReadiness", operation, paths).catch(failed);
@@ -152,7 +159,12 @@ export class ExecutorProxy {
     "handover-data": ({ resource, text }) => this.worker.notify("storeHandoverData", resource, text),
     "record-active": ({ resource, spec }) => this.worker.notify("recordActive", resource, spec),
     "release-proxy": ({ resource, release }) => this.worker.notify("releaseProxy", resource, release),
-    alert: ({ run }) => this.worker.notify("alert", run),
+    alert: ({ run }) => {
+      const staleAt = performance.now() + MAX_MESSAGE_WAIT_MS;
+      void this.worker.use((worker) => {
+        if (!run.receipt || performance.now() < staleAt) worker.notify("alert", run);
+      });
+    },
   } satisfies Partial<EffectHandlers>;
 
   /** Sets or removes the time on the node's clock after which an agent must not add the resource's addresses. */
@@ -168,11 +180,15 @@ export class ExecutorProxy {
     await this.worker.terminate();
   }
 
-  private async runWithRepetitions(run: OperationRun): Promise<OperationResult> {
+  private async runWithRepetitions(correlationId: number, run: OperationRun): Promise<OperationResult> {
+    const send = (worker: WorkerProcess<ExecutorService>) =>
+      this.withdrawn.has(correlationId) && run.operation !== "stop"
+        ? { ...interrupted("the executor does not respond"), queueMs: 0, notReady: true }
+        : worker.call("runOperation", run);
     for (let repetitions = 0; ; repetitions++) {
       try {
         // A stop waits for the ping, or its repetition would come after the calls that follow it.
-        return await this.worker.use((worker) => worker.call("runOperation", run), run.operation !== "monitor");
+        return await this.worker.use<OperationResult>(send, run.operation !== "monitor");
       } catch (error) {
         if (!isRepeatable(run.operation) || repetitions === MAX_REPETITIONS) throw error;
         // A monitor that was interrupted twice may be the cause, and would use up the repetitions of a stop.

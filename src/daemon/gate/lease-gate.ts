@@ -46,6 +46,7 @@ export class LeaseGate {
   private readonly updater: GateUpdater;
   /** All keys that this node has had or may get. The rules must cover them. */
   private readonly elements = new Map<string, GateElement>();
+  private readonly lastAdditions = new Map<ResourceId, OperationSpec>();
   private isEnabled = false;
   /** The kernel has accepted the rules, so a missing privilege or feature cannot explain a later failure. */
   private isSupported = false;
@@ -106,8 +107,12 @@ export class LeaseGate {
       if (addsAddress(spec)) this.setAddresses(resource, placements);
       if (addsAddress(spec) && this.isConfirmed) this.holdOperations();
     }
+    if (addsAddress(spec)) this.lastAdditions.set(resource, spec);
+    const addition = this.lastAdditions.get(resource);
     if (this.heldOperations) await this.heldOperations;
     const result = await run();
+    // A stop that has waited for a hung executor must not take a later start out of the gate.
+    if (this.lastAdditions.get(resource) !== addition) return result;
     // After migrate_to, this node still serves its old connections from the address, but no longer answers ARP or NDP.
     if (releasesResource(spec) && result.kind === "exited" && result.rc === OcfRc.ok) this.setAddresses(resource, []);
     return result;

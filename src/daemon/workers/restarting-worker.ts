@@ -13,6 +13,8 @@ export interface RestartSettings<Remote> {
   readonly served: object;
   /** Prepares a replacement before it gets other calls. `hasHung` tells whether its predecessor stopped responding. */
   readonly reopen: (worker: WorkerProcess<Remote>, hasHung: boolean) => Promise<unknown>;
+  /** Called when no worker responds, because it hangs or is being replaced, and when one responds again. */
+  readonly onSilence?: (isSilent: boolean) => void;
   /** Called if no replacement could be started. */
   readonly onFatal: (error: unknown) => void;
 }
@@ -64,10 +66,14 @@ export class RestartingWorker<Remote> {
   }
 
   private spawn(): WorkerProcess<Remote> {
-    return new WorkerProcess(this.settings.program, this.settings.served, this.logger, (error) => {
+    const { program, served, onSilence } = this.settings;
+    const worker = new WorkerProcess<Remote>(program, served, this.logger, (error) => {
       this.logger.error(`${error.message} and will be restarted`);
+      onSilence?.(true);
       this.restarting ??= this.restart();
     });
+    worker.onSilence = (isSilent) => onSilence?.(isSilent || this.restarting !== undefined);
+    return worker;
   }
 
   private async restart(): Promise<void> {
@@ -85,5 +91,6 @@ export class RestartingWorker<Remote> {
       }
     }
     this.restarting = undefined;
+    this.settings.onSilence?.(false);
   }
 }

@@ -24,8 +24,13 @@ const PING_INTERVAL_MS = 400;
 const FROZEN_INTERVALS: Readonly<Record<string, number>> = { T: 2, t: 2, S: 5 };
 /** A worker that is short of CPU or waits for a disk gets 15 s, since a replacement would be no faster. */
 const MAX_BUSY_INTERVALS = 38;
+/** After this many intervals, a ping has waited for almost a second. */
+const SILENT_INTERVALS = 3;
 /** A worker that is still loading its code gets a minute. */
 const MAX_FIRST_INTERVALS = 150;
+
+/** Several writers may wait for a frozen disk, each with one thread. Addresses and checks must still find one. */
+const EXECUTOR_POOL = { UV_THREADPOOL_SIZE: "12" };
 
 /** Served by every worker. */
 interface Liveness {
@@ -53,8 +58,8 @@ function spawnWorker(program: string): ChildProcess {
     spawn(process.execPath, args, {
       stdio: ["ignore", "ignore", "inherit", "ipc"],
       serialization: "advanced",
-      // See linux/credentials.ts.
-      env: { ...process.env, UV_USE_IO_URING: "0" },
+      // For io_uring, see linux/credentials.ts.
+      env: { ...process.env, UV_USE_IO_URING: "0", ...(program === "executor-worker" && EXECUTOR_POOL) },
       detached: true,
     }),
   );
@@ -85,6 +90,8 @@ function takePrestarted(program: string): ChildProcess | undefined {
 export class WorkerProcess<Remote> extends Channel<Remote> {
   /** The worker was killed because it stopped responding. */
   isUnresponsive = false;
+  /** Called when the worker has left a ping unanswered, and when it is heard again. */
+  onSilence: ((isSilent: boolean) => void) | undefined;
   private readonly child: ChildProcess;
   private readonly exited: Promise<void>;
   private terminating = false;
@@ -129,6 +136,7 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
 
   protected override onMessage(): void {
     this.heardAt = performance.now();
+    if (this.silence.intervals >= SILENT_INTERVALS) this.onSilence?.(false);
     this.silence = { intervals: 0, frozen: 0 };
     this.checkAfter(this.pendingCalls > 0 ? PING_INTERVAL_MS : IDLE_PING_MS);
   }
@@ -150,6 +158,7 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
     const frozen = limit === undefined ? 0 : this.silence.frozen + 1;
     this.silence = { intervals, frozen };
     if (intervals === 1) this.ping().catch(() => undefined);
+    if (intervals === SILENT_INTERVALS) this.onSilence?.(true);
     this.isUnresponsive =
       intervals > (hasStarted ? MAX_BUSY_INTERVALS : MAX_FIRST_INTERVALS) || frozen >= (limit ?? Infinity);
     if (this.isUnresponsive) this.child.kill("SIGKILL");

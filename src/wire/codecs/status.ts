@@ -274,6 +274,7 @@ export const nodeConditions = record<NodeConditions>({
   retried: optionalItems(dictionary(operationRecord)),
   files: optional(fileReport),
   installing: optional(text),
+  isExecutorHung: optional(flag),
   restarts: restartResults,
   machine: optional(machineFacts),
   alerts: alertFailures,

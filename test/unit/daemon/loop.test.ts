@@ -38,6 +38,7 @@ function setUp(change: Partial<EffectHandlers> = {}) {
         writes.put({ record, done: (error) => resolve({ kind: "persisted", correlationId, error }) }),
       ),
     "run-operation": unexpected,
+    "withdraw-operation": noop,
     "probe-network": noop,
     "inspect-services": noop,
     "try-ports": noop,

@@ -605,6 +605,7 @@ const conditions: fc.Arbitrary<NodeConditions> = withOptional(
     retried: dictionary(operationRecord),
     files: fileReport,
     installing: text,
+    isExecutorHung: fc.boolean(),
     machine: machineFacts,
     alerts,
     probes,

@@ -51,6 +51,8 @@ export interface NodeConditions {
   readonly machine?: MachineFacts;
   /** The alerts whose agents fail on the node. */
   readonly alerts?: readonly AlertFailure[];
+  /** Set by the DC, from the node's heartbeats. */
+  readonly isExecutorHung?: boolean;
   /** Only in a cluster with leases (lease/lapses.ts). */
   readonly slowness?: Slowness | undefined;
 }

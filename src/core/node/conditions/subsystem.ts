@@ -3,6 +3,7 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { backendDeadline, trackBackends } from "./backends.js";
 import { storeConditions } from "./dc.js";
+import { trackHungExecutors } from "./hung-executors.js";
 import { reportConditions } from "./report.js";
 import { INITIAL_CONDITIONS_DC_STATE, INITIAL_CONDITIONS_STATE, type NodeState } from "./state.js";
 
@@ -14,7 +15,10 @@ export const CONDITIONS = {
   messagesToDc: {
     conditions: (context, message, from) => storeConditions(context, from.node, message),
   },
-  reconcile: trackBackends,
+  reconcile(context) {
+    trackBackends(context);
+    trackHungExecutors(context);
+  },
   finish: reportConditions,
   // Resending is not urgent, and waits for the next heartbeat.
   polls: (state) => state.conditions.sent !== undefined,

@@ -272,6 +272,11 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   }
 }
 
+/** Handles the result of a call that is not running. */
+export function reportResultOf(context: StepContext, call: Call, result: OperationResult): void {
+  handleOperationFinished(context, addCall(context, call), result);
+}
+
 function completeFailedStop(context: StepContext, call: Call, stop: OperationResult, probe: OperationResult): void {
   const { state } = context;
   const verdict = judgeFailedStop(state, call.spec, stop, probe);
@@ -473,7 +478,7 @@ export function restartMonitors(context: StepContext, resource: ResourceId, know
     if (recurring.call.spec.resource !== resource) continue;
     setRecurring(context, key, { ...recurring, due: context.now.mono, running: true, rerun: false });
     const call: Call = { ...recurring.call, followsExit: true };
-    if (known && call.spec.operation === "monitor") handleOperationFinished(context, addCall(context, call), known);
+    if (known && call.spec.operation === "monitor") reportResultOf(context, call, known);
     else startCall(context, call);
   }
 }

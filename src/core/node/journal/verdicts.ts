@@ -1,7 +1,7 @@
 /**
  * Journals the messages about the verdict, and delivers them. See docs/internals/alerts.md.
  *
- * The DC delivers each message. While its attempts fail, the other members try too, because the fault that the message
+ * The DC delivers each message. While its attempts fail or its executor hangs, the other members try too, because the fault that the message
  * reports may have cut the DC off from the receiver. A delivery is journaled as a receipt.
  *
  * Never: a node gives a message up for any reason but a receipt, its age, or too many newer ones.
@@ -19,6 +19,7 @@ import { entryKey } from "../../journal/entry.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
 import { getOwn, withEntry, withoutKey, withoutValues } from "../../model/records.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
@@ -98,11 +99,11 @@ function findRank(state: NodeState, { alert }: VerdictRecipient, delivery: Deliv
   // Until the journal is complete, it may lack a receipt.
   if (!view || !state.journal.sync.done) return undefined;
   const dc = view.id.node;
+  const conditionsOf = (node: NodeName) => getOwn(state.status.nodes, node)?.conditions;
+  if (conditionsOf(state.settings.self)?.isExecutorHung) return undefined;
   if (dc === state.settings.self) return 0;
-  const isFailing = getOwn(state.status.nodes, dc)?.conditions?.alerts?.some(
-    (each) => each.alert === alert.id && each.isRetrying,
-  );
-  if (!isFailing && !delivery) return undefined;
+  const isFailing = conditionsOf(dc)?.alerts?.some((each) => each.alert === alert.id && each.isRetrying);
+  if (!isFailing && !conditionsOf(dc)?.isExecutorHung && !delivery) return undefined;
   const others = memberNames(view).filter((node) => node !== dc);
   return others.indexOf(state.settings.self) + 1;
 }

@@ -65,6 +65,7 @@ export function handleGateReport(context: StepContext, problem: string | undefin
 
 /** Handles the removal of an address from its interface. `description` names the address and the interface. */
 export function handleAddressLost(context: StepContext, resource: ResourceId, description: string): void {
+  if (holderEnvironment(context).isOvertaken(resource)) return;
   trackLapses(context);
   driveHolder(context, { kind: "address-removed", resource });
   if (addressState(context.state.leases.holder, resource)?.kind === "expired") return;
@@ -117,8 +118,10 @@ function refreshLeasedResources(context: StepContext): void {
   if (previous === revision) return;
   const resources = findLeasedResources(context, revision);
   // A running agent would give the address a short lifetime after its lease has ended.
-  const { isBeingAdded } = holderEnvironment(context);
-  const ending = holder.leased.filter((each) => resources && !resources.leased.includes(each) && isBeingAdded(each));
+  const { isBeingAdded, isOvertaken } = holderEnvironment(context);
+  const ending = holder.leased.filter(
+    (each) => resources && !resources.leased.includes(each) && (isBeingAdded(each) || isOvertaken(each)),
+  );
   if (ending.length === 0) setLeasesState(context, { revision });
   if (!resources) return;
   const hasNewLease = resources.leased.some((each) => !holder.leased.includes(each));

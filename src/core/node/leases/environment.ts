@@ -1,6 +1,7 @@
 /** Answers the questions that the state machine of leased addresses (lease/holder.ts) asks about this node. */
 
 import { releasesResource } from "../../cib/addresses/address-agents.js";
+import { addsAddress } from "../../cib/addresses/address-operations.js";
 import { provesInactive } from "../../cib/operations/operation-result.js";
 import { type ClusterStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import { acknowledgedByQuorum } from "../../lease/acks.js";
@@ -14,12 +15,13 @@ import { hasQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
 import { resourcesBeingAdded } from "../executor/active-resources.js";
 import { isMigratingAway } from "../executor/address-repair.js";
+import type { Call } from "../executor/state.js";
 import { laterBootsAmong } from "../peers/forced-boots.js";
 import { isRemoved } from "../peers/removal.js";
 import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
 import { mayExtendClaim } from "./extension.js";
 import { membershipLeaseStart, quorateUntil } from "./membership-lease.js";
-import type { StepContext } from "./state.js";
+import type { NodeState, StepContext } from "./state.js";
 
 export function holderEnvironment(context: StepContext): HolderEnvironment {
   const { state, self } = context;
@@ -41,11 +43,24 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
     quorateUntil: once(() => quorateUntil(context)),
     isActive: (resource) => getOwn(active, resource) !== undefined,
     isBeingAdded: (resource) => resourcesBeingAdded(calls).has(resource),
+    isOvertaken: (resource) => isOvertaken(state, resource),
     wasFoundInactive: (resource) => recordsOf(status, self, resource).some(provesInactive),
     mayBeActiveElsewhere: (resource) =>
       Object.keys(status.nodes).some((node) => node !== self && mayBeActiveOn(status, node, resource)),
     mustAbandon: (resource) => isOverloaded(state.leases.lapses, context.now.mono) && isLeaving(context, resource),
   };
+}
+
+/**
+ * Returns whether the executor still has an operation for the address that the node has answered itself, and no later
+ * one that adds the address.
+ */
+function isOvertaken({ leases: { overtaken }, executor }: NodeState, resource: ResourceId): boolean {
+  const concerns = ({ spec }: Call): boolean => spec.resource === resource;
+  if (!Object.values(overtaken).some(({ call }) => concerns(call))) return false;
+  return !Object.entries(executor.execution.calls).some(
+    ([key, call]) => concerns(call) && addsAddress(call.spec) && !overtaken[Number(key)],
+  );
 }
 
 /** Returns whether the DC has recorded an operation that takes the address off this node. */

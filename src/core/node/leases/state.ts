@@ -11,7 +11,7 @@ import type { ResourceId } from "../../model/names.js";
 import type { DiskState } from "../../protocol/host-io.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
-import type { NodeState as Executor } from "../executor/state.js";
+import type { Call, NodeState as Executor } from "../executor/state.js";
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = Executor & Slice<"leases", LeasesSlice> & DcSlice<"leases", LeasesDcSlice>;
@@ -31,10 +31,18 @@ export interface LeasesSlice {
   readonly silentSince: Readonly<Record<ResourceId, Millis>>;
   readonly lapses: LapseState;
   readonly slowness: Slowness | undefined;
+  /** By correlation ID, until the host has finished them (hung-executor.ts). */
+  readonly overtaken: Readonly<Record<number, OvertakenCall>>;
   /** The record on disk that lets this node acknowledge extended claims (extension.ts). */
   readonly extensionRecord: "absent" | "writing" | "stored" | "failed";
   /** This daemon shuts down for a restart, and leaves an address to the next one. */
   readonly extendsDuringShutdown: boolean;
+}
+
+/** An operation that the node answers at the monotonic time `answerAt`, because its executor hangs. */
+export interface OvertakenCall {
+  readonly call: Call;
+  readonly answerAt: Millis;
 }
 
 export interface LeasesDcSlice {
@@ -53,6 +61,7 @@ export function initialLeasesState({
     silentSince: {},
     lapses: NO_LAPSES,
     slowness: undefined,
+    overtaken: {},
     acks: { ...NO_ACKS, mayHaveForgottenExtension: isLeaseExtensionPossible || storageHealth !== "intact" },
     extensionRecord: isLeaseExtensionPossible ? "stored" : "absent",
     extendsDuringShutdown: false,

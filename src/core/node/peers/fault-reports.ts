@@ -5,6 +5,7 @@ import {
   describeFault,
   type FaultReport,
   faultsExcept,
+  isHungExecutor,
   isLocalFault,
   isPeerFault,
 } from "../../membership/faults.js";
@@ -30,6 +31,11 @@ export function setFaults(context: StepContext, node: NodeName, faults: readonly
   setPeersState(context, {
     progress: { ...progress, alertedAt, recoveredAt, faults: { ...progress.faults, [node]: faults } },
   });
+}
+
+/** Returns whether the node, which may be this one, has last announced that its executor does not respond. */
+export function hasHungExecutor({ peers }: NodeState, node: NodeName): boolean {
+  return peers.progress.faults[node]?.some(isHungExecutor) ?? false;
 }
 
 export function updateSilentPeers(context: StepContext): void {

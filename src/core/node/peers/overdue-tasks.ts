@@ -4,7 +4,7 @@
  */
 
 import { buildMonitorSpec } from "../../fencing/agent-spec.js";
-import { type AnnouncedFault, isLocalFault } from "../../membership/faults.js";
+import { type AnnouncedFault, HUNG_EXECUTOR, isLocalFault } from "../../membership/faults.js";
 import { overdueAfterMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
@@ -22,6 +22,8 @@ export const REPLY_TIMEOUT_MS: Millis = 30_000;
 const AGENT_GRACE_MS: Millis = 15_000;
 /** Replaces the two above while another site may be counting down to a takeover, which does not allow for them. */
 const EVACUATION_TIMEOUT_MS: Millis = 5000;
+/** Longer than a file system stays frozen for a snapshot. */
+const EXECUTOR_SILENCE_MS: Millis = 12_000;
 /** How long each concurrent agent run can keep another one waiting for a slot. */
 const AGENT_QUEUE_MS: Millis = 200;
 
@@ -99,6 +101,7 @@ export function advancePendingTasks(
   const expired: AnnouncedFault[] = [];
   for (const { key, fault, warnMs, timeoutMs } of [
     ...pendingDiskWrites(state),
+    ...pendingExecutorReply(state),
     ...pendingAgentRuns(state, inputs.isUrgent),
     ...pendingMemberReplies(state, inputs),
     ...pendingAcks(state, inputs),
@@ -124,6 +127,13 @@ function pendingDiskWrites(state: NodeState): readonly PendingTask[] {
     const timeoutMs = isJournal ? Number.POSITIVE_INFINITY : limitMs;
     return key === undefined ? [] : [{ key, fault: { kind: "disk", subject: "" }, warnMs: limitMs / 2, timeoutMs }];
   });
+}
+
+/** Returns a task to time while the executor is silent. Only an overdue agent run makes the node withdraw. */
+function pendingExecutorReply({ peers, settings }: NodeState): readonly PendingTask[] {
+  if (!peers.progress.isExecutorSilent) return [];
+  const warnMs = Math.max(EXECUTOR_SILENCE_MS, 2 * settings.tokenMs);
+  return [{ key: "executor", fault: HUNG_EXECUTOR, warnMs, timeoutMs: Number.POSITIVE_INFINITY }];
 }
 
 /** Returns the agent runs to time. The operations of a resource run one after another, so only the first is timed. */

@@ -160,6 +160,7 @@ export interface ProgressState {
   readonly checkedAt: number;
   /** Monotonic time at which a node last recovered from a local fault. If the cause was shared, this node is next. */
   readonly recoveredAt: number;
+  readonly isExecutorSilent?: boolean;
   /** The last worker process that was replaced, and the monotonic time. */
   readonly replacedWorker?: { readonly name: Name; readonly at: number };
 }

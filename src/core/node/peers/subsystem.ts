@@ -25,6 +25,7 @@ export const PEERS = {
     "node-file": (context, { file }) => setPeersState(context, { file }),
     "worker-failed": (context, { worker }) =>
       updateProgress(context, { replacedWorker: { name: worker, at: context.now.mono } }),
+    "executor-silence": (context, { isSilent }) => updateProgress(context, { isExecutorSilent: isSilent }),
     "operation-extended": (context, { resource }) => extendAgentRun(context, resource),
     carrier: (context, input) => updateCarrier(context, input.linksWithoutCarrier),
     "heartbeat-hint": (context, { from, hint }) => recordHint(context, from, hint),

@@ -13,6 +13,7 @@ import { compileColocations } from "./colocations.js";
 import { type CompileContext, groupIn, instanceIndexes, instancesIn, leadsGroup } from "./context.js";
 import { compileDeletedOrders, deletedCloneScopes } from "./deleted-orders.js";
 import { withDifferences } from "./differences.js";
+import { withHungExecutors } from "./hung-executors.js";
 import { type CompiledInstance, compileInstances } from "./instances.js";
 import { withRestoration } from "./lost-addresses.js";
 import type { Model } from "./model.js";
@@ -65,7 +66,8 @@ export function compile(
     withReadiness(context, withProviderRules(context, balanced, relations), relations),
   );
   const dependencies = { served, relations, orders };
-  const penalized = withReplicaPenalties(context, withSlowHolders(context, checked, dependencies), dependencies);
+  const responsive = withHungExecutors(context, withSlowHolders(context, checked, dependencies), dependencies);
+  const penalized = withReplicaPenalties(context, responsive, dependencies);
   const steered = withDifferences(context, withSoundness(context, penalized.instances, served), dependencies);
   const { instances, recheckAt } = withAwaitedScores(context, steered, orders);
   const expiries = [penalized.recheckAt, recheckAt].filter((time) => time !== undefined);

@@ -13,6 +13,8 @@ import type { Source, Term } from "./source.js";
  * The others measure how well the node would serve, and add up.
  */
 const PENALTIES = {
+  /** The node's executor hangs, so a start there would not even begin. */
+  "hung-executor": { weight: 4000, group: "service" },
   /** The node cannot have a provider deliver the address, so it would serve nobody even when its checks recover. */
   "no-provider": { weight: 2000, group: "service" },
   /** A check fails, or the proxy has no server. */
@@ -37,7 +39,7 @@ const PENALTIES = {
   unconfirmed: { weight: 3, group: "service" },
   /** Some backends have no server, or only backups. It grows with their share, up to twice this weight. */
   "serves-some": { weight: 2, group: "service" },
-  /** The leases of the holder keep lapsing. The weight doubles for another node that has lapsed or stalled. */
+  /** The leases of the holder keep lapsing, or its executor hangs. The weight doubles for another node that has lapsed or stalled. */
   slow: { weight: 1.5, group: "service" },
 } as const;
 

@@ -45,6 +45,7 @@ export type Source =
   | { readonly kind: "unproven" }
   /** The node's leases keep lapsing, or it has stalled while those of another node do. */
   | { readonly kind: "slow" }
+  | { readonly kind: "hung-executor" }
   /** The node's calls of the address's provider fail. */
   | { readonly kind: "no-provider" }
   /** The provider delivers the address to `owner`. */

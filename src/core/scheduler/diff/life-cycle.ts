@@ -83,6 +83,7 @@ export function isFitToMigrate(model: Model, { node, role, failure, pending, dri
   const isSteady = pending === undefined || pending.startsWith("migrate_");
   // Both ends of a handover must have the same addresses.
   const isChanged = drift === "restart" || (drift === "reload" && traitsOf(agent).reloadsAddresses);
+  if (at(model.settings.nodes, node).conditions.isExecutorHung) return false;
   return presence === "online" && !unclean && role === "Started" && !failure && isSteady && !isChanged;
 }
 

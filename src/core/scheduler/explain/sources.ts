@@ -153,6 +153,8 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       return { text: publicText`${node} has not shown that clients would reach it` };
     case "slow":
       return { text: publicText`${node} has recently been too slow to renew a lease reliably` };
+    case "hung-executor":
+      return { text: publicText`the executor on ${node} does not respond` };
     case "no-provider":
       return { text: publicText`${node} cannot have the provider deliver the address, because its calls fail` };
     case "undelivered":

@@ -32,6 +32,7 @@ function createHolder(resource = "vip") {
       wasFoundInactive: () => false,
       mayBeActiveElsewhere: () => false,
       mustAbandon: () => false,
+      isOvertaken: () => false,
       ...changes,
     });
     state = next.state;

@@ -25,10 +25,34 @@ test("a monitor that keeps bringing down the worker does not fail the stop of an
   }
   const prototype = RestartingWorker.prototype as unknown as { spawn(): object };
   context.mock.method(prototype, "spawn", () => ({ call, wasHeardSince: () => true }));
-  const executor: ExecutorProxy = Reflect.construct(ExecutorProxy, [{}, {}, logLines().logger, assert.ifError]);
+  const executor: ExecutorProxy = Reflect.construct(ExecutorProxy, [
+    {},
+    {},
+    () => undefined,
+    logLines().logger,
+    assert.ifError,
+  ]);
   const [monitor, stop] = await Promise.all([
-    executor.runOperation(operationOf("web", "monitor")),
-    executor.runOperation(operationOf("db", "stop")),
+    executor.runOperation(1, operationOf("web", "monitor")),
+    executor.runOperation(2, operationOf("db", "stop")),
   ]);
   assert.deepEqual([monitor.rc, stop.rc], [1, 0]);
+});
+
+test("a withdrawn start never reaches an executor that recovers, but a stop does", async (context) => {
+  const recovery = Promise.withResolvers<void>();
+  const received: string[] = [];
+  const call = async (_method: string, { operation }: OperationRun) => {
+    received.push(operation);
+    return { rc: 0 };
+  };
+  const prototype = RestartingWorker.prototype as unknown as { spawn(): object };
+  context.mock.method(prototype, "spawn", () => ({ call, wasHeardSince: () => false, ping: () => recovery.promise }));
+  const executor: ExecutorProxy = Reflect.construct(ExecutorProxy, [{}, {}, () => undefined, logLines().logger]);
+  const results = ["start", "stop"].map((operation, id) => executor.runOperation(id, operationOf("web", operation)));
+  for (const correlationId of [0, 1])
+    executor.effects["withdraw-operation"]({ kind: "withdraw-operation", correlationId });
+  recovery.resolve();
+  await Promise.all(results);
+  assert.deepEqual(received, ["stop"]);
 });

@@ -126,7 +126,7 @@ test("an extension in the worker reaches the core, and extends the stop timeout 
   context.after(() => executor.close());
   await executor.open();
 
-  await executor.runOperation({ ...START, timeoutMs: 60_000 });
+  await executor.runOperation(1, { ...START, timeoutMs: 60_000 });
   assert.deepEqual(inputs, [{ kind: "operation-extended", resource: "web" }]);
   assert.equal(takeNotification(), "EXTEND_TIMEOUT_USEC=600000000\n");
 });

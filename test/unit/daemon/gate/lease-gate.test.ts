@@ -1,8 +1,10 @@
 /** The order of the lease gate's transactions and renewals. test/lab/kernel has the tests with the real kernel. */
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setImmediate as settle } from "node:timers/promises";
 import type { OperationSpec } from "../../../../src/core/cib/operations/operation-spec.js";
+import type { OperationResult } from "../../../../src/core/protocol/host-io.js";
 import { type GateElement, widen } from "../../../../src/daemon/gate/coverage.js";
 import type { Order } from "../../../../src/daemon/gate/frames.js";
 import { GateSession, type RenewalResult } from "../../../../src/daemon/gate/gate-session.js";
@@ -72,4 +74,18 @@ test("a start waits until the rules cover its address, and the other addresses a
   assert.deepEqual([await renew(), run.mock.callCount()], [1, 0]);
   await commit();
   assert.deepEqual([run.mock.callCount(), kernel.orders.at(-1)?.element.address.length], [1, 16]);
+});
+
+test("a stop that ends after a later start has begun leaves the address behind the gate", async (context) => {
+  const { gate, commit, renew } = await openGate(context);
+  const agent = { class: "ocf", provider: "quorate", type: "vip" } as const;
+  const params = { ip: "198.18.0.100", CRM_meta_requires: "lease" };
+  const start: OperationSpec = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 1, params };
+  const late = Promise.withResolvers<OperationResult>();
+  const stopped = gate.around({ ...start, operation: "stop" }, () => late.promise);
+  void gate.around(start, () => late.promise);
+  await commit();
+  late.resolve({ kind: "exited", rc: 0, exitReason: "", execMs: 0, queueMs: 0 });
+  await stopped;
+  assert.equal(await renew(), 1);
 });

@@ -115,7 +115,7 @@ export class AlertedCluster {
   }
 
   private receive(node: string, { alert, recipient, topic, receipt, environment }: AlertRun): void {
-    if (!receipt) return;
+    if (!receipt || this.scenario.world.machine(node).daemon?.components.executor.isHanging) return;
     const error = this.unreachableFrom.has(node) ? "connection refused" : undefined;
     const result = { alert, recipient, topic, receipt, ...(error && { error }) };
     append(this.inputs, node, { kind: "alert-finished", result });

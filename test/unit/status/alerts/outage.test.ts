@@ -10,3 +10,10 @@ test("an outage is one message with its cure, which another node delivers if the
   assert.match(cluster.lastText, /repair what lb-check tests/);
   assert.doesNotMatch(cluster.health("c"), /failing alert/);
 });
+
+test("another node reports that the executor of the DC hangs", () => {
+  const cluster = new AlertedCluster("a b c", SERVICE.slice(0, 2));
+  const sent = cluster.run("crash c", "hang a executor", "run for=30s");
+  assert.match(sent.join("\n"), /^b: \[web\] WARNING: /);
+  assert.match(cluster.lastText, /the executor on a does not respond/);
+});
