@@ -108,10 +108,11 @@ function setAnswerTime(context: StepContext, calls: readonly NumberedCall[], ans
 
 function mayAnswer(state: NodeState, spec: OperationSpec): boolean {
   const { resource, operation } = spec;
-  if (!state.leases.holder.leased.includes(resource)) return operation === "stop" && mayBeLeftRunning(spec);
-  // Only a lease of this daemon, or the agent's last word, tells where the address stands.
+  const isLeased = state.leases.holder.leased.includes(resource);
   const isAbsent = definitionOf(state, resource)?.kind === "not-started";
-  if (isProbe(spec)) return isAbsent;
+  if (isProbe(spec)) return isAbsent && (isLeased || mayBeLeftRunning(spec));
+  if (!isLeased) return operation === "stop" && mayBeLeftRunning(spec);
+  // An address that a probe has found, and that has got no lease since, may be permanent.
   const isKnown = isAbsent || getOwn(state.leases.holder.addresses, resource) !== undefined;
   return isKnown && ["stop", "migrate_to", "migrate_from"].includes(operation);
 }

@@ -60,17 +60,19 @@ export function orderProbesAfterPredecessors(transition: TransitionBuilder): voi
 /**
  * Orders steps after the probes of other resources. Quorate rule: a step waits for the probes of all related instances,
  * whose results could make it unnecessary or wrong. Recovery does not wait, because a slow probe would prolong the
- * outage.
+ * outage. Nothing waits for such a probe on a node whose executor hangs.
  */
 export function orderRelatedProbes(transition: TransitionBuilder): void {
   const { model, plan, steps } = transition;
   if (plan.probes.length === 0) return;
   const isRecovery = (step: LifeCycleStep) =>
     step.implied || (step.cause.kind === "failure" && !mayHaveArrived(model, step));
+  const isHung = (node: number) => at(model.settings.nodes, node).conditions.isExecutorHung;
   for (const instances of relatedInstances(model)) {
     if (instances.some((instance) => at(steps, instance).some(isRecovery))) continue;
     const waiting = transition.executedSteps(instances).filter((step) => !mayHaveArrived(model, step));
-    transition.prefer(transition.probesOf(instances), waiting);
+    const probes = transition.probesOf(instances).filter(({ node }) => !isHung(node));
+    transition.prefer(probes, waiting);
   }
 }
 
