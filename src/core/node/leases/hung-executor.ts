@@ -17,6 +17,7 @@ import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { getOwn, withoutKey } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
+import { newestRevision } from "../context/queries.js";
 import { handleRepairResult } from "../executor/address-repair.js";
 import { definitionOf } from "../executor/definitions.js";
 import { handleOperationFinished, reportResultOf } from "../executor/operations.js";
@@ -111,19 +112,25 @@ function mayAnswer(state: NodeState, spec: OperationSpec): boolean {
   const isLeased = state.leases.holder.leased.includes(resource);
   const isAbsent = definitionOf(state, resource)?.kind === "not-started";
   if (isProbe(spec)) return isAbsent && (isLeased || mayBeLeftRunning(spec));
-  if (!isLeased) return operation === "stop" && mayBeLeftRunning(spec);
+  if (!isLeased) return operation === "stop" && mayBeLeftRunning(spec) && mayFreeAddress(state);
   // An address that a probe has found, and that has got no lease since, may be permanent.
   const isKnown = isAbsent || getOwn(state.leases.holder.addresses, resource) !== undefined;
   return isKnown && ["stop", "migrate_to", "migrate_from"].includes(operation);
 }
 
 /**
- * Returns whether the resource would be recovered at once if the node were lost. An address never waits for the stop of
- * a clone, so that one is left to the executor.
+ * Returns whether the resource is one of our own that may run twice, such as a proxy or a route. An address never waits
+ * for the stop of a clone, so that one is left to the executor.
  */
 function mayBeLeftRunning({ agent, params }: OperationSpec): boolean {
-  const requires = params.CRM_meta_requires ?? traitsOf(agent).requires;
-  return (requires === "quorum" || requires === "nothing") && params.CRM_meta_clone_max === undefined;
+  const { CRM_meta_requires: requires = "quorum", CRM_meta_clone_max: cloneMax } = params;
+  return traitsOf(agent).requires === "quorum" && ["quorum", "nothing"].includes(requires) && cloneMax === undefined;
+}
+
+/** Returns whether an address may wait for the stop, and no other site relies on it. */
+function mayFreeAddress(state: NodeState): boolean {
+  const hasTickets = newestRevision(state).configuration.constraints.some(({ kind }) => kind === "ticket");
+  return !hasTickets && Object.keys(state.leases.holder.addresses).length > 0;
 }
 
 function answerFor(spec: OperationSpec): OperationResult {
