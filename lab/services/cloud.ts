@@ -22,8 +22,17 @@ const FLOATING_NETWORK = "2001:2:0:9::/64";
 export const FLOATING_IPS = [FLOATING_IP, SECOND_FLOATING_IP, FLOATING_NETWORK];
 const GATEWAY = "198.18.0.1";
 const GATEWAY_IPV6 = "fe80::1";
-const METADATA_SERVER = "169.254.169.254";
+const METADATA_SERVER = "198.18.8.1";
 export const API_ENDPOINT = `http://${GATEWAY}/v1`;
+/** The options of `crm setup` without the token. They keep the driver from using Hetzner's real addresses. */
+export const DRIVER_OPTIONS = [
+  "--provider",
+  "hetzner",
+  "--endpoint",
+  API_ENDPOINT,
+  "--metadata-url",
+  `http://${METADATA_SERVER}`,
+];
 const FIRST_SERVER_ID = 4701;
 const BRIDGE = switchName(0);
 const IF_UP_HOOK = "/etc/network/if-up.d/cloud";
@@ -72,7 +81,7 @@ export class Cloud {
 
   /** Returns the options of `crm setup` for this provider. */
   get setUpOptions(): string[] {
-    return ["--provider", "hetzner", "--token-file", this.tokenFile, "--endpoint", API_ENDPOINT];
+    return [...DRIVER_OPTIONS, "--token-file", this.tokenFile];
   }
 
   /** Makes the machines servers of the cloud, now and at every boot. They must have only one link, in subnet 0. */

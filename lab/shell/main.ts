@@ -28,7 +28,7 @@ import { Lab } from "../lab.js";
 import { insideLab, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
 import type { Machine } from "../namespaces/machine.js";
 import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
-import { API_ENDPOINT, Cloud, FLOATING_IPS } from "../services/cloud.js";
+import { Cloud, DRIVER_OPTIONS, FLOATING_IPS } from "../services/cloud.js";
 import { READ_ONLY_TOKEN } from "../services/hetzner-api.js";
 import { SystemdCluster } from "../systemd/cluster.js";
 import { prepareSystemdLab, whySystemdLabUnavailable } from "../systemd/host.js";
@@ -174,7 +174,7 @@ function welcomeText(machines: readonly Machine[], directory: string): string {
     ...(useCloud
       ? [
           `Floating IPs:                ${FLOATING_IPS.join(" ")}`,
-          `Options for crm setup:       --provider hetzner --token-file $LAB/token --endpoint ${API_ENDPOINT}`,
+          `Options for crm setup:       ${DRIVER_OPTIONS.join(" ")} --token-file $LAB/token`,
           "Control the provider:        cloud help",
         ]
       : []),

@@ -5,7 +5,8 @@
 # SECOND are destinations for ssh, as root. Both servers need the package, but no cluster. This machine must be able to
 # ping ADDRESS. The script adds the address to `lo` on one server at a time, and removes it at the end.
 #
-# QUORATE_ENDPOINT is passed to the driver. SSH replaces the command `ssh`, and DRIVER_USER the account `quorate-driver`.
+# QUORATE_ENDPOINT and QUORATE_METADATA_URL are passed to the driver. SSH replaces the command `ssh`, and DRIVER_USER the
+# account `quorate-driver`.
 # Exit code: 0 if all checks pass, 1 otherwise, 64 for a usage error.
 set -uo pipefail
 
@@ -26,7 +27,8 @@ call() {
   [ "$2" != assign ] || seconds=30
   remote "$1" timeout $seconds runuser -u "${DRIVER_USER:-quorate-driver}" -- env -i LC_ALL=C HOME=/nonexistent \
     PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin QUORATE_NODE="$(remote "$1" hostname </dev/null)" \
-    QUORATE_ENDPOINT="${QUORATE_ENDPOINT:-}" "$driver" "$2" "${3:-$address}" <<<"${4:-$token}"
+    QUORATE_ENDPOINT="${QUORATE_ENDPOINT:-}" QUORATE_METADATA_URL="${QUORATE_METADATA_URL:-}" \
+    "$driver" "$2" "${3:-$address}" <<<"${4:-$token}"
 }
 
 # check DESCRIPTION COMMAND...

@@ -4,11 +4,13 @@
  */
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { get, type IncomingMessage } from "node:http";
+import { get as httpGet, type IncomingMessage } from "node:http";
+import { get as httpsGet } from "node:https";
 import { BlockList, isIPv6 } from "node:net";
 import { text } from "node:stream/consumers";
 
-const INSTANCE_ID_URL = "http://169.254.169.254/hetzner/v1/metadata/instance-id";
+const DEFAULT_METADATA_URL = "http://169.254.169.254";
+const INSTANCE_ID_PATH = "/hetzner/v1/metadata/instance-id";
 const METADATA_TIMEOUT_MS = 3000;
 const TOKEN_ADVICE = "create a token with the permission Read & Write in the project of the servers";
 
@@ -83,14 +85,18 @@ function hcloud(token: string, ...args: readonly string[]): string {
 
 /** Returns the id of this server, which the metadata server tells. */
 async function readOwnId(): Promise<string> {
+  const configured = process.env.QUORATE_METADATA_URL;
+  const url = (configured || DEFAULT_METADATA_URL).replace(/\/+$/, "") + INSTANCE_ID_PATH;
   try {
-    const request = get(INSTANCE_ID_URL, { signal: AbortSignal.timeout(METADATA_TIMEOUT_MS), agent: false });
+    const get = url.startsWith("https:") ? httpsGet : httpGet;
+    const request = get(url, { signal: AbortSignal.timeout(METADATA_TIMEOUT_MS), agent: false });
     const [response] = (await once(request, "response")) as [IncomingMessage];
     const id = (await text(response)).trim();
     if (response.statusCode === 200 && /^\d+$/.test(id)) return id;
     throw new Error(`HTTP status ${response.statusCode} without an id`);
   } catch (error) {
     const { message } = error as Error;
-    throw new Error(`cannot read ${INSTANCE_ID_URL} (${message}): check that this node is a Hetzner Cloud server`);
+    const advice = configured ? "check the parameter metadata_url" : "check that this node is a Hetzner Cloud server";
+    throw new Error(`cannot read ${url} (${message}): ${advice}`);
   }
 }

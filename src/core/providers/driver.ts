@@ -21,6 +21,8 @@ export interface Driver {
   readonly addresses: readonly Name[];
   /** Empty for the driver's default. */
   readonly endpoint: string;
+  /** The URL of the metadata server. Absent for the driver's default. */
+  readonly metadataUrl?: string;
   /** A secret. Empty if there is none. */
   readonly token: string;
 }
@@ -62,8 +64,8 @@ export interface DriverFailure {
 
 /** Returns the driver that the parameters of an `ocf:quorate:provider-vip` name. */
 export function driverOf(params: Values): Driver {
-  const { provider = "", endpoint = "", token = "" } = params;
-  return { provider, addresses: addressesIn(params), endpoint, token };
+  const { provider = "", endpoint = "", token = "", metadata_url: metadataUrl } = params;
+  return { provider, addresses: addressesIn(params), endpoint, token, ...(metadataUrl && { metadataUrl }) };
 }
 
 /** If any address has one of these results, the whole call has it. Earlier kinds take precedence. */

@@ -113,6 +113,7 @@ function execute(call: DriverCall, address: string, node: NodeName, user: User |
       ...(user ? {} : ownAccountVariables()),
       QUORATE_NODE: node,
       QUORATE_ENDPOINT: endpoint,
+      QUORATE_METADATA_URL: call.metadataUrl ?? "",
       ...(call.isRepeat && { QUORATE_REPEAT: "1" }),
     },
   };

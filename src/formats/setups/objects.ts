@@ -133,9 +133,15 @@ function buildVip(
   return { ...base, meta, params: withValues(base.params, { ...ip, ...delivery }) };
 }
 
-function providerParameters({ driver, endpoint, hasToken, tokenFile }: ProviderSettings, { params }: Primitive) {
+function providerParameters(provider: ProviderSettings, { params }: Primitive) {
+  const { driver, endpoint, metadataUrl, hasToken, tokenFile } = provider;
   const kept = tokenFile === undefined ? effectiveValues(params).token : undefined;
-  return { provider: driver, endpoint, token: hasToken ? kept || SECRET_PLACEHOLDER : undefined };
+  return {
+    provider: driver,
+    endpoint,
+    metadata_url: metadataUrl,
+    token: hasToken ? kept || SECRET_PLACEHOLDER : undefined,
+  };
 }
 
 /**

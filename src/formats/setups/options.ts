@@ -16,7 +16,17 @@ import type { NodeName } from "../../core/model/names.js";
 import { splitWords } from "./check-values.js";
 import { type CommandOption, splitCommandOption } from "./command-option.js";
 
-const COMMON_OPTIONS = ["name", "vip", "port", "nic", "prefer", "provider", "endpoint", "token-file"] as const;
+const COMMON_OPTIONS = [
+  "name",
+  "vip",
+  "port",
+  "nic",
+  "prefer",
+  "provider",
+  "endpoint",
+  "metadata-url",
+  "token-file",
+] as const;
 
 /** The options of each kind of set-up. */
 export const SETUP_OPTIONS = {
@@ -50,6 +60,7 @@ export interface ProviderSettings {
   /** The name of a driver that ships with Quorate, or an absolute path. */
   readonly driver: string;
   readonly endpoint: string | undefined;
+  readonly metadataUrl: string | undefined;
   readonly hasToken: boolean;
   /** The file with a new token. Without one, the set-up keeps the token that it has. */
   readonly tokenFile: string | undefined;
@@ -161,22 +172,30 @@ function changeFamilies(named: SetupValues, current: readonly AddressFamily[]): 
 }
 
 function changeProvider(named: SetupValues, current: CurrentSetup): ProviderSettings | undefined {
-  const { provider: [driver] = [], endpoint: [endpoint] = [] } = { ...current.values, ...named };
+  const values = { ...current.values, ...named };
+  const driver = values.provider?.[0];
   if (driver === undefined) {
-    const option = (["endpoint", "token-file"] as const).find((each) => named[each]?.length);
+    const option = (["endpoint", "metadata-url", "token-file"] as const).find((each) => named[each]?.length);
     if (option) throw new SetupOptionError(option, "needs the option provider: add that, or remove this one");
     return undefined;
   }
   const invalidDriver = providerProblem(driver);
   if (invalidDriver) throw new SetupOptionError("provider", `'${driver}' ${invalidDriver}`);
-  const invalidEndpoint = endpoint === undefined ? undefined : endpointProblem(endpoint);
-  if (invalidEndpoint) throw new SetupOptionError("endpoint", invalidEndpoint);
+  const endpoint = checkedUrl(values, "endpoint");
+  const metadataUrl = checkedUrl(values, "metadata-url");
   const files = named["token-file"];
   const needsToken = SHIPPED_DRIVERS.includes(driver);
   if (needsToken && files?.length === 0)
     throw new SetupOptionError("token-file", `cannot be removed, because ${driver} needs a token`);
   const hasToken = needsToken || (files ? files.length > 0 : current.hasToken);
-  return { driver, endpoint, hasToken, tokenFile: files?.[0] };
+  return { driver, endpoint, metadataUrl, hasToken, tokenFile: files?.[0] };
+}
+
+function checkedUrl(values: SetupValues, option: SetupOption): string | undefined {
+  const url = values[option]?.[0];
+  const problem = url === undefined ? undefined : endpointProblem(url);
+  if (problem) throw new SetupOptionError(option, problem);
+  return url;
 }
 
 /** Returns the family as a provider's agent holds it: on the loopback interface, and without a network. */

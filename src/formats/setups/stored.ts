@@ -28,7 +28,7 @@ export function readSetup({ kind, name, vips, checks, server, preference }: Stor
   const nodeChecks = checks.map(({ params }) => effectiveValues(params));
   const meta = effectiveValues(server?.meta);
   const unitCheck = kind === "service" && meta.check ? checkParameters(meta) : undefined;
-  const { provider, endpoint, token } = effectiveValues(vips[0]?.params);
+  const { provider, endpoint, metadata_url: metadataUrl, token } = effectiveValues(vips[0]?.params);
   const all = {
     name,
     vip: families.flatMap(({ addresses, prefix }) => addresses.map((each) => (prefix ? `${each}/${prefix}` : each))),
@@ -37,6 +37,7 @@ export function readSetup({ kind, name, vips, checks, server, preference }: Stor
     prefer: preference?.node,
     provider,
     endpoint: endpoint || undefined,
+    "metadata-url": metadataUrl || undefined,
     proxy: server?.agent.type,
     config: effectiveValues(server?.params).conf,
     expect: meta[BACKEND_EXPECT]?.match(/[^\s,]+/g),

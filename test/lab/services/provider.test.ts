@@ -9,7 +9,7 @@ import { Cluster } from "../../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import { holdsAddress } from "../../../lab/measure/address-watch.js";
 import type { Prober } from "../../../lab/measure/prober.js";
-import { API_ENDPOINT, Cloud, FLOATING_IP, SECOND_FLOATING_IP } from "../../../lab/services/cloud.js";
+import { Cloud, DRIVER_OPTIONS, FLOATING_IP, SECOND_FLOATING_IP } from "../../../lab/services/cloud.js";
 import { READ_ONLY_TOKEN, TOKEN } from "../../../lab/services/hetzner-api.js";
 import { HAPROXY_CONFIG } from "../../../lab/services/proxied-site.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
@@ -56,7 +56,7 @@ await inLab(import.meta.url, () => {
     test("the set-up refuses a token that can only read", async () => {
       const file = join(lab().settings.directory, "read-only-token");
       writeFileSync(file, READ_ONLY_TOKEN, { mode: 0o600 });
-      const options = ["--provider", "hetzner", "--token-file", file, "--endpoint", API_ENDPOINT];
+      const options = [...DRIVER_OPTIONS, "--token-file", file];
       await assert.rejects(cluster.crm(...setUp, ...options), /Read & Write/);
     });
 

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import type { Prober } from "../../../lab/measure/prober.js";
-import { API_ENDPOINT, Cloud, FLOATING_IP, SECOND_FLOATING_IP } from "../../../lab/services/cloud.js";
+import { Cloud, DRIVER_OPTIONS, FLOATING_IP, SECOND_FLOATING_IP } from "../../../lab/services/cloud.js";
 import { TOKEN } from "../../../lab/services/hetzner-api.js";
 import { HAPROXY_CONFIG } from "../../../lab/services/proxied-site.js";
 import { SystemdCluster } from "../../../lab/systemd/cluster.js";
@@ -13,7 +13,7 @@ import { eventually } from "../support/eventually.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
 
-const PROVIDER = `--provider hetzner --token-file /root/token --endpoint ${API_ENDPOINT}`;
+const PROVIDER = `${DRIVER_OPTIONS.join(" ")} --token-file /root/token`;
 /** Found before /usr/bin/hcloud. */
 const RECORDING_HCLOUD = '#!/bin/sh\nid -un >>/tmp/hcloud-users\nexec /usr/bin/hcloud "$@"\n';
 

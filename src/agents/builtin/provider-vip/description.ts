@@ -32,6 +32,12 @@ these addresses as their destination, without translation. There can be eight, a
       "The URL of the provider's API, if it is not the driver's default. Only root may set it.",
     ),
     parameter(
+      ["metadata_url", "string", "", "reloadable"],
+      "Metadata server",
+      `The URL of the server that tells a node its id at the provider, if it is not the driver's default. The driver appends
+its own path. Only root may set it.`,
+    ),
+    parameter(
       ["switch_time", "time", "10", "reloadable"],
       "Switching time",
       `Seconds that the provider may need after it has accepted a call. It applies if the driver lacks the operation owner:

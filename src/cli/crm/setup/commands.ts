@@ -26,6 +26,10 @@ function setupCommand(kind: SetupKind, summary: string, defaultName: string, opt
         summary: "The file with the provider's API token, or - to type it (default: the stored token, or a prompt).",
       },
       { flags: "--endpoint <url>", summary: "The URL of the provider's API (default: the driver's own)." },
+      {
+        flags: "--metadata-url <url>",
+        summary: "The URL of the provider's metadata server (default: the driver's own).",
+      },
       { flags: "--name <name>", summary: `The name of the set-up (default: ${defaultName}).` },
       { flags: "--unset <option...>", summary: "Remove an option from the set-up, such as prefer." },
       { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },

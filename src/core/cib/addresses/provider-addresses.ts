@@ -25,7 +25,7 @@ export function providerProblem(value: string): string | undefined {
   return `must be ${SHIPPED_DRIVERS.join(", ")} or the absolute path of a driver, without spaces`;
 }
 
-/** Returns the rest of a sentence about the parameter `endpoint`, or undefined if the value is valid. */
+/** Returns the rest of a sentence about the parameter `endpoint` or `metadata_url`, or undefined if it is valid. */
 export function endpointProblem(value: string): string | undefined {
   if (/^https?:\/\/[^\s/@]+(\/\S*)?$/.test(value) && URL.canParse(value)) return undefined;
   return "must be an https:// or http:// URL without a user or a password";

@@ -57,6 +57,7 @@ export const FEATURES: readonly Feature[] = [
     path: ["request", "*", "task"],
     except: /^(?!(inspect|clear)-keepalived$)/,
   },
+  { level: SICK_NODES_LEVEL, name: "the parameter metadata_url", path: ["configuration", "**", "metadata_url"] },
   { level: SICK_NODES_LEVEL, name: "the reports of sick nodes" },
 ];
 

@@ -11,7 +11,7 @@ import { addressesIn } from "../setups/setups.js";
 import type { Issues } from "./issue.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 
-const DRIVER_PARAMETERS = ["ip", "provider", "endpoint", "token"];
+const DRIVER_PARAMETERS = ["ip", "provider", "endpoint", "metadata_url", "token"];
 /** The driver runs for all addresses at once. */
 const MAX_ADDRESSES = 8;
 
@@ -53,5 +53,6 @@ function checkOwnParameters(issues: Issues, path: Path, { id, params }: Primitiv
         `has more than ${MAX_ADDRESSES} addresses, which would exceed the provider's limit on calls: use fewer`,
       );
     if (values.endpoint) report("endpoint", endpointProblem(values.endpoint));
+    if (values.metadata_url) report("metadata_url", endpointProblem(values.metadata_url));
   }
 }

@@ -74,12 +74,14 @@ for (const [operation, script, expected] of REPLIES) {
 
 test("a driver has no privileges, and gets the token only on standard input", async (context) => {
   const script = 'cat >"$out/input"; env >"$out/env"; echo "$*" >"$out/args"; id -u >"$out/uid"; echo self';
-  const { call, read } = installDriver(context, script, { endpoint: "http://127.0.0.1/v1" });
+  const urls = { endpoint: "http://127.0.0.1/v1", metadataUrl: "http://127.0.0.2" };
+  const { call, read } = installDriver(context, script, urls);
   assert.deepEqual(await runDriver(call, "alpha"), { kind: "self" });
   assert.deepEqual([read("input"), read("args")], [TOKEN, "owner 198.18.9.1"]);
   assert.match(read("uid"), /^[1-9]/);
   assert.match(read("env"), /^QUORATE_NODE=alpha$/m);
   assert.match(read("env"), /^QUORATE_ENDPOINT=http:..127.0.0.1.v1$/m);
+  assert.match(read("env"), /^QUORATE_METADATA_URL=http:..127.0.0.2$/m);
   assert.ok(!read("env").includes(TOKEN));
 });
 

@@ -38,6 +38,16 @@ test("each family gets the driver, the endpoint and a secret, and a host's prefi
   ]);
 });
 
+test("the URL of the metadata server is checked, and stays until it is unset", () => {
+  const plain = { vip: [IP], provider: ["/opt/driver"] };
+  const url = { "metadata-url": ["http://198.18.8.1"] };
+  const expected = { ip: IP, provider: "/opt/driver", metadata_url: "http://198.18.8.1" };
+  assert.deepEqual(addresses(run(plain, url, { prefer: ["a"] }))[0]?.[1], expected);
+  assert.deepEqual(run(plain, url, { "metadata-url": [] }), run(plain));
+  assert.throws(() => run(plain, { "metadata-url": ["198.18.8.1"] }), /must be an https/);
+  assert.throws(() => run({ vip: [IP] }, url), /needs the option provider/);
+});
+
 test("the token of a user's own driver is optional, and stays until it is unset", () => {
   const own = { vip: [IP], provider: ["/opt/driver"] };
   const withToken = { "token-file": ["/root/token"] };
