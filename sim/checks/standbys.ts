@@ -50,7 +50,7 @@ class Trial<State> {
   private hasLeft = false;
   /** The administrator has moved the address to its holder without a pin, and no client has been served since. */
   private isRequested = false;
-  /** The nodes on which clients have lost a port. The cluster may hold that against them until a cleanup. */
+  /** The nodes on which clients have lost a port for a cause that no test shows. That may count until a cleanup. */
   private readonly suspects = new Set<NodeName>();
   /** The filtered ports that each node has failed to serve. Those in `proven` have since worked on another holder. */
   private readonly failed = new Map<NodeName, readonly number[]>();
@@ -113,6 +113,7 @@ class Trial<State> {
       [1, () => this.nodes.map((node) => this.damage(node, visible()))],
       [damaged.length > 0 ? 3 : 0, () => this.repair(random.pick(damaged))],
       [3, () => this.beginOutage("filtered")],
+      [2, () => this.interruptHolder(visible())],
     ] as [number, () => unknown][])();
   }
 
@@ -123,6 +124,16 @@ class Trial<State> {
       if (standbys === "sound") this.repair(node);
       else this.setDamage(node, standbys);
     }
+  }
+
+  /** Damages the holder for about as long as the address needs to leave it, as a restart of its server does. */
+  private interruptHolder(kind: Damage): void {
+    const { holder } = this;
+    const durationMs = Math.round(this.random.between(4000, 20_000));
+    this.setDamage(holder, kind);
+    this.log(`run for=${durationMs}ms`);
+    this.watch(durationMs);
+    this.repair(holder);
   }
 
   /** Damages one port of the node, or all. A blocked node may still accept some clients. */
@@ -294,7 +305,7 @@ class Trial<State> {
   }
 
   private requireDeparture(): void {
-    const targets = this.standbys.filter((node) => this.isSound(node) && !this.suspects.has(node));
+    const targets = this.standbys.filter((node) => this.isSound(node));
     if (targets.length > 0 && this.whyAddressMustStay() === undefined)
       this.violate("S12: the address stays on a holder that no client reaches", { targets });
   }
@@ -358,7 +369,8 @@ class Trial<State> {
 
   private noteService(): void {
     const served = this.truth.servedBy(this.holder);
-    if (served.length < this.truth.known.length) this.suspects.add(this.holder);
+    const explained = this.truth.visiblyDamagedOn(this.holder);
+    if (served.length + explained.length < this.truth.known.length) this.suspects.add(this.holder);
     if (served.length === 0) return;
     this.hasLeft = false;
     this.isRequested = false;

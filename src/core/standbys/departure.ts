@@ -19,7 +19,7 @@ import type { StandbyPlan } from "./plan.js";
 export interface Departure {
   /** Why the ports of the holder fail. */
   readonly findings: readonly (Finding & { readonly kind: "network" | "listeners" | "firewall" })[];
-  /** At least one. */
+  /** At least one. A node that is blamed for an earlier outage can be among them, and the scheduler takes it last. */
   readonly targets: readonly NodeName[];
 }
 
@@ -39,8 +39,6 @@ export function findDeparture(
   if (!probe.ports.every((port) => includesEndpoint(ports, port) && includesEndpoint(idle, port))) return undefined;
   const findings = ports.flatMap((port) => explainOutage(seen, plan, holder, port) ?? []);
   if (findings.length < ports.length) return undefined;
-  const isBlamed = (node: NodeName) =>
-    records.some((each) => each.node === node && each.outage?.isBlamed && each.outage.isWhole);
   // A holder that is cut off cannot try the firewall of its only peer. Any node that reaches the network is better.
   const mayAdmit = (node: NodeName, port: Endpoint) => {
     const verdict = firewallOf(seen, node, port);
@@ -48,9 +46,7 @@ export function findDeparture(
   };
   const wouldServe = (node: NodeName, port: Endpoint) =>
     includesEndpoint(offerOf(seen, node, plan)?.listeners ?? [], port) && mayAdmit(node, port);
-  const targets = plan.nodes.filter(
-    (node) => node !== holder && !isBlamed(node) && ports.every((port) => wouldServe(node, port)),
-  );
+  const targets = plan.nodes.filter((node) => node !== holder && ports.every((port) => wouldServe(node, port)));
   if (targets.length === 0) return undefined;
   const isHolderCutOff = targets.some((node) => isCutOff(seen, plan, holder, node));
   return { findings: isHolderCutOff ? [{ ...CUT_OFF, kind: "network" }] : findings, targets };

@@ -1,13 +1,14 @@
 /** Learns from the address probe which nodes have served clients, and which have held an address without doing so. */
 
-import { ADDRESS_FAMILIES, type HolderRecord } from "../cib/health/comparisons.js";
-import { isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
+import { ADDRESS_FAMILIES, type HolderRecord, type OutagePort } from "../cib/health/comparisons.js";
+import { isSamePort, isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
 import { isFailing, providerReport } from "../cib/health/provider-reports.js";
 import { at } from "../model/collections.js";
 import type { Name, NodeName } from "../model/names.js";
 import type { Endpoint } from "../survey/survey.js";
 import { includesEndpoint } from "./firewalls.js";
 import { type Observations, probeOn } from "./observations.js";
+import { explainPort, hasCauseEnded } from "./outage-causes.js";
 import type { StandbyPlan } from "./plan.js";
 import { defaultRoutesOf } from "./routes.js";
 
@@ -42,10 +43,11 @@ export function updateRecords(
   const others = current
     .filter(({ node }) => node !== holder)
     .map((record) => withoutSharedOutage(record, recovered))
+    .map((record) => withoutPorts(record, (port) => hasCauseEnded(seen, plan, record.node, port)))
     .map((record) => afterHandover(isMoving ? record : withoutRequest(record), reachable, seen.now));
   if (holder === undefined) return others;
   const routed = withRoutes(own, seen, plan, holder);
-  const updated = probe ? whileHolding(routed ?? newRecord(plan, holder), probe, seen.now) : routed;
+  const updated = probe ? whileHolding(routed ?? newRecord(plan, holder), seen, plan, probe) : routed;
   if (!updated) return others;
   const isExcused = !updated.outage?.isBlamed && mayBeUndelivered(seen, plan, holder);
   return [...others, isExcused ? withoutOutage(updated) : updated];
@@ -79,7 +81,7 @@ export function newRecord(plan: StandbyPlan, node: NodeName): HolderRecord {
   return { service: plan.service, address: firstAddress(plan), node };
 }
 
-export function withoutOutage({ outage: _, ...record }: HolderRecord): HolderRecord {
+function withoutOutage({ outage: _, ...record }: HolderRecord): HolderRecord {
   return record;
 }
 
@@ -97,9 +99,20 @@ function withoutRequest({ isRequested: _, ...record }: HolderRecord): HolderReco
  * may have lain outside both nodes.
  */
 function withoutSharedOutage(record: HolderRecord, recovered: readonly Endpoint[]): HolderRecord {
+  return record.outage?.isBlamed ? record : withoutPorts(record, (port) => includesEndpoint(recovered, port));
+}
+
+/** Returns the port with what the outage says about its cause. */
+function withCause(outage: HolderRecord["outage"], port: Endpoint): OutagePort {
+  if (!outage || !includesEndpoint(outage.ports, port)) return port;
+  return outage.causes?.find((each) => isSamePort(each, port)) ?? port;
+}
+
+/** Returns the record without the ports of its outage that no longer count against the node. */
+export function withoutPorts(record: HolderRecord, isCleared: (port: OutagePort) => boolean): HolderRecord {
   const { outage } = record;
-  if (!outage || outage.isBlamed) return record;
-  const ports = outage.ports.filter((port) => !includesEndpoint(recovered, port));
+  if (!outage) return record;
+  const ports = outage.ports.filter((port) => !isCleared(withCause(outage, port)));
   if (ports.length === outage.ports.length) return record;
   return ports.length > 0 ? { ...record, outage: { ...outage, ports, isWhole: false } } : withoutOutage(record);
 }
@@ -117,16 +130,18 @@ function afterHandover(record: HolderRecord, reachable: readonly Endpoint[], now
   };
 }
 
-function whileHolding(record: HolderRecord, probe: ProbeResult, now: number): HolderRecord {
+function whileHolding(record: HolderRecord, seen: Observations, plan: StandbyPlan, probe: ProbeResult): HolderRecord {
+  const { now } = seen;
   const { isServing: wasServing = false, wasLeft, isRequested, outage: earlier, ...rest } = record;
   const reachable = reachablePorts(probe);
   const unreachable = unreachablePorts(probe);
+  const causes = unreachable.map((port) => explainPort(seen, plan, record.node, probe, withCause(earlier, port)));
   const isServing = reachable.length > 0;
   const remaining = earlier?.ports.filter((port) => !includesEndpoint(reachable, port)) ?? [];
   const since = Math.min(now, ...probe.failures.map((failure) => failure.since));
   const outage =
     unreachable.length > 0
-      ? { ports: unreachable, since, isWhole: isUnreachable(probe), isBlamed: earlier?.isBlamed ?? false }
+      ? { ports: unreachable, causes, since, isWhole: isUnreachable(probe), isBlamed: earlier?.isBlamed ?? false }
       : earlier && remaining.length > 0 && { ...earlier, ports: remaining, isWhole: earlier.isWhole && !isServing };
   return {
     ...rest,

@@ -21,7 +21,7 @@ import type { Endpoint } from "../survey/survey.js";
 import { COMPARATORS, type Finding, namePort, type Outcome } from "./aspects.js";
 import { type Departure, findDeparture } from "./departure.js";
 import { includesEndpoint, probersOf, resultOf, tcpPortsOf } from "./firewalls.js";
-import { updateRecords, withoutOutage } from "./holder-records.js";
+import { updateRecords, withoutPorts } from "./holder-records.js";
 import { earlierComparison, findHolder, type Observations, offerOf, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 import { defaultRoutesOf, missingRoute } from "./routes.js";
@@ -57,7 +57,7 @@ export function judgeService(seen: Observations, plan: StandbyPlan, before: read
     const isExplained = record.outage?.isBlamed
       ? differences?.every(({ kind }) => kind !== "experience")
       : differences?.some(({ kind, isConfirmed }) => kind === "network" && isConfirmed);
-    return isExplained ? withoutOutage(record) : record;
+    return isExplained ? withoutPorts(record, ({ cause }) => cause !== "hidden") : record;
   });
   return { comparisons, records: concluded };
 }

@@ -1,7 +1,12 @@
 /** Codecs for journal entries, on the wire and on disk (proto/journal.proto). */
 
 import * as enums from "#enums";
-import { ADDRESS_FAMILIES, type HolderRecord } from "../../core/cib/health/comparisons.js";
+import {
+  ADDRESS_FAMILIES,
+  type HolderRecord,
+  OUTAGE_CAUSES,
+  type OutagePort,
+} from "../../core/cib/health/comparisons.js";
 import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
 import {
   type CommandSummary,
@@ -193,6 +198,16 @@ const event = union<JournalEvent>({
         outage: optional(
           record<NonNullable<HolderRecord["outage"]>>({
             ports: endpoints,
+            causes: optionalItems(
+              list(
+                record<OutagePort>({
+                  address: text,
+                  port: count,
+                  cause: optional(enumeration(enums.OutageCause, OUTAGE_CAUSES)),
+                  unexplainedSince: optional(number),
+                }),
+              ),
+            ),
             since: number,
             isWhole: flag,
             isBlamed: flag,

@@ -34,6 +34,7 @@ const ALSO_SHORT = [
   "resources/rejected-parameters.scn",
   "resources/retry-causes-no-switchover.scn",
   "resources/retry-never-promotes.scn",
+  "standbys/cause-ends.scn",
   "two-node-availability/maintenance-ends-without-daemon.scn",
   "two-node-availability/offer.scn",
   "witness/votes-follow-service.scn",

@@ -508,6 +508,10 @@ const comparison = withOptional(
 );
 const endpoint = { address: text, port: count };
 const endpoints = some(fc.record(endpoint));
+const outagePort = withOptional(
+  { address: text, port: count },
+  { cause: fc.constantFrom("no-listener", "blocked", "hidden"), unexplainedSince: count },
+);
 const holderRecord = withOptional(
   { service: text, address: text, node: text },
   {
@@ -516,7 +520,10 @@ const holderRecord = withOptional(
     wasLeft: fc.boolean(),
     isRequested: fc.boolean(),
     routedFamilies: some(fc.constantFrom("IPv4" as const, "IPv6" as const)),
-    outage: fc.record({ ports: endpoints, since: count, isWhole: fc.boolean(), isBlamed: fc.boolean() }),
+    outage: withOptional(
+      { ports: endpoints, since: count, isWhole: fc.boolean(), isBlamed: fc.boolean() },
+      { causes: some(outagePort) },
+    ),
   },
 );
 const nodeSurveyRequest = fc.record({

@@ -65,6 +65,23 @@ export interface Comparison {
  */
 export type Comparisons = Readonly<Record<ResourceId, Comparison>>;
 
+/**
+ * - `no-listener`: nothing listened on the port.
+ * - `blocked`: the node's own address was blocked too, by a firewall or because the node was cut off.
+ * - `hidden`: the node passed both tests while the port failed, so only a move can show a repair.
+ */
+export const OUTAGE_CAUSES = ["no-listener", "blocked", "hidden"] as const;
+
+/** A port of a virtual address that failed the address probe while a node held it. */
+export interface OutagePort {
+  readonly address: Name;
+  readonly port: number;
+  /** Absent until the holder's tests have shown one. */
+  readonly cause?: (typeof OUTAGE_CAUSES)[number];
+  /** Since when the holder has passed its tests although the port fails, in milliseconds since 1970. */
+  readonly unexplainedSince?: number;
+}
+
 /** The results of the address probe while one node held one service. Times are in milliseconds since 1970. */
 export interface HolderRecord {
   readonly service: ResourceId;
@@ -83,6 +100,8 @@ export interface HolderRecord {
   /** `isWhole`: these were all ports. `isBlamed`: they have since answered on another holder. */
   readonly outage?: {
     readonly ports: readonly { readonly address: Name; readonly port: number }[];
+    /** An entry counts only while its port is in `ports`. Absent in the records of earlier releases. */
+    readonly causes?: readonly OutagePort[];
     readonly since: number;
     readonly isWhole: boolean;
     readonly isBlamed: boolean;

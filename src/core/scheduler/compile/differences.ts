@@ -38,11 +38,14 @@ export function withDifferences(
     const tied = colocatedSet(partners, address.observed.index).map((index) => at(instances, index));
     if (tied.some(({ observed }) => observed.resource.clone?.promotable)) continue;
     const moving = withoutReplicas(instances, address, partners);
+    const departure = departurePenalties(context, service, instances, address, dependencies);
     const penalties = [
       ...nodes.flatMap((node) =>
-        moving.some((each) => holdsNode(each, node.index)) ? [] : standbyPenalty(node, service),
+        moving.some((each) => holdsNode(each, node.index))
+          ? []
+          : standbyPenalty(node, service, isWayOut(node, service, address, departure)),
       ),
-      ...departurePenalties(context, service, instances, address, dependencies),
+      ...departure,
     ];
     result[address.observed.index] = withPenalties(at(result, address.observed.index), penalties);
   }
@@ -63,11 +66,24 @@ function withoutReplicas(
   return colocatedSet(direct, observed.index).map((index) => at(instances, index));
 }
 
-function standbyPenalty(node: NodeSettings, service: Service): Penalty[] {
+/** Returns whether the holder serves nobody, and the standby passes its tests, whatever its record says. */
+function isWayOut(
+  standby: NodeSettings,
+  service: Service,
+  { current, penalties = [] }: CompiledInstance,
+  departure: readonly Penalty[],
+): boolean {
+  if (departure.length > 0) return !departure.some(({ node }) => node === standby.index);
+  const isHolderCutOff = penalties.some(({ kind, node }) => kind === "cut-off" && node === current?.node);
+  const differences = comparisonOn(standby, service)?.differences ?? [];
+  return isHolderCutOff && differences.every(({ kind }) => kind === "experience");
+}
+
+function standbyPenalty(node: NodeSettings, service: Service, isLastResort: boolean): Penalty[] {
   const comparison = comparisonOn(node, service);
   const [difference] = comparison?.differences ?? [];
   if (!comparison || !difference) return [];
-  const kind = comparison.servesNobody ? "lacks-all" : "lacks-some";
+  const kind = !comparison.servesNobody ? "lacks-some" : isLastResort ? "last-resort" : "lacks-all";
   return [{ kind, node: node.index, source: { kind: "difference", difference } }];
 }
 

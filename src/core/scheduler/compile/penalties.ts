@@ -29,6 +29,8 @@ const PENALTIES = {
   unreachable: { weight: 40, group: "service" },
   /** A provider delivers the address to another node, and may not switch. That node serves at least some clients. */
   undelivered: { weight: 30, group: "service" },
+  /** The standby once served nobody, but passes its tests now. It replaces `lacks-all` while the holder serves nobody. */
+  "last-resort": { weight: 25, group: "service" },
   /** The standby lacks something that the holder serves. That would last longer than a restart of the holder's proxy. */
   "lacks-some": { weight: 20, group: "service" },
   /** The proxy has failed, restarts, or is held down. */

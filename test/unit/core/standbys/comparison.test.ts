@@ -341,6 +341,14 @@ test("an address leaves its holder only for a node that has passed, and only wit
   assert.equal(arrivals(withConditions(inMaintenance, { n1: blocked({ leavesFor: ["n3"] }) })), "");
 });
 
+test("a node that is blamed for an outage is the last way out of a holder that serves nobody", () => {
+  const [firewall = assert.fail()] = blocked().comparisons?.vip?.differences ?? [];
+  const n2 = blocked({ differences: [{ ...firewall, kind: "experience" }] });
+  const target = (...leavesFor: string[]) => arrivals(withConditions(proxy, { n1: blocked({ leavesFor }), n2 }));
+  assert.equal(target("n2", "n3"), "n3");
+  assert.equal(target("n2"), "n2");
+});
+
 test("a route that moves with the address does not prevent the comparison of listeners", () => {
   const route = "primitive way ocf:quorate:route params destination=default gateway=198.18.0.1";
   const state = running([...PROXY, route, "colocation with-route inf: vip way"]);
