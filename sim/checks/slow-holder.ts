@@ -1,6 +1,7 @@
 /**
  * S12 for a holder that is too slow to renew its lease, and fast enough to stay a member. Its address moves to a sound
- * node. It stays if all nodes are slow, or if the move would restart a unit.
+ * node. It stays if all nodes are slow, or if the move would restart a unit. If only the standbys are slow, it stays
+ * too, and the holder is not called slow.
  */
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
@@ -32,10 +33,12 @@ export function checkSlowHolder<State>(world: World<State>, faults: FaultInjecto
 
   const random = new Random(world.options.seed, "slow holder");
   const { nodes, tokenMs } = world.options;
+  const slowStandbys = nodes.flatMap((node): Fault | [] => (node === holder ? [] : { kind: "frozen", node }));
   const slowness = random.pickWeighted<Fault[]>([
     [2, [{ kind: "frozen", node: holder }]],
     [2, [{ kind: "bad-gate", node: holder, broken: false, delayMs: 0.7 * tokenMs }]],
     [1, nodes.map((node) => ({ kind: "frozen", node }))],
+    [2, slowStandbys],
   ]);
   const epoch = () => dcStates(world)[0]?.status.quorum?.view.epoch;
   const firstEpoch = epoch();
@@ -49,7 +52,10 @@ export function checkSlowHolder<State>(world: World<State>, faults: FaultInjecto
   const hasUnit = primitives.some(
     ({ agent, path }) => agent.startsWith("systemd:") && path.some((id) => address.path.includes(id)),
   );
-  const mustStay = hasUnit || slowness.length === nodes.length;
+  const isHolderSound = slowness === slowStandbys;
+  if (isHolderSound && dcStates(world)[0]?.status.nodes[holder]?.conditions?.slowness === "lapsing")
+    throw new Violation("S11: a sound holder is called slow", { holder });
+  const mustStay = hasUnit || isHolderSound || slowness.length === nodes.length;
   if (moves > (mustStay ? 0 : 1)) throw new Violation("S13: slowness has caused a needless move", { holder, moves });
   if (!mustStay && outages > MAX_OUTAGES)
     throw new Violation("S12: a slow holder keeps the address", { holder, outages });

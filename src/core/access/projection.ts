@@ -212,7 +212,7 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
   });
   return {
     ...pick(conditions, "addresses", "installing", "backends", "comparisons", "certificates", "slowness"),
-    ...pick(conditions, "probes", "probeDoubts", "isExecutorHung"),
+    ...pick(conditions, "probes", "probeDoubts", "isExecutorHung", "lateVoters"),
     checks: mapValues(conditions.checks, (result) => {
       const shown = output(result.output ?? "", EMPTY);
       return {

@@ -51,11 +51,11 @@ export interface LapseFacts {
 export function observeLapses(state: LapseState, facts: LapseFacts): LapseState {
   const last = nextLapse(state.last, facts);
   let { lapsingUntil, overloadedAt } = state;
-  const isLapsing = lapsingUntil > facts.now;
-  if (isLapsing) lapsingUntil = Math.max(lapsingUntil, facts.stalledAt + HOLD_DOWN_MS);
+  const isKnown = isLapsing(state, facts.now);
+  if (isKnown) lapsingUntil = Math.max(lapsingUntil, facts.stalledAt + HOLD_DOWN_MS);
   if (last.kind === "ongoing") {
     const lasts = (tokens: number) => facts.quorum === "present" && facts.now - last.since >= tokens * facts.tokenMs;
-    if (isLapsing || lasts(LONG_LAPSE_TOKENS) || repeats(state.last, last.since))
+    if (isKnown || lasts(LONG_LAPSE_TOKENS) || repeats(state.last, last.since))
       lapsingUntil = Math.max(lapsingUntil, last.since + HOLD_DOWN_MS);
     if (lasts(OVERLOAD_TOKENS)) overloadedAt = last.since;
   }
@@ -80,13 +80,18 @@ function repeats(previous: LapseState["last"], since: Millis): boolean {
   return previous.kind === "ended" && since > previous.at && since - previous.at <= WINDOW_MS;
 }
 
+/** Returns whether the lapses are frequent or long enough to be a fault. */
+export function isLapsing({ lapsingUntil }: LapseState, now: Millis): boolean {
+  return lapsingUntil > now;
+}
+
 /** Returns whether the node is a slow holder because of a lasting overload, as opposed to single pauses. */
-export function isOverloaded({ lapsingUntil, overloadedAt }: LapseState, now: Millis): boolean {
-  return lapsingUntil > now && now - overloadedAt <= WINDOW_MS;
+export function isOverloaded(state: LapseState, now: Millis): boolean {
+  return isLapsing(state, now) && now - state.overloadedAt <= WINDOW_MS;
 }
 
 /** Returns what the node reports about its speed, or undefined if it has shown no sign of slowness. */
-export function slownessOf({ lapsingUntil }: LapseState, { now, stalledAt }: LapseFacts): Slowness | undefined {
-  if (lapsingUntil > now) return "lapsing";
+export function slownessOf(state: LapseState, { now, stalledAt }: LapseFacts): Slowness | undefined {
+  if (isLapsing(state, now)) return "lapsing";
   return now - stalledAt < WINDOW_MS ? "stalled" : undefined;
 }

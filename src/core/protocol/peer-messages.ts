@@ -76,6 +76,7 @@ export type PeerMessage =
         providers?: NonNullable<NodeConditions["providers"]>;
         restarts?: NonNullable<NodeConditions["restarts"]>;
         slowness?: NodeConditions["slowness"];
+        lateVoters?: NodeConditions["lateVoters"];
         round: number;
       }
     >

@@ -23,7 +23,6 @@ import { instanceViews } from "../../core/scheduler/current.js";
 import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
 import { findUnknownExpectations } from "../../core/services/backend-advice.js";
 import { adviseRenewal, describeExpiry, listExpiringCertificates } from "../../core/services/certificates.js";
-import { FAULT_TEXTS } from "../../core/services/fault-texts.js";
 import { alertWarnings } from "../cluster/alerts.js";
 import { clockSkews } from "../cluster/clocks.js";
 import { etcdProblems } from "../cluster/etcd.js";
@@ -46,7 +45,6 @@ import { keyRotationWarnings } from "../text/key-rotation.js";
 import { pluralize } from "../text/lines.js";
 import { timingCommand } from "../text/stall-lines.js";
 import { type Assessment, assessmentOf, describeRedundancy, essentialServices } from "./assessment.js";
-import { listFaults } from "./faults.js";
 import { failureAdvice } from "./findings.js";
 import {
   about,
@@ -66,6 +64,7 @@ import {
 import { describeReadinessProblem, type NodeReadinessProblem, readinessProblems } from "./readiness.js";
 import { restartWarnings } from "./restart-warnings.js";
 import { type Explainer, serviceProblems } from "./service-problems.js";
+import { slowNodeWarnings } from "./slow-nodes.js";
 import { differenceWarnings, standbyDifferences } from "./standbys.js";
 import { stopProblems } from "./stops.js";
 
@@ -238,7 +237,7 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
     ...alertWarnings(model).map((problem) => concerning([], problem)),
     ...ticketProblems(model),
     ...about("files", managedFileProblems(model)),
-    ...about("token timeout", slowHolderWarnings(model).map(detailedByWhy)),
+    ...about("token timeout", slowNodeWarnings(model)),
     ...about(
       "token timeout",
       state.stalls.map(({ node, lateMs, tokenMs, suggestedTokenMs }) =>
@@ -468,11 +467,4 @@ function healthySummary({ state, view }: StatusModel): string {
     `${pluralize(view.resources.flatMap(instanceViews).length, "resource instance")} configured`,
     ...missingTickets(state).map(({ name }) => `passive for ticket ${name}`),
   ].join(", ");
-}
-
-function slowHolderWarnings({ view }: StatusModel) {
-  const { statement, cure } = FAULT_TEXTS["slow-holder"];
-  return listFaults(view, "slow-holder").map(({ node }) =>
-    advise(nodeProblem(`slow node: ${node} (${statement("", "")})`, node), cure(` on ${node}`)),
-  );
 }

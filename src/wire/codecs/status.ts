@@ -17,6 +17,7 @@ import {
   type AlertFailure,
   type DeviceResponse,
   type FileReport,
+  type LateVoters,
   type MachineFacts,
   type NodeConditions,
   RESTART_STATES,
@@ -180,6 +181,7 @@ export const machineFacts = record<MachineFacts>({
 });
 
 export const slowness = optional(enumeration(enums.Slowness, SLOWNESSES));
+export const lateVoters = optional(record<LateVoters>({ nodes: list(text), hasWitness: flag }));
 
 export const alertFailures = optionalItems(
   list(record<AlertFailure>({ alert: text, reason: text, isRetrying: optional(flag) })),
@@ -284,6 +286,7 @@ export const nodeConditions = record<NodeConditions>({
   comparisons: optionalItems(dictionary(shared(comparison))),
   certificates: optionalItems(dictionary(servedCertificates)),
   slowness,
+  lateVoters,
 });
 
 export const nodeStatus: Codec<NodeStatus> = record<Live<NodeStatus>>({

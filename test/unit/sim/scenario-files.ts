@@ -22,6 +22,7 @@ const ALSO_SHORT = [
   "checks/start-period-on-one-node.scn",
   "lease/start-before-first-acknowledgement.scn",
   "lease/slow-holder.scn",
+  "lease/slow-standby.scn",
   "maintenance/pair-meets-again.scn",
   "maintenance/start-by-hand.scn",
   "maintenance/switch-outage.scn",

@@ -485,6 +485,7 @@ const providers = dictionary(
   ),
 );
 const slowness = fc.constantFrom("stalled", "lapsing");
+const lateVoters = fc.record({ nodes: fc.array(text, { maxLength: 2 }), hasWitness: fc.boolean() });
 const some = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 2 });
 const aspect = fc.constantFrom(...ASPECTS);
 const comparison = withOptional(
@@ -619,6 +620,7 @@ const conditions: fc.Arbitrary<NodeConditions> = withOptional(
     probeDoubts: dictionary(fc.constantFrom(...PROBE_DOUBTS)),
     comparisons: dictionary(comparison),
     slowness,
+    lateVoters,
     providers,
     backends: dictionary(fc.constantFrom("up", "down", "changing")),
   },
@@ -1123,7 +1125,7 @@ export const peerMessage = oneOf<SentMessage>({
   "handover-data": withOptional({ resource: name, text }, { offset: count, hasMore: fc.boolean() }),
   conditions: withOptional(
     { view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count },
-    { alerts, probes, providers, slowness },
+    { alerts, probes, providers, slowness, lateVoters },
   ),
   "try-ports": fc.record({
     view: viewId,

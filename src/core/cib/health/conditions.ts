@@ -3,7 +3,7 @@
  * as transient attributes do, but only the cluster can change them, and rules cannot refer to them.
  */
 
-import type { Name, ResourceId } from "../../model/names.js";
+import type { Name, NodeName, ResourceId } from "../../model/names.js";
 import type { Values } from "../configuration.js";
 import type { ShieldedFile } from "../files/access.js";
 import type { CanaryReport } from "../files/canary-report.js";
@@ -55,11 +55,18 @@ export interface NodeConditions {
   readonly isExecutorHung?: boolean;
   /** Only in a cluster with leases (lease/lapses.ts). */
   readonly slowness?: Slowness | undefined;
+  /** The leases of the node keep lapsing because these voters answer late (lease/late-voters.ts). It moves nothing. */
+  readonly lateVoters?: LateVoters | undefined;
 }
 
-/** `stalled`: the daemon has just stalled. `lapsing`: its leases have lapsed repeatedly although it had quorum. */
+/** `stalled`: the daemon has just stalled. `lapsing`: its leases have lapsed repeatedly by its own fault. */
 export const SLOWNESSES = ["stalled", "lapsing"] as const;
 export type Slowness = (typeof SLOWNESSES)[number];
+
+export interface LateVoters {
+  readonly nodes: readonly NodeName[];
+  readonly hasWitness: boolean;
+}
 
 export interface AlertFailure {
   /** The id of the alert. Empty in the public view. */

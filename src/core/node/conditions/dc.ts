@@ -1,6 +1,6 @@
 /** The DC stores the conditions that a member reports. */
 
-import type { RestartResults, Slowness } from "../../cib/health/conditions.js";
+import type { LateVoters, RestartResults, Slowness } from "../../cib/health/conditions.js";
 import type { ProviderReports } from "../../cib/health/provider-reports.js";
 import { isTestedRestart } from "../../cib/health/restart-results.js";
 import { conditionsChange } from "../../cib/status-changes.js";
@@ -27,6 +27,7 @@ export function storeConditions(context: StepContext, node: NodeName, report: Me
   storeProviderReports(context, node, report.providers ?? {});
   storeRestartResults(context, node, restarts);
   storeSlowness(context, node, slowness);
+  storeLateVoters(context, node, report.lateVoters);
   finishRound(context, node, round);
 }
 
@@ -58,4 +59,10 @@ function storeSlowness(context: StepContext, node: NodeName, slowness: Slowness 
   if (context.dc.phase !== "ready" || !reports.includes("lapsing")) return;
   const text = slowness ? `${node} is slow` : `${node} is no longer slow`;
   requestRevalidation(context, cause("slowness", [node, slowness], text));
+}
+
+function storeLateVoters(context: StepContext, node: NodeName, lateVoters: LateVoters | undefined): void {
+  const { status } = context.state;
+  if (deepEqual(status.nodes[node]?.conditions?.lateVoters, lateVoters)) return;
+  changeStatus(context, [conditionsChange(status, node, { lateVoters })], { kind: "nothing" });
 }

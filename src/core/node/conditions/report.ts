@@ -36,7 +36,7 @@ export function reportConditions(context: StepContext): void {
   const alerts = ownAlertFailures(state, storedAlerts);
   const probes = state.prober.results;
   const restarts = state.restarts.results;
-  const { slowness } = state.leases;
+  const { slowness, lateVoters } = state.leases;
   const isSame =
     sent?.problems === problems &&
     sent.addresses === addresses &&
@@ -44,6 +44,7 @@ export function reportConditions(context: StepContext): void {
     sent.providers === providers &&
     sent.restarts === restarts &&
     sent.slowness === slowness &&
+    sent.lateVoters === lateVoters &&
     deepEqual(sent.checks, checks) &&
     deepEqual(sent.alerts, alerts);
   const isSent = isSame && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
@@ -57,6 +58,7 @@ export function reportConditions(context: StepContext): void {
       deepEqual(stored.providers ?? {}, providers) &&
       deepEqual(stored.restarts ?? {}, restarts) &&
       stored.slowness === slowness &&
+      deepEqual(stored.lateVoters, lateVoters) &&
       deepEqual(storedAlerts, alerts);
     if (!isSuperseding && isStored && showsCheckResults(status, checks)) {
       if (sent) setConditionsState(context, { sent: undefined });
@@ -65,7 +67,19 @@ export function reportConditions(context: StepContext): void {
     if (isSent) return;
   }
   setConditionsState(context, {
-    sent: { problems, addresses, checks, alerts, probes, providers, restarts, slowness, view, at: now.mono },
+    sent: {
+      problems,
+      addresses,
+      checks,
+      alerts,
+      probes,
+      providers,
+      restarts,
+      slowness,
+      lateVoters,
+      view,
+      at: now.mono,
+    },
   });
   context.send([view.node], {
     kind: "conditions",
@@ -78,6 +92,7 @@ export function reportConditions(context: StepContext): void {
     ...(Object.keys(providers).length > 0 && { providers }),
     ...(Object.keys(restarts).length > 0 && { restarts }),
     ...(slowness && { slowness }),
+    ...(lateVoters && { lateVoters }),
     round: round ?? 0,
   });
 }

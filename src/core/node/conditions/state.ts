@@ -29,6 +29,7 @@ export interface ConditionsSlice {
         readonly providers: NodeConditions["providers"];
         readonly restarts: NodeConditions["restarts"];
         readonly slowness: NodeConditions["slowness"];
+        readonly lateVoters: NodeConditions["lateVoters"];
         readonly view: ViewId;
         readonly at: number;
       }

@@ -81,7 +81,7 @@ function once(compute: () => number): () => number {
   };
 }
 
-function newestQuorumAck({ state, self, now }: StepContext): number {
+export function newestQuorumAck({ state, self, now }: StepContext): number {
   if (isRemoved(state)) return Number.NEGATIVE_INFINITY;
   const witnessSentAt = isWitnessBeingReplaced(state) ? undefined : state.quorum.witness.claimSentAt;
   const config = currentMembershipConfig(state);

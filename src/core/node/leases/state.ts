@@ -1,9 +1,10 @@
 /** State of the address leases and the membership lease. */
 
-import type { Slowness } from "../../cib/health/conditions.js";
+import type { LateVoters, Slowness } from "../../cib/health/conditions.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import { type AckState, NO_ACKS } from "../../lease/acks.js";
 import { type LapseState, NO_LAPSES } from "../../lease/lapses.js";
+import type { Wait } from "../../lease/late-voters.js";
 import { type HolderState, INITIAL_HOLDER } from "../../lease/state.js";
 import type { ClaimEnds } from "../../lease/takeover.js";
 import type { Millis } from "../../model/duration.js";
@@ -29,8 +30,13 @@ export interface LeasesSlice {
   readonly answering: readonly ResourceId[];
   /** The addresses that have stopped answering without an operation, with the monotonic time. */
   readonly silentSince: Readonly<Record<ResourceId, Millis>>;
+  readonly wait: Wait | undefined;
+  /** The lapses that count against this node, and what it reports about them. */
   readonly lapses: LapseState;
   readonly slowness: Slowness | undefined;
+  /** The same for the lapses that other voters have caused. */
+  readonly votersLapses: LapseState;
+  readonly lateVoters: LateVoters | undefined;
   /** By correlation ID, until the host has finished them (hung-executor.ts). */
   readonly overtaken: Readonly<Record<number, OvertakenCall>>;
   /** The record on disk that lets this node acknowledge extended claims (extension.ts). */
@@ -59,8 +65,11 @@ export function initialLeasesState({
     closedSince: {},
     answering: [],
     silentSince: {},
+    wait: undefined,
     lapses: NO_LAPSES,
     slowness: undefined,
+    votersLapses: NO_LAPSES,
+    lateVoters: undefined,
     overtaken: {},
     acks: { ...NO_ACKS, mayHaveForgottenExtension: isLeaseExtensionPossible || storageHealth !== "intact" },
     extensionRecord: isLeaseExtensionPossible ? "stored" : "absent",
