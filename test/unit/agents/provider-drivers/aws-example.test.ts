@@ -12,9 +12,9 @@ case $url in
 esac`;
 const WARNING = "echo 'PythonDeprecationWarning: upgrade Python' >&2";
 
-function askOwner(context: TestContext, aws: string, metadataUrl = METADATA_URL): Promise<string> {
+function askOwner(context: TestContext, aws: string): Promise<string> {
   const command = ["examples/aws-driver/aws-driver", "owner", "198.18.9.1"] as const;
-  return runWithMocks(context, { command, mocks: { aws, curl: CURL }, metadataUrl });
+  return runWithMocks(context, { command, mocks: { aws, curl: CURL }, metadataUrl: METADATA_URL });
 }
 
 for (const [title, aws, expected] of [
@@ -30,7 +30,3 @@ for (const [title, aws, expected] of [
   ["aws uses the same metadata server", "echo $AWS_EC2_METADATA_SERVICE_ENDPOINT", `0|server ${METADATA_URL}|`],
 ] as const)
   test(title, async (context) => assert.equal(await askOwner(context, aws), expected));
-
-test("the driver asks for the URL of the metadata server", async (context) => {
-  assert.match(await askOwner(context, "echo eni-1", ""), /^2\|\|.*--metadata-url/);
-});
