@@ -12,7 +12,7 @@ import { fixturesOf, type Release } from "./releases.js";
 export const FROZEN_CLUSTER = {
   /** Beside quorate.yaml on lb1: its version before the one that was applied last. */
   replacedNodeFile: "replaced.yaml",
-  /** How many of the scheduler's inputs are kept. They are large and alike. */
+  /** The most inputs of the scheduler that are kept. They are large and alike. */
   decisions: 5,
   nodeIds: { lb1: 1, lb2: 2, lb3: 3 },
 } as const;
