@@ -3,6 +3,7 @@
  * file, so that the DC can tell whether all nodes agree (requests/first-configuration.ts).
  */
 
+import { providerAddresses } from "../../cib/addresses/provider-addresses.js";
 import type { PeerInfo } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
@@ -23,6 +24,26 @@ export function refuseFile(context: StepContext, problem: PublicText): void {
   setPeersState(context, { file: { problem } });
 }
 
+/** Returns whether the first configuration has a provider's driver that this node has not accepted yet. */
+export function awaitsDriverTrial(state: NodeState): boolean {
+  const { file, driverVerdict } = state.peers;
+  if (!file.content || hasConfiguration(state)) return false;
+  const isAccepted = driverVerdict?.digest === file.content.digest && driverVerdict.kind === "accepted";
+  return !isAccepted && providerAddresses(file.content.configuration).length > 0;
+}
+
+export function setDriverVerdict(context: StepContext, digest: string, kind: "accepted" | "refused"): void {
+  setPeersState(context, { driverVerdict: { digest, kind } });
+}
+
+function findDriverProblem(state: NodeState): PublicText | undefined {
+  const { file, driverVerdict } = state.peers;
+  if (!awaitsDriverTrial(state) || isOutsideCluster(state)) return undefined;
+  return driverVerdict?.digest === file.content?.digest
+    ? publicText`is not loaded, because the provider's driver has refused its trial; the log of the daemon has the reason`
+    : publicText`is loaded after the trial of the provider's driver`;
+}
+
 function isMember({ membership }: NodeState, node: NodeName): boolean {
   return memberNames(membership.view).includes(node);
 }
@@ -31,7 +52,8 @@ type FileInfo = Pick<PeerInfo, "fileDigest" | "fileProblem">;
 
 /** Returns the fields that this node's heartbeats carry. */
 export function localFileInfo(state: NodeState): FileInfo {
-  const { problem, content } = state.peers.file;
+  const { content } = state.peers.file;
+  const problem = state.peers.file.problem ?? findDriverProblem(state);
   if (problem) return { fileProblem: problem };
   return content && awaitsFirstConfiguration(state) && !isOutsideCluster(state) ? { fileDigest: content.digest } : {};
 }
@@ -68,7 +90,8 @@ function findOwnProblem(state: NodeState): PublicText | undefined {
   const isAbsent = (node: NodeName) => node !== state.settings.self && !isMember(state, node);
   const absent: readonly NodeName[] = sortedKeys(state.membershipConfig.nodes).filter(isAbsent);
   if (problem || !awaitsFirstConfiguration(state)) return problem;
-  if (absent.length === 0) return allNodesAgreeOnFile(state) ? publicText`is about to be loaded` : undefined;
+  if (absent.length === 0)
+    return allNodesAgreeOnFile(state) ? publicText`is about to be loaded` : findDriverProblem(state);
   const wait = publicText`is loaded when all nodes have joined; start ${joinPublic(absent, ", ")} with the same file and key`;
   if (!isQuorate(state)) return wait;
   return publicText`${wait}, or, if ${absent.length > 1 ? "they are" : "it is"} off, go ahead with \`crm configure apply /etc/quorate/quorate.yaml\``;

@@ -55,6 +55,8 @@ export interface PeersSlice {
   /** Why a restarted daemon would not find the cluster key in the key file. */
   readonly keyFileProblem: PublicText | undefined;
   readonly file: NodeFileReport;
+  /** The outcome of this node's trial of the drivers in the file with this digest (requests/first-drivers.ts). */
+  readonly driverVerdict?: { readonly digest: string; readonly kind: "accepted" | "refused" };
   /** Monotonic time of this node's last announcement. */
   readonly announcedAt: number;
   /** By the name of the other node, and the monotonic time at which each was last confirmed (announcements.ts). */

@@ -74,6 +74,7 @@ export const PEERS = {
     a.peers.retiredKeyDigest !== b.peers.retiredKeyDigest ||
     a.peers.removalNotice !== b.peers.removalNotice ||
     a.peers.file !== b.peers.file ||
+    a.peers.driverVerdict !== b.peers.driverVerdict ||
     a.peers.keyFileProblem !== b.peers.keyFileProblem,
 } as const satisfies Subsystem<NodeState>;
 

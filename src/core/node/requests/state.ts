@@ -14,6 +14,19 @@ export type StepContext = Context<NodeState>;
 export interface RequestsSlice {
   /** The IDs of local clients' requests that the DC has not answered yet. */
   readonly forwardedRequests: readonly number[];
+  readonly driverTrial?: FirstDriverTrial;
+}
+
+/** The trial of the drivers in quorate.yaml (first-drivers.ts). Times are monotonic. */
+export interface FirstDriverTrial {
+  /** That of the file. */
+  readonly digest: string;
+  readonly startedAt: number;
+  /** The number of calls that need no repetition. */
+  readonly passed: number;
+  /** The time of the next call. Infinity while one is `running`, which is its correlation ID. */
+  readonly dueAt: number;
+  readonly running?: number;
 }
 
 export interface RequestsDcSlice {

@@ -7,6 +7,7 @@ import type { Subsystem } from "../context/subsystem.js";
 import { recordObtained } from "../files/distribution.js";
 import { handleDcRequest, handleQueuedRequests } from "./dispatch.js";
 import { firstConfigurationDeadline, loadFirstConfiguration } from "./first-configuration.js";
+import { firstDriverDeadline, handleFirstDriverResult, tryFirstDrivers } from "./first-drivers.js";
 import { relayResponse } from "./forwarding.js";
 import { answerHostTask, startHostTask } from "./host-tasks.js";
 import { INITIAL_REQUESTS_DC_STATE, INITIAL_REQUESTS_STATE, type NodeState } from "./state.js";
@@ -17,7 +18,11 @@ export const REQUESTS = {
 
   initialState: () => INITIAL_REQUESTS_STATE,
   initialDcState: () => INITIAL_REQUESTS_DC_STATE,
-  inputs: { "traffic-read": answerTrafficQuery, "host-task-finished": answerHostTask },
+  inputs: {
+    "traffic-read": answerTrafficQuery,
+    "host-task-finished": answerHostTask,
+    "driver-finished": handleFirstDriverResult,
+  },
   messagesFromDc: {
     response: (context, { id, response }) => relayResponse(context, id, response),
     "read-traffic": (context, query) => context.emit({ kind: "read-traffic", query }),
@@ -33,10 +38,11 @@ export const REQUESTS = {
       handleDcRequest(context, { from: from.node, id, author, request }),
   },
   reconcile(context) {
+    tryFirstDrivers(context);
     if (context.state.dc?.phase !== "ready" || hasConfiguration(context.state)) return;
     loadFirstConfiguration(context);
     // Writes were queued while the node listened for an existing cluster.
     if (context.dc.requests.queue.length > 0 && !isWriting(context)) handleQueuedRequests(context);
   },
-  deadline: firstConfigurationDeadline,
+  deadline: (state, now) => Math.min(firstConfigurationDeadline(state, now), firstDriverDeadline(state)),
 } as const satisfies Subsystem<NodeState>;
