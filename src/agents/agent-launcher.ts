@@ -21,6 +21,10 @@ import { type Scope, scopeMover, scopePrefix } from "./systemd/scopes.js";
 import { trySpawn } from "./try-spawn.js";
 
 const PROGRAM = join(PACKAGE_ROOT, "bin", "agent-launcher");
+const SUBREAPER = join(PACKAGE_ROOT, "bin", "subreaper");
+/** The number of prctl(2), which Perl does not know. Newer architectures share one. */
+const PRCTL: Partial<Record<NodeJS.Architecture, number>> = { x64: 157, ia32: 172, arm: 172, s390x: 172, ppc64: 171 };
+const GENERIC_PRCTL = 167;
 /** A launcher that does not confirm a start within this time is considered hung. */
 const START_TIMEOUT_MS: Millis = 10_000;
 /** Longer than the interval of readiness tests, so that a standby node keeps it if its agents are programs. */
@@ -46,8 +50,8 @@ export interface LaunchRequest {
    * that runs again and again could otherwise use up the launcher's descriptors or time, and then no stop could run.
    */
   readonly limitsLeftovers?: boolean | undefined;
-  /** Kills the program's process group as soon as the program has exited, or the caller has. */
-  readonly killsGroup?: boolean | undefined;
+  /** Kills all descendants of the program as soon as it has exited, or the caller has. */
+  readonly killsDescendants?: boolean | undefined;
   /** Without it, the program runs in the caller's unit. */
   readonly scope?: Scope | undefined;
   /** Bounds the wait for the scope. The caller enforces the timeout itself. */
@@ -73,6 +77,11 @@ export function launch(request: LaunchRequest, events: LaunchEvents): void {
   const current = ensureLauncher(launcherScope(request), request.timeoutMs);
   if (current instanceof Error) events.failed(current.code ?? "EUNKNOWN");
   else current.start(request, events);
+}
+
+/** Returns the signal that ends the request's process group at once. A subreaper must live to kill its descendants. */
+export function killSignal({ killsDescendants }: Pick<LaunchRequest, "killsDescendants">): NodeJS.Signals {
+  return killsDescendants ? "SIGHUP" : "SIGKILL";
 }
 
 /** Returns the scope of the launcher that serves the request, or undefined for the main launcher. */
@@ -113,6 +122,7 @@ let lockFile: string | undefined;
 interface Run {
   readonly events: LaunchEvents;
   readonly limitsLeftovers: boolean;
+  readonly signal: NodeJS.Signals;
   /** Moves the new process into a scope. If set, the launcher holds the process until this has resolved. */
   moveToScope?: (pid: number) => Promise<void>;
   /** The process group, while the agent runs. */
@@ -155,14 +165,14 @@ class Launcher {
       input,
       descriptors,
       limitsLeftovers = false,
-      killsGroup,
+      killsDescendants,
       scope,
       timeoutMs,
     }: LaunchRequest,
     events: LaunchEvents,
   ): void {
     const id = ++this.lastId;
-    const run: Run = { events, limitsLeftovers };
+    const run: Run = { events, limitsLeftovers, signal: killSignal({ killsDescendants }) };
     const mover = scopeMover();
     if (mover && scope?.kind === "resource") run.moveToScope = (pid) => mover.move(pid, scope, timeoutMs);
     // Deferred, so that a daemon that was paused first reads the events that arrived in the meantime.
@@ -172,7 +182,10 @@ class Launcher {
     this.runningCount++;
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
     const hold = run.moveToScope ? 1 : 0;
-    this.send([id, path, input, descriptors, hold, killsGroup ? 1 : 0, variables.length, ...variables, ...args]);
+    const subreaper = killsDescendants ? [SUBREAPER, PRCTL[process.arch] ?? GENERIC_PRCTL] : [];
+    const [program, ...words] = [...subreaper, path, ...args];
+    const reaps = killsDescendants ? 1 : 0;
+    this.send([id, program ?? path, input, descriptors, hold, reaps, variables.length, ...variables, ...words]);
     this.keepAlive();
   }
 
@@ -279,11 +292,11 @@ class Launcher {
     if (launchers.get(this.key) === this) launchers.delete(this.key);
     const lostRuns = [...this.runs.values()];
     this.runs.clear();
-    for (const { events, group, startTimer } of lostRuns) {
+    for (const { events, group, startTimer, signal } of lostRuns) {
       clearTimeout(startTimer);
       if (startTimer) events.failed(code);
       else if (group !== undefined) {
-        sendSignal(-group, "SIGKILL");
+        sendSignal(-group, signal);
         events.exited({ signal: "SIGKILL", launcherDied: true });
       }
       events.closed();

@@ -8,7 +8,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { timerDelay } from "../core/model/timer-delay.js";
 import type { FailureDetails } from "../core/protocol/host-io.js";
-import { type ExitStatus, type LaunchEvents, type LaunchRequest, launch } from "./agent-launcher.js";
+import { type ExitStatus, type LaunchEvents, killSignal, type LaunchRequest, launch } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
 import { sendSignal } from "./builtin/processes.js";
 
@@ -18,7 +18,7 @@ const DRAIN_MS = 50;
 /** Bytes kept from each end of a shell trace. */
 const TRACE_BYTES = 128 * 1024;
 
-export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers" | "killsGroup" | "scope"> {
+export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers" | "killsDescendants" | "scope"> {
   readonly path: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -118,7 +118,7 @@ class RunningAgent implements LaunchEvents {
 
   started(group: number): void {
     runningGroups.add(group);
-    this.limit = new TimeLimit(group, this.run.timeoutMs);
+    this.limit = new TimeLimit(group, this.run.timeoutMs, killSignal(this.run));
   }
 
   failed(code: string): void {
@@ -174,6 +174,7 @@ class TimeLimit {
   constructor(
     readonly group: number,
     timeoutMs: number,
+    private readonly signal: NodeJS.Signals,
   ) {
     // Deferred, so that a daemon that was paused sees a pending exit before the timeout.
     this.timer = setTimeout(() => setImmediate(() => this.terminate()), timerDelay(timeoutMs));
@@ -183,7 +184,7 @@ class TimeLimit {
     this.hasExited = true;
     clearTimeout(this.timer);
     // Kill any process in the group that ignored SIGTERM.
-    if (this.reached) sendSignal(-this.group, "SIGKILL");
+    if (this.reached) sendSignal(-this.group, this.signal);
   }
 
   terminate(): void {
@@ -191,6 +192,6 @@ class TimeLimit {
     clearTimeout(this.timer);
     this.reached = true;
     sendSignal(-this.group, "SIGTERM");
-    this.timer = setTimeout(() => sendSignal(-this.group, "SIGKILL"), KILL_GRACE_MS);
+    this.timer = setTimeout(() => sendSignal(-this.group, this.signal), KILL_GRACE_MS);
   }
 }

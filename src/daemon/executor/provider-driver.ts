@@ -2,7 +2,7 @@
  * Runs the driver of a provider, and interprets its reply. docs/reference/provider-drivers.md has the protocol.
  *
  * Never: the token is in a command line, in the driver's environment or in a result.
- * Never: a process in the driver's group outlives the call. It could reach the provider after a later call.
+ * Never: a descendant of the driver outlives the call. It could reach the provider after a later call.
  */
 import { constants } from "node:fs";
 import { access, open, readdir, stat } from "node:fs/promises";
@@ -124,7 +124,7 @@ function execute(call: DriverCall, address: string, node: NodeName, user: User |
     input: `${token}\n`,
     timeoutMs: DRIVER_TIMEOUTS_MS[operation],
     maxOutputBytes: MAX_OUTPUT_BYTES,
-    killsGroup: true,
+    killsDescendants: true,
     limitsLeftovers: true,
     scope: { kind: "monitor", owner: resource },
   });

@@ -14,8 +14,8 @@ import { temporaryDirectory } from "../temporary-directory.js";
 
 const TOKEN = "s3cr3t-0123456789";
 const CALL = { resource: "vip", addresses: ["198.18.9.1"], endpoint: "", token: TOKEN, operation: "owner" } as const;
-/** Leaves a process behind that ignores SIGTERM, and writes its pid to the file `pid`. */
-const LEAVE_PROCESS = `sh -c 'trap "" TERM; echo $$ >"$0"; exec sleep 1000' "$out/pid" &
+/** Leaves an orphan in another session, whose own child ignores SIGTERM and writes its pid to the file `pid`. */
+const LEAVE_PROCESS = `(setsid sh -c 'setsid "$@" & wait' - sh -c 'trap "" TERM; echo $$ >"$0"; exec sleep 1000' "$out/pid" &)
 until [ -s "$out/pid" ]; do sleep 0.01; done`;
 
 /** Returns the call of a shell script. The script may write to the directory `$out`, and `read` returns such a file. */
@@ -136,7 +136,7 @@ test("a driver does not run if another user can change its interpreter", async (
 });
 
 test("a driver that hangs is killed with its processes", async (context) => {
-  const { call, read } = installDriver(context, `${LEAVE_PROCESS}; wait`);
+  const { call, read } = installDriver(context, `trap "" TERM; ${LEAVE_PROCESS}; sleep 1000`);
   const expire = holdTimeout(context, DRIVER_TIMEOUTS_MS.owner);
   const result = runDriver(call);
   await eventually("the driver runs", () => assert.notEqual(read("pid"), ""));
@@ -151,8 +151,20 @@ test("a process that a driver leaves behind is killed", async (context) => {
   await assertEnds(read("pid"));
 });
 
+test("the processes of a driver are killed when the launcher is", async (context) => {
+  const script = `echo $PPID >"$out/parent"; ${LEAVE_PROCESS}; sleep 1000`;
+  const { call, read } = installDriver(context, script, { operation: "assign" });
+  const result = runDriver(call);
+  await eventually("the driver runs", () => assert.notEqual(read("pid"), ""));
+  const launcher = /^PPid:\s*(\d+)/m.exec(readIfPresent(`/proc/${read("parent")}/status`))?.[1];
+  assert.match(readIfPresent(`/proc/${launcher}/cmdline`), /agent-launcher/);
+  process.kill(Number(launcher), "SIGKILL");
+  assert.equal((await result).kind, "unknown");
+  await assertEnds(read("pid"));
+});
+
 test("the processes of a driver are killed when the daemon is", async (context) => {
-  const { call, read } = installDriver(context, `${LEAVE_PROCESS}; wait`, { operation: "assign" });
+  const { call, read } = installDriver(context, `${LEAVE_PROCESS}; sleep 1000`, { operation: "assign" });
   const module = new URL("../../../../src/daemon/executor/provider-driver.js", import.meta.url);
   const program = `await (await import("${module}")).runDriver(${JSON.stringify(call)})`;
   const daemon = spawn(process.execPath, ["--input-type=module", "-e", program], { stdio: "inherit" });
