@@ -7,6 +7,7 @@
 
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
+import type { Shortage } from "../../src/core/model/shortage.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import type { DamagedFile } from "../world/disk.js";
 import type { EtcdLinkCondition, EtcdState } from "../world/etcd.js";
@@ -45,6 +46,8 @@ export type DiskDamage =
 type DaemonFault =
   | { readonly kind: "daemon-killed"; readonly node: NodeName }
   | { readonly kind: "hang"; readonly node: NodeName; readonly component: HangingComponent }
+  /** No operation can begin on the node. */
+  | { readonly kind: "shortage"; readonly node: NodeName; readonly shortage: Shortage }
   /** The lease gate fails, or its renewals are applied `delayMs` late. */
   | { readonly kind: "bad-gate"; readonly node: NodeName; readonly broken: boolean; readonly delayMs: Millis }
   | { readonly kind: "frozen"; readonly node: NodeName }

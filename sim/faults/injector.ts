@@ -49,6 +49,9 @@ export class FaultInjector<State> {
       case "hang":
         world.setHanging(fault.node, fault.component, true);
         return;
+      case "shortage":
+        if (world.machine(fault.node).powered) world.machine(fault.node).shortage = fault.shortage;
+        return;
       case "bad-gate":
         world.setGate(fault.node, fault.broken ? "broken" : "works", fault.delayMs);
         return;
@@ -163,6 +166,9 @@ export class FaultInjector<State> {
       case "hang":
         world.setHanging(fault.node, fault.component, false);
         return;
+      case "shortage":
+        world.machine(fault.node).shortage = undefined;
+        return;
       case "bad-gate":
         world.setGate(fault.node, "works");
         return;
@@ -276,6 +282,7 @@ export class FaultInjector<State> {
       for (const resource of machine.resources.unmetPreconditions)
         world.setPrecondition(machine.name, resource, "met", false);
       machine.wallOffsetMs = 0;
+      machine.shortage = undefined;
       const { problem, delayMs } = machine.resources.gate;
       if (problem !== undefined || delayMs > 0) world.setGate(machine.name, "works");
       world.changeClockRate(machine.name, 1);

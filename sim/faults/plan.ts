@@ -2,6 +2,7 @@
 
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
+import { SHORTAGES } from "../../src/core/model/shortage.js";
 import type { Random, Weighted } from "../random.js";
 import { MAX_SLEW } from "../world/clock.js";
 import { ETCD_LINK_CONDITIONS } from "../world/etcd.js";
@@ -90,6 +91,15 @@ const GENERATORS: readonly Weighted<FaultGenerator>[] = [
   [4, ({ random, node }) => ({ durationMs: random.between(1000, 30_000), fault: { kind: "clean-stop", node } })],
   [2, ({ random, node }) => ({ durationMs: 0, fault: { kind: "upgrade", node, downMs: random.between(200, 25_000) } })],
   [2, ({ random, node }) => withRandomDuration(random, 10_000, badDisk(node, random))],
+  [
+    2,
+    ({ random, node }) =>
+      withRandomDuration(random, random.pick([10_000, 120_000]), {
+        kind: "shortage",
+        node,
+        shortage: random.pick(SHORTAGES),
+      }),
+  ],
   [1, clockDrift],
   [1, wallJump],
   [5, ({ random, resource, isPromotable }) => ({ durationMs: 0, fault: badAgent(resource, isPromotable, random) })],

@@ -25,6 +25,7 @@
  *   pause NODE... | resume NODE...            suspend or resume a VM, with all its clocks, timers and agents
  *   slow-loop NODE lag=300ms                  delay each input; lag=0s ends this
  *   hang NODE disk|executor|messages          until `release NODE COMPONENT`, or until the daemon exits
+ *   shortage NODE descriptors|memory|processes|none       no operation can begin; a power cut ends it too
  *   disk NODE full|ok|sync=500ms
  *   disk NODE lost|restored=60s|damaged=history|damaged=epoch      only while no daemon runs
  *   clock NODE rate=1.01|wall=-3600s|reset    reset: set the wall clock to 1970
@@ -141,6 +142,7 @@ import { formatVersion } from "../../src/core/cib/revisions/revision.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../src/core/model/names.js";
+import { SHORTAGES } from "../../src/core/model/shortage.js";
 import { storedText } from "../../src/core/model/trace.js";
 import { currentView, instanceViews } from "../../src/core/scheduler/current.js";
 import { checkAssessment } from "../checks/assessment.js";
@@ -346,6 +348,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     }),
   hang: (scenario, { positional }) => withoutOutput(() => setHanging(scenario, positional, true)),
   release: (scenario, { positional }) => withoutOutput(() => setHanging(scenario, positional, false)),
+  shortage: (scenario, { positional }) =>
+    withoutOutput(() => {
+      const lacking = oneOf([...SHORTAGES, "none"] as const, requireArgument(positional, 1));
+      scenario.world.machine(requireArgument(positional, 0)).shortage = lacking === "none" ? undefined : lacking;
+    }),
   reported: (scenario, { positional }) => formatReport(scenario, requireArgument(positional, 0)),
   address: (scenario, { positional }) =>
     withoutOutput(() =>

@@ -4,18 +4,27 @@
  */
 
 import { ATTEMPT_TIMEOUT_MS } from "../../src/core/address-probe/tasks.js";
+import { implementsLease } from "../../src/core/cib/agent-traits.js";
 import type { CheckResult } from "../../src/core/cib/health/check-results.js";
 import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import type { FenceAgentSpec } from "../../src/core/fencing/agent-call.js";
 import type { Heartbeat } from "../../src/core/membership/heartbeat.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import type { NodeName } from "../../src/core/model/names.js";
+import { OcfRc } from "../../src/core/model/ocf.js";
 import { publicText } from "../../src/core/model/public-text.js";
+import { describeNotRun, type Shortage } from "../../src/core/model/shortage.js";
 import { sameViewId } from "../../src/core/model/view-id.js";
 import { runSchedulerJob } from "../../src/core/planner/scheduler-job.js";
 import type { Announcement, Endpoint } from "../../src/core/protocol/announcement.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import type { DiskRecord, NodeEffect, OperationResult, WatchdogAction } from "../../src/core/protocol/host-io.js";
+import type {
+  DiskRecord,
+  NodeEffect,
+  OperationResult,
+  OperationRun,
+  WatchdogAction,
+} from "../../src/core/protocol/host-io.js";
 import type { PeerMessage } from "../../src/core/protocol/peer-messages.js";
 import { PREFLIGHT_TIMEOUT_MS } from "../../src/core/protocol/preflight.js";
 import { announcementCodec, heartbeatCodec, peerMessageCodec } from "../../src/wire/message-codecs.js";
@@ -87,10 +96,16 @@ export class Effects<State> {
         this.#runOperation(machine, daemon, effect.correlationId, effect.operation);
         return;
       case "check-readiness":
-        machine.resources.checkReadiness(effect.operation, (result) =>
+        machine.resources.checkReadiness(effect.operation, (found) => {
+          const result = machine.shortage ? { ...notRun(machine.shortage), method: found.method } : found;
           daemon.components.executor.runWhenReleased(() =>
             this.loop.deliver(daemon, { kind: "readiness-checked", correlationId: effect.correlationId, result }),
-          ),
+          );
+        });
+        return;
+      case "test-shortage":
+        daemon.components.executor.runWhenReleased(() =>
+          this.loop.deliverAfter(1, daemon, { kind: "shortage-tested", shortage: machine.shortage }),
         );
         return;
       case "set-check":
@@ -404,7 +419,15 @@ export class Effects<State> {
     });
   }
 
-  #runOperation(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, operation: OperationSpec): void {
+  #runOperation(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, operation: OperationRun): void {
+    if (machine.shortage && !(operation.isLastAttempt && implementsLease(operation.agent))) {
+      const input = { kind: "operation-finished", correlationId, result: notRun(machine.shortage) } as const;
+      if (operation.interval === 0) this.world.markActivity();
+      const deliver = () =>
+        daemon.components.executor.runWhenReleased(() => this.loop.deliver(daemon, input), "operation");
+      daemon.components.executor.runWhenReleased(() => machine.resources.refuse(operation, deliver), "operation");
+      return;
+    }
     if (operation.interval === 0) {
       this.world.markActivity();
       this.world.invariants.startsOperation(daemon.node, operation.operation);
@@ -497,4 +520,8 @@ export class Effects<State> {
     else machine.watchdog?.feed();
     if (action === "open") this.loop.deliverAfter(0, daemon, { kind: "watchdog-opened" });
   }
+}
+
+function notRun(shortage: Shortage): OperationResult {
+  return { kind: "not-run", rc: OcfRc.error, exitReason: describeNotRun(shortage), execMs: 0, queueMs: 0, shortage };
 }

@@ -10,6 +10,7 @@ import type { MachineFacts } from "../../src/core/cib/health/conditions.js";
 import type { AttemptResult } from "../../src/core/client/retry.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
+import type { Shortage } from "../../src/core/model/shortage.js";
 import type { Now } from "../../src/core/model/step.js";
 import { takeInput } from "../../src/core/node/node.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
@@ -129,6 +130,8 @@ export class Machine<State> {
   /** The numbers of the links whose interface is down. */
   noCarrier: readonly number[] = [];
   facts: MachineFacts | undefined;
+  /** Keeps every operation and readiness test from beginning. It ends with the power. */
+  shortage: Shortage | undefined;
   /** The machine's wall clock minus the world's. */
   wallOffsetMs: Millis = 0;
   watchdog: Watchdog | undefined;
@@ -160,6 +163,7 @@ export class Machine<State> {
 
   switchOff(): void {
     this.powered = false;
+    this.shortage = undefined;
     this.clock.isPaused = false;
     this.powerCycle++;
     this.resources.powerCut();

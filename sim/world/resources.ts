@@ -63,6 +63,8 @@ interface Job {
   readonly spec: OperationSpec;
   readonly queuedAt: Millis;
   readonly done: (result: OperationResult) => void;
+  /** The job only waits for its turn, and then ends without an agent. */
+  readonly refuse?: () => void;
   begunAt?: Millis;
   /** Set while the job is a stop that a start can end. */
   resume?: (() => void) | undefined;
@@ -210,6 +212,13 @@ export class Resources {
     else if (spec.operation === "start") jobs[0]?.resume?.();
   }
 
+  /** Calls `refuse` when the operation would begin, so that the results of a resource stay in order. */
+  refuse(spec: OperationSpec, refuse: () => void): void {
+    const jobs = this.#jobs.getOrInsert(spec.resource, []);
+    jobs.push({ spec, queuedAt: this.clock.now, done: refuse, refuse });
+    if (jobs.length === 1) this.#begin(jobs);
+  }
+
   /** Returns the longest timeout of the operations that are running or queued; 0 without any. */
   get longestTimeoutMs(): Millis {
     return Math.max(0, ...[...this.#jobs.values()].flat().map(({ spec }) => spec.timeoutMs));
@@ -319,6 +328,15 @@ export class Resources {
   #begin(jobs: Job[]): void {
     const job = jobs[0];
     if (!job) return;
+    if (job.refuse) {
+      this.clock.after(1, () => {
+        if (this.#jobs.get(job.spec.resource)?.[0] !== job) return;
+        jobs.shift();
+        this.#begin(jobs);
+        job.refuse?.();
+      });
+      return;
+    }
     job.begunAt = this.clock.now;
     const { spec } = job;
     const fault = this.#missingPrecondition(spec) ?? this.#takeFault(spec);

@@ -5,12 +5,15 @@
  * After a normal exit the group is left alone, because servers that the agent started must keep running. Such servers
  * may inherit the pipes, so the result does not wait for the pipes to close; later output is read and discarded.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
+import type { Shortage } from "../core/model/shortage.js";
 import { timerDelay } from "../core/model/timer-delay.js";
 import type { FailureDetails } from "../core/protocol/host-io.js";
-import { type ExitStatus, type LaunchEvents, killSignal, type LaunchRequest, launch } from "./agent-launcher.js";
+import { type ExitStatus, killSignal, type LaunchEvents, type LaunchRequest, launch } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
 import { sendSignal } from "./builtin/processes.js";
+import { shortageOf } from "./shortage.js";
 
 const KILL_GRACE_MS = 1000;
 /** How long to wait for the output of descendants after the program exits. Its own output precedes its exit. */
@@ -30,6 +33,8 @@ export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers" | "kills
   readonly maxOutputBytes?: number;
   /** Also capture descriptor 3, which carries the shell trace. */
   readonly captureTrace?: true;
+  /** A shortage is the result at once, because the caller decides when to try again. */
+  readonly reportsShortage?: true;
 }
 
 export interface AgentOutput {
@@ -44,7 +49,8 @@ export type AgentResult =
   | ({ readonly kind: "signalled"; readonly signal: NodeJS.Signals; readonly launcherDied?: true } & AgentOutput)
   /** By default the timeout is reported as "killed after N ms". `reason` replaces that text. */
   | ({ readonly kind: "timed-out"; readonly reason?: string } & AgentOutput)
-  | { readonly kind: "not-run"; readonly code: string; readonly reason: string };
+  /** With `shortage`, it is certain that nothing has been changed. */
+  | { readonly kind: "not-run"; readonly code: string; readonly reason: string; readonly shortage?: Shortage };
 
 /** Returns the result for an operation that is refused before its agent runs. */
 export function notRun(reason: string): AgentResult {
@@ -59,8 +65,6 @@ export function syntheticResult(rc: number, stderr = ""): AgentResult {
 /** Process groups of running agents, so that they can be terminated when the daemon exits. */
 const runningGroups = new Set<number>();
 
-/** Errors of fork and exec that are usually temporary: resource shortages, and a program that is being replaced. */
-const TRANSIENT_ERRORS = ["EMFILE", "ENFILE", "ENOMEM", "EAGAIN", "ETXTBSY"];
 const RETRY_MS = 200;
 
 /** Returns whether an OCF or LSB action can be run again after it was interrupted at an unknown point. */
@@ -82,8 +86,10 @@ export async function runAgent(run: AgentRun): Promise<AgentResult> {
   return result;
 }
 
-function shouldRetry({ args }: AgentRun, result: AgentResult): boolean {
-  if (result.kind === "not-run" && TRANSIENT_ERRORS.includes(result.code)) return true;
+function shouldRetry({ args, reportsShortage }: AgentRun, result: AgentResult): boolean {
+  if (result.kind === "not-run" && result.shortage) return !reportsShortage;
+  // The program is being replaced.
+  if (result.kind === "not-run" && result.code === "ETXTBSY") return true;
   const launcherDied = result.kind === "not-run" ? result.code === "ECHILD" : "launcherDied" in result;
   return launcherDied && isRepeatable(args[0]);
 }
@@ -123,7 +129,8 @@ class RunningAgent implements LaunchEvents {
 
   failed(code: string): void {
     this.markExited();
-    this.resolve({ kind: "not-run", code, reason: `${this.run.path}: ${code}` });
+    const shortage = shortageOf({ code });
+    this.resolve({ kind: "not-run", code, reason: `${this.run.path}: ${code}`, ...(shortage && { shortage }) });
   }
 
   output(descriptor: number, chunk: Buffer): void {

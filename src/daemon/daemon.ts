@@ -265,6 +265,7 @@ export class Daemon {
       alertFinished: (result) => loop.input({ kind: "alert-finished", result }),
       fenceAgentsDescribed: (agents, reports) => loop.input({ kind: "fence-agents-described", agents, reports }),
       checkRestarted: (resource) => loop.input({ kind: "check-restarted", resource }),
+      shortageSeen: (shortage) => loop.input({ kind: "shortage-tested", shortage }),
       operationExtended: (resource) => {
         notifier.extendStopTimeout();
         loop.input({ kind: "operation-extended", resource });
@@ -366,7 +367,10 @@ export class Daemon {
     const { store, messages, heartbeats, carriers, executor, lifetimes, gate, ipc, witness, watchdog } = components;
     const { config, clusterKey, self } = this.settings;
     const keyFile = this.register(new KeyFile(config.keyFile, clusterKey, this.logger));
-    keyFile.watch((content) => loop.input({ kind: "key-file", path: config.keyFile, content }));
+    keyFile.watch(
+      (content) => loop.input({ kind: "key-file", path: config.keyFile, content }),
+      (shortage) => loop.input({ kind: "shortage-tested", shortage }),
+    );
     const corosyncConf = this.openCorosyncConf(loop);
     const etcd = this.register(new EtcdProxy(this.logger));
     return {

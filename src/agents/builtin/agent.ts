@@ -27,6 +27,7 @@ import type { ProxyInputs } from "../../core/protocol/file-tasks.js";
 import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { unlessCode } from "../../linux/errors.js";
+import { shortageOf } from "../shortage.js";
 
 const MAX_POLL_MS: Millis = 20;
 /** The part of an operation's timeout that is kept for the steps after a wait, such as SIGKILL. */
@@ -286,7 +287,7 @@ export async function waitUntil(
 
 /** Returns whether the error is a shortage in this process or the kernel, which says nothing about the resource. */
 export function isShortage(error: unknown): boolean {
-  return ["EMFILE", "ENFILE", "ENOMEM", "ENOBUFS", "EAGAIN"].includes((error as NodeJS.ErrnoException).code ?? "");
+  return shortageOf(error) !== undefined;
 }
 
 /** Returns the first `maxBytes` of a file that another program has written, or "" if it does not exist. */

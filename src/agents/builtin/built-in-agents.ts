@@ -6,11 +6,13 @@ import type { LoadState } from "../../core/cib/files/unloaded-files.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
+import { describeNotRun, type Shortage } from "../../core/model/shortage.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import type { ProxyInputs } from "../../core/protocol/file-tasks.js";
 import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { OWN_PROVIDER } from "../agent-files.js";
+import { shortageOf } from "../shortage.js";
 import {
   AgentCall,
   AgentFailure,
@@ -52,6 +54,10 @@ const AGENTS = new Map<string, () => BuiltInAgent>([
 
 /** These wait for a shortage to pass. A failed stop would get the node fenced. */
 const REPEATABLE_ACTIONS = ["monitor", "stop"];
+/** These change nothing, so one that a shortage has interrupted counts as not run. */
+const READ_ONLY_ACTIONS = ["monitor", "ready", "validate-all"];
+/** The daemon repeats a monitor by itself, and must learn of a shortage that lasts. */
+const MONITOR_ATTEMPTS_IN_DAEMON = 3;
 const LIST_INPUTS_MS: Millis = 10_000;
 const RETRY_MS: Millis = 200;
 
@@ -66,6 +72,7 @@ export interface BuiltInRun {
 export type BuiltInResult = { readonly stdout: ""; readonly stderr: string } & (
   | { readonly kind: "exited"; readonly rc: ExitCode; readonly details?: FailureDetails }
   | { readonly kind: "timed-out" }
+  | { readonly kind: "not-run"; readonly code: string; readonly reason: string; readonly shortage: Shortage }
 );
 
 export function isBuiltIn({ class: agentClass, provider, type }: AgentName): boolean {
@@ -89,6 +96,9 @@ export class BuiltInAgents {
       return { kind: "exited", rc: OcfRc.ok, stdout: "", stderr: call.stderr };
     } catch (error) {
       if (timeout.signal.aborted) return { kind: "timed-out", stdout: "", stderr: call.stderr };
+      const shortage = call.isInDaemon && READ_ONLY_ACTIONS.includes(action) ? shortageOf(error) : undefined;
+      if (shortage)
+        return { kind: "not-run", code: "", reason: describeNotRun(shortage), shortage, stdout: "", stderr: "" };
       const rc = exitCodeOf(call, error);
       const details = error instanceof AgentFailure ? error.details : {};
       return { kind: "exited", rc, details, stdout: "", stderr: call.stderr };
@@ -138,11 +148,12 @@ export class BuiltInAgents {
       throw notConfigured(
         `OCF_RESOURCE_INSTANCE: '${call.instance}' must not contain '/': it becomes part of a file name`,
       );
-    for (;;) {
+    const attempts = call.isInDaemon && call.action === "monitor" ? MONITOR_ATTEMPTS_IN_DAEMON : Infinity;
+    for (let attempt = 1; ; attempt++) {
       try {
         return await this.instanceOf(call).run(call);
       } catch (error) {
-        if (!isShortage(error) || !REPEATABLE_ACTIONS.includes(call.action)) throw error;
+        if (!isShortage(error) || !REPEATABLE_ACTIONS.includes(call.action) || attempt === attempts) throw error;
         call.setExitReason(errorSummary(error));
         await delay(RETRY_MS, undefined, { signal: call.signal });
         call.stderr = "";

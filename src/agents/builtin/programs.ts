@@ -100,6 +100,8 @@ export async function runProgram(
   caller.signal?.throwIfAborted();
   if (result.kind === "not-run" ? result.code === "ECHILD" : "launcherDied" in result)
     throw Object.assign(new Error(`the launcher exited while it ran ${path}`), { code: "EAGAIN" });
+  if (result.kind === "not-run" && result.shortage)
+    throw Object.assign(new Error(`cannot run ${result.reason}`), { code: result.code });
   if (result.kind === "not-run")
     return { rc: result.code === "ENOENT" ? 127 : 126, stdout: "", stderr: result.reason, timedOut: false };
   const rc = result.kind === "exited" ? result.rc : signalled(result.kind === "signalled" ? result.signal : "SIGTERM");

@@ -9,6 +9,7 @@ import type { PeerMessage } from "../protocol/peer-messages.js";
 import { markWriteInDoubt } from "./config/commit.js";
 import { newestRevision } from "./context/queries.js";
 import type { Handlers } from "./context/subsystem.js";
+import { screenResult } from "./executor/waiting-runs.js";
 import { isPermittedSender } from "./peers/senders.js";
 import { overdueWrites, recordAcknowledgement } from "./replication/broadcast.js";
 import { SHARED_HANDLERS } from "./shared-handlers.js";
@@ -67,7 +68,9 @@ function router<Event extends { readonly kind: string }>(name: Table) {
 }
 
 export function handleInput(context: StepContext, input: NodeInput): void {
-  routeInput(context, maskSecrets(context.state, input));
+  const masked = maskSecrets(context.state, input);
+  if (masked.kind !== "operation-finished") routeInput(context, masked);
+  else for (const each of screenResult(context, masked)) routeInput(context, each);
 }
 
 /**

@@ -36,6 +36,7 @@ import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
+import type { Shortage } from "../model/shortage.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
@@ -130,6 +131,8 @@ export type NodeInput =
   | { readonly kind: "check-changed"; readonly resource: ResourceId; readonly result: CheckResult }
   /** Somebody else has restarted a unit, so its check has begun a new start period. Precedes the monitor's result. */
   | { readonly kind: "check-restarted"; readonly resource: ResourceId }
+  /** Completes `test-shortage`. The host also sends it when a health check or its own work has met a shortage. */
+  | { readonly kind: "shortage-tested"; readonly shortage: Shortage | undefined }
   /** systemd is still working on the resource's unit, so the operation is not overdue. The executor enforces its limit. */
   | { readonly kind: "operation-extended"; readonly resource: ResourceId }
   /** A watched process of a running resource has exited. */
@@ -220,6 +223,8 @@ export type NodeEffect =
       /** For the node as a whole: the files that only root should be able to change. */
       readonly paths?: readonly PrivilegedPath[];
     }
+  /** Tests whether the daemon can open files and start a program. Completed by `shortage-tested`. */
+  | { readonly kind: "test-shortage" }
   /**
    * Starts or changes a health check, or without `run` ends it and forgets its result. A changed check keeps its result.
    * With `resumes`, it continues from the result that an earlier daemon had. The host responds with `check-changed`.
@@ -480,6 +485,8 @@ export type OwedStopCause = "starting" | "unconfirmed" | "excused";
 export interface OperationRun extends OperationSpec {
   /** Present if the agent's execution is to be traced. */
   readonly trace?: TraceSettings;
+  /** This stop can wait no longer for a shortage to end. The host runs it if it has a chance to succeed. */
+  readonly isLastAttempt?: true;
 }
 
 /**
@@ -493,6 +500,8 @@ export interface FailureDetails {
   readonly lacksInterface?: boolean;
   /** See `OperationRecord.notReady`. The core sets it, and so does a proxy whose unit somebody is restarting. */
   readonly notReady?: boolean;
+  /** Only with `not-run`: the operation has changed nothing and found out nothing, because the node lacks this. */
+  readonly shortage?: Shortage;
 }
 
 export interface OperationResult extends FailureDetails {

@@ -39,7 +39,10 @@ export type PeerMessage =
   | { readonly kind: "notify-revision"; readonly revision: Revision }
   /** Sent to a daemon that is recorded as fenced but still sends heartbeats. */
   | { readonly kind: "notify-fenced"; readonly incarnation: number }
-  /** To the DC: an address has changed on the sender during maintenance (node/executor/lost-addresses.ts). */
+  /**
+   * To the DC: the sender's records of a resource are outdated, because an address has changed during maintenance
+   * (node/executor/lost-addresses.ts) or a shortage has ended (node/executor/shortage.ts).
+   */
   | {
       readonly kind: "request-probe";
       readonly view: ViewId;

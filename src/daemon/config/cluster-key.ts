@@ -6,10 +6,12 @@
 import { hkdfSync } from "node:crypto";
 import type { Stats } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
+import { shortageOf } from "../../agents/shortage.js";
 import { describeUntrusted, examinePath } from "../../agents/trusted-path.js";
 import type { Keyring } from "../../core/cib/membership/credentials.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { shellQuote } from "../../core/model/shell.js";
+import { describeShortage, type Shortage } from "../../core/model/shortage.js";
 import { decodeText, resemblesUtf16, UTF16_MESSAGE } from "../../core/model/text.js";
 import type { KeyFileContent, KeyFileFault } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
@@ -60,11 +62,13 @@ export class KeyFile {
     this.writing = this.writing.then(() => this.write(key));
   }
 
-  /** Calls `onChange` whenever the file's key or its fault changes. */
-  watch(onChange: (content: KeyFileContent) => void): void {
+  /** Calls `onChange` whenever the file's key or its fault changes, and `onShortage` if a shortage hides the file. */
+  watch(onChange: (content: KeyFileContent) => void, onShortage: (shortage: Shortage) => void): void {
     let last: KeyFileContent = { kind: "key", key: this.written.toString("hex") };
     const check = async () => {
       const result = await readClusterKey(this.path);
+      this.timer?.refresh();
+      if (!result.ok && result.shortage) return onShortage(result.shortage);
       const content: KeyFileContent = result.ok
         ? { kind: "key", key: result.key.toString("hex") }
         : { kind: result.fault };
@@ -73,7 +77,6 @@ export class KeyFile {
         onChange(content);
       }
       last = content;
-      this.timer?.refresh();
     };
     this.timer = setTimeout(() => void check(), CHECK_INTERVAL_MS).unref();
   }
@@ -99,7 +102,7 @@ export class KeyFile {
 
 export type KeyResult =
   | { readonly ok: true; readonly key: Buffer }
-  | { readonly ok: false; readonly reason: string; readonly fault: KeyFileFault };
+  | { readonly ok: false; readonly reason: string; readonly fault: KeyFileFault; readonly shortage?: Shortage };
 
 /**
  * Reads and validates a key file. `hint` tells the user how to obtain one, and `accessHint` what to do if this user may
@@ -120,6 +123,11 @@ export async function readClusterKey(
       };
     return validateKeyFile(path, await stat(path), decodeText(await readFile(path)), hint);
   } catch (error) {
+    const shortage = shortageOf(error);
+    if (shortage) {
+      const reason = `this process lacks ${describeShortage(shortage)}; check its limits, and what else runs on the machine`;
+      return { ok: false, fault: "unreadable", reason, shortage };
+    }
     const { code, message } = error as NodeJS.ErrnoException;
     const problem =
       code === "ENOENT" ? `the key file ${path} does not exist` : `the key file cannot be read: ${message}`;

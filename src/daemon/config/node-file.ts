@@ -8,9 +8,11 @@
  * Never: nodes or quorum options that an administrator has edited are overwritten.
  * Never: the main process parses resources. A worker does, once for each edit.
  */
+
 import { unwatchFile, watchFile } from "node:fs";
 import { chmod, stat } from "node:fs/promises";
 import { dirname } from "node:path";
+import { findShortage } from "../../agents/shortage.js";
 import { describeUntrusted, examinePath, requireTrustedPath } from "../../agents/trusted-path.js";
 import { describeMembershipChanges } from "../../core/cib/membership/membership-changes.js";
 import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
@@ -150,6 +152,8 @@ export class NodeFile {
       return !deepEqual(this.file, previous);
     }
     const text = await readIfTrusted(path);
+    // A shortage says nothing about the file.
+    if (text === "" && findShortage()) return false;
     if (text === "") {
       this.file = { kind: "missing" };
       return previous.kind !== "missing";

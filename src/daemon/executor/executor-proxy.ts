@@ -7,6 +7,7 @@
 
 import { isRepeatable } from "../../agents/agent-process.js";
 import { toLeaseDeadline } from "../../agents/lease-deadline.js";
+import { findShortage } from "../../agents/shortage.js";
 import { type CheckRun, differsOnlyInPeers } from "../../core/cib/health/check-settings.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -69,7 +70,7 @@ export class ExecutorProxy {
     if (run.operation === "stop") this.runningStops.add(running);
     try {
       const result = await running;
-      if (run.operation === "stop") this.activeDevices.delete(run.resource);
+      if (run.operation === "stop" && !result.shortage) this.activeDevices.delete(run.resource);
       if (run.operation === "start" && run.agent.class === "stonith" && result.rc === OcfRc.ok)
         this.activeDevices.add(run.resource);
       return result;
@@ -88,6 +89,10 @@ export class ExecutorProxy {
       const failed = (error: unknown) => ({ ...interrupted(error), method: "none", kind: "not-run" }) as const;
       const result = await this.worker.call("checkReadiness", operation, paths).catch(failed);
       return { kind: "readiness-checked", correlationId, result };
+    },
+    "test-shortage": async () => {
+      const inWorker = await this.worker.call("testShortage").catch(() => undefined);
+      return { kind: "shortage-tested", shortage: inWorker ?? findShortage() };
     },
     "run-host-task": async ({ task }) => {
       const failed = (error: unknown) => ({ kind: "failed", message: errorSummary(error) }) as const;

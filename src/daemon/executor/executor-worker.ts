@@ -22,6 +22,7 @@ import { Executor, type ExecutorCallbacks, type ExecutorPaths } from "./executor
 import { runFenceAgent } from "./fence-agent.js";
 import { watchFenceAgents } from "./fence-agent-profiles.js";
 import { NetworkProber } from "./network-probe.js";
+import { observeUnlessShort, testShortage } from "./shortage.js";
 import { ToolProcess } from "./tool-process.js";
 
 export interface ExecutorService extends Omit<Executor, "checks" | "checkedPrograms" | "runHostTask"> {
@@ -32,6 +33,7 @@ export interface ExecutorService extends Omit<Executor, "checks" | "checkedProgr
   runFenceAgent: typeof runFenceAgent;
   watchFenceAgents(agents: readonly string[]): void;
   alert(run: AlertRun): void;
+  testShortage: typeof testShortage;
   tryPorts: typeof tryPorts;
   testFirewalls: typeof testFirewalls;
   probeNetwork: NetworkProber["probe"];
@@ -95,8 +97,9 @@ export function runExecutorWorker(): void {
     inspectServices: (requests) => executor.inspectServices(requests),
     surveyServers: (request) => executor.surveyServers(request),
     surveyNode: (request) => executor.surveyNode(request),
-    tryPorts,
-    testFirewalls,
+    testShortage,
+    tryPorts: (...args) => observeUnlessShort(() => tryPorts(...args)),
+    testFirewalls: (...args) => observeUnlessShort(() => testFirewalls(...args)),
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
     close: async () => {
@@ -117,6 +120,7 @@ export function runExecutorWorker(): void {
     },
     checkRestarted: (...args) => main.notify("checkRestarted", ...args),
     operationExtended: (...args) => main.notify("operationExtended", ...args),
+    shortageSeen: (...args) => main.notify("shortageSeen", ...args),
     processGone: (...args) => main.notify("processGone", ...args),
     addressGone: (...args) => main.notify("addressGone", ...args),
     handoverData: (...args) => main.notify("handoverData", ...args),

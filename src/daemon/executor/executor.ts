@@ -40,7 +40,7 @@ import { RestartParameters } from "../../agents/restart-parameters.js";
 import { parseSkipCause } from "../../agents/skipped-validation.js";
 import type { Inspection, InspectionRequest } from "../../core/address-probe/tasks.js";
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
-import { inputListerOf } from "../../core/cib/agent-traits.js";
+import { implementsLease, inputListerOf } from "../../core/cib/agent-traits.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import { formatUnloaded, type LoadState, unloadedAttributeName } from "../../core/cib/files/unloaded-files.js";
 import type { CheckResult } from "../../core/cib/health/check-results.js";
@@ -51,6 +51,7 @@ import { buildMonitorSpec } from "../../core/fencing/agent-spec.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
+import type { Shortage } from "../../core/model/shortage.js";
 import type { FileTask, FileTaskResult, ProxyInputs } from "../../core/protocol/file-tasks.js";
 import type {
   OperationResult,
@@ -96,6 +97,7 @@ import { runDriver } from "./provider-driver.js";
 import { checkMethod, checkWholeNode, notInstalled, UNCHECKED } from "./readiness.js";
 import { RunTraces } from "./run-traces.js";
 import { shareAgentState } from "./shared-agent-state.js";
+import { DeferredWrites, observeUnlessShort, refuseInShortage } from "./shortage.js";
 import { SpareRunSpace } from "./spare-run-space.js";
 import { StartGuards } from "./start-guards.js";
 import { SystemdExecutor } from "./systemd-unit.js";
@@ -126,6 +128,8 @@ export interface ExecutorCallbacks {
   /** See the inputs `operation-extended` and `check-restarted`. */
   readonly operationExtended?: (resource: ResourceId) => void;
   readonly checkRestarted?: (resource: ResourceId) => void;
+  /** Called when a shortage has prevented the attempt of a health check. */
+  readonly shortageSeen?: (shortage: Shortage) => void;
   /** Called when a trace or another auxiliary file could not be written. */
   readonly warn: (message: string) => void;
 }
@@ -162,6 +166,7 @@ export class Executor {
   private readonly files: FileTasks;
   private readonly traces: RunTraces;
   private readonly throttle = new AgentThrottle();
+  private readonly writes = new DeferredWrites();
   private readonly surveyor = new NodeSurveyor();
   private readonly pathAudit = new PathAudit();
   private readonly builtIns = new BuiltInAgents();
@@ -225,6 +230,7 @@ export class Executor {
       node: node ?? "NODE",
       environment: (run) => this.checkEnvironment(run),
       report: (resource, result) => callbacks.checkChanged?.(resource, result),
+      reportShortage: (shortage) => callbacks.shortageSeen?.(shortage),
       warn: callbacks.warn,
     });
     this.prepareDirectories();
@@ -278,15 +284,15 @@ export class Executor {
   }
 
   inspectServices(requests: readonly InspectionRequest[]): Promise<Inspection[]> {
-    return inspectServices(requests, this.serverHost());
+    return observeUnlessShort(() => inspectServices(requests, this.serverHost()));
   }
 
   surveyServers(request: SurveyRequest): Promise<Survey> {
-    return surveyServers(request, this.serverHost());
+    return observeUnlessShort(() => surveyServers(request, this.serverHost()));
   }
 
   surveyNode(request: NodeSurveyRequest): Promise<NodeSurvey> {
-    return this.surveyor.survey(request, this.serverHost());
+    return observeUnlessShort(() => this.surveyor.survey(request, this.serverHost()));
   }
 
   private serverHost(): ServerHost {
@@ -306,6 +312,8 @@ export class Executor {
     spec: OperationSpec | undefined,
     paths: readonly PrivilegedPath[] = [],
   ): Promise<ReadinessResult> {
+    const refusal = refuseInShortage();
+    if (refusal) return { method: "none", ...toOutcome(refusal), exitReason: exitReason(refusal, 0) };
     if (!spec) return checkWholeNode(dirname(this.directories.persistent), await this.pathAudit.run(paths));
     const { agent, timeoutMs } = spec;
     const toResult = (method: ReadinessResult["method"], result: AgentResult) => {
@@ -340,17 +348,19 @@ export class Executor {
   setLeaseDeadline(resource: ResourceId, deadline: number | undefined): void {
     if (!isFileName(resource)) return;
     const file = leaseDeadlineFile(this.directories.temporary, resource);
-    this.bestEffort(`pass the lease of ${resource} to its agent`, () => {
+    const write = () => {
       if (deadline === undefined) rmSync(file, { force: true });
       else {
         this.prepareDirectories();
         replaceRunFile(file, `${deadline}\n`);
       }
-    });
+    };
+    this.bestEffort(`pass the lease of ${resource} to its agent`, () => this.writes.run(file, write));
   }
 
   recordActive(resource: ResourceId, spec: OperationSpec | undefined): void {
-    this.bestEffort(`record the state of ${resource}`, () => writeActiveResource(this.runDirectory, resource, spec));
+    const write = () => writeActiveResource(this.runDirectory, resource, spec);
+    this.bestEffort(`record the state of ${resource}`, () => this.writes.run(resource, write));
   }
 
   setStartGuards(guards: readonly StartGuard[]): void {
@@ -478,10 +488,15 @@ export class Executor {
 
   private async execute(spec: OperationRun, queueMs: number): Promise<OperationResult> {
     const startedAt = performance.now();
+    // This comes first, so that a resource stays watched while its stop waits.
+    const refusal = spec.isLastAttempt && mayStopInShortage(spec.agent) ? undefined : refuseInShortage();
+    if (refusal) return { ...toOutcome(refusal), exitReason: exitReason(refusal, 0), execMs: 0, queueMs };
+    this.bestEffort("write the files that a shortage has delayed", () => this.writes.repeat());
     if (endsWatchFirst(spec)) await this.unwatch(spec.resource);
     // Read the metadata concurrently with the operation, which usually takes longer.
     const restartNames = STARTING_OPERATIONS.has(spec.operation) ? this.restartNames(spec) : undefined;
-    const agentResult = await this.runByClass(spec).catch((error) => notRun(errorSummary(error)));
+    const ownResult = await this.runByClass(spec).catch((error) => notRun(errorSummary(error)));
+    const agentResult = (mayBeMisled(spec, ownResult) && refuseInShortage()) || ownResult;
     this.bestEffort(`update the watch on ${spec.resource}`, () => this.updateWatches(spec, agentResult));
     const execMs = Math.round(performance.now() - startedAt);
     const result = {
@@ -490,7 +505,8 @@ export class Executor {
       execMs,
       queueMs,
     };
-    const names = isRunningAfter(spec, result.rc) ? await (restartNames ?? this.restartNames(spec)) : undefined;
+    const names =
+      !result.shortage && isRunningAfter(spec, result.rc) ? await (restartNames ?? this.restartNames(spec)) : undefined;
     return { ...result, ...(names ? { restartNames: names } : {}) };
   }
 
@@ -527,7 +543,15 @@ export class Executor {
     this.tools?.ensureListening();
     const { timeoutMs, operation } = spec;
     const scope = operationScope(spec);
-    const run = { path, args: [operation], environment: environment.variables, input: "", timeoutMs, scope };
+    const run: AgentRun = {
+      path,
+      args: [operation],
+      environment: environment.variables,
+      input: "",
+      timeoutMs,
+      scope,
+      reportsShortage: true,
+    };
     const result = await (inView || !isBuiltIn(spec.agent)
       ? this.traces.run(inView?.(run) ?? run, spec)
       : this.traces.run(run, spec, (traced) => this.runBuiltIn(spec, traced)));
@@ -559,7 +583,9 @@ export class Executor {
   }
 
   private runScript(spec: OperationRun): Promise<AgentResult> {
-    return runInitScript(spec, (run) => this.traces.run({ ...run, scope: operationScope(spec) }, spec));
+    return runInitScript(spec, (run) =>
+      this.traces.run({ ...run, scope: operationScope(spec), reportsShortage: true }, spec),
+    );
   }
 
   private async runUnitOperation(spec: OperationSpec): Promise<AgentResult> {
@@ -631,6 +657,17 @@ export class Executor {
 function endsWatchFirst(spec: OperationSpec): boolean {
   if (spec.operation !== "migrate_to") return !READ_ONLY_OPERATIONS.has(spec.operation);
   return releasesResource(spec) && !isBuiltIn(spec.agent);
+}
+
+/** Returns whether the agent's stop may get by with what is open already: the launcher, D-Bus or netlink. */
+function mayStopInShortage(agent: AgentName): boolean {
+  return !isBuiltIn(agent) || implementsLease(agent);
+}
+
+/** Returns whether a monitor has failed within this process, where a shortage may have hidden the resource from it. */
+function mayBeMisled({ operation, agent }: OperationSpec, result: AgentResult): boolean {
+  if (operation !== "monitor" || RUNNING_CODES.has(toOutcome(result).rc)) return false;
+  return isBuiltIn(agent) || !runsAsProcess(agent);
 }
 
 /**

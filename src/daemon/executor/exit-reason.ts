@@ -8,6 +8,7 @@
 import type { AgentOutput, AgentResult } from "../../agents/agent-process.js";
 import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import { OcfRc } from "../../core/model/ocf.js";
+import { describeNotRun } from "../../core/model/shortage.js";
 
 const MAX_LENGTH = 300;
 /** Exit codes for which ordinary output is not an exit reason. */
@@ -16,7 +17,7 @@ const NORMAL_EXIT_CODES: readonly number[] = [OcfRc.ok, OcfRc.notRunning, OcfRc.
 export function exitReason(result: AgentResult, timeoutMs: number): string {
   switch (result.kind) {
     case "not-run":
-      return oneLine(result.reason);
+      return result.shortage ? describeNotRun(result.shortage) : oneLine(result.reason);
     case "timed-out":
       return oneLine(result.reason ?? `killed after ${timeoutMs} ms${reasonSuffix(reportedReason(result))}`);
     case "signalled":

@@ -14,6 +14,7 @@ import { type Checker, runAttempt } from "../../agents/builtin/checks/checker.js
 import { writeRecord } from "../../agents/builtin/checks/listener-files.js";
 import { acceptListener, ListenerTrust, type TrustSettings } from "../../agents/builtin/checks/listener-trust.js";
 import { type PortWatch, watchPort } from "../../agents/builtin/checks/listener-watch.js";
+import { findShortage } from "../../agents/shortage.js";
 import { unitName } from "../../agents/systemd/unit-name.js";
 import { needsConfirmation, withEvidence } from "../../core/cib/health/check-evidence.js";
 import type { Listener, ListenerHints } from "../../core/cib/health/check-listeners.js";
@@ -35,6 +36,7 @@ import {
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { SHORTAGE_PATIENCE_MS, type Shortage } from "../../core/model/shortage.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import { optimizeForChecks } from "../system/optimizer.js";
 
@@ -56,6 +58,7 @@ export interface HealthCheckHost {
   readonly node: NodeName;
   readonly environment: (run: CheckRun) => Environment;
   readonly report: (resource: ResourceId, result: CheckResult) => void;
+  readonly reportShortage?: (shortage: Shortage) => void;
   readonly warn: (message: string) => void;
 }
 
@@ -196,6 +199,8 @@ class CheckLoop {
   private phase: "waiting" | "attempting" | "outdated" | "closed" = "waiting";
   private timer: NodeJS.Timeout | undefined;
   private dueAt = 0;
+  /** Until when attempts that a shortage prevents leave a passing result as it is. Undefined after any other attempt. */
+  private patientUntil: number | undefined;
   private reported: { readonly result: CheckResult; readonly at: number } | undefined;
 
   constructor(
@@ -207,7 +212,7 @@ class CheckLoop {
     this.marker = new AttemptMarker(host, run.resource);
     this.checker = checkerFor(run, host, trust, () => this.handleEvent());
     const port = failsOnRefusal(run.settings) ? checkedPort(run.settings.target) : undefined;
-    this.listeners = port && watchPort(port, () => this.handleEvent());
+    this.listeners = port && watchPort(port, () => this.handleListenerExit());
     this.report();
     // The first attempt with these settings reports its reason at once.
     if (this.reported) this.reported = { ...this.reported, at: Number.NEGATIVE_INFINITY };
@@ -225,6 +230,12 @@ class CheckLoop {
   handleEvent(): void {
     if (this.phase === "attempting") this.phase = "outdated";
     else if (this.phase === "waiting") void this.attempt(true);
+  }
+
+  /** The exit is a sign of a failure even if no attempt can confirm it. */
+  private handleListenerExit(): void {
+    this.patientUntil = 0;
+    this.handleEvent();
   }
 
   close(): void {
@@ -254,6 +265,11 @@ class CheckLoop {
     const phase = this.phase as CheckLoop["phase"];
     if (phase === "closed") return void this.checker.close?.();
     this.marker.clear();
+    if (this.isExcusedByShortage(attempt)) {
+      this.phase = "waiting";
+      this.timer = setTimeout(() => void this.attempt(false), timerDelay(settings.intervalMs));
+      return;
+    }
     if (!attempt.isRefused) void this.listeners?.refresh();
     const before = this.progress;
     const isNew = attempt.hasPassed !== this.hasPassed || attempt.hasStranger === true;
@@ -268,6 +284,18 @@ class CheckLoop {
     if (isPaused) this.close();
     else if (phase === "outdated" || needsConfirmation(this.progress, this.run.peers)) void this.attempt(true);
     else this.timer = setTimeout(() => void this.attempt(false), timerDelay(this.dueAt - performance.now()));
+  }
+
+  /** Returns whether the attempt does not count. A checker may also report a shortage as some other failure. */
+  private isExcusedByShortage(attempt: CheckAttempt): boolean {
+    const shortage = attempt.hasPassed || attempt.isRefused ? undefined : (attempt.shortage ?? findShortage());
+    if (!shortage) {
+      this.patientUntil = undefined;
+      return false;
+    }
+    this.host.reportShortage?.(shortage);
+    this.patientUntil ??= performance.now() + SHORTAGE_PATIENCE_MS;
+    return this.progress.result?.state === "passing" && performance.now() < this.patientUntil;
   }
 
   /** Asks again after a short pause if the port of a passing check is closed. A second refusal confirms the first. */

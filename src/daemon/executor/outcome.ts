@@ -13,7 +13,7 @@ export function toOutcome(result: AgentResult): Pick<OperationResult, "kind" | "
       // A signal from outside is a generic error. Only our own timeout counts as timed out.
       return { kind: result.kind === "timed-out" ? "timed-out" : "exited", rc: OcfRc.error };
     case "not-run":
-      return { kind: "not-run", rc: notRunRc(result.code) };
+      return { kind: "not-run", rc: notRunRc(result.code), ...(result.shortage && { shortage: result.shortage }) };
   }
 }
 

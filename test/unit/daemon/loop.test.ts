@@ -48,6 +48,7 @@ function setUp(change: Partial<EffectHandlers> = {}) {
     "run-host-task": unexpected,
     "read-traffic": unexpected,
     "check-readiness": noop,
+    "test-shortage": noop,
     "run-file-task": async ({ correlationId }) => ({ kind: "file-task-finished", correlationId, result: {} }),
     "run-fence-agent": unexpected,
     "watch-fence-agents": unexpected,

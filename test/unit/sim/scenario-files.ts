@@ -20,6 +20,7 @@ const DEFAULT_TOKEN_MS = 1000;
 const ALSO_SHORT = [
   "checks/start-period-grows.scn",
   "checks/start-period-on-one-node.scn",
+  "first-configuration/driver-refuses.scn",
   "lease/start-before-first-acknowledgement.scn",
   "lease/slow-holder.scn",
   "lease/slow-standby.scn",
@@ -35,6 +36,9 @@ const ALSO_SHORT = [
   "resources/rejected-parameters.scn",
   "resources/retry-causes-no-switchover.scn",
   "resources/retry-never-promotes.scn",
+  "shortage/blocked-without-fencing.scn",
+  "shortage/proxy-dies-with-lease.scn",
+  "shortage/start-goes-elsewhere.scn",
   "standbys/cause-ends.scn",
   "two-node-availability/maintenance-ends-without-daemon.scn",
   "two-node-availability/offer.scn",

@@ -1,4 +1,5 @@
 /** The parts that all kinds of health check share: the time limit of an attempt, and the form of its reason and output. */
+
 import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
 import type { CheckTarget } from "../../../core/cib/health/check-settings.js";
 import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
@@ -8,8 +9,10 @@ import { errorSummary } from "../../../core/model/invariant.js";
 import type { Name } from "../../../core/model/names.js";
 import { type PublicText, publicText } from "../../../core/model/public-text.js";
 import { getOwn } from "../../../core/model/records.js";
+import { describeNotRun } from "../../../core/model/shortage.js";
 import { timerDelay } from "../../../core/model/timer-delay.js";
-import { type Environment, isShortage } from "../agent.js";
+import { shortageOf } from "../../shortage.js";
+import type { Environment } from "../agent.js";
 import { AttemptLimit } from "../attempt-limit.js";
 import type { ListenerTrust } from "./listener-trust.js";
 
@@ -122,7 +125,8 @@ function describeError(error: unknown): CheckAttempt {
   if (error instanceof MisconfiguredAttempt) return misconfigured(error.reason);
   if (error instanceof FailedAttempt) return { ...failed(error.reason), ...error.details };
   const code: Name = /^[A-Z\d_]{1,60}$/.exec((error as NodeJS.ErrnoException).code ?? "")?.[0] ?? "unknown";
-  if (isShortage(error)) return failed(publicText`not run: the node lacks descriptors, memory or processes (${code})`);
+  const shortage = shortageOf(error);
+  if (shortage) return { ...failed(publicText`${describeNotRun(shortage)} (${code})`), shortage };
   if (code === "ECONNREFUSED") return refused(publicText`connection refused`);
   const known = getOwn(ERRORS, code);
   if (known) return failed(known);

@@ -1,6 +1,8 @@
 /** The result of a health check on one node, and how it follows from the attempts. See docs/internals/checks.md. */
+
 import type { Name } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";
+import type { Shortage } from "../../model/shortage.js";
 import type { Values } from "../configuration.js";
 import type { Listener } from "./check-listeners.js";
 import type { CheckSettings } from "./check-settings.js";
@@ -43,6 +45,8 @@ export interface CheckAttempt extends Pick<CheckResult, "reason" | "output" | "h
   readonly answers?: number;
   /** The target was not tested, because the user or the program of the check is unusable on this node. */
   readonly isMisconfigured?: boolean;
+  /** The target was not tested, because the node lacks this. */
+  readonly shortage?: Shortage;
 }
 
 export interface CheckProgress {

@@ -27,7 +27,7 @@ export function handleProbeRequest(context: StepContext, request: AddressHolder,
   if (records.length === 0 && deepEqual(holders, addressHolders)) return;
   const cleared = forgettingChanges(nodes, node, { attributes: [], operations: records.map(([key]) => key) });
   changeStatus(context, [{ kind: "address-holders", holders }, ...cleared], { kind: "nothing" });
-  abortTransition(context, cause("address-changed", [resource, node], `${resource} has changed on ${node}`));
+  abortTransition(context, cause("address-changed", [resource, node], `${resource} may have changed on ${node}`));
 }
 
 /** Returns the holders with `holder` in place of the previous one. A clone keeps its entries for the other nodes. */

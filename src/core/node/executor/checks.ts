@@ -218,9 +218,11 @@ export function handleCheckChanged(context: StepContext, resource: ResourceId, r
   setExecutorState(context, { checks: changed });
   const failure = checkFailure(changed, resource);
   if (wasFailing === (failure !== undefined)) return;
+  // A check that could not be made for long fails too, which is not the fault of the resource.
+  const known = failure && context.state.executor.shortage ? { ...failure, notReady: true } : failure;
   // The check of a unit also fails during `systemctl restart`, which only its monitor can tell.
   for (const [instance, { agent }] of Object.entries(execution.active))
-    if (primitiveId(instance) === resource) restartMonitors(context, instance, mayBeUnit(agent) ? undefined : failure);
+    if (primitiveId(instance) === resource) restartMonitors(context, instance, mayBeUnit(agent) ? undefined : known);
 }
 
 /**

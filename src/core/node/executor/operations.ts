@@ -8,7 +8,13 @@
 import { changesAddresses, PREVIOUS_ADDRESSES, possibleAddresses } from "../../cib/addresses/address-operations.js";
 import { traitsOf } from "../../cib/agent-traits.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
-import { isDegraded, isProbe, isRecordedInStatus, migrationEndpoints } from "../../cib/operations/operation-result.js";
+import {
+  isDegraded,
+  isFailedOperation,
+  isProbe,
+  isRecordedInStatus,
+  migrationEndpoints,
+} from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { firstRunDelayMs } from "../../cib/options/first-run.js";
 import { traceForRun } from "../../cib/options/tracing.js";
@@ -48,8 +54,11 @@ import { withOtherUnits } from "./other-units.js";
 import { beginOwedStop, inheritOwedStop, owedStopOf, trackOwedStop, withOwedStop } from "./owed-stops.js";
 import { answerRequestedStarts } from "./requested-starts.js";
 import { withResumption } from "./resumable-stops.js";
+import { noteGivenUp, RETRY_MS } from "./shortage.js";
+import { monitorPatience } from "./shortage-patience.js";
 import { updateStartGuards } from "./start-guards.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
+import { admitRun, takeDueRuns } from "./waiting-runs.js";
 import { setExecutorState } from "./writer.js";
 
 /** Operations that change the resource's role or location, after which its monitors would get unexpected results. */
@@ -210,6 +219,15 @@ export function probeDeleted(context: StepContext, spec: OperationSpec, callId =
 
 /** Passes an operation to the host. Every operation takes this path, so none can add a leased address for good. */
 export function runOperation(context: StepContext, correlationId: number, run: OperationRun): void {
+  if (admitRun(context, correlationId, run)) passToHost(context, correlationId, run);
+}
+
+/** Repeats the operations that a shortage has prevented, and starts those that waited for them. Called after every step. */
+export function retryWaitingRuns(context: StepContext): void {
+  for (const { id, run } of takeDueRuns(context)) passToHost(context, id, run);
+}
+
+function passToHost(context: StepContext, correlationId: number, run: OperationRun): void {
   if (run.interval === 0) updateStartGuards(context);
   const operation = withOtherUnits(context.state, withCurrentLease(context, run));
   context.emit({ kind: "run-operation", correlationId, operation });
@@ -255,6 +273,10 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   const { [correlationId]: call, ...calls } = context.state.executor.execution.calls;
   if (!call) return;
   setCalls(context, calls);
+  if (outcome.shortage && call.spec.interval > 0) {
+    postponeMonitor(context, call, outcome);
+    return;
+  }
   const renamed = inheritOwedStop(context, call.spec);
   // The status would otherwise keep the former name as blocked.
   if (renamed && foundNothing(outcome)) probeDeleted(context, renamed, call.callId);
@@ -275,6 +297,29 @@ export function handleOperationFinished(context: StepContext, correlationId: num
 /** Handles the result of a call that is not running. */
 export function reportResultOf(context: StepContext, call: Call, result: OperationResult): void {
   handleOperationFinished(context, addCall(context, call), result);
+}
+
+/** Repeats a monitor that a shortage has prevented. Its last result stands, until it has waited too long. */
+function postponeMonitor(context: StepContext, call: Call, result: OperationResult): void {
+  const { state, now, self } = context;
+  const key = specKey(call.spec);
+  const recurring = state.executor.execution.recurring[key];
+  const isCurrent = recurring?.call.callId === call.callId;
+  if (!call.isRepeat && !state.fenced) confirmDelayedMonitor(context, call);
+  if (!recurring || !isCurrent) return;
+  const repeat = { ...recurring.call, isRepeat: true };
+  const notRunSince = recurring.notRunSince ?? now.mono;
+  const waiting = { ...recurring, call: repeat, notRunSince, due: now.mono + RETRY_MS, running: false, rerun: false };
+  setRecurring(context, key, waiting);
+  const record = context.state.status.nodes[self]?.operations[key];
+  // A failure that is known already must keep its record.
+  const isActive = call.expectedRc !== OcfRc.notRunning && record !== undefined && !isFailedOperation(record);
+  if (!isActive || state.fenced || now.mono - notRunSince < monitorPatience(recurring)) return;
+  if (isBeingRestored(context, call.spec.resource)) return;
+  noteGivenUp(context, call.spec.resource);
+  const failure = buildRecord(context, repeat, { ...result, notReady: true }, record);
+  logOperationResult(context, call.spec, failure, record);
+  reportResult(context, key, failure, false);
 }
 
 function completeFailedStop(context: StepContext, call: Call, stop: OperationResult, probe: OperationResult): void {
@@ -456,7 +501,8 @@ function scheduleNextRun(context: StepContext, key: string, recurring: Recurring
   const lateMs = Math.max(0, context.now.mono - recurring.due);
   const due = recurring.rerun ? context.now.mono : recurring.due + (Math.floor(lateMs / interval) + 1) * interval;
   const call = { ...recurring.call, isRepeat: true };
-  setRecurring(context, key, { ...recurring, call, due, running: false, rerun: false });
+  const { failures, rerun: isSuspect } = recurring;
+  setRecurring(context, key, { call, due, failures, isSuspect, running: false, rerun: false });
   runDueMonitors(context);
 }
 
@@ -476,7 +522,7 @@ export function restartMonitors(context: StepContext, resource: ResourceId, know
   discardMonitorResults(context, resource);
   for (const [key, recurring] of Object.entries(context.state.executor.execution.recurring)) {
     if (recurring.call.spec.resource !== resource) continue;
-    setRecurring(context, key, { ...recurring, due: context.now.mono, running: true, rerun: false });
+    setRecurring(context, key, { ...recurring, due: context.now.mono, running: true, rerun: false, isSuspect: true });
     const call: Call = { ...recurring.call, followsExit: true };
     if (known && call.spec.operation === "monitor") reportResultOf(context, call, known);
     else startCall(context, call);
@@ -489,7 +535,7 @@ export function triggerMonitor(context: StepContext, resource: ResourceId, delay
     if (recurring.call.spec.resource !== resource) continue;
     const due = Math.min(recurring.due, context.now.mono + delayMs);
     const next = recurring.running ? { ...recurring, rerun: true } : { ...recurring, due };
-    setRecurring(context, key, next);
+    setRecurring(context, key, { ...next, isSuspect: true });
   }
   runDueMonitors(context);
 }

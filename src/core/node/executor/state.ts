@@ -8,7 +8,8 @@ import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
-import type { ActiveRecord, OperationResult, OwedStopCause, StartGuard } from "../../protocol/host-io.js";
+import type { Shortage } from "../../model/shortage.js";
+import type { ActiveRecord, OperationResult, OperationRun, OwedStopCause, StartGuard } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Quorum } from "../quorum/state.js";
@@ -38,8 +39,39 @@ export interface ExecutorSlice {
   readonly requestedStarts: readonly RequestedStart[];
   readonly handoverData: HandoverData;
   readonly checks: HealthChecks;
+  /** Every operation that has no result yet, including reloads and forced ones, by correlation ID (waiting-runs.ts). */
+  readonly runs: Readonly<Record<number, PendingRun>>;
+  readonly shortage?: NodeShortage | undefined;
+  /** The resources whose operations have waited in vain, and the monotonic time of the next request to probe them. */
+  readonly givenUp: { readonly resources: readonly ResourceId[]; readonly probeAt: number };
   /** The guards that the host has, and the objects from which they were computed. Absent until the first are sent. */
   readonly startGuards?: { readonly inputs: readonly unknown[]; readonly guards: readonly StartGuard[] };
+}
+
+/** An operation that the host has, or that waits for a shortage to end. Times are monotonic. */
+export interface PendingRun {
+  readonly id: number;
+  readonly run: OperationRun;
+  /** False for a forced operation and for a reload. */
+  readonly isCall: boolean;
+  /** Undefined while the host has it. */
+  readonly retryAt?: number | undefined;
+  /** The result of the latest attempt, and the time of the first. */
+  readonly notRun?: { readonly result: OperationResult; readonly since: number };
+  /** This stop has waited in vain, so its address leaves by the end of its lease. That is over at this time. */
+  readonly leaseEndsAt?: number;
+}
+
+/** A shortage that lasts (shortage.ts). */
+export interface NodeShortage {
+  readonly kind: Shortage;
+  /** Seconds since 1970. */
+  readonly since: number;
+  /** The monotonic times of its latest sign, and of the host's next test. The latter is Infinity during a test. */
+  readonly seenAt: number;
+  readonly testAt: number;
+  /** The resources that were stopped, and whose start has never begun. */
+  readonly neverStarted: readonly ResourceId[];
 }
 
 /** The agent and the parameters of a resource on this node (definitions.ts). */
@@ -132,6 +164,10 @@ export interface RecurringOperation {
   /** True if the monitor was triggered while it was running, and must run again as soon as it ends. */
   readonly rerun: boolean;
   readonly failures: MonitorFailures;
+  /** An event since the last result suggests that the resource has failed. */
+  readonly isSuspect?: boolean;
+  /** The monotonic time since which a shortage has prevented every run. */
+  readonly notRunSince?: number | undefined;
 }
 
 /** Consecutive errors and timeouts of a recurring monitor. */
@@ -175,6 +211,8 @@ export function initialExecutorState(records: readonly ActiveRecord[] = []): Exe
     lostAddresses: {},
     forcedOperations: {},
     requestedStarts: [],
+    runs: {},
+    givenUp: { resources: [], probeAt: Number.NEGATIVE_INFINITY },
     handoverData: { own: {}, outgoing: [], nextPartAt: 0, incoming: {} },
     checks: { inputs: [], runs: {}, results: {}, expiredStartPeriods: {} },
   };

@@ -12,10 +12,19 @@ import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
 import { handoverDeadline, publishHandoverData, receiveHandoverData, sendHandoverParts } from "./handover-data.js";
 import { hastenProbeRequests, probeRequestDeadline, sendProbeRequests } from "./lost-addresses.js";
-import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
+import {
+  cancelOperation,
+  executionDeadline,
+  restartMonitors,
+  retryWaitingRuns,
+  runDueMonitors,
+  triggerMonitor,
+} from "./operations.js";
 import { expireRequestedStarts, requestedStartDeadline } from "./requested-starts.js";
+import { followShortage, handleShortageTest, shortageDeadline } from "./shortage.js";
 import { updateStartGuards } from "./start-guards.js";
 import { initialExecutorState, type NodeState, type StepContext } from "./state.js";
+import { waitingRunDeadline } from "./waiting-runs.js";
 
 const NOT_RUNNING = {
   kind: "exited",
@@ -39,6 +48,7 @@ export const EXECUTOR = {
     },
     "check-changed": (context, { resource, result }) => handleCheckChanged(context, resource, result),
     "check-restarted": (context, { resource }) => forgetCheckResult(context, resource),
+    "shortage-tested": (context, { shortage }) => handleShortageTest(context, shortage),
     "process-exited": (context, { resource, mayBeRestart }) => handleProcessExit(context, resource, mayBeRestart),
     // The token is how long the administrator wants an interruption of the network to be tolerated.
     "address-lost-carrier": (context, { resource }) =>
@@ -50,6 +60,8 @@ export const EXECUTOR = {
     cancel: (context, { resource, operation, interval }) => cancelOperation(context, resource, operation, interval),
   },
   finish(context) {
+    retryWaitingRuns(context);
+    followShortage(context);
     keepLastDefinitions(context);
     probeDeletedResources(context);
     updateStartGuards(context);
@@ -62,6 +74,8 @@ export const EXECUTOR = {
   deadline: (state) =>
     Math.min(
       executionDeadline(state.executor.execution),
+      waitingRunDeadline(state),
+      shortageDeadline(state),
       probeRequestDeadline(state),
       requestedStartDeadline(state),
       handoverDeadline(state.executor.handoverData),

@@ -198,7 +198,8 @@ function carryOut(context: StepContext, effect: HolderEffect): void {
     }
     case "abandoned": {
       const { resource } = effect;
-      const text = `${resource}: address released at once, because this node is too slow to hand its connections over`;
+      const why = context.state.executor.shortage ? "cannot run its agent" : "is too slow to hand its connections over";
+      const text = `${resource}: address released at once, because this node ${why}`;
       context.trace("warn", "operation.lease-abandoned", { resource }, text);
       return;
     }

@@ -16,6 +16,7 @@ import { currentMembershipConfig, isQuorate, newestRevision } from "../context/q
 import { resourcesBeingAdded } from "../executor/active-resources.js";
 import { isMigratingAway } from "../executor/address-repair.js";
 import type { Call } from "../executor/state.js";
+import { mustEndLease } from "../executor/waiting-runs.js";
 import { laterBootsAmong } from "../peers/forced-boots.js";
 import { isRemoved } from "../peers/removal.js";
 import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
@@ -47,7 +48,9 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
     wasFoundInactive: (resource) => recordsOf(status, self, resource).some(provesInactive),
     mayBeActiveElsewhere: (resource) =>
       Object.keys(status.nodes).some((node) => node !== self && mayBeActiveOn(status, node, resource)),
-    mustAbandon: (resource) => isOverloaded(state.leases.lapses, context.now.mono) && isLeaving(context, resource),
+    mustAbandon: (resource) =>
+      mustEndLease(state, resource) ||
+      (isOverloaded(state.leases.lapses, context.now.mono) && isLeaving(context, resource)),
   };
 }
 

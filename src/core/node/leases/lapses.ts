@@ -11,6 +11,7 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { currentQuorum } from "../context/queries.js";
 import { resourcesBeingAdded } from "../executor/active-resources.js";
+import { mustEndLease } from "../executor/waiting-runs.js";
 import { newestQuorumAck } from "./environment.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setLeasesState } from "./writer.js";
@@ -82,7 +83,7 @@ function updateAnswering(context: StepContext): void {
   const silentSince: Record<ResourceId, Millis> = {};
   for (const [resource, address] of Object.entries(leases.holder.addresses)) {
     // The node has left a released address to the DC of a new view, so it is no longer meant to answer.
-    if (address.kind === "released") continue;
+    if (address.kind === "released" || mustEndLease(context.state, resource)) continue;
     const known = getOwn(leases.silentSince, resource);
     const since = findSilence(context, resource, address);
     // A new lease does not help until the agent has added the address.

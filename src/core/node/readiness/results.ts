@@ -18,6 +18,7 @@ import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js
 import { recordLostRace } from "../availability/addresses.js";
 import { newestRevision } from "../context/queries.js";
 import { handleOperationFinished } from "../executor/operations.js";
+import { noteShortage } from "../executor/shortage.js";
 import type { Call } from "../executor/state.js";
 import { hasEnded } from "./explained-failures.js";
 import { getTest, nextDue, PROBLEM_INTERVAL_MS, retest, startTest, updateTest } from "./schedule.js";
@@ -45,7 +46,7 @@ export function finishOperation(context: StepContext, correlationId: number, res
     handleOperationFinished(context, correlationId, { ...result, notReady: true });
     return;
   }
-  if (mayLackPrecondition(context, resource, call, result)) {
+  if (!result.shortage && mayLackPrecondition(context, resource, call, result)) {
     const { mono } = context.now;
     const held = { resource, correlationId, result, startedAt: mono - result.execMs, until: mono + MAX_HOLD_MS };
     setReadinessState(context, { heldFailures: [...context.state.readiness.heldFailures, held] });
@@ -90,13 +91,15 @@ function forgetProblem(context: StepContext, resource: ResourceId): void {
 
 export function handleTestResult(context: StepContext, correlationId: number, result: ReadinessResult): void {
   finishTrial(context, correlationId, result);
+  if (result.shortage) noteShortage(context, result.shortage);
   setReadinessState(context, { resultDue: Infinity });
   const { state, now } = context;
   const entry = Object.entries(state.readiness.tests).find(([, { running }]) => running === correlationId);
   if (!entry) return;
   const [resource, test] = entry;
   const isHeld = (held: HeldFailure) => held.resource === resource;
-  const explainsFailure = state.readiness.heldFailures.some(isHeld) && result.method === "ready";
+  const method = result.shortage ? test.method : result.method;
+  const explainsFailure = state.readiness.heldFailures.some(isHeld) && method === "ready";
   const hasJustFailed = explainsFailure || now.mono < (test.block?.until ?? -Infinity);
   const verdict = interpretResult(state, resource, result, hasJustFailed);
   const block = explainsFailure && verdict?.state === "unready" ? nextBlock(test, now.mono) : test.block;
@@ -115,7 +118,7 @@ export function handleTestResult(context: StepContext, correlationId: number, re
     isBlocked && problem ? block.until : Infinity,
   );
   const recoveredAt = hasEnded(test.problem, problem) ? now.mono : test.recoveredAt;
-  updateTest(context, resource, { running: undefined, method: result.method, due, block, recoveredAt });
+  updateTest(context, resource, { running: undefined, method, due, block, recoveredAt });
   setProblem(context, resource, test, problem);
   // The DC must know of the block when it reacts to the failure.
   context.reportConditions();

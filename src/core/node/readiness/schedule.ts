@@ -18,6 +18,7 @@ import { answersReliably } from "../availability/gateway.js";
 import { newestRevision } from "../context/queries.js";
 import { definitionOf, mayHaveStarted } from "../executor/definitions.js";
 import { withOtherUnits } from "../executor/other-units.js";
+import { shortageProblems } from "../executor/shortage.js";
 import type { ReadinessTest, StepContext } from "./state.js";
 import { activeResources } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
@@ -39,14 +40,15 @@ type Tests = Readonly<Record<ResourceId, ReadinessTest>>;
 /** Replaces all tests, and updates what is derived from them. */
 export function setTests(context: StepContext, tests: Tests): void {
   setSchedule(context, tests);
-  const { impairment, plan } = context.state.readiness;
-  const problems = Object.fromEntries(
+  const { impairment, plan, shortage } = context.state.readiness;
+  const tested = Object.fromEntries(
     Object.entries(tests).flatMap(([id, { problem: found }]) => {
       const agent = getOwn(plan?.targets, id)?.spec.agent;
       const problem = impairment && agent && isAddressAgent(agent) && !preventsStart(found) ? impairment : found;
       return problem ? [[id, problem]] : [];
     }),
   );
+  const problems = { ...tested, ...shortage };
   if (!deepEqual(problems, context.state.readiness.problems)) setReadinessState(context, { problems });
 }
 
@@ -59,6 +61,16 @@ function setSchedule(context: StepContext, tests: Tests): void {
     else runningCount++;
   }
   setReadinessState(context, { tests, due: runningCount >= MAX_CONCURRENT_TESTS ? Infinity : due });
+}
+
+/** Publishes a shortage. Its beginning and its end both outdate the results of the tests. */
+export function trackShortage(context: StepContext): void {
+  const { shortage: before, tests } = context.state.readiness;
+  const shortage = shortageProblems(context.state);
+  if (deepEqual(shortage, before)) return;
+  setReadinessState(context, { shortage });
+  setTests(context, tests);
+  if (!before || !shortage) retest(context, context.now.mono, () => true);
 }
 
 export function trackImpairment(context: StepContext): void {

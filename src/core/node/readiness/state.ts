@@ -29,6 +29,8 @@ export interface ReadinessSlice {
   readonly due: number;
   /** The problem of every address while this node loses packets, or its executor does not respond. */
   readonly impairment: ReadinessProblem | undefined;
+  /** The problems that follow from a shortage, while it lasts. They replace those of the tests. */
+  readonly shortage?: ReadinessProblems | undefined;
   /** When the first result for the DC's request is overdue. Infinity if none is awaited. */
   readonly resultDue: number;
   /** The problems that the tests have found, and `impairment` for the addresses. */

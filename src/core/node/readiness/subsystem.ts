@@ -5,7 +5,7 @@ import { answerReadinessRequests } from "./dc.js";
 import { isPlanPending, updatePlan } from "./plan.js";
 import { dropDiscardedFailures, finishOperation, handleTestResult, releaseOverdueFailures } from "./results.js";
 import { handleTestRequest } from "./rounds.js";
-import { handleNetworkChange, runDueTests, trackImpairment } from "./schedule.js";
+import { handleNetworkChange, runDueTests, trackImpairment, trackShortage } from "./schedule.js";
 import { INITIAL_READINESS_DC_STATE, INITIAL_READINESS_STATE, type NodeState } from "./state.js";
 import { startTrial } from "./trials.js";
 
@@ -27,6 +27,7 @@ export const READINESS = {
   finish(context) {
     updatePlan(context);
     trackImpairment(context);
+    trackShortage(context);
     runDueTests(context);
     releaseOverdueFailures(context);
     if (context.state.dc) answerReadinessRequests(context);

@@ -6,7 +6,7 @@
  * problem, but the test has not passed either, so the forecast of a failover depends on it.
  */
 import type { AgentName } from "../../cib/configuration.js";
-import { mayExplainFailure, mayProvideFor, type ReadinessProblem } from "../../cib/health/readiness.js";
+import { mayExplainFailure, mayProvideFor, type ReadinessProblem, WHOLE_NODE } from "../../cib/health/readiness.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
@@ -26,12 +26,14 @@ export function activeResources({ executor: { execution } }: NodeState): Readonl
 export function interpretResult(
   state: NodeState,
   resource: ResourceId,
-  { method, kind, rc, exitReason, lacksInterface = false }: ReadinessResult,
+  { method, kind, rc, exitReason, lacksInterface = false, shortage }: ReadinessResult,
   hasJustFailed: boolean,
 ): Omit<ReadinessProblem, "since"> | undefined {
   if (kind === "exited" && (rc === OcfRc.ok || rc === OcfRc.unimplemented)) return undefined;
+  // The node reports the shortage itself (executor/shortage.ts).
+  if (shortage && resource === WHOLE_NODE) return undefined;
   const reason = exitReason || `${method}: ${describeExitCode(rc)}`;
-  if (kind === "not-run" && rc !== OcfRc.error) return { state: "unready", reason };
+  if (kind === "not-run" && (shortage || rc !== OcfRc.error)) return { state: "unready", reason };
   if (rc === OcfRc.degraded) return { state: "warning", reason };
   const active = activeResources(state);
   const absent = hasJustFailed ? [] : dependenciesOf(state, resource).filter(({ id }) => !active.has(id));

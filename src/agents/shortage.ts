@@ -1,0 +1,32 @@
+/** Recognises a lack of descriptors, memory or processes, which says nothing about a resource. */
+import { closeSync, openSync } from "node:fs";
+import { getOwn } from "../core/model/records.js";
+import type { Shortage } from "../core/model/shortage.js";
+
+const BY_CODE: Readonly<Record<string, Shortage>> = {
+  EMFILE: "descriptors",
+  ENFILE: "descriptors",
+  ENOMEM: "memory",
+  ENOBUFS: "memory",
+  EAGAIN: "processes",
+};
+/** Enough for the sockets and files that an operation has open at one time. */
+const SPARE_DESCRIPTORS = 8;
+
+/** Returns the shortage that the `code` of an error names, if any. */
+export function shortageOf(error: unknown): Shortage | undefined {
+  return getOwn(BY_CODE, (error as NodeJS.ErrnoException).code ?? "");
+}
+
+/** Returns the shortage that keeps this process from opening a few files, if any. */
+export function findShortage(): Shortage | undefined {
+  const descriptors: number[] = [];
+  try {
+    while (descriptors.length < SPARE_DESCRIPTORS) descriptors.push(openSync("/proc/self", "r"));
+    return undefined;
+  } catch (error) {
+    return shortageOf(error);
+  } finally {
+    for (const descriptor of descriptors) closeSync(descriptor);
+  }
+}
