@@ -420,7 +420,10 @@ export class Effects<State> {
   }
 
   #runOperation(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, operation: OperationRun): void {
+    // A repeated attempt is the same request (test/scenario/shortage/stop-waits-across-a-join.scn).
+    if (!daemon.refusedRuns.delete(correlationId)) this.#checkRequest(daemon, operation);
     if (machine.shortage && !(operation.isLastAttempt && implementsLease(operation.agent))) {
+      if (operation.interval === 0) daemon.refusedRuns.add(correlationId);
       const input = { kind: "operation-finished", correlationId, result: notRun(machine.shortage) } as const;
       if (operation.interval === 0) this.world.markActivity();
       const deliver = () =>
@@ -436,13 +439,6 @@ export class Effects<State> {
         this.#checkPermits(machine, daemon, operation);
         this.world.invariants.requestsStart(daemon.node, operation);
       }
-      // A forced operation bypasses the DC (test/scenario/maintenance/taken-down.scn).
-      const isForced = daemon.forcedOperations.delete(`${operation.operation} ${operation.resource}`);
-      if (!isForced && !["monitor", "notify", "reload"].includes(operation.operation)) {
-        const memberStates = this.#memberStates(daemon);
-        this.world.invariants.checkIntent(daemon.node, operation, memberStates);
-        this.world.invariants.deletionOrder.requested(daemon.node, operation, memberStates);
-      }
     }
     this.world.operationChecks.requested(daemon.node, operation);
     const finish = (result: OperationResult) => {
@@ -456,6 +452,17 @@ export class Effects<State> {
       daemon.components.executor.runWhenReleased(deliver, "operation");
     };
     daemon.components.executor.runWhenReleased(() => machine.resources.run(operation, finish), "operation");
+  }
+
+  /** Throws a `Violation` if the daemon asks for a change that the members have not recorded, or asks too early. */
+  #checkRequest(daemon: Daemon<State>, operation: OperationSpec): void {
+    if (operation.interval > 0) return;
+    // A forced operation bypasses the DC (test/scenario/maintenance/taken-down.scn).
+    const isForced = daemon.forcedOperations.delete(`${operation.operation} ${operation.resource}`);
+    if (isForced || ["monitor", "notify", "reload"].includes(operation.operation)) return;
+    const memberStates = this.#memberStates(daemon);
+    this.world.invariants.checkIntent(daemon.node, operation, memberStates);
+    this.world.invariants.deletionOrder.requested(daemon.node, operation, memberStates);
   }
 
   /**

@@ -45,6 +45,8 @@ export class Daemon<State> implements Endpoint {
   timerAt: Millis = Number.POSITIVE_INFINITY;
   /** The operations that an administrator has forced, and that have not begun. Each entry is `OPERATION RESOURCE`. */
   readonly forcedOperations = new Set<string>();
+  /** The correlation IDs of the operations that a shortage has prevented. */
+  readonly refusedRuns = new Set<number>();
   /** The resources for which a call of the driver's `assign` is under way. */
   readonly assigning = new Set<string>();
   /** Pending client requests by id. */
