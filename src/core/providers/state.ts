@@ -1,4 +1,13 @@
-/** One node's knowledge of an address that a provider moves. All times are monotonic. */
+/**
+ * One node's knowledge of an address that a provider moves. All times are monotonic.
+ *
+ * A standby has no tenure. A tenure begins as `acquiring` or `assumed`, and can end in any phase:
+ *
+ *     acquiring ◀──▶ assumed ──▶ confirmed ◀──▶ repairing
+ *         └──────────────────────────▲
+ *
+ * Without `owner`, `repairing` can also end in `assumed`.
+ */
 
 import type { Values } from "../cib/configuration.js";
 import type { FailingAccess, ProviderAccess, Sighting } from "../cib/health/provider-reports.js";
@@ -8,27 +17,10 @@ import type { DriverOperation } from "./driver.js";
 
 export interface Reconciler {
   readonly createdAt: number;
-  /** The optional operations that the driver has declined. */
-  readonly lacks: readonly DriverOperation[];
-  /** There is never more than one. */
-  readonly call?: { readonly operation: DriverOperation; readonly since: number } | undefined;
-  /** The result of the latest calls of `ready` and `owner`. */
-  readonly access?: ProviderAccess | undefined;
-  /** The number of those calls that have failed in a row. */
-  readonly failures: number;
-  /** A failing `assign`. Reading may work although writing does not, so only another `assign` or time ends it. */
-  readonly denial?: { readonly access: FailingAccess; readonly until: number } | undefined;
-  readonly server?: Name | undefined;
+  /** The running call. There is never more than one. */
+  readonly call?: DriverOperation | undefined;
+  readonly access: Access;
   readonly sighting?: Sighting | undefined;
-  /** The node has asked who has the address, whatever the result. */
-  readonly hasLooked: boolean;
-  /** When the access is next tested, and when a call last ended. */
-  readonly testAt: number;
-  readonly testedAt: number;
-  /** Since when an administrator has been waiting for a fresh test. */
-  readonly requestedAt?: number | undefined;
-  /** When the node has recently granted such requests, oldest first. */
-  readonly requests: readonly number[];
   /** Present while the node has the address. */
   readonly tenure?: Tenure | undefined;
   /** The node's recent tenures that ended while the provider was overdue. They are forgotten at `until`. */
@@ -37,35 +29,85 @@ export interface Reconciler {
   readonly repairs: readonly number[];
 }
 
-/** The time for which a node has the address without interruption. */
+/** The node's knowledge of its driver, and of its access to the API. See access.ts. */
+export interface Access {
+  /** The optional operations that the driver has declined. */
+  readonly lacks: readonly DriverOperation[];
+  /** The result of the latest calls of `ready` and `owner`. */
+  readonly result?: ProviderAccess | undefined;
+  /** The number of those calls that have failed in a row. */
+  readonly failures: number;
+  /** A failing `assign`. Reading may work although writing does not, so only another `assign` or time ends it. */
+  readonly denial?: { readonly access: FailingAccess; readonly until: number } | undefined;
+  readonly server?: Name | undefined;
+  /** The node has asked who has the address, whatever the result. */
+  readonly hasLooked: boolean;
+  /** When the access is next tested, and when a test last ended. */
+  readonly testAt: number;
+  readonly testedAt: number;
+  /** Since when an administrator has been waiting for a fresh test. */
+  readonly requestedAt?: number | undefined;
+  /** When the node has recently granted such requests, oldest first. */
+  readonly requests: readonly number[];
+}
+
+/** The time for which a node has the address without interruption. See tenure.ts. */
 export interface Tenure {
-  /** Absent while the provider is believed to deliver the address here. */
-  readonly waitingSince: number | undefined;
-  /** The provider has named this node during this tenure, or the address probe has passed. */
-  readonly isConfirmed: boolean;
-  /** The result of the latest `owner` since the last `assign`. */
-  readonly reading: "none" | "answered" | "failed";
+  readonly phase: Phase;
+  readonly readings: Readings;
+  readonly assignments: Assignments;
+  readonly surroundings: Surroundings;
+}
+
+export type Phase =
+  /** The provider is believed to deliver here, without evidence. */
+  | { readonly kind: "assumed" }
+  /** The provider has named this node, or the address probe has passed. */
+  | { readonly kind: "confirmed" }
+  | Waiting;
+
+/** The provider does not deliver here. `repairing` follows a confirmed delivery, and `acquiring` does not. */
+export interface Waiting {
+  readonly kind: "acquiring" | "repairing";
+  readonly since: number;
+  /** The node's calls have long failed while those of another node worked. */
+  readonly isCutOff: boolean;
+}
+
+/** The holder's calls of `owner`. See readings.ts. */
+export interface Readings {
+  readonly dueAt: number;
+  /** The result of the latest one since the last `assign`. */
+  readonly last: "none" | "answered" | "failed";
   /** When the intervals between two readings last began to grow. */
   readonly watchedSince: number;
-  readonly readAt: number;
-  /** No `assign` begins earlier. */
-  readonly assignAt: number;
-  /** The calls of `assign` since the provider last delivered the address here, and the failures among them in a row. */
-  readonly attempts: number;
-  readonly assignFailures: number;
-  /** When the first of those calls began. */
-  readonly askingSince?: number | undefined;
-  readonly acceptedAt?: number | undefined;
-  /** When an `assign` last began just after the provider had answered. It has probably arrived, whatever its result. */
-  readonly reachedAt?: number | undefined;
   /** See `Reading.assignable`. */
   readonly assignable: readonly Name[];
+}
+
+/** The holder's calls of `assign`. See assignments.ts. */
+export interface Assignments {
+  /** None begins earlier. */
+  readonly dueAt: number;
+  /** The number that have failed in a row. */
+  readonly failures: number;
+  readonly acceptedAt?: number | undefined;
   /** The administrator lets the node take the address from a server outside the cluster. */
   readonly mayTake: boolean;
-  /** Since when this node's calls have failed while those of another node work. */
-  readonly outdoneSince?: number | undefined;
-  readonly isCutOff: boolean;
-  /** The last values of the facts whose change is an event. */
+  readonly attempt?: Attempt | undefined;
+}
+
+/** The calls of `assign` whose effect the node has not seen. A new wait or a delivery ends the attempt. */
+export interface Attempt {
+  readonly since: number;
+  readonly calls: number;
+  readonly isAccepted: boolean;
+  /** A call began just after the provider had answered. It has probably arrived, whatever its result. */
+  readonly hasArrived: boolean;
+}
+
+/** The last values of the facts whose change is an event, and since when they hold. */
+export interface Surroundings {
   readonly probe: Facts["probe"];
   readonly company: Facts["company"];
   readonly companySince: number;
@@ -74,6 +116,13 @@ export interface Tenure {
    * call or a mistake, and not a takeover.
    */
   readonly isUndisputed: boolean;
+  /** Since when this node's calls have failed while those of another node work. */
+  readonly outdoneSince?: number | undefined;
+}
+
+export interface PlannedCall {
+  readonly operation: DriverOperation;
+  readonly at: number;
 }
 
 /** What the node knows without asking the provider. */

@@ -109,7 +109,7 @@ function followProvider(context: StepContext, resource: ResourceId): void {
   const news = {
     isHeld: state.executor.execution.active[resource] !== undefined,
     mustYield: address.mustYield,
-    isUndisputed: address.reconciler.tenure?.isUndisputed === true,
+    isUndisputed: address.reconciler.tenure?.surroundings.isUndisputed === true,
     isPeerOut: isPeerDown || namesNode(sighting, self) || sighting?.owner.kind === "nobody",
   };
   const usage = withProviderNews(watch.usage, news, now.mono);

@@ -20,7 +20,7 @@ export interface ProviderNews {
   readonly isHeld: boolean;
   /** The provider has switched from this node to the peer. */
   readonly mustYield: boolean;
-  /** See `Tenure.isUndisputed`. */
+  /** See `Surroundings.isUndisputed`. */
   readonly isUndisputed: boolean;
   /** The peer is known to be down, or the provider delivers to this node or to nobody. */
   readonly isPeerOut: boolean;

@@ -4,23 +4,21 @@ import { isFailing, type ProviderReport } from "../../cib/health/provider-report
 import { deepEqual } from "../../model/deep-equal.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn, withEntry, withoutKey } from "../../model/records.js";
+import { withEarlyTest, withRequestedTest } from "../../providers/access.js";
+import { restrictedAddresses, withPermissionToTake } from "../../providers/assignments.js";
 import type { DriverOperation, DriverResult } from "../../providers/driver.js";
+import { isArriving, mustYield } from "../../providers/phases.js";
+import { wantsProbe } from "../../providers/probe-evidence.js";
 import {
   beginCall,
   endCall,
   initialReconciler,
-  mustYield,
   nextCall,
   observe,
   reconcilerDeadline,
-  reportOf,
-  restrictedAddresses,
-  wantsProbe,
-  withEarlyTest,
   withNewDriver,
-  withPermissionToTake,
-  withRequestedTest,
 } from "../../providers/reconciler.js";
+import { reportOf } from "../../providers/report.js";
 import type { Reconciler } from "../../providers/state.js";
 import { newestRevision } from "../context/queries.js";
 import { findFailingPeers, gatherFacts } from "./facts.js";
@@ -102,7 +100,7 @@ function startCall(
   reconciler: Reconciler,
 ) {
   const correlationId = context.allocateCorrelationId();
-  const isRepeat = operation === "ready" && reconciler.server !== undefined;
+  const isRepeat = operation === "ready" && reconciler.access.server !== undefined;
   const addresses = (operation === "assign" && restrictedAddresses(reconciler)) || driver.addresses;
   if (operation === "assign")
     context.trace("info", "provider.assign", { resource }, `${resource}: asking the provider to deliver it here`);
@@ -120,7 +118,7 @@ export function handleDriverResult(context: StepContext, correlationId: number, 
   if (!address) return;
   const { target, reconciler, running } = address;
   const { resource } = target;
-  if (reconciler.call?.operation === "assign" && "reason" in result) {
+  if (reconciler.call === "assign" && "reason" in result) {
     const text = `${resource}: the provider has not accepted the call: ${result.reason}`;
     context.trace("warn", "provider.assign-failed", { resource, result: result.kind }, text);
   }
@@ -138,15 +136,13 @@ export function retestAccess(context: StepContext): void {
 /** Returns whether a test that `retestAccess` has asked for is still to finish. */
 export function isTestingAccess({ providers }: NodeState): boolean {
   return Object.values(providers.addresses).some(
-    ({ reconciler }) => reconciler.requestedAt !== undefined && reconciler.call !== undefined,
+    ({ reconciler }) => reconciler.access.requestedAt !== undefined && reconciler.call !== undefined,
   );
 }
 
 /** Returns whether this node is the target of a planned move whose source still serves the clients. */
 export function isAwaitingSwitch({ providers }: NodeState): boolean {
-  return Object.values(providers.addresses).some(
-    ({ reconciler: { tenure } }) => tenure?.company === "source" && !tenure.isConfirmed,
-  );
+  return Object.values(providers.addresses).some(({ reconciler }) => isArriving(reconciler));
 }
 
 /** Lets this node take the address from a server outside the cluster. Returns false if it does not have the address. */

@@ -34,7 +34,7 @@ export interface ProviderAddress {
   readonly running?: { readonly correlationId: number; readonly driver: Driver } | undefined;
   /** The other members whose access fails. When that changes, the access of this node may have changed too. */
   readonly failingPeers: readonly NodeName[];
-  /** See `mustYield` and `wantsProbe` in providers/reconciler.ts. */
+  /** See providers/phases.ts and providers/probe-evidence.ts. */
   readonly mustYield: boolean;
   readonly wantsProbe: boolean;
   readonly due: number;

@@ -1,17 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { withRequestedTest } from "../../../../src/core/providers/access.js";
+import { restrictedAddresses } from "../../../../src/core/providers/assignments.js";
 import { combineResults } from "../../../../src/core/providers/driver.js";
-import {
-  beginCall,
-  endCall,
-  initialReconciler,
-  nextCall,
-  observe,
-  reportOf,
-  restrictedAddresses,
-  withRequestedTest,
-} from "../../../../src/core/providers/reconciler.js";
+import { beginCall, endCall, initialReconciler, nextCall, observe } from "../../../../src/core/providers/reconciler.js";
+import { reportOf } from "../../../../src/core/providers/report.js";
 import type { Facts, Reconciler } from "../../../../src/core/providers/state.js";
+import { withAccess } from "../../../../src/core/providers/updates.js";
 
 const SERVING: Facts = {
   now: 0,
@@ -85,6 +80,6 @@ test("the source of a move does not poll quickly if its own calls have kept fail
     endCall(beginCall(read(state, waiting), "assign", 0), { kind: "unknown", reason: "locked" }, waiting);
   const failed = failAssign(failAssign(observe(initialReconciler(0), waiting)));
   const leaving: Facts = { ...waiting, now: 1000, role: "leaving" };
-  const state = { ...read(observe(failed, leaving), leaving), server: "1" };
+  const state = withAccess(read(observe(failed, leaving), leaving), { server: "1" });
   assert.deepEqual(nextCall(state, leaving), { operation: "owner", at: 3000 });
 });

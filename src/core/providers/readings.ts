@@ -1,0 +1,54 @@
+/** Asks the provider who has the address, and takes in the answers. */
+import type { Millis } from "../model/duration.js";
+import { hasOwner, RETEST_MS, withoutOutage } from "./access.js";
+import type { DriverResult } from "./driver.js";
+import { interpretReading, type OwnerResult, sight } from "./owners.js";
+import { withCutOff } from "./patience.js";
+import { PAUSES, within } from "./pauses.js";
+import { startWaiting, waitOf, withDelivery } from "./phases.js";
+import { isContested } from "./repairs.js";
+import type { Facts, PlannedCall, Reconciler, Tenure } from "./state.js";
+import { withAssignments, withReadings, withSurroundings } from "./updates.js";
+
+/** A peer that cannot reach the address has taken it within this time after a split. */
+const DISPUTE_MS: Millis = 15_000;
+
+export function plannedReading(state: Reconciler, { role }: Facts): PlannedCall | undefined {
+  if (!state.tenure || role === "starting" || !hasOwner(state)) return undefined;
+  return { operation: "owner", at: state.tenure.readings.dueAt };
+}
+
+export function endReading(state: Reconciler, result: DriverResult, facts: Facts): Reconciler {
+  const isAnswer = result.kind === "self" || result.kind === "nobody" || result.kind === "server";
+  const read = isAnswer ? withOwner(state, result, facts) : withCutOff(withReadings(state, { last: "failed" }), facts);
+  return scheduleReading(read, facts.now);
+}
+
+function withOwner(state: Reconciler, result: OwnerResult, facts: Facts): Reconciler {
+  const { now, company } = facts;
+  const { owner, assignable } = interpretReading(result, state.sighting, facts);
+  const read = withReadings({ ...state, sighting: sight(owner, state.sighting) }, { last: "answered", assignable });
+  if (result.kind !== "self") return startWaiting(read, now);
+  const delivered = withAssignments(withDelivery(withoutOutage(read), "confirmed", facts), { failures: 0 });
+  const watched = waitOf(state) ? withReadings(delivered, { watchedSince: now }) : delivered;
+  const isUndisputed = company === "split" && now >= (state.tenure?.surroundings.companySince ?? now) + DISPUTE_MS;
+  return isUndisputed ? withSurroundings(watched, { isUndisputed }) : watched;
+}
+
+function scheduleReading(state: Reconciler, now: number): Reconciler {
+  const { tenure } = state;
+  if (!tenure) return state;
+  const pauseMs = Math.max(readingPauseMs(state, tenure, now), isContested(state) ? PAUSES.poll.max : 0);
+  // While the provider does not answer, the next `assign` sets the pace.
+  const isPacedByAssign = waitOf(state) && tenure.readings.last === "failed";
+  return withReadings(state, { dueAt: Math.max(now + pauseMs, isPacedByAssign ? tenure.assignments.dueAt : now) });
+}
+
+function readingPauseMs(state: Reconciler, { readings, assignments }: Tenure, now: number): Millis {
+  const watchedMs = now - readings.watchedSince;
+  if (!waitOf(state)) return state.access.failures === 1 ? RETEST_MS : within(watchedMs, PAUSES.watch);
+  // Only a call of this node is expected to take effect soon, and not if its calls keep failing.
+  if (!assignments.attempt || assignments.failures > 1)
+    return within(watchedMs / 2, { min: PAUSES.watch.min, max: PAUSES.poll.max });
+  return within(watchedMs / 4, readings.last === "failed" ? PAUSES.retry : PAUSES.poll);
+}
