@@ -122,7 +122,7 @@ export class ProviderWatch<State> {
     // An outside server answers the probe.
     if (this.hasProbe && !this.#resources.some((resource) => segment.isDeliveredOutside(resource)))
       return NOTICE_MS.probe;
-    const readsOwner = (node: NodeName) => ["works", "locked"].includes(provider.condition(node));
+    const readsOwner = (node: NodeName) => provider.answersReadings(node);
     const hasOwner = provider.operations.includes("owner") && this.#holders.every(readsOwner);
     return hasOwner ? NOTICE_MS.owner : undefined;
   }

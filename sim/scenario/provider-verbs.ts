@@ -1,11 +1,11 @@
 /** The `provider` verb of scenarios; see verbs.ts. */
 import type { DriverOperation } from "../../src/core/providers/driver.js";
-import { API_CONDITIONS, type Destination, describeDestination } from "../world/provider.js";
+import { API_CONDITIONS, type Destination, describeDestination, type Lag } from "../world/provider.js";
 import type { World } from "../world/world.js";
 import { requireDuration } from "./scenario.js";
 
 const OPERATIONS: readonly DriverOperation[] = ["assign", "owner", "ready"];
-const ACTIONS = ["driver", "takes", "token", "late", "lost-call", "lost-reply", "console", "calls"];
+const ACTIONS = ["driver", "takes", "queues", "lags", "token", "late", "lost-call", "lost-reply", "console", "calls"];
 
 export function controlProvider<State>(world: World<State>, [action, ...words]: readonly string[]): readonly string[] {
   const { provider } = world;
@@ -18,6 +18,8 @@ export function controlProvider<State>(world: World<State>, [action, ...words]: 
     for (const node of nodes) provider.setCondition(node, condition);
   } else if (action === "driver") provider.operations = words.map(parseOperation);
   else if (action === "takes") provider.switchMs = requireDuration(first);
+  else if (action === "queues") provider.locks = false;
+  else if (action === "lags") provider.lag = parseLag(words);
   else if (action === "token") provider.token = first;
   else if (action === "late") provider.assignFaults.push({ kind: action, delayMs: requireDuration(first) });
   else if (action === "lost-call" || action === "lost-reply") provider.assignFaults.push({ kind: action });
@@ -33,6 +35,14 @@ function parseOperation(word: string): DriverOperation {
   const operation = OPERATIONS.find((each) => each === word);
   if (!operation) throw new RangeError(`unknown driver operation "${word}"; use one of: ${OPERATIONS.join(", ")}`);
   return operation;
+}
+
+function parseLag([duration = "", ...words]: readonly string[]): Lag {
+  const pattern = words.map((word) => {
+    if (word !== "old" && word !== "new") throw new RangeError(`unknown reading "${word}"; use old or new`);
+    return word;
+  });
+  return { durationMs: requireDuration(duration), pattern: pattern.length > 0 ? pattern : ["old"] };
 }
 
 function parseDestination<State>(world: World<State>, word: string): Destination {

@@ -69,9 +69,12 @@
  *
  * The provider of an ocf:quorate:provider-vip (see world/provider.ts)
  *   provider works|fails|hangs|refuses|locked [NODE...]   what the calls of these nodes meet; by default, of all
+ *   provider stalls|ignores [NODE...]                     their `assign` hangs, or is accepted; it has no effect
+ *   provider lags 20s [old|new...]                        so long after each switch, readings follow this pattern
  *   provider late 20s | lost-call | lost-reply            the fate of the next `assign` that the API accepts
  *   provider console ADDRESS NODE|outside|nobody          an assignment that the cluster has not asked for
  *   provider takes 1s                         the time from an accepted call to its effect
+ *   provider queues                           from now on, a call that has yet to take effect does not lock the address
  *   provider token TEXT                       the API refuses every other token
  *   provider driver assign [owner] [ready]    the operations that the driver implements; by default, all
  *   provider | provider calls                 output: where each address is delivered and active; the calls so far

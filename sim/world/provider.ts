@@ -33,9 +33,10 @@ export type Destination = { readonly kind: "node"; readonly node: NodeName } | {
  *
  * - `fails`: an error at once. `hangs`: no reply until the driver's timeout.
  * - `refuses`: the token is wrong.
- * - `locked`: only `assign` fails.
+ * - `locked`: only `assign` fails. `stalls`: only `assign` hangs, and has no effect.
+ * - `ignores`: each `assign` is accepted, and has no effect.
  */
-export const API_CONDITIONS = ["works", "fails", "hangs", "refuses", "locked"] as const;
+export const API_CONDITIONS = ["works", "fails", "hangs", "refuses", "locked", "stalls", "ignores"] as const;
 export type ApiCondition = (typeof API_CONDITIONS)[number];
 
 /** The fate of one `assign`. A late call locks nothing meanwhile, so later calls overtake it. */
@@ -45,6 +46,12 @@ export type AssignFault =
   | { readonly kind: "lost-call" }
   /** The call takes effect, but the driver times out. */
   | { readonly kind: "lost-reply" };
+
+/** For `durationMs` after each switch, a node's readings follow the `pattern` again and again. `old` names the former owner. */
+export interface Lag {
+  readonly durationMs: Millis;
+  readonly pattern: readonly ("old" | "new")[];
+}
 
 export interface RecordedCall {
   readonly at: Millis;
@@ -58,8 +65,11 @@ const TIMED_OUT: DriverResult = { kind: "unknown", reason: "simulated: timed out
 export class Provider {
   /** The optional operations that the driver implements. */
   operations: readonly DriverOperation[] = ["owner", "ready"];
-  /** The time from an accepted call to its effect. The address is locked meanwhile. */
+  /** The time from an accepted call to its effect. */
   switchMs: Millis = 1000;
+  /** The address is locked until a call has taken effect. Otherwise further calls are accepted, and follow it in order. */
+  locks = true;
+  lag: Lag | undefined;
   /** The only token that the API accepts. Undefined if it accepts any. */
   token: string | undefined;
   /** Oldest first. A driver makes no call for an operation that it lacks. */
@@ -68,6 +78,9 @@ export class Provider {
   readonly assignFaults: AssignFault[] = [];
   readonly #conditions = new Map<NodeName, ApiCondition>();
   readonly #destinations = new Map<string, Destination>();
+  readonly #lastSwitches = new Map<string, { readonly at: Millis; readonly from: Destination }>();
+  /** The number of each node's readings. */
+  readonly #readings = new Map<NodeName, number>();
   readonly #locked = new Set<string>();
   #pendingCalls = 0;
 
@@ -92,6 +105,11 @@ export class Provider {
     return this.world.segment.reachesGateway(node) ? (this.#conditions.get(node) ?? "works") : "hangs";
   }
 
+  /** Returns whether the node's calls of `owner` are answered. */
+  answersReadings(node: NodeName): boolean {
+    return !["fails", "hangs", "refuses"].includes(this.condition(node));
+  }
+
   setCondition(node: NodeName, condition: ApiCondition): void {
     this.#conditions.set(node, condition);
   }
@@ -99,15 +117,17 @@ export class Provider {
   /** Ends all faults of the API. Late calls that it has accepted still take effect. */
   heal(): void {
     this.#conditions.clear();
+    this.lag = undefined;
     this.assignFaults.length = 0;
   }
 
   /** Delivers the address to the destination from now on. */
   switchTo(address: string, destination: Destination): void {
-    const before = describeDestination(this.destination(address));
+    const from = this.destination(address);
     const to = describeDestination(destination);
     this.#destinations.set(address, destination);
-    if (to === before) return;
+    if (to === describeDestination(from)) return;
+    this.#lastSwitches.set(address, { at: this.world.queue.now, from });
     const text = `the provider delivers ${address} to ${to}`;
     this.world.record("", { name: "world.provider-switched", level: "info", fields: { address, to }, text });
   }
@@ -136,27 +156,33 @@ export class Provider {
     if (condition === "refuses" || call.token !== (this.token ?? call.token))
       return { kind: "refused", reason: "simulated: the token is not valid" };
     if (operation === "ready") return { kind: "ready", server: serverOf(node) };
-    if (operation === "owner")
-      return combineResults(
-        addresses,
-        addresses.map((address) => this.#owner(node, address)),
-      );
+    if (operation === "owner") return this.#read(node, addresses);
+    if (condition === "stalls") return TIMED_OUT;
+    if (condition === "ignores") return { kind: "accepted" };
     if (condition === "locked" || addresses.some((address) => this.#locked.has(address)))
       return { kind: "unknown", reason: "simulated: the address is locked" };
     return this.#assign(node, addresses);
   }
 
-  #owner(node: NodeName, address: string): DriverResult {
-    if (this.deliversTo(node, address)) return { kind: "self" };
-    const destination = this.destination(address);
-    if (destination.kind === "nobody") return { kind: "nobody" };
-    return { kind: "server", server: serverOf(describeDestination(destination)) };
+  #read(node: NodeName, addresses: readonly string[]): DriverResult {
+    const { durationMs = 0, pattern = [] } = this.lag ?? {};
+    const count = this.#readings.get(node) ?? 0;
+    this.#readings.set(node, count + 1);
+    const isOld = pattern[count % pattern.length] === "old";
+    const results = addresses.map((address): DriverResult => {
+      const last = this.#lastSwitches.get(address);
+      const seen = isOld && last && this.world.queue.now < last.at + durationMs ? last.from : this.destination(address);
+      if (seen.kind === "nobody") return { kind: "nobody" };
+      if (seen.kind === "node" && seen.node === node) return { kind: "self" };
+      return { kind: "server", server: serverOf(describeDestination(seen)) };
+    });
+    return combineResults(addresses, results);
   }
 
   #assign(node: NodeName, addresses: readonly string[]): DriverResult {
     const fault = this.assignFaults.shift();
     if (fault?.kind === "lost-call") return { kind: "accepted" };
-    const locked = fault?.kind === "late" ? [] : addresses;
+    const locked = fault?.kind === "late" || !this.locks ? [] : addresses;
     for (const address of locked) this.#locked.add(address);
     this.#pendingCalls++;
     this.world.queue.after(fault?.kind === "late" ? fault.delayMs : this.switchMs, () => {
