@@ -19,7 +19,7 @@ export function controlProvider<State>(world: World<State>, [action, ...words]: 
   } else if (action === "driver") provider.operations = words.map(parseOperation);
   else if (action === "takes") provider.switchMs = requireDuration(first);
   else if (action === "queues") provider.locks = false;
-  else if (action === "lags") provider.lag = parseLag(words);
+  else if (action === "lags") provider.setLag(parseLag(words));
   else if (action === "token") provider.token = first;
   else if (action === "late") provider.assignFaults.push({ kind: action, delayMs: requireDuration(first) });
   else if (action === "lost-call" || action === "lost-reply") provider.assignFaults.push({ kind: action });

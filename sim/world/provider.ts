@@ -69,7 +69,6 @@ export class Provider {
   switchMs: Millis = 1000;
   /** The address is locked until a call has taken effect. Otherwise further calls are accepted, and follow it in order. */
   locks = true;
-  lag: Lag | undefined;
   /** The only token that the API accepts. Undefined if it accepts any. */
   token: string | undefined;
   /** Oldest first. A driver makes no call for an operation that it lacks. */
@@ -82,6 +81,7 @@ export class Provider {
   /** The number of each node's readings. */
   readonly #readings = new Map<NodeName, number>();
   readonly #locked = new Set<string>();
+  #lag: Lag | undefined;
   #pendingCalls = 0;
 
   constructor(private readonly world: Surroundings) {}
@@ -114,10 +114,16 @@ export class Provider {
     this.#conditions.set(node, condition);
   }
 
+  /** Lets the readings lag after future switches. */
+  setLag(lag: Lag): void {
+    this.#lag = lag;
+    this.#lastSwitches.clear();
+  }
+
   /** Ends all faults of the API. Late calls that it has accepted still take effect. */
   heal(): void {
     this.#conditions.clear();
-    this.lag = undefined;
+    this.#lag = undefined;
     this.assignFaults.length = 0;
   }
 
@@ -165,7 +171,7 @@ export class Provider {
   }
 
   #read(node: NodeName, addresses: readonly string[]): DriverResult {
-    const { durationMs = 0, pattern = [] } = this.lag ?? {};
+    const { durationMs = 0, pattern = [] } = this.#lag ?? {};
     const count = this.#readings.get(node) ?? 0;
     this.#readings.set(node, count + 1);
     const isOld = pattern[count % pattern.length] === "old";

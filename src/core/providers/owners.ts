@@ -6,7 +6,7 @@ import { getOwn } from "../model/records.js";
 import type { DriverResult } from "./driver.js";
 import type { Facts } from "./state.js";
 
-export type OwnerResult = Extract<DriverResult, { readonly kind: "self" | "nobody" | "server" }>;
+type OwnerResult = Extract<DriverResult, { readonly kind: "self" | "nobody" | "server" }>;
 
 export interface Reading {
   /** If the addresses have several owners, a server outside the cluster stands for them. */

@@ -3,7 +3,7 @@ import { namesNode } from "../cib/health/provider-reports.js";
 import { hasOwner } from "./access.js";
 import { sight } from "./owners.js";
 import { nextRepairAt } from "./repairs.js";
-import type { Facts, Reconciler, Waiting } from "./state.js";
+import type { Facts, Phase, Reconciler, Waiting } from "./state.js";
 import { withAssignments, withPhase, withReadings } from "./updates.js";
 
 /** Returns the phase of a holder to which the provider does not deliver, or undefined for any other node. */
@@ -21,10 +21,15 @@ export function startWaiting(state: Reconciler, now: number): Reconciler {
 }
 
 /** Returns the state of a node to which the provider delivers. */
-export function withDelivery(state: Reconciler, kind: "assumed" | "confirmed", { self }: Facts): Reconciler {
+export function withDelivery(state: Reconciler, kind: "assumed" | "confirmed", { now, self }: Facts): Reconciler {
   const sighting = sight({ kind: "node", node: self }, state.sighting);
-  const delivered = withPhase({ ...state, sighting, abandoned: undefined }, { kind });
+  const phase = state.tenure?.phase.kind === kind ? state.tenure.phase : newPhase(kind, now);
+  const delivered = withPhase({ ...state, sighting, abandoned: undefined }, phase);
   return withAssignments(delivered, { attempt: undefined, mayTake: false });
+}
+
+function newPhase(kind: "assumed" | "confirmed", since: number): Phase {
+  return kind === "confirmed" ? { kind, since } : { kind };
 }
 
 /** Returns whether the node cannot learn from the provider who has the address. */

@@ -1,14 +1,16 @@
 /** Asks the provider who has the address, and takes in the answers. */
+import { namesNode } from "../cib/health/provider-reports.js";
 import type { Millis } from "../model/duration.js";
 import { hasOwner, RETEST_MS, withoutOutage } from "./access.js";
+import { isBelieved, withDoubt } from "./doubts.js";
 import type { DriverResult } from "./driver.js";
-import { interpretReading, type OwnerResult, sight } from "./owners.js";
+import { interpretReading, type Reading, sight } from "./owners.js";
 import { withCutOff } from "./patience.js";
 import { PAUSES, within } from "./pauses.js";
 import { startWaiting, waitOf, withDelivery } from "./phases.js";
 import { isContested } from "./repairs.js";
 import type { Facts, PlannedCall, Reconciler, Tenure } from "./state.js";
-import { withAssignments, withReadings, withSurroundings } from "./updates.js";
+import { withAccess, withAssignments, withReadings, withSurroundings } from "./updates.js";
 
 /** A peer that cannot reach the address has taken it within this time after a split. */
 const DISPUTE_MS: Millis = 15_000;
@@ -19,16 +21,18 @@ export function plannedReading(state: Reconciler, { role }: Facts): PlannedCall 
 }
 
 export function endReading(state: Reconciler, result: DriverResult, facts: Facts): Reconciler {
-  const isAnswer = result.kind === "self" || result.kind === "nobody" || result.kind === "server";
-  const read = isAnswer ? withOwner(state, result, facts) : withCutOff(withReadings(state, { last: "failed" }), facts);
-  return scheduleReading(read, facts.now);
+  const looked = withAccess(state, { hasLooked: true });
+  if (result.kind !== "self" && result.kind !== "nobody" && result.kind !== "server")
+    return scheduleReading(withCutOff(withReadings(looked, { last: "failed" }), facts), facts.now);
+  const reading = interpretReading(result, state.sighting, facts);
+  if (!isBelieved(state, reading.owner, facts)) return withDoubt(looked, facts.now);
+  return scheduleReading(withOwner({ ...looked, doubts: 0 }, reading, facts), facts.now);
 }
 
-function withOwner(state: Reconciler, result: OwnerResult, facts: Facts): Reconciler {
-  const { now, company } = facts;
-  const { owner, assignable } = interpretReading(result, state.sighting, facts);
+function withOwner(state: Reconciler, { owner, assignable }: Reading, facts: Facts): Reconciler {
+  const { now, self, company } = facts;
   const read = withReadings({ ...state, sighting: sight(owner, state.sighting) }, { last: "answered", assignable });
-  if (result.kind !== "self") return startWaiting(read, now);
+  if (!namesNode(read.sighting, self)) return startWaiting(read, now);
   const delivered = withAssignments(withDelivery(withoutOutage(read), "confirmed", facts), { failures: 0 });
   const watched = waitOf(state) ? withReadings(delivered, { watchedSince: now }) : delivered;
   const isUndisputed = company === "split" && now >= (state.tenure?.surroundings.companySince ?? now) + DISPUTE_MS;

@@ -19,7 +19,7 @@ import { beginTenure, continueTenure, endTenure } from "./tenure.js";
 import { withAccess, withAssignments, withPhase, withReadings } from "./updates.js";
 
 export function initialReconciler(now: number): Reconciler {
-  return { createdAt: now, access: initialAccess(now), repairs: [] };
+  return { createdAt: now, access: initialAccess(now), doubts: 0, repairs: [] };
 }
 
 /** Returns the state for a new token, endpoint or driver. It keeps what is known about the address, and tests the rest. */
@@ -66,7 +66,7 @@ export function endCall(before: Reconciler, result: DriverResult | undefined, fa
   if (call === "assign") return endAssign(state, result, facts);
   if (result.kind === "unsupported") return withAccess(state, { lacks: [...state.access.lacks, call] });
   const tested = withTestResult(state, result, facts);
-  return call === "ready" ? tested : endReading(withAccess(tested, { hasLooked: true }), result, facts);
+  return call === "ready" ? tested : endReading(tested, result, facts);
 }
 
 /** Returns the next time after `facts.now` at which the state or the report may change by itself, or Infinity. */

@@ -21,6 +21,8 @@ export interface Reconciler {
   readonly call?: DriverOperation | undefined;
   readonly access: Access;
   readonly sighting?: Sighting | undefined;
+  /** The number of readings in a row that the node has not believed. See doubts.ts. */
+  readonly doubts: number;
   /** Present while the node has the address. */
   readonly tenure?: Tenure | undefined;
   /** The node's recent tenures that ended while the provider was overdue. They are forgotten at `until`. */
@@ -63,7 +65,7 @@ export type Phase =
   /** The provider is believed to deliver here, without evidence. */
   | { readonly kind: "assumed" }
   /** The provider has named this node, or the address probe has passed. */
-  | { readonly kind: "confirmed" }
+  | { readonly kind: "confirmed"; readonly since: number }
   | Waiting;
 
 /** The provider does not deliver here. `repairing` follows a confirmed delivery, and `acquiring` does not. */

@@ -16,13 +16,13 @@ export function beginTenure(state: Reconciler, { now, self, wasFound, probe, com
     assignments: { dueAt: now, failures: 0, mayTake: false },
     surroundings: { probe, company, companySince: now, isUndisputed: company === "split" },
   };
-  return { ...state, tenure };
+  return { ...state, tenure, doubts: 0 };
 }
 
 export function endTenure(state: Reconciler, facts: Facts): Reconciler {
   const { now, self, company, probe } = facts;
   const testAt = Math.min(state.access.testAt, now + (company === "split" ? RETEST_MS : facts.testIntervalMs));
-  const standby = { ...withAccess(withoutOutage(state), { testAt }), tenure: undefined };
+  const standby = { ...withAccess(withoutOutage(state), { testAt }), tenure: undefined, doubts: 0 };
   if (isOverdue(state, facts)) return withAbandonedTenure(standby, now);
   // An accepted call usually takes effect, and no other node may be able to find that out.
   const isExpected = state.tenure?.assignments.attempt?.isAccepted && isBlind(state) && probe !== "silent";
