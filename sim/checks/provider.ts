@@ -29,6 +29,9 @@ const SHUTDOWN_MS: Millis = 45_000;
 const TAKEOVER_MS: Millis = 15_000;
 /** A driver that has lost its reply runs until its timeout. */
 const ASSIGN_TIMEOUT_MS: Millis = 30_000;
+/** If a node's calls have no effect, the next node serves within this time. */
+const NEXT_NODE_MS: Millis = 60_000;
+const LAG_MS: Millis = 20_000;
 
 /**
  * Runs the trial in a new world, whose configuration must be one set-up. `runStep` executes a step of a scenario.
@@ -94,6 +97,10 @@ class Trial<State> {
       [2, () => this.restartDaemon()],
       [this.hasOwner && operations.includes("ready") ? 2 : 0, () => this.giveAway()],
       [1, () => this.fight()],
+      [this.hasOwner ? 3 : 0, () => this.lagInMove()],
+      [this.hasOwner && this.isPair ? 3 : 0, () => this.lagInSplit()],
+      [4, () => this.wasteCallsOfOne()],
+      [1, () => this.wasteCallsOfAll()],
     ];
   }
 
@@ -205,6 +212,72 @@ class Trial<State> {
       for (const address of this.addresses) world.provider.switchTo(address, { kind: "nobody" });
     }
     this.events += 3;
+  }
+
+  // --- readings that lag, and calls without effect
+
+  private lagInMove(): void {
+    const { random, watch, holder } = this;
+    this.step(`provider lags ${LAG_MS}ms ${random.pick(["old new", "old new new"])}`);
+    this.step(`crm node standby ${holder}`);
+    watch.run(TAKEOVER_MS);
+    watch.requireServed(this.repairMs, "after a move with readings that lag");
+    watch.requireUninterrupted(LAG_MS, "by readings that lag");
+    this.step("provider lags 0s");
+    this.step(`crm node online ${holder}`);
+    this.settle();
+    // The readings must not have used up the repairs.
+    this.assignWrongly();
+  }
+
+  private lagInSplit(): void {
+    const { world, random, watch, holder } = this;
+    this.step(`provider lags ${LAG_MS}ms ${random.pick(["old", "old new", "old old new", "old old old new"])}`);
+    this.step(`partition ${holder} | ${this.standbys.join(" ")}`);
+    watch.run(SETTLE_MS);
+    this.step(`segment detach ${holder}`);
+    watch.requireServed(this.repairMs, "by the standby of a split pair");
+    this.step(`segment attach ${holder}`);
+    watch.requireUninterrupted(2 * LAG_MS, "by readings that lag in a split pair");
+    this.step("provider lags 0s");
+    this.step("heal");
+    for (const node of world.options.nodes) this.step(`boot-if-off ${node}`);
+  }
+
+  private wasteCallsOfOne(): void {
+    const { random, watch, holder, standbys } = this;
+    const condition = random.pick(["ignores", "stalls"]);
+    if (standbys.length > 1 && random.chance(0.7)) {
+      this.step(`provider ${condition} ${random.pick(standbys)}`);
+      this.step(`crash ${holder}`);
+      watch.requireServed(NEXT_NODE_MS, "although the calls of one node would work");
+      this.step(`boot-if-off ${holder}`);
+    } else {
+      const limitMs = this.repairMs + NEXT_NODE_MS;
+      this.step(`provider ${condition} ${holder}`);
+      this.misdeliveries.push(this.world.now);
+      this.assignAtConsole("nobody");
+      watch.requireServed(limitMs, "although the calls of another node would work");
+    }
+    watch.requireUninterrupted(SETTLE_MS, "after the next node has got the address");
+    this.step("provider works");
+  }
+
+  /** The turns last 40 s, 80 s, 160 s and 320 s, so the address moves at most three times within ten minutes. */
+  private wasteCallsOfAll(): void {
+    const { world, random, watch } = this;
+    this.step(`provider ${random.pick(["ignores", "stalls"])}`);
+    this.misdeliveries.push(world.now);
+    this.assignAtConsole("nobody");
+    const holders = [this.holder];
+    watch.run(CONTEST_MS, () => {
+      const [holder, other] = world.holders(this.subject.address);
+      if (holder !== undefined && other === undefined && holder !== holders.at(-1)) holders.push(holder);
+      return false;
+    });
+    if (holders.length > 4) watch.violate("S13: the address keeps moving, although no call has an effect", { holders });
+    this.events += holders.length - 1;
+    this.step("provider works");
   }
 
   // --- outages of the API

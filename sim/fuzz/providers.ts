@@ -79,6 +79,8 @@ function drawProviderEvents(
       `${random.pick(API_CONDITIONS)} ${random.pick(nodes)}`,
       `late ${1 + random.integer(40)}s`,
       random.pick(["lost-call", "lost-reply"]),
+      `${random.pick(["ignores", "stalls"])} ${random.pick(nodes)}`,
+      `lags ${1 + random.integer(20)}s ${random.pick(["old", "old new", "old old new", "new new old"])}`,
       `console ${PROVIDER_ADDRESS} ${random.pick(destinations)}`,
     ]);
     return { at: Math.max(0, random.pick(steps).at - 1 - random.integer(3000)), text: `provider ${text}` };

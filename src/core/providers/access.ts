@@ -42,9 +42,13 @@ export function withEarlyTest(state: Reconciler, now: number): Reconciler {
 function withTestAt(state: Reconciler, at: number): Reconciler {
   const testing = withAccess(state, { testAt: Math.min(state.access.testAt, at) });
   if (!state.tenure) return testing;
-  const { readings, assignments } = state.tenure;
-  const reading = withReadings(testing, { dueAt: Math.min(readings.dueAt, at) });
-  return assignments.failures > 0 ? withAssignments(reading, { dueAt: Math.min(assignments.dueAt, at) }) : reading;
+  return withRetryAt(withReadings(testing, { dueAt: Math.min(state.tenure.readings.dueAt, at) }), at);
+}
+
+/** Brings the repetition of a failed `assign` forward. */
+function withRetryAt(state: Reconciler, at: number): Reconciler {
+  const assignments = state.tenure?.assignments;
+  return assignments?.failures ? withAssignments(state, { dueAt: Math.min(assignments.dueAt, at) }) : state;
 }
 
 /** A standby finds out its id and the owner, and then tests its access. */
@@ -70,7 +74,8 @@ export function withTestResult(state: Reconciler, result: DriverResult, { now, t
     // If readings were refused too, the refusal of `assign` had the same cause, and has ended with it.
     const denial = access.result?.kind === "refused" ? undefined : access.denial;
     const server = result.kind === "ready" ? result.server : access.server;
-    return withAccess(tested, { failures: 0, result: { kind: "works" }, denial, server });
+    const working = withAccess(tested, { failures: 0, result: { kind: "works" }, denial, server });
+    return isFailing(access.result) ? withRetryAt(working, now) : working;
   }
   const failures = access.failures + 1;
   const isCertain = result.kind === "refused" || failures > 1 || access.requestedAt !== undefined;

@@ -8,15 +8,17 @@ import { namesNode } from "../cib/health/provider-reports.js";
 import type { Millis } from "../model/duration.js";
 import type { Name } from "../model/names.js";
 import { failingAccess, hasOwner } from "./access.js";
-import type { DriverFailure, DriverResult } from "./driver.js";
-import { MEMORY_MS, withCutOff } from "./patience.js";
+import { DRIVER_TIMEOUTS_MS, type DriverFailure, type DriverResult } from "./driver.js";
 import { PAUSES, within } from "./pauses.js";
 import { mustYield, waitOf } from "./phases.js";
 import { isContested } from "./repairs.js";
 import type { Assignments, Attempt, Facts, PlannedCall, Reconciler } from "./state.js";
+import { finalReadingAt, MEMORY_MS } from "./turns.js";
 import { withAccess, withAssignments, withReadings } from "./updates.js";
 
 const RETRY_GROWTH = 1.25;
+/** A call that fails after this time has hung. The driver may have a shorter timeout than the host. */
+const HUNG_MS: Millis = 10_000;
 /** A repeated `assign` gets this time before the next reading. Quick readings after each would exceed the share of calls. */
 const REPEAT_READ_MS: Millis = 5000;
 /** Without `owner` and without the address probe, only another `assign` repairs a fault. */
@@ -43,11 +45,18 @@ export function plannedAssign(state: Reconciler, facts: Facts): PlannedCall | un
   if (hasOwner(state)) {
     const { last } = tenure.readings;
     const isSuspected = last === "failed" && facts.probe === "silent";
+    if (mayDelayTurn(state, dueAt, facts)) return undefined;
     return last !== "none" && (waitOf(state) || isSuspected) ? call : undefined;
   }
   if (acceptedAt === undefined) return call;
   if (facts.company === "split" || facts.probe === "passing") return undefined;
   return facts.probe === "silent" ? call : { ...call, at: Math.max(dueAt, acceptedAt + BLIND_REPEAT_MS) };
+}
+
+/** Returns whether the last call has hung, and another would hold up the reading that ends the turn. */
+function mayDelayTurn(state: Reconciler, at: number, facts: Facts): boolean {
+  const hasHung = state.tenure?.assignments.attempt?.hasHung === true;
+  return hasHung && Math.max(at, facts.now) + DRIVER_TIMEOUTS_MS.assign > finalReadingAt(state, facts);
 }
 
 function mayAssign(state: Reconciler, facts: Facts): boolean {
@@ -65,10 +74,11 @@ function outranksRivals({ tenure, sighting }: Reconciler, { now, self, rivals }:
 export function beginAssign(state: Reconciler, now: number): Reconciler {
   if (!state.tenure) return state;
   const { phase, readings, assignments } = state.tenure;
-  const earlier = assignments.attempt ?? { since: now, calls: 0, isAccepted: false, hasArrived: false };
+  const earlier = assignments.attempt ?? { since: now, calls: 0, isAccepted: false, hasArrived: false, hasHung: false };
   const attempt: Attempt = {
     ...earlier,
     calls: earlier.calls + 1,
+    calledAt: now,
     hasArrived: earlier.hasArrived || readings.last === "answered",
   };
   const isRepair = phase.kind === "repairing" && !assignments.attempt;
@@ -80,7 +90,7 @@ export function endAssign(state: Reconciler, result: DriverResult, facts: Facts)
   if (!state.tenure) return state;
   const { assignments } = state.tenure;
   if (result.kind !== "refused" && result.kind !== "unknown") return withAcceptance(state, assignments, facts);
-  return withCutOff(withFailure(state, assignments, result, facts.now), facts);
+  return withFailure(state, assignments, result, facts.now);
 }
 
 function withAcceptance(state: Reconciler, { attempt }: Assignments, { now, switchMs }: Facts): Reconciler {
@@ -89,7 +99,7 @@ function withAcceptance(state: Reconciler, { attempt }: Assignments, { now, swit
     dueAt: now + (hasOwner(state) ? pauseMs : Math.max(pauseMs, switchMs)),
     failures: 0,
     acceptedAt: now,
-    attempt: attempt && { ...attempt, isAccepted: true },
+    attempt: attempt && { ...attempt, isAccepted: true, hasHung: false },
   });
   const isRepeat = isContested(state) || attempt?.isAccepted;
   return withReadings(accepted, isRepeat ? { dueAt: now + REPEAT_READ_MS } : { dueAt: now, watchedSince: now });
@@ -100,7 +110,14 @@ function withFailure(state: Reconciler, assignments: Assignments, result: Driver
   const dueAt = now + within(PAUSES.retry.min * RETRY_GROWTH ** assignments.failures, PAUSES.retry);
   const isCertain = result.kind === "refused" || failures > 1;
   const denial = { access: failingAccess(result, state.access.denial?.access), until: now + MEMORY_MS };
-  const failed = withAssignments(withAccess(state, { denial: isCertain ? denial : undefined }), { failures, dueAt });
+  const attempt = assignments.attempt && {
+    ...assignments.attempt,
+    hasHung: now >= assignments.attempt.calledAt + HUNG_MS,
+  };
+  const denied = withAccess(state, { denial: isCertain ? denial : undefined });
+  const failed = withAssignments(denied, { failures, dueAt, attempt });
   // Only the reply may have been lost, so the first failure is followed by a reading at once.
-  return withReadings(failed, { dueAt: failures === 1 ? now : dueAt });
+  if (failures === 1) return withReadings(failed, { dueAt: now });
+  // If the readings fail too, they keep their own pace, because they find the end of the outage.
+  return state.access.failures > 0 ? failed : withReadings(failed, { dueAt });
 }

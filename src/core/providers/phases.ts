@@ -1,10 +1,14 @@
 /** The changes between the phases of a tenure, which state.ts draws, and what follows from each phase. */
 import { namesNode } from "../cib/health/provider-reports.js";
+import type { Millis } from "../model/duration.js";
 import { hasOwner } from "./access.js";
 import { sight } from "./owners.js";
 import { nextRepairAt } from "./repairs.js";
 import type { Facts, Phase, Reconciler, Waiting } from "./state.js";
 import { withAssignments, withPhase, withReadings } from "./updates.js";
+
+/** An earlier result of the address probe leaves the status within this time. */
+export const STALE_PROBE_MS: Millis = 1000;
 
 /** Returns the phase of a holder to which the provider does not deliver, or undefined for any other node. */
 export function waitOf({ tenure }: Reconciler): Waiting | undefined {
@@ -16,7 +20,7 @@ export function waitOf({ tenure }: Reconciler): Waiting | undefined {
 export function startWaiting(state: Reconciler, now: number): Reconciler {
   if (!state.tenure || waitOf(state)) return state;
   const kind = state.tenure.phase.kind === "confirmed" ? "repairing" : "acquiring";
-  const waiting = withReadings(withPhase(state, { kind, since: now, isCutOff: false }), { watchedSince: now });
+  const waiting = withReadings(withPhase(state, { kind, since: now }), { watchedSince: now });
   return withAssignments(waiting, { dueAt: nextRepairAt(state, now), attempt: undefined });
 }
 
@@ -24,7 +28,9 @@ export function startWaiting(state: Reconciler, now: number): Reconciler {
 export function withDelivery(state: Reconciler, kind: "assumed" | "confirmed", { now, self }: Facts): Reconciler {
   const sighting = sight({ kind: "node", node: self }, state.sighting);
   const phase = state.tenure?.phase.kind === kind ? state.tenure.phase : newPhase(kind, now);
-  const delivered = withPhase({ ...state, sighting, abandoned: undefined }, phase);
+  // The count stays for a while, because the calls of the abandoned tenures may still take effect.
+  const abandoned = state.abandoned && { ...state.abandoned, warnsUntil: Math.min(state.abandoned.warnsUntil, now) };
+  const delivered = withPhase({ ...state, sighting, abandoned }, phase);
   return withAssignments(delivered, { attempt: undefined, mayTake: false });
 }
 
@@ -35,6 +41,13 @@ function newPhase(kind: "assumed" | "confirmed", since: number): Phase {
 /** Returns whether the node cannot learn from the provider who has the address. */
 export function isBlind(state: Reconciler): boolean {
   return !hasOwner(state) || (state.access.failures > 0 && state.tenure?.readings.last !== "answered");
+}
+
+/** Returns whether the address probe shows that clients arrive at a waiting holder, whatever the provider says. */
+export function isServedUnnamed(state: Reconciler, { now, role, probe, company }: Facts): boolean {
+  const isFresh = now >= (waitOf(state)?.since ?? Infinity) + STALE_PROBE_MS;
+  const isAlone = role === "holder" && company === "none" && state.sighting?.owner.kind !== "outside";
+  return probe === "passing" && isFresh && isAlone;
 }
 
 /** Returns whether this node is the target of a planned move, and the provider has never delivered to it. */

@@ -1,19 +1,25 @@
-/** Lets the address probe decide where the provider delivers while `owner` cannot. */
+/** Lets the address probe decide where the provider delivers while `owner` cannot, and says when the probe runs. */
 import { isFailing } from "../cib/health/provider-reports.js";
 import type { Millis } from "../model/duration.js";
 import { hasOwner } from "./access.js";
-import { isArriving, isBlind, startWaiting, waitOf, withDelivery } from "./phases.js";
+import { isArriving, isBlind, STALE_PROBE_MS, startWaiting, waitOf, withDelivery } from "./phases.js";
 import type { Facts, Reconciler } from "./state.js";
 
-/** An earlier result of the address probe leaves the status within this time. */
-const STALE_PROBE_MS: Millis = 1000;
+/** Most providers have switched by then. If the readings lag, the probe shows that before the provider is overdue. */
+const PROBE_DELAY_MS: Millis = 5000;
 
 /**
- * Returns whether the address probe should run. It would blame this node while the provider names another owner, and credit
- * it while the source of a move answers.
+ * Returns whether the address probe should run. It would credit this node while the source of a move answers. A failure from
+ * before the switch would blame the node afterwards, so a pause discards it.
  */
-export function wantsProbe(state: Reconciler): boolean {
-  return !isArriving(state) && (!waitOf(state) || isBlind(state));
+export function wantsProbe(state: Reconciler, { now, probe, company }: Facts): boolean {
+  const { tenure } = state;
+  if (!tenure) return true;
+  if (isArriving(state)) return false;
+  if (isBlind(state)) return true;
+  const { phase, assignments } = tenure;
+  if (waitOf(state)) return company === "none" && now >= (assignments.attempt?.since ?? Infinity) + PROBE_DELAY_MS;
+  return !(phase.kind === "confirmed" && probe !== "passing" && now < phase.since + STALE_PROBE_MS);
 }
 
 /** The source of a move and an outside server answer the probe too, so it proves nothing beside them. */
@@ -30,6 +36,11 @@ export function withProbeEvidence(state: Reconciler, facts: Facts): Reconciler {
 }
 
 export function probeDeadlines(state: Reconciler, { switchMs }: Facts): number[] {
-  const acceptedAt = state.tenure?.assignments.acceptedAt ?? Infinity;
-  return [(waitOf(state)?.since ?? Infinity) + STALE_PROBE_MS, acceptedAt + switchMs];
+  if (!state.tenure) return [];
+  const { phase, assignments } = state.tenure;
+  return [
+    phase.kind === "assumed" ? Infinity : phase.since + STALE_PROBE_MS,
+    (assignments.acceptedAt ?? Infinity) + switchMs,
+    (assignments.attempt?.since ?? Infinity) + PROBE_DELAY_MS,
+  ];
 }

@@ -8,15 +8,15 @@ import { namesNode, newerSighting } from "../cib/health/provider-reports.js";
 import { accessDeadlines, initialAccess, plannedTest, withAccessTimeouts, withTestResult } from "./access.js";
 import { beginAssign, endAssign, plannedAssign } from "./assignments.js";
 import type { DriverOperation, DriverResult } from "./driver.js";
-import { overdueAt, withoutOldTenures } from "./patience.js";
-import { waitOf } from "./phases.js";
+import { patienceDeadlines, withoutOldTenures } from "./patience.js";
 import { probeDeadlines } from "./probe-evidence.js";
 import { endReading, plannedReading } from "./readings.js";
 import { repairsDeadline, withoutOldRepairs } from "./repairs.js";
 import { FIRST_REPORT_MS } from "./report.js";
 import type { Facts, PlannedCall, Reconciler } from "./state.js";
 import { beginTenure, continueTenure, endTenure } from "./tenure.js";
-import { withAccess, withAssignments, withPhase, withReadings } from "./updates.js";
+import { followTurns, lostTurnExpiry, turnEndsAt } from "./turns.js";
+import { withAccess, withAssignments, withReadings } from "./updates.js";
 
 export function initialReconciler(now: number): Reconciler {
   return { createdAt: now, access: initialAccess(now), doubts: 0, repairs: [] };
@@ -24,15 +24,17 @@ export function initialReconciler(now: number): Reconciler {
 
 /** Returns the state for a new token, endpoint or driver. It keeps what is known about the address, and tests the rest. */
 export function withNewDriver(state: Reconciler, now: number): Reconciler {
-  const untested = { ...state, access: initialAccess(now), abandoned: undefined };
+  const untested = { ...state, access: initialAccess(now), abandoned: undefined, lostTurn: undefined };
   const unread = withReadings(untested, { dueAt: now, last: "none", assignable: [] });
-  const fresh = withAssignments(unread, { dueAt: now, failures: 0 });
-  const wait = waitOf(state);
-  return wait ? withPhase(fresh, { ...wait, isCutOff: false }) : fresh;
+  return withAssignments(unread, { dueAt: now, failures: 0, attempt: undefined });
 }
 
 /** Returns the state after the facts, or the passing of time, have been taken in. */
 export function observe(before: Reconciler, facts: Facts): Reconciler {
+  return followTurns(followTenure(before, facts), facts);
+}
+
+function followTenure(before: Reconciler, facts: Facts): Reconciler {
   const sighting = newerSighting(facts.sighting, before.sighting);
   const state = withTimeouts({ ...before, sighting }, facts.now);
   if (facts.role === "none") return state.tenure ? endTenure(state, facts) : state;
@@ -73,10 +75,11 @@ export function endCall(before: Reconciler, result: DriverResult | undefined, fa
 export function reconcilerDeadline(state: Reconciler, facts: Facts): number {
   const times = [
     nextCall(state, facts)?.at ?? Infinity,
-    overdueAt(state, facts),
+    turnEndsAt(state, facts),
+    lostTurnExpiry(state),
     state.createdAt + FIRST_REPORT_MS,
-    state.abandoned?.until ?? Infinity,
     repairsDeadline(state),
+    ...patienceDeadlines(state, facts),
     ...accessDeadlines(state),
     ...probeDeadlines(state, facts),
   ];

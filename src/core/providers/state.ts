@@ -10,7 +10,7 @@
  */
 
 import type { Values } from "../cib/configuration.js";
-import type { FailingAccess, ProviderAccess, Sighting } from "../cib/health/provider-reports.js";
+import type { Delivery, FailingAccess, ProviderAccess, Sighting } from "../cib/health/provider-reports.js";
 import type { Millis } from "../model/duration.js";
 import type { Name, NodeName } from "../model/names.js";
 import type { DriverOperation } from "./driver.js";
@@ -25,10 +25,18 @@ export interface Reconciler {
   readonly doubts: number;
   /** Present while the node has the address. */
   readonly tenure?: Tenure | undefined;
-  /** The node's recent tenures that ended while the provider was overdue. They are forgotten at `until`. */
-  readonly abandoned?: { readonly count: number; readonly until: number } | undefined;
+  readonly abandoned?: Abandoned | undefined;
+  /** The last turn that has run out on this node in the present outage, and when. See turns.ts. */
+  readonly lostTurn?: { readonly number: number; readonly at: number } | undefined;
   /** When the node has taken the address back, oldest first. */
   readonly repairs: readonly number[];
+}
+
+/** The node's recent tenures that ended while the provider was overdue. See patience.ts. */
+interface Abandoned {
+  readonly count: number;
+  /** Until then, the node reports that the provider is overdue, so that no preference draws the address back. */
+  readonly warnsUntil: number;
 }
 
 /** The node's knowledge of its driver, and of its access to the API. See access.ts. */
@@ -59,6 +67,15 @@ export interface Tenure {
   readonly readings: Readings;
   readonly assignments: Assignments;
   readonly surroundings: Surroundings;
+  readonly turn: Turn;
+}
+
+/** The time that the holder gets to have the address delivered, before another node tries. See turns.ts. */
+export interface Turn {
+  /** The number of turns that have run out before this one, on any node. */
+  readonly earlier: number;
+  /** Present while the holder asks in vain, and another node could try. */
+  readonly since?: number | undefined;
 }
 
 export type Phase =
@@ -72,8 +89,6 @@ export type Phase =
 export interface Waiting {
   readonly kind: "acquiring" | "repairing";
   readonly since: number;
-  /** The node's calls have long failed while those of another node worked. */
-  readonly isCutOff: boolean;
 }
 
 /** The holder's calls of `owner`. See readings.ts. */
@@ -81,6 +96,8 @@ export interface Readings {
   readonly dueAt: number;
   /** The result of the latest one since the last `assign`. */
   readonly last: "none" | "answered" | "failed";
+  /** When the provider last named an owner that the node believed. */
+  readonly answeredAt?: number | undefined;
   /** When the intervals between two readings last began to grow. */
   readonly watchedSince: number;
   /** See `Reading.assignable`. */
@@ -103,12 +120,15 @@ export interface Assignments {
 export interface Attempt {
   readonly since: number;
   readonly calls: number;
+  /** When the latest call began, and whether it has failed only after a long time. */
+  readonly calledAt: number;
+  readonly hasHung: boolean;
   readonly isAccepted: boolean;
   /** A call began just after the provider had answered. It has probably arrived, whatever its result. */
   readonly hasArrived: boolean;
 }
 
-/** The last values of the facts whose change is an event, and since when they hold. */
+/** The last values of the facts whose change is an event. */
 export interface Surroundings {
   readonly probe: Facts["probe"];
   readonly company: Facts["company"];
@@ -118,8 +138,6 @@ export interface Surroundings {
    * call or a mistake, and not a takeover.
    */
   readonly isUndisputed: boolean;
-  /** Since when this node's calls have failed while those of another node work. */
-  readonly outdoneSince?: number | undefined;
 }
 
 export interface PlannedCall {
@@ -157,8 +175,16 @@ export interface Facts {
   readonly company: "none" | "source" | "split";
   /** The address probe. `silent`: the server listens, but no port answers. */
   readonly probe: "passing" | "silent" | "unknown";
-  /** The access of another member to the provider works. */
-  readonly worksElsewhere: boolean;
+  /** Clients may be served although the probe is silent, because only one node has seen the failure. */
+  readonly isProbeDoubted: boolean;
+  /** Another member may have the address, and its calls are not known to fail. */
+  readonly hasAlternative: boolean;
+  /** The number of the last turn that has run out on another member, or 0. */
+  readonly lastTurn: number;
+  /** Another member has recently given the address up while the provider was overdue. Its call may still take effect. */
+  readonly isAbandonedElsewhere: boolean;
+  /** The report of another member that has the address, unless it is the source of a move. */
+  readonly rivalDelivery: Delivery | undefined;
   /** The time between two tests of a standby. */
   readonly testIntervalMs: Millis;
   /** The parameter `switch_time`. */

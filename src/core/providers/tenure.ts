@@ -1,20 +1,23 @@
 /** Begins and ends the time for which a node has the address, and follows the events around it meanwhile. */
-import { isFailing, namesNode } from "../cib/health/provider-reports.js";
-import { accessOf, hasOwner, RETEST_MS, withoutOutage } from "./access.js";
+import { namesNode } from "../cib/health/provider-reports.js";
+import { hasOwner, RETEST_MS, withoutOutage } from "./access.js";
 import { sight } from "./owners.js";
 import { isOverdue, withAbandonedTenure } from "./patience.js";
 import { isBlind, startWaiting, waitOf } from "./phases.js";
 import { withProbeEvidence } from "./probe-evidence.js";
 import type { Facts, Reconciler, Surroundings, Tenure } from "./state.js";
+import { firstTurn } from "./turns.js";
 import { withAccess, withAssignments, withReadings, withSurroundings } from "./updates.js";
 
-export function beginTenure(state: Reconciler, { now, self, wasFound, probe, company }: Facts): Reconciler {
+export function beginTenure(state: Reconciler, facts: Facts): Reconciler {
+  const { now, self, wasFound, probe, company } = facts;
   const isDelivered = state.sighting ? namesNode(state.sighting, self) : wasFound;
   const tenure: Tenure = {
-    phase: isDelivered ? { kind: "assumed" } : { kind: "acquiring", since: now, isCutOff: false },
+    phase: isDelivered ? { kind: "assumed" } : { kind: "acquiring", since: now },
     readings: { dueAt: now, last: "none", watchedSince: now, assignable: [] },
     assignments: { dueAt: now, failures: 0, mayTake: false },
     surroundings: { probe, company, companySince: now, isUndisputed: company === "split" },
+    turn: firstTurn(state, facts),
   };
   return { ...state, tenure, doubts: 0 };
 }
@@ -33,9 +36,10 @@ export function endTenure(state: Reconciler, facts: Facts): Reconciler {
 export function continueTenure(state: Reconciler, tenure: Tenure, isContradicted: boolean, facts: Facts): Reconciler {
   const { now, probe, company } = facts;
   const { surroundings, readings } = tenure;
-  const hasFallenSilent = probe === "silent" && surroundings.probe !== "silent";
+  // Silence is no news to a holder that knows that the provider delivers elsewhere.
+  const hasFallenSilent = probe === "silent" && surroundings.probe !== "silent" && (!waitOf(state) || isBlind(state));
   const isNews = isContradicted || company !== surroundings.company || hasFallenSilent;
-  const watched = withReadings(withSurroundings(state, nextSurroundings(state, surroundings, facts)), {
+  const watched = withReadings(withSurroundings(state, nextSurroundings(surroundings, facts)), {
     ...(isNews && { dueAt: now, watchedSince: now }),
     // The API may have returned since that failure, and an outside server may have the address now.
     ...(hasFallenSilent && readings.last === "failed" && { last: "none" }),
@@ -45,9 +49,7 @@ export function continueTenure(state: Reconciler, tenure: Tenure, isContradicted
   return withProbeEvidence(watched, facts);
 }
 
-function nextSurroundings(state: Reconciler, last: Surroundings, facts: Facts): Surroundings {
-  const { now, probe, company, worksElsewhere } = facts;
-  const outdoneSince = worksElsewhere && isFailing(accessOf(state)) ? (last.outdoneSince ?? now) : undefined;
-  if (company === last.company) return { ...last, probe, outdoneSince };
-  return { probe, company, companySince: now, isUndisputed: false, outdoneSince };
+function nextSurroundings(last: Surroundings, { now, probe, company }: Facts): Surroundings {
+  if (company === last.company) return { ...last, probe };
+  return { probe, company, companySince: now, isUndisputed: false };
 }

@@ -264,6 +264,7 @@ const providerReport = record<ProviderReport>({
   isOverdue: optional(flag),
   isCutOff: optional(flag),
   isContested: optional(flag),
+  lostTurn: optional(count),
 });
 export const providerReports = optionalItems(dictionary(providerReport));
 

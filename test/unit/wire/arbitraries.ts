@@ -481,6 +481,7 @@ const providers = dictionary(
       isOverdue: fc.boolean(),
       isCutOff: fc.boolean(),
       isContested: fc.boolean(),
+      lostTurn: count,
     },
   ),
 );

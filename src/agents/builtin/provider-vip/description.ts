@@ -40,8 +40,8 @@ its own path. Only root may set it.`,
     parameter(
       ["switch_time", "time", "10", "reloadable"],
       "Switching time",
-      `Seconds that the provider may need after it has accepted a call. It applies if the driver lacks the operation owner:
-the old node of a planned move then serves for this long.`,
+      `Seconds that the provider may need after it has accepted a call. No other node tries before this time has passed. If the
+driver lacks the operation owner, the old node of a planned move serves for this long.`,
     ),
   ],
   actions: ROUTED_VIP_DESCRIPTION.actions.filter(({ name }) => name !== "announce"),

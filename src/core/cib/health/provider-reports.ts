@@ -46,8 +46,13 @@ export interface ProviderReport {
   readonly delivery?: Delivery;
   /** The provider has not switched to this node in time. This outlasts the node's attempt for a while. */
   readonly isOverdue?: boolean;
-  /** The node waits in vain, because its calls fail while those of another node work. */
+  /** The holder's turn has run out, and its calls fail while those of another node do not. */
   readonly isCutOff?: boolean;
+  /**
+   * The node has asked for the address in vain, and another should try. The turns of one outage are numbered from 1, across
+   * all nodes. Absent while the node has a new turn.
+   */
+  readonly lostTurn?: number;
   /** The node has had to take the address back so often that it has slowed down. */
   readonly isContested?: boolean;
 }

@@ -85,7 +85,7 @@ function advance(context: StepContext, address: ProviderAddress): void {
     running,
     failingPeers,
     mustYield: mustYield(reconciler, facts),
-    wantsProbe: wantsProbe(reconciler),
+    wantsProbe: wantsProbe(reconciler, facts),
     due: reconcilerDeadline(reconciler, facts),
   };
   if (!deepEqual(next, address)) store(context, next);
@@ -167,7 +167,11 @@ function publish(context: StepContext, resource: ResourceId, report: ProviderRep
   const before = getOwn(reports, resource);
   if (!report || deepEqual(before, report)) return;
   setProvidersState(context, { reports: withEntry(reports, resource, report) });
-  const { access } = report;
+  const { access, lostTurn } = report;
+  if (lostTurn !== undefined && lostTurn !== before?.lostTurn) {
+    const text = `${resource}: the provider has not switched to this node in time, so another node may try`;
+    context.trace("warn", "provider.turn-lost", { resource, turn: lostTurn }, text);
+  }
   if (isFailing(access) === isFailing(before?.access) || !access) return;
   const [level, text] = isFailing(access)
     ? (["warn", `the calls of the provider fail: ${access.reason}`] as const)

@@ -25,8 +25,10 @@ const TEST_INTERVAL_MS: Millis = 60_000;
 export function gatherFacts(context: StepContext, target: ProviderTarget): Facts {
   const { state, self, now } = context;
   const { resource, candidates, switchMs } = target;
-  const peers = otherMembers(context).map(([, status]) => status);
+  const peers = otherMembers(context).map(([node, status]) => ({ node, report: providerReport(status, resource) }));
   const otherHolders = otherMembers(context).filter(([, status]) => hasAddress(status, resource));
+  const rivals = otherHolders.flatMap(([node]) => (isLeaving(state.status, node, resource) ? [] : node));
+  const ownStatus = state.status.nodes[self];
   return {
     now: now.mono,
     self,
@@ -37,14 +39,18 @@ export function gatherFacts(context: StepContext, target: ProviderTarget): Facts
     wasFound: getOwn(state.executor.execution.active, resource)?.operation === "monitor",
     // The quorum result arrives with the status of a new view, in which another member may have the address.
     mayAssign: currentQuorum(state) !== undefined && isManaged(context, resource) && answers(context, resource),
-    rivals: otherHolders.flatMap(([node]) => (isLeaving(state.status, node, resource) ? [] : node)),
+    rivals,
+    rivalDelivery: peers.find(({ node }) => rivals.includes(node))?.report?.delivery,
     company: isSplit(context)
       ? "split"
       : otherHolders.length > 0 || hasRestartingSource(context, resource)
         ? "source"
         : "none",
-    probe: probeEvidence(state.status.nodes[self], target),
-    worksElsewhere: peers.some((peer) => providerReport(peer, resource)?.access?.kind === "works"),
+    probe: probeEvidence(ownStatus, target),
+    isProbeDoubted: getOwn(ownStatus?.conditions?.probeDoubts, target.service ?? "") !== undefined,
+    hasAlternative: peers.some(({ node, report }) => candidates.includes(node) && report && !isFailing(report.access)),
+    isAbandonedElsewhere: peers.some(({ report }) => report?.isOverdue && report.delivery === undefined),
+    lastTurn: Math.max(0, ...peers.map(({ report }) => report?.lostTurn ?? 0)),
     testIntervalMs: TEST_INTERVAL_MS * Math.max(1, countAddresses(context)),
     switchMs,
   };
@@ -55,9 +61,11 @@ function countAddresses({ state }: StepContext): number {
 }
 
 export function findFailingPeers(context: StepContext, resource: ResourceId): NodeName[] {
-  return otherMembers(context).flatMap(([node, status]) =>
-    isFailing(providerReport(status, resource)?.access) ? node : [],
-  );
+  return otherMembers(context).flatMap(([node, status]) => {
+    const { access, delivery, isOverdue } = providerReport(status, resource) ?? {};
+    // A holder whose calls hang finds out too late that they fail.
+    return isFailing(access) || (delivery === "waiting" && isOverdue) ? node : [];
+  });
 }
 
 function otherMembers({ state, self }: StepContext): [NodeName, NodeStatus][] {

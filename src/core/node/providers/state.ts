@@ -32,7 +32,7 @@ export interface ProviderAddress {
   readonly reconciler: Reconciler;
   /** The running call, and the driver with which it began. */
   readonly running?: { readonly correlationId: number; readonly driver: Driver } | undefined;
-  /** The other members whose access fails. When that changes, the access of this node may have changed too. */
+  /** The other members whose access fails, or who wait in vain. When that changes, the access of this node may have changed too. */
   readonly failingPeers: readonly NodeName[];
   /** See providers/phases.ts and providers/probe-evidence.ts. */
   readonly mustYield: boolean;

@@ -23,6 +23,8 @@ const PENALTIES = {
   "lacks-all": { weight: 200, group: "service" },
   /** A readiness test fails. Outweighs the infinite preferences of all members of a group. */
   "not-ready": { weight: 100, group: "obstacle" },
+  /** The node has asked a provider for the address in vain. The weight is multiplied for those that have asked later. */
+  "no-progress": { weight: 60, group: "service" },
   /** In availability mode, the node has lost its gateway, or is the one of two holders that clients do not use. */
   "cut-off": { weight: 50, group: "obstacle" },
   /** No client reaches the holder. The weight doubles for a standby that has not passed in its place. */

@@ -84,21 +84,29 @@ function uselessNodes(context: CompileContext, address: ObservedInstance, tied: 
 
 function findPenalties(context: CompileContext, address: ObservedInstance): Penalty[] {
   const online = onlineNodes(context);
-  const owner = deliveringNode(context, address);
   const reportOn = (node: NodeSettings) => providerReport(node, address.resource.id);
+  const named = deliveringNode(context, address);
+  // Without `owner`, a node names itself on trust, which its lost turn has disproved.
+  const owner = named && reportOn(named)?.isBlind && reportOn(named)?.lostTurn ? undefined : named;
+  const turns = [...new Set(online.map((node) => reportOn(node)?.lostTurn ?? 0))].sort((a, b) => a - b);
   const holders = online.filter(({ index }) => isActiveOn(address, index));
   const isSettled = holders.length === 1 || address.migration !== undefined;
   // An earlier holder's flag only keeps the address in place. A move would cross the repair of the present holder.
   const waiting = holders.filter((node) => reportOn(node)?.delivery === "waiting");
   const reporters = owner && holders.includes(owner) ? online : waiting;
   const prefersOwner = !isSettled || reporters.some((node) => reportOn(node)?.isOverdue);
-  return online.flatMap((node): Penalty | [] => {
+  return online.flatMap((node): Penalty | Penalty[] => {
     const report = reportOn(node);
     if (node === owner) return [];
     // The holder's calls fail first in a general outage, which is no reason to leave it.
     const lacksAccess = holders.includes(node) ? report?.isCutOff : isFailing(report?.access);
     if (lacksAccess) return { kind: "no-provider", node: node.index, source: { kind: "no-provider" } };
-    if (!owner || !prefersOwner || !online.includes(owner)) return [];
-    return { kind: "undelivered", node: node.index, source: { kind: "undelivered", owner: owner.index } };
+    const penalties: Penalty[] = [];
+    // The node that has waited longest for a turn comes next.
+    const factor = turns.indexOf(report?.lostTurn ?? 0);
+    if (factor > 0) penalties.push({ kind: "no-progress", node: node.index, source: { kind: "no-progress" }, factor });
+    if (owner && prefersOwner && online.includes(owner))
+      penalties.push({ kind: "undelivered", node: node.index, source: { kind: "undelivered", owner: owner.index } });
+    return penalties;
   });
 }

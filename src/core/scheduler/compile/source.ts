@@ -48,6 +48,8 @@ export type Source =
   | { readonly kind: "hung-executor" }
   /** The node's calls of the address's provider fail. */
   | { readonly kind: "no-provider" }
+  /** The node has asked the address's provider in vain, and more recently than another node. */
+  | { readonly kind: "no-progress" }
   /** The provider delivers the address to `owner`. */
   | { readonly kind: "undelivered"; readonly owner: number }
   /** `symmetric-cluster` is false and no location constraint enables the node. */

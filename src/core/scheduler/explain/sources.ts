@@ -157,6 +157,8 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       return { text: publicText`the executor on ${node} does not respond` };
     case "no-provider":
       return { text: publicText`${node} cannot have the provider deliver the address, because its calls fail` };
+    case "no-progress":
+      return { text: publicText`the provider has not switched to ${node} in time, so another node tries` };
     case "undelivered":
       return { text: publicText`the provider delivers the address to ${context.nodeName(source.owner)}` };
     case "opt-in": {

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withRequestedTest } from "../../../../src/core/providers/access.js";
 import { restrictedAddresses } from "../../../../src/core/providers/assignments.js";
-import { combineResults } from "../../../../src/core/providers/driver.js";
+import { combineResults, type DriverResult } from "../../../../src/core/providers/driver.js";
+import { mustYield } from "../../../../src/core/providers/phases.js";
 import { beginCall, endCall, initialReconciler, nextCall, observe } from "../../../../src/core/providers/reconciler.js";
 import { reportOf } from "../../../../src/core/providers/report.js";
 import type { Facts, Reconciler } from "../../../../src/core/providers/state.js";
@@ -20,7 +21,11 @@ const SERVING: Facts = {
   rivals: [],
   company: "none",
   probe: "passing",
-  worksElsewhere: false,
+  isProbeDoubted: false,
+  hasAlternative: false,
+  lastTurn: 0,
+  isAbandonedElsewhere: false,
+  rivalDelivery: undefined,
   testIntervalMs: 60_000,
   switchMs: 10_000,
 };
@@ -82,4 +87,56 @@ test("the source of a move does not poll quickly if its own calls have kept fail
   const leaving: Facts = { ...waiting, now: 1000, role: "leaving" };
   const state = withAccess(read(observe(failed, leaving), leaving), { server: "1" });
   assert.deepEqual(nextCall(state, leaving), { operation: "owner", at: 3000 });
+});
+
+const SELF: DriverResult = { kind: "self" };
+const PEER: DriverResult = { kind: "server", server: "2" };
+
+function readAll(state: Reconciler, results: readonly DriverResult[], facts: Facts): Reconciler {
+  return results.reduce((each, result) => endCall(beginCall(each, "owner", facts.now), result, facts), state);
+}
+
+test("a holder repairs only after a second reading, or if no port answers", () => {
+  const confirmed = readAll(observe(initialReconciler(0), SERVING), [SELF], SERVING);
+  const repairs = (results: readonly DriverResult[], facts: Facts) =>
+    nextCall(readAll(confirmed, results, facts), facts)?.operation === "assign";
+  assert.equal(repairs([PEER, SELF, PEER], SERVING), false);
+  assert.equal(repairs([PEER, PEER], SERVING), true);
+  assert.equal(repairs([PEER], { ...SERVING, probe: "silent" }), true);
+});
+
+test("a node that has just taken over in a split yields only after six readings in a row", () => {
+  const split: Facts = { ...SERVING, company: "split", probe: "unknown" };
+  const confirmed = readAll(observe(initialReconciler(0), split), [SELF], split);
+  const yields = (count: number, now: number) =>
+    mustYield(readAll(confirmed, Array(count).fill(PEER), { ...split, now }), split);
+  assert.deepEqual([yields(5, 20_000), yields(6, 20_000)], [false, true]);
+  assert.deepEqual([yields(1, 60_000), yields(2, 60_000)], [false, true]);
+});
+
+/** Returns the second in which a holder reports a lost turn, if the provider accepts its calls and never switches. */
+function secondOfLostTurn(changes: Partial<Facts>): number | undefined {
+  const sighting = { owner: { kind: "node", node: "b" }, sequence: 1 } as const;
+  const results = { assign: { kind: "accepted" }, owner: PEER, ready: { kind: "ready", server: "1" } } as const;
+  let state = initialReconciler(0);
+  for (let now = 0; now < 200_000; now += 250) {
+    const facts: Facts = { ...SERVING, sighting, probe: "unknown", hasAlternative: true, ...changes, now };
+    state = observe(state, facts);
+    if (reportOf(state, facts)?.lostTurn !== undefined) return Math.floor(now / 1000);
+    const call = nextCall(state, facts);
+    if (call && call.at <= now) state = endCall(beginCall(state, call.operation, now), results[call.operation], facts);
+  }
+  return undefined;
+}
+
+test("a turn lasts 40 s or switch_time, and doubles with each earlier one", () => {
+  assert.equal(secondOfLostTurn({}), 40);
+  assert.equal(secondOfLostTurn({ switchMs: 90_000 }), 90);
+  assert.equal(secondOfLostTurn({ lastTurn: 2 }), 160);
+});
+
+test("a turn does not run out while clients are served, or while no other node could try", () => {
+  assert.equal(secondOfLostTurn({ company: "source" }), undefined);
+  assert.equal(secondOfLostTurn({ probe: "passing" }), undefined);
+  assert.equal(secondOfLostTurn({ hasAlternative: false }), undefined);
 });
