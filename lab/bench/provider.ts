@@ -58,6 +58,8 @@ const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   },
 };
 
+const ROWS = Object.keys(FAULTS).map((_, index) => index + 1);
+
 interface Run {
   readonly contender: string;
   readonly fault: string;
@@ -68,8 +70,12 @@ interface Run {
 export const provider: Bench = {
   ...defineBench(
     "outages of Quorate and of keepalived with a notify script, in a cloud whose API moves the address",
-    { repetitions: { description: "runs of each fault", defaults: [2], min: 1, max: 20 } },
-    async (lab, { repetitions: [repetitions = 0] }, log) => {
+    {
+      repetitions: { description: "runs of each fault", defaults: [2], min: 1, max: 20 },
+      rows: { description: "the faults, by their rows in the table", defaults: ROWS, min: 1, max: ROWS.length },
+    },
+    async (lab, { repetitions: [repetitions = 0], rows }, log) => {
+      const faults = Object.entries(FAULTS).filter((_, index) => rows.includes(index + 1));
       const cloud = await Cloud.start(lab);
       const client = await lab.startClient("client");
       await cloud.connect([client]);
@@ -81,7 +87,7 @@ export const provider: Bench = {
         const pair = await start({ lab, cloud, haproxyFile });
         const prober = lab.startProber({ machine: client, host: pair.address, port: 80, rate: RATE });
         for (let repetition = 0; repetition < repetitions; repetition++) {
-          for (const [fault, inject] of Object.entries(FAULTS)) {
+          for (const [fault, inject] of faults) {
             const scene = await prepareScene(cloud, pair, prober);
             const run = { contender, fault, ...(await measure(prober, () => inject(scene))) };
             log(`${contender}, ${fault}: ${formatRun(run)}`);
@@ -140,7 +146,7 @@ function formatRun({ outageSeconds, hasRecovered }: Run): string {
 
 function summarizeRuns(runs: readonly Run[], highestLoad: number) {
   const contenders = Object.keys(CONTENDERS);
-  const faults = Object.keys(FAULTS);
+  const faults = [...new Set(runs.map(({ fault }) => fault))];
   const runsOf = (fault: string, contender: string) =>
     runs.filter((each) => each.fault === fault && each.contender === contender);
   const rows = faults.map((fault) => [
