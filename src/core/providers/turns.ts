@@ -9,6 +9,7 @@ import { deepEqual } from "../model/deep-equal.js";
 import type { Millis } from "../model/duration.js";
 import { hasOwner } from "./access.js";
 import { isBlind, waitOf } from "./phases.js";
+import { isContested } from "./repairs.js";
 import type { Facts, Reconciler, Tenure, Turn } from "./state.js";
 
 /**
@@ -79,9 +80,11 @@ function nextTurn(state: Reconciler, { phase, assignments, turn }: Tenure, facts
   const isSettled = phase.kind === "confirmed" && now >= phase.since + MEMORY_MS;
   const isAsking =
     waitOf(state) && assignments.attempt && role === "holder" && (mayAssign || hasLostTurn(state, facts));
+  // In a contest, accepted calls work and are undone. The next node would only resume the fight at full speed.
+  const isOutbid = isContested(state) && assignments.failures === 0;
   return {
     earlier: isSettled ? 0 : turn.earlier,
-    since: isAsking && hasAlternative ? (turn.since ?? now) : undefined,
+    since: isAsking && hasAlternative && !isOutbid ? (turn.since ?? now) : undefined,
   };
 }
 

@@ -115,10 +115,10 @@ test("a node that has just taken over in a split yields only after six readings 
 });
 
 /** Returns the second in which a holder reports a lost turn, if the provider accepts its calls and never switches. */
-function secondOfLostTurn(changes: Partial<Facts>): number | undefined {
+function secondOfLostTurn(changes: Partial<Facts>, repairs: readonly number[] = []): number | undefined {
   const sighting = { owner: { kind: "node", node: "b" }, sequence: 1 } as const;
   const results = { assign: { kind: "accepted" }, owner: PEER, ready: { kind: "ready", server: "1" } } as const;
-  let state = initialReconciler(0);
+  let state: Reconciler = { ...initialReconciler(0), repairs };
   for (let now = 0; now < 200_000; now += 250) {
     const facts: Facts = { ...SERVING, sighting, probe: "unknown", hasAlternative: true, ...changes, now };
     state = observe(state, facts);
@@ -139,4 +139,8 @@ test("a turn does not run out while clients are served, or while no other node c
   assert.equal(secondOfLostTurn({ company: "source" }), undefined);
   assert.equal(secondOfLostTurn({ probe: "passing" }), undefined);
   assert.equal(secondOfLostTurn({ hasAlternative: false }), undefined);
+});
+
+test("a holder whose repairs keep being undone does not pass the fight on", () => {
+  assert.equal(secondOfLostTurn({}, [0, 0, 0]), undefined);
 });
