@@ -55,11 +55,12 @@ function scheduleReading(state: Reconciler, { now, role, company }: Facts): Reco
   return withReadings(state, { dueAt: Math.max(now + pauseMs, tenure.assignments.dueAt) });
 }
 
-function readingPauseMs(state: Reconciler, { readings, assignments }: Tenure, now: number): Millis {
+function readingPauseMs(state: Reconciler, { readings, assignments, turn }: Tenure, now: number): Millis {
   const watchedMs = now - readings.watchedSince;
   if (!waitOf(state)) return state.access.failures === 1 ? RETEST_MS : within(watchedMs, PAUSES.watch);
-  // Only a call of this node is expected to take effect soon, and not if its calls keep failing.
-  if (!assignments.attempt || assignments.failures > 1)
+  // Only a call of this node is expected to take effect soon, and not if its calls keep failing, or a turn has run out.
+  const isAfterTurn = turn.earlier > 0 || state.lostTurn !== undefined;
+  if (!assignments.attempt || assignments.failures > 1 || isAfterTurn)
     return within(watchedMs / 2, { min: PAUSES.watch.min, max: PAUSES.poll.max });
   return within(watchedMs / 4, readings.last === "failed" ? PAUSES.retry : PAUSES.poll);
 }

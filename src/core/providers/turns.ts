@@ -8,7 +8,7 @@
 import { deepEqual } from "../model/deep-equal.js";
 import type { Millis } from "../model/duration.js";
 import { hasOwner } from "./access.js";
-import { isBlind, waitOf } from "./phases.js";
+import { isBlind, isServedUnnamed, waitOf } from "./phases.js";
 import { isContested } from "./repairs.js";
 import type { Facts, Reconciler, Tenure, Turn } from "./state.js";
 
@@ -84,7 +84,7 @@ function nextTurn(state: Reconciler, { phase, assignments, turn }: Tenure, facts
   const isOutbid = isContested(state) && assignments.failures === 0;
   return {
     earlier: isSettled ? 0 : turn.earlier,
-    since: isAsking && hasAlternative && !isOutbid ? (turn.since ?? now) : undefined,
+    since: isAsking && hasAlternative && !isOutbid && !isServedUnnamed(state, facts) ? (turn.since ?? now) : undefined,
   };
 }
 

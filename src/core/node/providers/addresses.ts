@@ -21,7 +21,7 @@ import {
 import { reportOf } from "../../providers/report.js";
 import type { Reconciler } from "../../providers/state.js";
 import { newestRevision } from "../context/queries.js";
-import { findFailingPeers, gatherFacts } from "./facts.js";
+import { findFailingPeers, gatherFacts, isHolderOverdue } from "./facts.js";
 import { recordOwner, recordServers } from "./records.js";
 import type { NodeState, ProviderAddress, ProviderTarget, StepContext } from "./state.js";
 import { findTargets } from "./targets.js";
@@ -52,6 +52,7 @@ function carryOver(known: ProviderAddress | undefined, target: ProviderTarget, n
       target,
       reconciler: initialReconciler(now),
       failingPeers: [],
+      hasOverduePeer: false,
       mustYield: false,
       wantsProbe: true,
       due: now,
@@ -66,7 +67,8 @@ function advance(context: StepContext, address: ProviderAddress): void {
   const { resource } = target;
   const facts = gatherFacts(context, target);
   const failingPeers = findFailingPeers(context, resource);
-  const isNews = !deepEqual(failingPeers, address.failingPeers);
+  const hasOverduePeer = isHolderOverdue(context, resource);
+  const isNews = !deepEqual(failingPeers, address.failingPeers) || (hasOverduePeer && !address.hasOverduePeer);
   let reconciler = observe(isNews ? withEarlyTest(address.reconciler, facts.now) : address.reconciler, facts);
   const { sighting, tenure } = reconciler;
   // At first, a standby knows none of the other nodes' ids.
@@ -84,6 +86,7 @@ function advance(context: StepContext, address: ProviderAddress): void {
     reconciler,
     running,
     failingPeers,
+    hasOverduePeer,
     mustYield: mustYield(reconciler, facts),
     wantsProbe: wantsProbe(reconciler, facts),
     due: reconcilerDeadline(reconciler, facts),

@@ -61,10 +61,16 @@ function countAddresses({ state }: StepContext): number {
 }
 
 export function findFailingPeers(context: StepContext, resource: ResourceId): NodeName[] {
-  return otherMembers(context).flatMap(([node, status]) => {
-    const { access, delivery, isOverdue } = providerReport(status, resource) ?? {};
-    // A holder whose calls hang finds out too late that they fail.
-    return isFailing(access) || (delivery === "waiting" && isOverdue) ? node : [];
+  return otherMembers(context).flatMap(([node, status]) =>
+    isFailing(providerReport(status, resource)?.access) ? node : [],
+  );
+}
+
+/** A holder whose calls hang finds out too late that they fail, so this is the first sign of such an outage. A contest is not. */
+export function isHolderOverdue(context: StepContext, resource: ResourceId): boolean {
+  return otherMembers(context).some(([, status]) => {
+    const { delivery, isOverdue, isContested } = providerReport(status, resource) ?? {};
+    return delivery === "waiting" && isOverdue && !isContested;
   });
 }
 

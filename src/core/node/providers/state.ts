@@ -32,8 +32,10 @@ export interface ProviderAddress {
   readonly reconciler: Reconciler;
   /** The running call, and the driver with which it began. */
   readonly running?: { readonly correlationId: number; readonly driver: Driver } | undefined;
-  /** The other members whose access fails, or who wait in vain. When that changes, the access of this node may have changed too. */
+  /** The other members whose access fails. When that changes, the access of this node may have changed too. */
   readonly failingPeers: readonly NodeName[];
+  /** Another member waits in vain. When that begins, the access of this node may have failed too. */
+  readonly hasOverduePeer: boolean;
   /** See providers/phases.ts and providers/probe-evidence.ts. */
   readonly mustYield: boolean;
   readonly wantsProbe: boolean;
