@@ -78,12 +78,14 @@ function nextTurn(state: Reconciler, { phase, assignments, turn }: Tenure, facts
   const { now, role, mayAssign, hasAlternative } = facts;
   // Calls of the earlier turns may still take effect, and their repair needs as long as they did.
   const isSettled = phase.kind === "confirmed" && now >= phase.since + MEMORY_MS;
+  const owner = state.sighting?.owner;
+  const isNewOutage = phase.kind === "repairing" && (owner?.kind !== "node" || owner.node === facts.self);
   const isAsking =
     waitOf(state) && assignments.attempt && role === "holder" && (mayAssign || hasLostTurn(state, facts));
   // In a contest, accepted calls work and are undone. The next node would only resume the fight at full speed.
   const isOutbid = isContested(state) && assignments.failures === 0;
   return {
-    earlier: isSettled ? 0 : turn.earlier,
+    earlier: isSettled || isNewOutage ? 0 : turn.earlier,
     since: isAsking && hasAlternative && !isOutbid && !isServedUnnamed(state, facts) ? (turn.since ?? now) : undefined,
   };
 }
