@@ -9,18 +9,15 @@ export const BASE_FEATURE_LEVEL = 1;
 /** From this level, a DC stores who answers a check. */
 export const LISTENER_RECORDS_LEVEL = 4;
 
-/** From this level, a node understands the reports of sick nodes: a hung executor, a shortage, a stuck provider. */
-export const SICK_NODES_LEVEL = 6;
-
 export interface Feature {
   readonly level: number;
   /** Shown in error messages. */
   readonly name: string;
   /**
    * Keys that lead from the root of a revision to the new field. `*` matches one key or array index, `**` any number.
-   * A new kind of request has the path `["request", KIND]`. A feature that is never stored or requested has no path.
+   * A new kind of request has the path `["request", KIND]`.
    */
-  readonly path?: readonly string[];
+  readonly path: readonly string[];
   /** Values that earlier levels already accepted and understood. */
   readonly except?: RegExp;
 }
@@ -57,8 +54,7 @@ export const FEATURES: readonly Feature[] = [
     path: ["request", "*", "task"],
     except: /^(?!(inspect|clear)-keepalived$)/,
   },
-  { level: SICK_NODES_LEVEL, name: "the parameter metadata_url", path: ["configuration", "**", "metadata_url"] },
-  { level: SICK_NODES_LEVEL, name: "the reports of sick nodes" },
+  { level: 6, name: "the parameter metadata_url", path: ["configuration", "**", "metadata_url"] },
 ];
 
 /** Returns the level of a build that has these features. */
@@ -68,7 +64,7 @@ export function supportedLevel(features: readonly Feature[] = FEATURES): number 
 
 /** Returns the highest-level feature that a stored or proposed revision uses. Undefined if level 1 suffices. */
 export function newestFeatureUsed(revision: object, features: readonly Feature[] = FEATURES): Feature | undefined {
-  return features.findLast(({ path, except }) => path !== undefined && hasValueAt(revision, path, except));
+  return features.findLast(({ path, except }) => hasValueAt(revision, path, except));
 }
 
 function hasValueAt(value: unknown, path: readonly string[], except: RegExp | undefined): boolean {
