@@ -2,18 +2,18 @@
  * S9 and S13 for a node whose disk is frozen, or whose executor hangs. A short freeze moves and fences nothing. A long
  * one does not keep a leased address from a sound node.
  */
+
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { Fault } from "../faults/fault.js";
 import type { FaultInjector } from "../faults/injector.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
-import { ClientService } from "./client-service.js";
-import { writtenPrimitives } from "./documented-rules.js";
+import type { ClientService } from "./client-service.js";
 import { checkNeverFenced } from "./never-fenced.js";
+import { awaitServedAddress } from "./served-address.js";
 import { Violation } from "./violation.js";
 
-const STARTUP_MS: Millis = 15_000;
 const SNAPSHOT_MS: Millis = 10_000;
 /** The node must notice its hung executor, and its lease must end. */
 const RECOVERY_MS: Millis = 25_000;
@@ -22,21 +22,14 @@ const SICKNESSES = [["disk"], ["executor"], ["disk", "executor"]] as const;
 
 /** Makes one node of a new world sick, and follows the first address. Throws a `Violation`. */
 export function checkSickNode<State>(world: World<State>, faults: FaultInjector<State>): undefined {
-  world.runFor(STARTUP_MS);
-  const { configuration } = world.invariants;
-  const primitives = writtenPrimitives(configuration);
-  const address = primitives.find(({ agent }) => agent === "ocf:quorate:vip");
-  const clients = address && new ClientService(world, configuration, address.id);
-  const holder = clients?.reachedNode();
-  if (!address || !clients || holder === undefined) return world.skip("sick-node", "no address is served");
+  const served = awaitServedAddress(world);
+  if (!served) return world.skip("sick-node", "no address is served");
+  const { clients, holder, hasUnit } = served;
 
   const random = new Random(world.options.seed, "sick node");
   const { nodes } = world.options;
   const node = random.pick(nodes);
   const sickness = random.pick(SICKNESSES).map((component): Fault => ({ kind: "hang", node, component }));
-  const hasUnit = primitives.some(
-    ({ agent, path }) => agent.startsWith("systemd:") && path.some((id) => address.path.includes(id)),
-  );
   const canFailOver = nodes.length > 2 && node !== holder && !hasUnit;
   for (const fault of sickness) faults.begin(fault);
   if (canFailOver && random.chance(0.8)) requireFailover(world, clients, holder, random.between(0, 2 * SNAPSHOT_MS));

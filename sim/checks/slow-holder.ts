@@ -3,19 +3,19 @@
  * node. It stays if all nodes are slow, or if the move would restart a unit. If only the standbys are slow, it stays
  * too, and the holder is not called slow.
  */
+
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { Fault } from "../faults/fault.js";
 import type { FaultInjector } from "../faults/injector.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
-import { ClientService } from "./client-service.js";
+import type { ClientService } from "./client-service.js";
 import { dcStates } from "./convergence.js";
-import { writtenPrimitives } from "./documented-rules.js";
 import { checkNeverFenced } from "./never-fenced.js";
+import { awaitServedAddress } from "./served-address.js";
 import { Violation } from "./violation.js";
 
-const STARTUP_MS: Millis = 15_000;
 const ROUNDS = 12;
 /** Two lapses show the fault, and two more may pass during the move. */
 const MAX_OUTAGES = 5;
@@ -23,13 +23,9 @@ const SAMPLE_MS: Millis = 20;
 
 /** Slows down the holder of the first address in a new world. Throws a `Violation`. */
 export function checkSlowHolder<State>(world: World<State>, faults: FaultInjector<State>): undefined {
-  world.runFor(STARTUP_MS);
-  const { configuration } = world.invariants;
-  const primitives = writtenPrimitives(configuration);
-  const address = primitives.find(({ agent }) => agent === "ocf:quorate:vip");
-  const clients = address && new ClientService(world, configuration, address.id);
-  const holder = clients?.reachedNode();
-  if (!address || !clients || holder === undefined) return world.skip("slow-holder", "no address is served");
+  const served = awaitServedAddress(world);
+  if (!served) return world.skip("slow-holder", "no address is served");
+  const { clients, holder, hasUnit } = served;
 
   const random = new Random(world.options.seed, "slow holder");
   const { nodes, tokenMs } = world.options;
@@ -49,9 +45,6 @@ export function checkSlowHolder<State>(world: World<State>, faults: FaultInjecto
   const servers = reached.filter((node) => node !== undefined);
   const moves = servers.filter((node, index) => node !== (servers[index - 1] ?? holder)).length;
   const outages = reached.length - servers.length;
-  const hasUnit = primitives.some(
-    ({ agent, path }) => agent.startsWith("systemd:") && path.some((id) => address.path.includes(id)),
-  );
   const isHolderSound = slowness === slowStandbys;
   if (isHolderSound && dcStates(world)[0]?.status.nodes[holder]?.conditions?.slowness === "lapsing")
     throw new Violation("S11: a sound holder is called slow", { holder });
