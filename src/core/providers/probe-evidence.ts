@@ -31,8 +31,11 @@ export function withProbeEvidence(state: Reconciler, facts: Facts): Reconciler {
   if (probe === "silent") return !hasOwner(state) || isFailing(state.access.result) ? startWaiting(state, now) : state;
   if (probe === "passing" && company === "none" && now >= (wait?.since ?? -Infinity) + STALE_PROBE_MS)
     return withDelivery(state, "confirmed", facts);
-  const hasHadTime = !hasOwner(state) && now >= (tenure.assignments.acceptedAt ?? Infinity) + facts.switchMs;
-  return wait && hasHadTime ? withDelivery(state, "assumed", facts) : state;
+  const { acceptedAt = Infinity } = tenure.assignments;
+  // The probe ends when the unit stops for the next node's turn. That must not revive a call that has had no effect.
+  const isDisproved = acceptedAt <= (state.lostTurn?.at ?? -Infinity);
+  const hasHadTime = !hasOwner(state) && now >= acceptedAt + facts.switchMs;
+  return wait && hasHadTime && !isDisproved ? withDelivery(state, "assumed", facts) : state;
 }
 
 export function probeDeadlines(state: Reconciler, { switchMs }: Facts): number[] {

@@ -28,6 +28,7 @@ const ALSO_SHORT = [
   "maintenance/start-by-hand.scn",
   "maintenance/switch-outage.scn",
   "maintenance/taken-down.scn",
+  "partial-failure/executor-hangs-during-failover.scn",
   "providers/calls-without-effect.scn",
   "resources/deleted-during-stop.scn",
   "resources/deleted-with-on-fail-block.scn",
