@@ -6,7 +6,6 @@ import { originOf } from "../../cib/revisions/revision.js";
 import { NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { revokedGrants } from "../../cib/tickets.js";
 import type { View } from "../../membership/view.js";
-import { pick } from "../../model/records.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { dropEndedLifetimes } from "../availability/lifetimes.js";
 import { newestRevision } from "../context/queries.js";
@@ -50,6 +49,9 @@ export function reportToDc(context: StepContext, view: View): void {
 
 function ownStatus(context: StepContext, view: View): NodeStatus {
   const previousStatus = context.state.status.nodes[context.self] ?? NEW_NODE_STATUS;
+  // A reading between two views has reached no DC, and may decide which of two holders stays.
+  const providers = previousStatus.conditions?.providers && context.state.providers.reports;
+  const conditions = previousStatus.conditions && { ...previousStatus.conditions, ...(providers && { providers }) };
   return {
     state: "member",
     incarnation: context.state.settings.incarnation,
@@ -57,7 +59,7 @@ function ownStatus(context: StepContext, view: View): NodeStatus {
     wasQuorate: context.state.replication.statusView !== undefined,
     ...watchdogReport(context.state),
     attributes: previousStatus.attributes,
-    ...pick(previousStatus, "conditions"),
+    ...(conditions && { conditions }),
     ...(previousStatus.requestIds && { requestIds: previousStatus.requestIds }),
     operations: dropEndedLifetimes(context, dropExpiredAddresses(context, ownOperations(context))),
   };
