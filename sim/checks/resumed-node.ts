@@ -34,7 +34,11 @@ export function checkResumedNode<State>(world: World<State>): undefined {
   for (const { id } of world.invariants.configuration.resources) world.devices.behaviour(id).mode = "fails";
   world.pause(node);
   world.runFor(random.between(2, 12) * tokenMs);
-  const findSuccessor = () => world.machines.find(({ resources }) => resources.serves(resource));
+  // A successor counts only once the provider has switched (providers/resume-before-the-switch.scn).
+  const findSuccessor = () =>
+    world.machines.find(
+      ({ name, resources }) => resources.serves(resource) && world.segment.isDeliveredTo(name, resource),
+    );
   const isDue = isTakeoverDue(world, resource, node);
   const deadline = world.now + TAKEOVER_MS;
   while (isDue && !findSuccessor() && world.now < deadline) world.runFor(tokenMs);
