@@ -6,6 +6,7 @@ import { isTestedRestart } from "../../cib/health/restart-results.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
 import { requestRevalidation } from "../controller/revalidation.js";
@@ -33,10 +34,17 @@ export function storeConditions(context: StepContext, node: NodeName, report: Me
 
 function storeProviderReports(context: StepContext, node: NodeName, providers: ProviderReports): void {
   const { status } = context.state;
-  if (deepEqual(status.nodes[node]?.conditions?.providers ?? {}, providers)) return;
+  const stored = status.nodes[node]?.conditions?.providers ?? {};
+  if (deepEqual(stored, providers)) return;
   changeStatus(context, [conditionsChange(status, node, { providers })], { kind: "nothing" });
-  if (context.dc.phase === "ready")
-    requestRevalidation(context, cause("provider", [node], `${node} has reported on a provider's address`));
+  if (context.dc.phase !== "ready") return;
+  const hasLostTurn = Object.entries(providers).some(
+    ([resource, { lostTurn = 0 }]) => lostTurn > (getOwn(stored, resource)?.lostTurn ?? 0),
+  );
+  const text = hasLostTurn
+    ? `the provider has not switched to ${node} in time`
+    : `${node} has reported on a provider's address`;
+  requestRevalidation(context, cause("provider", [node], text));
 }
 
 function storeRestartResults(context: StepContext, node: NodeName, restarts: RestartResults): void {
