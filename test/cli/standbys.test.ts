@@ -86,3 +86,17 @@ test("a holder that loses its default route is reported until the repair or a cl
   setRoute(false);
   await run("crm_mon -s");
 });
+
+test("crm why does not wait for a node whose executor hangs", AS_ROOT, async (context) => {
+  const { cluster, crm } = await openFixture(EMPTY, {}, context);
+  cluster.step("listen 53");
+  await crm(SETUP);
+  cluster.step("hang lb2 executor");
+  cluster.step("crash lb3");
+  cluster.runFor(30_000);
+  cluster.stopClock();
+  const startedAt = cluster.now;
+  assert.match(await cluster.crm("why address"), /the executor on lb2 does not respond/);
+  assert.ok(cluster.now - startedAt < 1000, `${cluster.now - startedAt} ms`);
+  assert.match(await crm("status"), /lb2 cannot take over/);
+});

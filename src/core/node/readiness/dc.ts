@@ -21,6 +21,7 @@ import { getOwn } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import { requestRevalidation } from "../controller/revalidation.js";
+import { hasHungExecutor } from "../peers/fault-reports.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { explainedFailures } from "./explained-failures.js";
 import type { StepContext } from "./state.js";
@@ -126,7 +127,8 @@ function requestTests(context: StepContext, nodes: readonly NodeName[]): number 
 
 export function answerReadinessRequests(context: StepContext): void {
   const { requests } = context.dc.readiness;
-  const done = requests.filter(({ waitingFor, until }) => waitingFor.length === 0 || until <= context.now.mono);
+  const isHung = (node: NodeName) => hasHungExecutor(context.state, node);
+  const done = requests.filter(({ waitingFor, until }) => waitingFor.every(isHung) || until <= context.now.mono);
   if (done.length === 0) return;
   setReadinessDcState(context, { requests: requests.filter((each) => !done.includes(each)) });
   for (const { client, waitingFor } of done) {

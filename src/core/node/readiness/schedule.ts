@@ -19,6 +19,7 @@ import { newestRevision } from "../context/queries.js";
 import { definitionOf, mayHaveStarted } from "../executor/definitions.js";
 import { withOtherUnits } from "../executor/other-units.js";
 import { shortageProblems } from "../executor/shortage.js";
+import { hasHungExecutor } from "../peers/fault-reports.js";
 import type { ReadinessTest, StepContext } from "./state.js";
 import { activeResources } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
@@ -87,7 +88,7 @@ export function trackImpairment(context: StepContext): void {
  * if the node also loses pings to its gateway.
  */
 function findImpairment({ state, self, now }: StepContext): string | undefined {
-  if (state.readiness.resultDue <= now.mono) return "its executor does not respond";
+  if (state.readiness.resultDue <= now.mono || hasHungExecutor(state, self)) return "its executor does not respond";
   const losesPings = () =>
     Object.values(state.availability.twoNode?.addresses ?? {}).some(
       ({ gateway }) => gateway.streak !== 0 && !answersReliably(gateway),

@@ -14,6 +14,7 @@ import { findCheckRun } from "../executor/checks.js";
 import { serveInputs } from "../files/served-tasks.js";
 import { prepareAlertTest } from "../journal/alerts.js";
 import { findRelayObstacle } from "../peers/compatibility.js";
+import { hasHungExecutor } from "../peers/fault-reports.js";
 import { permitTaking } from "../providers/addresses.js";
 import type { StepContext } from "./state.js";
 
@@ -24,6 +25,8 @@ export function relayToMember(
 ): Refusal | undefined {
   const { view } = context.dc;
   if (!memberNames(view).includes(request.node)) return { code: "invalid", message: `${request.node} is not online` };
+  if (hasHungExecutor(context.state, request.node))
+    return { code: "failed", message: `the executor on ${request.node} does not respond` };
   const obstacle = findRelayObstacle(context, request.node, request);
   if (obstacle) return { code: "invalid", message: obstacle };
   const to = [request.node];

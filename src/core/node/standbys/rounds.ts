@@ -17,6 +17,7 @@ import type { Observations } from "../../standbys/observations.js";
 import { findProbeDoubts } from "../../standbys/probe-doubts.js";
 import type { Endpoint } from "../../survey/survey.js";
 import { newestRevision } from "../context/queries.js";
+import { hasHungExecutor } from "../peers/fault-reports.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { currentPlan } from "./plan.js";
 import { holderRecords, saveRecords, storeCertificates, storeComparisons, storeProbeDoubts } from "./records.js";
@@ -44,7 +45,7 @@ export function startRound(context: StepContext): void {
   const pause = clients.length > 0 || doubtsReplies ? MIN_THOROUGH_INTERVAL_MS : THOROUGH_INTERVAL_MS;
   const isThorough = now.mono >= thoroughAt + pause;
   const plan = currentPlan(context, isThorough);
-  const waitingFor = plan.services.length > 0 ? members : [];
+  const waitingFor = plan.services.length > 0 ? members.filter((node) => !hasHungExecutor(state, node)) : [];
   const round: Round = {
     number: lastNumber + 1,
     step: "surveying",
@@ -133,7 +134,7 @@ export function advanceRound(context: StepContext): void {
   const testsByProber = planFirewallTests(seen, plan.services);
   for (const [prober, tests] of testsByProber)
     context.send([prober], { kind: "test-firewalls", view: dc.view.id, round: round.number, tests });
-  const waitingFor = [...testsByProber.keys()];
+  const waitingFor = [...testsByProber.keys()].filter((node) => !hasHungExecutor(state, node));
   continueRound(context, { ...round, step: "testing-firewalls", waitingFor, until: now.mono + TEST_TIMEOUT_MS });
 }
 
