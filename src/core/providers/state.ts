@@ -179,7 +179,7 @@ export interface Facts {
   readonly isProbeDoubted: boolean;
   /** Another member may have the address, and its calls are not known to fail. */
   readonly hasAlternative: boolean;
-  /** The number of the last turn that has run out on another member, or 0. */
+  /** The number of the last turn that has run out on another member, for any address, or 0. */
   readonly lastTurn: number;
   /** Another member has recently given the address up while the provider was overdue. Its call may still take effect. */
   readonly isAbandonedElsewhere: boolean;

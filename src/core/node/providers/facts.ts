@@ -50,10 +50,16 @@ export function gatherFacts(context: StepContext, target: ProviderTarget): Facts
     isProbeDoubted: getOwn(ownStatus?.conditions?.probeDoubts, target.service ?? "") !== undefined,
     hasAlternative: peers.some(({ node, report }) => candidates.includes(node) && report && !isFailing(report.access)),
     isAbandonedElsewhere: peers.some(({ report }) => report?.isOverdue && report.delivery === undefined),
-    lastTurn: Math.max(0, ...peers.map(({ report }) => report?.lostTurn ?? 0)),
+    lastTurn: findLastTurn(context),
     testIntervalMs: TEST_INTERVAL_MS * Math.max(1, countAddresses(context)),
     switchMs,
   };
+}
+
+/** Addresses can move together, and the first lost turn then ends the turns of all. So they share one count. */
+function findLastTurn(context: StepContext): number {
+  const reports = otherMembers(context).flatMap(([, { conditions }]) => Object.values(conditions?.providers ?? {}));
+  return Math.max(0, ...reports.map(({ lostTurn = 0 }) => lostTurn));
 }
 
 function countAddresses({ state }: StepContext): number {
