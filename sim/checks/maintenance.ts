@@ -91,14 +91,16 @@ class MaintenanceCheck<State> {
       if (world.machines.some((each) => !each.daemon) || world.machine(holder).poweredSince !== poweredSince)
         return world.skip("maintenance", "a node was fenced");
       this.#judge(blip, isTakenDown);
-      const hasFailedOver = world.holders(address).some((node) => node !== holder);
+      const hasFailedOver =
+        world.holders(address).some((node) => node !== holder) ||
+        (this.#wasHolderExcluded && !world.segment.isDeliveredTo(holder, address));
       if (hasFailedOver) return;
       this.#responders.clear();
       this.#wasHolderExcluded = false;
     }
   }
 
-  #judge(blip: Blip, isTakenDown: boolean): void {
+  #judge(blip: Blip, isTakenDown: boolean): undefined {
     const { address, holder } = this.subject;
     const facts = { address, holder, blip, kind: this.#kind, responders: [...this.#responders] };
     // The maintenance of a node does not suspend the recovery from its loss.
@@ -109,6 +111,13 @@ class MaintenanceCheck<State> {
       if (this.#responders.has(holder)) throw new Violation("S13: an address that was taken down has returned", facts);
       return;
     }
+    // A holder in maintenance does not repair the late call of a brief successor (providers/late-call-in-maintenance.scn).
+    if (
+      mayFailOver &&
+      this.world.holders(address).join() === holder &&
+      !this.world.segment.isDeliveredTo(holder, address)
+    )
+      return this.world.skip("maintenance", "a late call has taken the address");
     this.clients.requireServed({ situation: "during maintenance", withinMs: 0, steadyMs: 2000 });
     // Without fencing, a failover may leave a second instance, as the status warns.
     const isFencingEnabled = isTrue(valuesOf(this.world.invariants.configuration.properties)["stonith-enabled"], true);

@@ -17,7 +17,8 @@ import { Violation } from "./violation.js";
 const NOTICE_MS = { probe: 30_000, owner: 120_000 };
 /** A tenth of the 3,600 calls an hour that Hetzner allows. */
 const CALLS_PER_MS = 360 / 3_600_000;
-const CALLS_PER_EVENT = 15;
+/** Three of these are the second readings of three nodes (providers/second-readings-of-a-slow-provider.scn). */
+const CALLS_PER_EVENT = 18;
 const SAMPLE_MS: Millis = 100;
 const STATUS_SAMPLE_MS: Millis = 2000;
 

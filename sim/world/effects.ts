@@ -421,9 +421,13 @@ export class Effects<State> {
 
   #runOperation(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, operation: OperationRun): void {
     // A repeated attempt is the same request (test/scenario/shortage/stop-waits-across-a-join.scn).
-    if (!daemon.refusedRuns.delete(correlationId)) this.#checkRequest(daemon, operation);
+    const isRepeat = daemon.refusedRuns.delete(correlationId);
+    // So is a stop that has waited behind such an attempt (test/scenario/shortage/stop-waits-behind-a-start.scn).
+    const hasWaited = operation.operation === "stop" && daemon.delayedResources.has(operation.resource);
+    if (!isRepeat && !hasWaited) this.#checkRequest(daemon, operation);
     if (machine.shortage && !(operation.isLastAttempt && implementsLease(operation.agent))) {
       if (operation.interval === 0) daemon.refusedRuns.add(correlationId);
+      if (operation.interval === 0) daemon.delayedResources.add(operation.resource);
       const input = { kind: "operation-finished", correlationId, result: notRun(machine.shortage) } as const;
       if (operation.interval === 0) this.world.markActivity();
       const deliver = () =>
@@ -442,6 +446,7 @@ export class Effects<State> {
     }
     this.world.operationChecks.requested(daemon.node, operation);
     const finish = (result: OperationResult) => {
+      daemon.delayedResources.delete(operation.resource);
       this.world.operationChecks.finished(daemon.node, operation, result);
       this.world.invariants.deletionOrder.finished(daemon.node, operation, result);
       if (operation.operation === "start") this.world.invariants.finishedStart(daemon.node, operation.resource);

@@ -47,6 +47,8 @@ export class Daemon<State> implements Endpoint {
   readonly forcedOperations = new Set<string>();
   /** The correlation IDs of the operations that a shortage has prevented. */
   readonly refusedRuns = new Set<number>();
+  /** The resources of those operations, until one of their operations has run. */
+  readonly delayedResources = new Set<string>();
   /** The resources for which a call of the driver's `assign` is under way. */
   readonly assigning = new Set<string>();
   /** Pending client requests by id. */
