@@ -79,7 +79,7 @@ export class Provider {
   readonly #destinations = new Map<string, Destination>();
   readonly #lastSwitches = new Map<string, { readonly at: Millis; readonly from: Destination }>();
   /** The number of each node's readings. */
-  readonly #readings = new Map<NodeName, number>();
+  readonly #readings = new Map<string, number>();
   readonly #locked = new Set<string>();
   #lag: Lag | undefined;
   #pendingCalls = 0;
@@ -172,8 +172,10 @@ export class Provider {
 
   #read(node: NodeName, addresses: readonly string[]): DriverResult {
     const { durationMs = 0, pattern = [] } = this.#lag ?? {};
-    const count = this.#readings.get(node) ?? 0;
-    this.#readings.set(node, count + 1);
+    // Each resource gets the whole pattern. Two that shared it would each see a different one.
+    const reader = [node, ...addresses].join(" ");
+    const count = this.#readings.get(reader) ?? 0;
+    this.#readings.set(reader, count + 1);
     const isOld = pattern[count % pattern.length] === "old";
     const results = addresses.map((address): DriverResult => {
       const last = this.#lastSwitches.get(address);
