@@ -1,3 +1,4 @@
+// Tags: timed
 /** A failover while the successor has a frozen file system. A process that writes to it cannot even be killed. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
