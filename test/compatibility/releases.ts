@@ -17,7 +17,8 @@ const FOURTH_RELEASE: Release = { commit: "37499cdb5", version: "0.3.0" };
 const FIFTH_RELEASE: Release = { commit: "89eec79fe", version: "0.4.0" };
 export const SIXTH_RELEASE: Release = { commit: "935b24243", version: "0.5.0" };
 const SEVENTH_RELEASE: Release = { commit: "1205d511c", version: "0.6.0" };
-export const PREVIOUS_RELEASE: Release = { commit: "2cb90b959", version: "0.7.0" };
+const EIGHTH_RELEASE: Release = { commit: "2cb90b959", version: "0.7.0" };
+export const PREVIOUS_RELEASE: Release = { commit: "5c6968a99", version: "0.8.0" };
 
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [
@@ -28,6 +29,7 @@ export const RELEASES: readonly Release[] = [
   FIFTH_RELEASE,
   SIXTH_RELEASE,
   SEVENTH_RELEASE,
+  EIGHTH_RELEASE,
   PREVIOUS_RELEASE,
 ];
 
