@@ -24,13 +24,16 @@ export interface ObservedProblem extends Pick<ReportedProblem, "group" | "level"
   readonly isPlanned: boolean;
 }
 
-/** The cluster has moved or restarted a service by itself. */
+/** The cluster has moved or restarted a service by itself, or a daemon has crashed. It is reported once. */
 export interface Failover {
   readonly id: string;
-  readonly service: string;
-  /** `notice` if the journal shows no fault behind the move. */
+  /** Absent for the crash of a daemon. */
+  readonly service?: string;
+  /** `notice` if the journal shows no fault behind the move, and clients have lost nothing. */
   readonly level: MessageLevel;
   readonly title: string;
+  /** The time for which clients were not served. Absent if there was none, or its end is unknown. */
+  readonly outageMs?: Millis;
 }
 
 /** Plain data, which src/status/alerts derives from the status. */

@@ -89,7 +89,7 @@ export function trackVerdict(previous: VerdictTracker, input: TrackerInput): Tra
   const changes = findChanges(problems, reported, recent);
   const news = { ...changes.news, failovers };
   // A start that ends a reported outage is part of the message about that end.
-  const hasOwnMessage = failovers.some(({ service }) => !reported.some((each) => each.service === service));
+  const hasOwnMessage = failovers.some(({ service }) => !service || !reported.some((each) => each.service === service));
   const isDue = changes.isDue || (hasOwnMessage && failoverMs >= FAILOVER_MS);
   const message = isDue ? writeMessage(news, observation) : undefined;
   const isWaiting = changes.isWaiting || isDue || failovers.length > 0;

@@ -40,7 +40,10 @@ export function findFailovers(
       // Without an earlier holder, the service has merely been started.
       if (from === undefined && level === "notice") return [];
       const title = `${describeMove(service.name, from, arrival.node, level)}: ${incident.title}${describeOutage(incident)}`;
-      return { id: `${incident.id} ${service.name} ${arrival.node}`, service: service.name, level, title };
+      const id = `${incident.id} ${service.name} ${arrival.node}`;
+      const outageMs = incident.outage?.totalMs;
+      const failover: Failover = { id, service: service.name, level, title };
+      return outageMs ? { ...failover, level: "warning", outageMs } : failover;
     });
   });
 }
