@@ -41,7 +41,6 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "etcd.md": "needs etcd",
   "fencing.md": "needs a fence device",
   "install.md": "apt-install.test.ts",
-  "live-screen.md": "live-screen.test.ts",
   "migrate-from-keepalived.md": "keepalived-takeover.test.ts",
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
   "address-probe.md": "address-probe.test.ts",

@@ -39,8 +39,8 @@ await inSystemdLab(import.meta.url, () => {
     });
 
     test("the manual's alert works, and a broken one is a problem until it is repaired", async () => {
-      await onBoth(documentedCommands("alerts.md", "Run your own program"));
-      await lb1.sh(documentedCommands("alerts.md", "Run your own program", 1));
+      await onBoth(documentedCommands("monitoring.md", "Run your own program"));
+      await lb1.sh(documentedCommands("monitoring.md", "Run your own program", 1));
       await lb2.sh("grep 'TEST: lb2' /var/log/cluster-alerts.log; chown root /var/log/cluster-alerts.log");
       await expectOutput("crm alert test", /lb1: .*: ok\nlb2: .*FAILED: .*Permission denied/);
       await expectOutput("crm_mon -s", /failing alert: log on lb2/);
