@@ -261,11 +261,11 @@ class Trial<State> {
     for (const node of this.standbys) {
       const comparison = comparisonOf(view, this.service, node);
       const warnings = confirmedDifferences(comparison).map(({ subject }) => subject);
-      const warned = warnings.map((subject) => Number(subject.match(/\d+/)));
+      const warned = warnings.map((subject) => (subject.kind === "port" ? subject.port : undefined));
       const unannounced = this.knownLoss(node).filter((port) => !warned.includes(port));
       if (!comparison || unannounced.length > 0) this.violate("S11: a damage is not announced", { node, unannounced });
       const served = this.suspects.has(node) ? [] : this.truth.servedBy(node);
-      if (warned.some((port) => served.includes(port) || !this.truth.known.includes(port)))
+      if (warned.some((port) => port === undefined || served.includes(port) || !this.truth.known.includes(port)))
         this.violate("S11: a sound port raises a warning", { node, warnings });
     }
   }

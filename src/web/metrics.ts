@@ -10,6 +10,7 @@ import { fileState } from "../core/cib/files/file-status.js";
 import { NO_FILES } from "../core/cib/files/managed-files.js";
 import { EXPECTATIONS } from "../core/cib/health/backend-expectations.js";
 import { lastPassedTest } from "../core/fencing/passed-tests.js";
+import { describeSubject } from "../core/model/subject.js";
 import { MISMATCH_SETTINGS } from "../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../core/scheduler/current.js";
 import { voteCounts } from "../status/cluster/membership.js";
@@ -67,7 +68,7 @@ const METRICS: Readonly<Record<string, Metric>> = {
     help: "Always 1, while a standby would not serve something that the holder of a service does",
     samples: ({ view }) =>
       standbyDifferences(view).map(({ service, node, kind, subject, reason }) => [
-        { service, node, kind, subject, reason },
+        { service, node, kind, subject: describeSubject(subject), reason },
         1,
       ]),
   },

@@ -227,8 +227,11 @@ function rejectUnknownFields(source: WireObject, fields: object): void {
   }
 }
 
+/** Unlike `Extract`, this also finds a variant that has several kinds. */
+type VariantOf<T, K> = T extends { kind: infer Kinds } ? (K extends Kinds ? T : never) : never;
+
 type VariantCodecs<T extends { kind: string }> = {
-  readonly [K in T["kind"]]: FieldCodecs<Omit<Extract<T, { kind: K }>, "kind">>;
+  readonly [K in T["kind"]]: FieldCodecs<Omit<VariantOf<T, K>, "kind">>;
 };
 
 /**

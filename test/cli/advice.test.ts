@@ -41,7 +41,11 @@ test("the advice on every failure of the address probe, and on every difference 
   const texts = [
     ...PROBE_CAUSES.map((cause) => adviseOnProbe(CONFIGURATION, { ...common, cause, port: 80 }, "lb1")),
     ...DIFFERENCE_KINDS.map((kind) =>
-      adviseOnDifference(CONFIGURATION, { ...common, kind, subject: "port 80", isConfirmed: true }, "lb2"),
+      adviseOnDifference(
+        CONFIGURATION,
+        { ...common, kind, subject: { kind: "port", protocol: "tcp", port: 80 }, isConfirmed: true },
+        "lb2",
+      ),
     ),
   ];
   assert.ok(texts.filter(assertRepairsFirst).length > 0);

@@ -12,7 +12,7 @@ import type { ObservedNode } from "../scheduler/observe/observation.js";
 import type { ServiceAssessment } from "../services/assessment.js";
 import { describeFaults } from "../services/fault-texts.js";
 import { type Fault, faultsOn } from "../services/faults.js";
-import { comparisonOf, confirmedDifferences, describeShortfall, shortfallOf } from "../services/standbys.js";
+import { comparisonOf, confirmedDifferences, describeLacks } from "../services/standbys.js";
 import { allowedByNode } from "../standbys/plan.js";
 
 /** The differences that concern the canary test. It runs on the node itself, so the clients' way there does not matter. */
@@ -63,7 +63,7 @@ function describeLack(view: ClusterView, service: ServiceAssessment, node: Obser
   if (faults.length > 0) return describeFaults(faults);
   const comparison = comparisonOf(view, service.id, node.name);
   const differences = confirmedDifferences(comparison).filter(({ kind }) => TESTED_ASPECTS.includes(kind));
-  return differences.length > 0 ? describeShortfall([node.name], shortfallOf(differences)) : undefined;
+  return differences.length > 0 ? `${node.name} would not serve ${describeLacks(differences)}` : undefined;
 }
 
 /** Returns the id of the backend or the check that has this fault, or undefined for any other fault. */

@@ -24,7 +24,7 @@ import { harmlessLoss, lossMayMatter, lossPredictor, type NodeLoss } from "./nod
 import { passiveResources } from "./passive-resources.js";
 import { locateByProvider } from "./providers.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
-import { shortfallOf } from "./standbys.js";
+import { describeLacks } from "./standbys.js";
 
 /** Plain data, so that a thread can send it. */
 export interface ServiceAssessment extends Service, ServiceLocation {
@@ -189,10 +189,9 @@ function stateOfUntestedHolder(
   if (holder === undefined || nodes.length > 1) return undefined;
   const differences = untestedDifferences(configuration, status, id, holder);
   if (differences.length === 0) return undefined;
-  const { lacks, reason } = shortfallOf(differences);
   return {
     state: "unknown",
-    cause: `${holder} has taken over, but probably does not serve ${lacks}: ${reason}; no other node has tested it since`,
+    cause: `${holder} has taken over, but probably does not serve ${describeLacks(differences)}; no other node has tested it since`,
     nextStep: `try the address from a client; if that works, run \`${cleanupCommand(configuration, id)}\``,
   };
 }

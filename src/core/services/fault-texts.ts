@@ -11,6 +11,7 @@ import { setupOf } from "../cib/setups/setups.js";
 import { at } from "../model/collections.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { shellQuote } from "../model/shell.js";
+import { describeSubject } from "../model/subject.js";
 import { adviseExpectation } from "./backend-advice.js";
 import { backendCommand } from "./backend-command.js";
 import { adviseRenewal, describeExpiry } from "./certificates.js";
@@ -94,7 +95,8 @@ export const FAULT_TEXTS = {
       `reduce the load or the packet loss${where}, or raise the token timeout with \`crm cluster timing\``,
   },
   difference: {
-    statement: (_names, where, { difference }) => `a failover would lose ${difference.subject}${where}`,
+    statement: (_names, where, { difference }) =>
+      `a failover would lose ${describeSubject(difference.subject)}${where}`,
     cure: (_where, { difference, node }, configuration) => adviseOnDifference(configuration, difference, node),
   },
   undelivered: {
@@ -219,7 +221,7 @@ function adviseOnDelivery(
 
 /** Returns a phrase such as `port 443: blocked by its firewall`. */
 export function describeDifference({ subject, reason }: Difference): string {
-  return `${subject}: ${reason}`;
+  return `${describeSubject(subject)}: ${reason}`;
 }
 
 /** Returns the cure for a difference between the standby `node` and the holder. */
@@ -233,9 +235,9 @@ export function adviseOnDifference(
     case "network":
       return `check the switch port and the VLAN of ${node}`;
     case "listeners":
-      return `make the server on ${node} listen on ${subject} of the virtual address, or of all addresses; ${unused}`;
+      return `make the server on ${node} listen on ${describeSubject(subject)} of the virtual address, or of all addresses; ${unused}`;
     case "firewall":
-      return `open ${subject} in the firewall of ${node}, and save the rule; ${unused}`;
+      return `open ${describeSubject(subject)} in the firewall of ${node}, and save the rule; ${unused}`;
     case "route":
       return `add a default route on ${node}`;
     case "backends":

@@ -5,6 +5,7 @@
 
 import { backendId } from "../cib/health/backend-states.js";
 import { type ConfiguredCheck, listChecks } from "../cib/health/checks.js";
+import type { Lack } from "../cib/health/comparisons.js";
 import { obstacleToStart } from "../cib/health/node-faults.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
 import { at } from "../model/collections.js";
@@ -26,16 +27,14 @@ import { hasQuorumAfter } from "./node-events.js";
 import { isProviderUntested, whyProviderWouldNotSwitch } from "./providers.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
 import {
-  backendLoss,
+  backendLack,
   type Caveat,
   caveatsOf,
   comparedServices,
   comparisonOf,
   confirmedDifferences,
-  describeShortfall,
+  describeLacks,
   mergeCaveats,
-  type Shortfall,
-  shortfallOf,
 } from "./standbys.js";
 
 type LocatedService = Service & ServiceLocation;
@@ -43,12 +42,13 @@ type LocatedService = Service & ServiceLocation;
 type LossOutcome =
   | { readonly outcome: "survives"; readonly nodes: readonly NodeName[]; readonly caveat?: Caveat }
   /** The service moves to `nodes`, which are known to serve less than the holder. It may do so only on a `condition`. */
-  | (Shortfall & {
+  | {
       readonly outcome: "impaired";
       readonly nodes: readonly NodeName[];
+      readonly lacking: readonly Lack[];
       readonly servesNobody: boolean;
       readonly condition?: string;
-    })
+    }
   /** `unmanaged`: the service is in maintenance, whose purpose is that the cluster does not react. */
   | { readonly outcome: "fails"; readonly reason: string; readonly unmanaged?: true }
   /** It depends on the service's own failover, its agent, a retry or the network. `reason` completes "only if". */
@@ -244,12 +244,12 @@ function outcomeOfRecovery(service: LocatedService, recovery: Recovery, context:
   // A backup server may be only a maintenance page.
   if (lostBackends.some(({ kind, effect }) => kind === "backup-only" || effect === "serves-nobody"))
     return { outcome: "fails", reason: describeFaults(lostBackends) };
-  const losses = [
-    ...lostBackends.map(({ backend }) => backendLoss(backend, false)),
+  const lacking = [
+    ...lostBackends.map(({ backend }) => backendLack(backend, false)),
     ...nodes.flatMap((node) => confirmedDifferences(comparisonOf(view, service.id, node))),
   ];
   const servesNobody = nodes.every((node) => comparisonOf(view, service.id, node)?.servesNobody);
-  return { outcome: "impaired", nodes, ...shortfallOf(losses), servesNobody };
+  return { outcome: "impaired", nodes, lacking, servesNobody };
 }
 
 /** Returns the outcome for a service that the scheduler would then run on `nodes`. */
@@ -277,7 +277,7 @@ function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], 
     return {
       outcome: "impaired",
       nodes,
-      ...shortfallOf(targets.map(compare).flatMap(confirmedDifferences)),
+      lacking: targets.map(compare).flatMap(confirmedDifferences),
       servesNobody: nodes.every((node) => compare(node)?.servesNobody),
       ...(condition && { condition }),
     };
@@ -414,5 +414,6 @@ export type RiskyLoss = Exclude<NodeLoss, { readonly outcome: "survives" }>;
 
 /** Returns the reason of the outcome as a clause that can stand alone. */
 export function describeRisk(loss: RiskyLoss): string {
-  return loss.outcome === "impaired" ? describeShortfall(loss.nodes, loss) : loss.reason;
+  if (loss.outcome !== "impaired") return loss.reason;
+  return `${listNames(loss.nodes)} would not serve ${describeLacks(loss.lacking)}`;
 }

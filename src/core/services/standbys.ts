@@ -1,10 +1,11 @@
 /** Reads the comparisons of the standbys with the holder (cib/health/comparisons.ts) for the forecast and the displays. */
 
 import { planAddressProbes } from "../address-probe/plan.js";
-import { ASPECTS, type Aspect, type Comparison, type Difference } from "../cib/health/comparisons.js";
+import { ASPECTS, type Aspect, type Comparison, type Difference, type Lack } from "../cib/health/comparisons.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";
 import { publicText } from "../model/public-text.js";
 import { getOwn, memoize } from "../model/records.js";
+import { describeSubject } from "../model/subject.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { findServices } from "../scheduler/services.js";
 import { listNames } from "./faults.js";
@@ -18,14 +19,6 @@ export type Caveat =
   /** The failover needs a fence device that has no result yet. */
   | { readonly kind: "fencing-untested" }
   | { readonly kind: "untested"; readonly aspects: readonly Aspect[] };
-
-/** The parts of a service that a standby would not serve. */
-export interface Shortfall {
-  /** Such as `port 443, backend shop`. */
-  readonly lacks: string;
-  /** Phrases about the standby, such as `blocked by its firewall`. */
-  readonly reason: string;
-}
 
 /** Returns how a standby compares with the holder of a service. Undefined for the holder, and before the first comparison. */
 export function comparisonOf({ settings }: ClusterView, service: ResourceId, node: NodeName): Comparison | undefined {
@@ -80,26 +73,23 @@ export function withCaveat(statement: string, caveat: Caveat | undefined): strin
   }
 }
 
-type Loss = Pick<Difference, "subject" | "reason">;
-
-/** Returns the loss of a backend that has no usable server on a standby, or only backup servers. */
-export function backendLoss(backend: Name, hasBackup: boolean): Loss {
+/** Returns the lack of a backend that has no usable server on a standby, or only backup servers. */
+export function backendLack(id: Name, hasBackup: boolean): Lack {
   const reason = hasBackup ? publicText`it reaches only backup servers` : publicText`it reaches no server`;
-  return { subject: `backend ${backend}`, reason };
+  return { subject: { kind: "backend", id }, reason };
 }
 
-/** Returns the subjects and the reasons of these differences. Long lists are abbreviated. */
-export function shortfallOf(differences: readonly Loss[]): Shortfall {
-  return {
-    lacks: listNames(differences.map(({ subject }) => subject)),
-    reason: listNames(
-      differences.map(({ reason }) => reason),
-      "; ",
-    ),
-  };
+/** Returns a phrase such as `port 443, backend shop`. A long list is abbreviated. */
+export function listSubjects(lacks: readonly Lack[]): string {
+  return listNames(lacks.map(({ subject }) => describeSubject(subject)));
 }
 
-/** Returns a clause such as `lb2 would not serve port 443: blocked by its firewall`. */
-export function describeShortfall(nodes: readonly NodeName[], { lacks, reason }: Shortfall): string {
-  return `${listNames(nodes)} would not serve ${lacks}: ${reason}`;
+export function listReasons(lacks: readonly Lack[]): string {
+  const reasons = lacks.map(({ reason }) => reason);
+  return listNames(reasons, "; ");
+}
+
+/** Returns a phrase such as `port 80, port 443: blocked by its firewall`. */
+export function describeLacks(lacks: readonly Lack[]): string {
+  return `${listSubjects(lacks)}: ${listReasons(lacks)}`;
 }

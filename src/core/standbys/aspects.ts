@@ -8,7 +8,7 @@
 import { possibleProbers } from "../address-probe/judge.js";
 import { traitsOf } from "../cib/agent-traits.js";
 import { backendId } from "../cib/health/backend-states.js";
-import type { Aspect, Difference } from "../cib/health/comparisons.js";
+import type { Aspect, Lack } from "../cib/health/comparisons.js";
 import { clientFaults } from "../cib/health/node-faults.js";
 import { isSamePort, isUnreachable } from "../cib/health/probe-results.js";
 import { isHaproxy } from "../cib/health/server-states.js";
@@ -16,7 +16,8 @@ import { NEW_NODE_STATUS } from "../cib/status.js";
 import type { Name, NodeName } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
-import { backendLoss } from "../services/standbys.js";
+import { describeSubject, type Protocol, type Subject } from "../model/subject.js";
+import { backendLack } from "../services/standbys.js";
 import {
   certificateFault,
   covers,
@@ -52,16 +53,11 @@ export interface Pair {
   readonly offered: Offer;
 }
 
-export interface Finding extends Pick<Difference, "subject" | "reason"> {
-  /** Set if clients would lose the whole port. */
-  readonly endpoint?: Endpoint;
-}
-
 export type Outcome =
   /** The service has nothing of this kind. */
   | { readonly kind: "inapplicable" }
   /** `gap`: why a part could not be compared. */
-  | { readonly kind: "compared"; readonly findings: readonly Finding[]; readonly gap?: PublicText | undefined }
+  | { readonly kind: "compared"; readonly lacks: readonly Lack[]; readonly gap?: PublicText | undefined }
   | { readonly kind: "untestable"; readonly reason: PublicText }
   /** An observation is missing for the moment, so the earlier differences stand. */
   | { readonly kind: "unobserved"; readonly reason: PublicText };
@@ -80,14 +76,21 @@ const INAPPLICABLE: Outcome = { kind: "inapplicable" };
 const NOT_TRIED: Outcome = { kind: "unobserved", reason: publicText`no other node could try the ports` };
 export const BLOCKED = publicText`blocked by its firewall`;
 export const NO_LISTENER = publicText`nothing listens there`;
-export const CUT_OFF: Finding = {
-  subject: "the clients",
+export const CUT_OFF: Lack = {
+  subject: { kind: "clients" },
   reason: publicText`it is cut off from the network of the address`,
 };
 
-/** Returns a phrase such as `port 443`. It names the address if the service has several. */
-export function namePort({ addresses }: Pick<StandbyPlan, "addresses">, { address, port }: Endpoint): Name {
-  return addresses.length > 1 ? `port ${port} of ${address}` : `port ${port}`;
+export function portSubject(
+  { addresses }: StandbyPlan,
+  { address, port }: Endpoint,
+  protocol: Protocol = "tcp",
+): Subject {
+  return addresses.length > 1 ? { kind: "port", protocol, port, address } : { kind: "port", protocol, port };
+}
+
+function namePort(plan: StandbyPlan, endpoint: Endpoint): Name {
+  return describeSubject(portSubject(plan, endpoint));
 }
 
 function withoutPorts({ addresses }: StandbyPlan): Outcome {
@@ -124,7 +127,7 @@ function ownFaults({ seen, plan, standby }: Pair) {
 /** Two nodes that reach each other have nothing to compare. */
 function compareNetworks({ seen, plan, holder, standby }: Pair): Outcome {
   const verdict = isCutOff(seen, plan, standby, holder);
-  if (verdict) return { kind: "compared", findings: [CUT_OFF] };
+  if (verdict) return { kind: "compared", lacks: [CUT_OFF] };
   const wasCutOff = earlierComparison(seen, plan, standby)?.differences.some(({ kind }) => kind === "network");
   return verdict === undefined && wasCutOff ? NOT_TRIED : INAPPLICABLE;
 }
@@ -144,17 +147,14 @@ function compareListeners(pair: Pair): Outcome {
     return { kind: "unobserved", reason: publicText`a check fails on ${standby}` };
   const doubtful = missing.filter((each) => mayOpenLater(pair, each));
   const unattributed = missing.filter((each) => mayBeUnattributed(pair, each));
-  const findings = missing
+  const lacks = missing
     .filter((each) => !doubtful.includes(each) && !unattributed.includes(each))
-    .map(({ isUdp, address, port }) => {
-      const name = namePort(plan, { address, port });
-      return { subject: isUdp ? `UDP ${name}` : name, reason: NO_LISTENER, endpoint: { address, port } };
-    });
+    .map((each) => ({ subject: portSubject(plan, each, each.isUdp ? "udp" : "tcp"), reason: NO_LISTENER }));
   const gap = doubtful[0] && publicText`${standby} may open ${namePort(plan, doubtful[0])} only when it takes over`;
   const ownerGap =
     unattributed[0] &&
     publicText`it is unknown whether the checked program has ${namePort(plan, unattributed[0])} on ${standby}`;
-  return { kind: "compared", findings, gap: gap ?? ownerGap };
+  return { kind: "compared", lacks, gap: gap ?? ownerGap };
 }
 
 /**
@@ -217,10 +217,10 @@ function compareFirewalls({ seen, plan, holder, standby, served }: Pair): Outcom
   // The holder may have broken a moment ago, which the address probe has yet to confirm.
   if (closedGap && comparable.length === 0)
     return { kind: isKnownClosed(seen, holder, closed) ? "untestable" : "unobserved", reason: closedGap };
-  const findings = comparable
+  const lacks = comparable
     .filter((port) => firewallOf(seen, standby, port) === "blocked")
-    .map((endpoint) => ({ subject: namePort(plan, endpoint), reason: BLOCKED, endpoint }));
-  return { kind: "compared", findings, gap: closedGap ?? udpGap };
+    .map((endpoint) => ({ subject: portSubject(plan, endpoint), reason: BLOCKED }));
+  return { kind: "compared", lacks, gap: closedGap ?? udpGap };
 }
 
 function compareRoutes({ seen, plan, holder, standby }: Pair): Outcome {
@@ -233,7 +233,7 @@ function compareRoutes({ seen, plan, holder, standby }: Pair): Outcome {
   if (lacking.length > 0 && plan.mayAddRoute)
     return { kind: "untestable", reason: publicText`a takeover may add the default route` };
   const families = new Set(lacking.map(({ address }) => familyOfAddress(address)));
-  return { kind: "compared", findings: [...families].map(missingRoute) };
+  return { kind: "compared", lacks: [...families].map(missingRoute) };
 }
 
 function compareBackends(pair: Pair): Outcome {
@@ -243,7 +243,7 @@ function compareBackends(pair: Pair): Outcome {
   if (silent) return { kind: "unobserved", reason: publicText`${silent.resource} has not reported its backends` };
   if (served.backends.length === 0) return INAPPLICABLE;
   const reported = ownFaults(pair).flatMap((fault) => ("backend" in fault ? backendId(fault) : []));
-  const findings: Finding[] = [];
+  const lacks: Lack[] = [];
   let gap: PublicText | undefined;
   for (const { resource } of proxies) {
     const required = ({ backends }: Offer) =>
@@ -251,20 +251,26 @@ function compareBackends(pair: Pair): Outcome {
     const earlier = required(served);
     const later = required(offered);
     const failing = failingBackends(earlier, later).filter((each) => !reported.includes(backendId(each)));
-    findings.push(...failing.map(({ backend, state }) => backendLoss(backend, state === "backup-only")));
+    lacks.push(...failing.map(({ backend, state }) => backendLack(backend, state === "backup-only")));
     const removed = removedBackends(earlier, later);
-    const reasonFor = (backend: Name) =>
-      offered.backends.some((each) => each.resource === resource && each.backend === backend) ? UNUSED : NOT_CONFIGURED;
+    const isLoaded = (id: Name) => offered.backends.some((each) => each.resource === resource && each.backend === id);
     // A template may give each node's backends other names.
     if (removed.length > removedBackends(later, earlier).length)
-      findings.push(...removed.map(({ backend }) => ({ subject: `backend ${backend}`, reason: reasonFor(backend) })));
+      for (const { backend: id } of removed)
+        lacks.push({ subject: { kind: "backend", id }, reason: isLoaded(id) ? UNUSED : NOT_CONFIGURED });
     else if (removed[0]) gap = publicText`the backends have other names on ${standby} than on ${holder}`;
   }
-  return { kind: "compared", findings, gap };
+  return { kind: "compared", lacks, gap };
 }
 
 const UNUSED = publicText`no frontend sends clients to it`;
 const NOT_CONFIGURED = publicText`its proxy has not loaded it`;
+const NO_TLS = publicText`it does not speak TLS there`;
+const ONLY_TLS = publicText`it expects TLS there`;
+
+function siteLack(id: Name, reason: PublicText): Lack {
+  return { subject: { kind: "site", id }, reason };
+}
 
 function compareSites(pair: Pair): Outcome {
   const { plan, served, offered, standby } = pair;
@@ -282,13 +288,10 @@ function compareSites(pair: Pair): Outcome {
   const plain = served.replies.filter((each) =>
     offered.replies.some((other) => isSameSite(each, other) && each.scheme !== other.scheme),
   );
-  const findings = [
-    ...removed.map((host) => ({ subject: `site ${host}`, reason: NOT_CONFIGURED })),
-    ...plain.map((reply) => ({
-      subject: urlOf(reply),
-      reason: reply.scheme === "https" ? publicText`it does not speak TLS there` : publicText`it expects TLS there`,
-    })),
-    ...worse.map(({ later }) => ({ subject: urlOf(later), reason: WORSE_REPLIES[later.grade] })),
+  const lacks = [
+    ...removed.map((host) => siteLack(host, NOT_CONFIGURED)),
+    ...plain.map((reply) => siteLack(urlOf(reply), reply.scheme === "https" ? NO_TLS : ONLY_TLS)),
+    ...worse.map(({ later }) => siteLack(urlOf(later), WORSE_REPLIES[later.grade])),
   ];
   // A standby may reach only some of its own listeners, for example a wildcard but not one that needs ip_nonlocal_bind.
   const unasked = served.replies.find(
@@ -297,7 +300,7 @@ function compareSites(pair: Pair): Outcome {
   const overflow = last === undefined ? undefined : publicText`${standby} has too many sites to compare them all`;
   return {
     kind: "compared",
-    findings,
+    lacks,
     gap: unasked ? publicText`${standby} cannot request its own sites on ${namePort(plan, unasked)}` : overflow,
   };
 }
@@ -320,14 +323,14 @@ function namesHolder({ seen, plan, holder }: Pair, name: Name): boolean {
 function compareCertificates(pair: Pair): Outcome {
   const { plan, served, offered, standby } = pair;
   if (served.certificates.length === 0) return INAPPLICABLE;
-  const findings = served.certificates.flatMap((expected): Finding | [] => {
+  const lacks = served.certificates.flatMap((expected): Lack | [] => {
     const shown = counterpartOf(pair, expected);
     const reason = shown && reasonToRefuse(pair, expected, shown);
-    return reason ? { subject: urlOf({ ...expected, scheme: "https" }), reason } : [];
+    return reason ? siteLack(urlOf({ ...expected, scheme: "https" }), reason) : [];
   });
   const unseen = served.certificates.find((each) => !includesEndpoint(offered.certificates, each));
   const gap = unseen && publicText`${standby} shows no certificate on ${namePort(plan, unseen)}`;
-  return { kind: "compared", findings, gap };
+  return { kind: "compared", lacks, gap };
 }
 
 /** Returns the certificate that the standby would show to the clients of one of the holder's, if that is known. */

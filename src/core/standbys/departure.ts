@@ -5,12 +5,12 @@
  * Never: an address leaves twice without a passed probe in between.
  */
 
-import type { HolderRecord } from "../cib/health/comparisons.js";
+import type { Difference, HolderRecord, Lack } from "../cib/health/comparisons.js";
 import { isUnreachable } from "../cib/health/probe-results.js";
 import type { NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { Endpoint } from "../survey/survey.js";
-import { BLOCKED, CUT_OFF, type Finding, NO_LISTENER, namePort } from "./aspects.js";
+import { BLOCKED, CUT_OFF, NO_LISTENER, portSubject } from "./aspects.js";
 import { firewallOf, firewallSeenBy, includesEndpoint, isCutOff, probersOf } from "./firewalls.js";
 import { unreachablePorts } from "./holder-records.js";
 import { type Observations, offerOf, probeOn } from "./observations.js";
@@ -18,7 +18,7 @@ import type { StandbyPlan } from "./plan.js";
 
 export interface Departure {
   /** Why the ports of the holder fail. */
-  readonly findings: readonly (Finding & { readonly kind: "network" | "listeners" | "firewall" })[];
+  readonly lacks: readonly (Lack & Pick<Difference, "kind">)[];
   /** At least one. A node that is blamed for an earlier outage can be among them, and the scheduler takes it last. */
   readonly targets: readonly NodeName[];
 }
@@ -37,8 +37,8 @@ export function findDeparture(
   const ports = unreachablePorts(probe);
   const idle = getOwn(seen.surveys, holder)?.idle ?? [];
   if (!probe.ports.every((port) => includesEndpoint(ports, port) && includesEndpoint(idle, port))) return undefined;
-  const findings = ports.flatMap((port) => explainOutage(seen, plan, holder, port) ?? []);
-  if (findings.length < ports.length) return undefined;
+  const lacks = ports.flatMap((port) => explainOutage(seen, plan, holder, port) ?? []);
+  if (lacks.length < ports.length) return undefined;
   // A holder that is cut off cannot try the firewall of its only peer. Any node that reaches the network is better.
   const mayAdmit = (node: NodeName, port: Endpoint) => {
     const verdict = firewallOf(seen, node, port);
@@ -49,7 +49,7 @@ export function findDeparture(
   const targets = plan.nodes.filter((node) => node !== holder && ports.every((port) => wouldServe(node, port)));
   if (targets.length === 0) return undefined;
   const isHolderCutOff = targets.some((node) => isCutOff(seen, plan, holder, node));
-  return { findings: isHolderCutOff ? [{ ...CUT_OFF, kind: "network" }] : findings, targets };
+  return { lacks: isHolderCutOff ? [{ ...CUT_OFF, kind: "network" }] : lacks, targets };
 }
 
 /** Returns the holder's fault that makes the port fail, or undefined if the cause may lie elsewhere. */
@@ -58,13 +58,12 @@ function explainOutage(
   plan: StandbyPlan,
   holder: NodeName,
   endpoint: Endpoint,
-): Departure["findings"][number] | undefined {
-  const subject = namePort(plan, endpoint);
+): Departure["lacks"][number] | undefined {
+  const subject = portSubject(plan, endpoint);
   const offer = offerOf(seen, holder, plan);
   if (!offer) return undefined;
-  if (!includesEndpoint(offer.listeners, endpoint))
-    return { kind: "listeners", subject, reason: NO_LISTENER, endpoint };
+  if (!includesEndpoint(offer.listeners, endpoint)) return { kind: "listeners", subject, reason: NO_LISTENER };
   const verdicts = probersOf(seen, plan, holder, holder).map((each) => firewallSeenBy(seen, each, holder, endpoint));
   const isBlocked = verdicts.length > 0 && verdicts.every((verdict) => verdict === "blocked");
-  return isBlocked ? { kind: "firewall", subject, reason: BLOCKED, endpoint } : undefined;
+  return isBlocked ? { kind: "firewall", subject, reason: BLOCKED } : undefined;
 }

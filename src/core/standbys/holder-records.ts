@@ -1,10 +1,11 @@
 /** Learns from the address probe which nodes have served clients, and which have held an address without doing so. */
 
-import { ADDRESS_FAMILIES, type HolderRecord, type OutagePort } from "../cib/health/comparisons.js";
+import type { HolderRecord, OutagePort } from "../cib/health/comparisons.js";
 import { isSamePort, isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
 import { isFailing, providerReport } from "../cib/health/provider-reports.js";
 import { at } from "../model/collections.js";
 import type { Name, NodeName } from "../model/names.js";
+import { ADDRESS_FAMILIES } from "../model/subject.js";
 import type { Endpoint } from "../survey/survey.js";
 import { includesEndpoint } from "./firewalls.js";
 import { type Observations, probeOn } from "./observations.js";

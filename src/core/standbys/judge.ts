@@ -1,14 +1,13 @@
 /** Turns the observations of a round into the comparisons of one service. See docs/internals/standbys.md. */
 
 import {
-  ADDRESS_FAMILIES,
-  type AddressFamily,
   ASPECTS,
   type Aspect,
   type Comparison,
   DIFFERENCE_KINDS,
   type Difference,
   type HolderRecord,
+  type Lack,
   type UntestedAspect,
 } from "../cib/health/comparisons.js";
 import { awaitsFirstResult } from "../cib/health/probe-results.js";
@@ -17,8 +16,9 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
+import { ADDRESS_FAMILIES, type AddressFamily, isSameSubject, type Subject } from "../model/subject.js";
 import type { Endpoint } from "../survey/survey.js";
-import { COMPARATORS, type Finding, namePort, type Outcome } from "./aspects.js";
+import { COMPARATORS, type Outcome, portSubject } from "./aspects.js";
 import { type Departure, findDeparture } from "./departure.js";
 import { includesEndpoint, probersOf, resultOf, tcpPortsOf } from "./firewalls.js";
 import { updateRecords, withoutPorts } from "./holder-records.js";
@@ -66,10 +66,10 @@ function explainDeparture(
   seen: Observations,
   plan: StandbyPlan,
   holder: NodeName,
-  { findings, targets }: Departure,
+  { lacks, targets }: Departure,
 ): Comparison {
   const earlier = earlierComparison(seen, plan, holder)?.differences ?? [];
-  const differences = findings.map((each) => ({
+  const differences = lacks.map((each) => ({
     ...toDifference(seen, plan, each.kind, each, earlier),
     isConfirmed: true,
   }));
@@ -88,7 +88,8 @@ function compareHolder(
 ): Comparison | undefined {
   const earlier = earlierComparison(seen, plan, holder)?.differences ?? [];
   const routes = defaultRoutesOf(seen, plan, holder);
-  const concerns = ({ subject }: Difference, family: AddressFamily) => subject === missingRoute(family).subject;
+  const concerns = ({ subject }: Difference, family: AddressFamily) =>
+    subject.kind === "clients" && subject.family === family;
   const lost = (records.find(({ node }) => node === holder)?.routedFamilies ?? []).filter((family) =>
     routes.has(family) ? !routes.get(family) : earlier.some((each) => concerns(each, family)),
   );
@@ -130,13 +131,13 @@ function outlastsTakeover(
 ): boolean {
   if (kind === "experience" || kind === "network" || former === holder || !plan.nodes.includes(former)) return false;
   const probed = probeOn(seen, holder, plan.service)?.ports ?? [];
-  if (probed.some((port) => namePort(plan, port) === subject)) return false;
+  if (probed.some((port) => isSameSubject(portSubject(plan, port), subject))) return false;
   const served = offerOf(seen, former, plan);
   const offered = offerOf(seen, holder, plan);
   if (!served || !offered) return true;
   const outcome = COMPARATORS[kind]({ seen, plan, holder: former, standby: holder, served, offered });
   return outcome.kind === "compared"
-    ? outcome.findings.some((each) => each.subject === subject)
+    ? outcome.lacks.some((each) => isSameSubject(each.subject, subject))
     : outcome.kind === "unobserved";
 }
 
@@ -169,13 +170,13 @@ function compareStandby(
   );
   const outage = record?.outage;
   const explains = ({ kind, subject, isConfirmed }: Difference, port: Endpoint) =>
-    isConfirmed && (kind === "network" || subject === namePort(plan, port));
+    isConfirmed && (kind === "network" || isSameSubject(subject, portSubject(plan, port)));
   const unexplained = (outage?.isBlamed ? outage.ports : []).filter(
     (port) => !observed.some((each) => explains(each, port)),
   );
   const experience = unexplained.map((port) => experienceOf(plan, port, outage?.since ?? seen.now));
   const differences = [...observed, ...experience.slice(0, MAX_DIFFERENCES)];
-  const lost = [...outcomes.flatMap(({ outcome }) => lostPorts(outcome)), ...unexplained];
+  const lost = [...outcomes.flatMap(({ outcome }) => lostPorts(plan, outcome)), ...unexplained];
   const isStale = outcomes.some(
     ({ aspect, outcome }) => outcome.kind === "unobserved" && observed.some(({ kind }) => kind === aspect),
   );
@@ -203,37 +204,32 @@ function differencesOf(
 ): Difference[] {
   if (outcome.kind === "unobserved") return earlier.filter(({ kind }) => kind === aspect);
   if (outcome.kind !== "compared") return [];
-  return outcome.findings.slice(0, MAX_DIFFERENCES).map((each) => toDifference(seen, plan, aspect, each, earlier));
+  return outcome.lacks.slice(0, MAX_DIFFERENCES).map((each) => toDifference(seen, plan, aspect, each, earlier));
 }
 
 function toDifference(
   { now }: Observations,
   plan: StandbyPlan,
-  kind: Aspect,
-  { subject, reason, endpoint }: Finding,
+  kind: Difference["kind"],
+  { subject, reason }: Lack,
   earlier: readonly Difference[],
 ): Difference {
-  const first = earlier.find((each) => each.kind === kind && each.subject === subject);
+  const first = earlier.find((each) => each.kind === kind && isSameSubject(each.subject, subject));
   // The clock may have been set back, or may be that of another DC.
   const since = Math.min(first?.since ?? now, now);
   const isConfirmed = first?.isConfirmed === true || now - since >= CONFIRMATION_MS;
-  return { kind, resource: ownerOf(plan, endpoint), subject, reason, since, isConfirmed };
+  return { kind, resource: addressOf(plan, subject).resource, subject, reason, since, isConfirmed };
 }
 
-function ownerOf({ addresses }: StandbyPlan, endpoint: Endpoint | undefined) {
-  return (addresses.find(({ address }) => address === endpoint?.address) ?? at(addresses, 0)).resource;
+/** Returns the address that a port names, or else the first one of the service. */
+function addressOf({ addresses }: StandbyPlan, subject: Subject): StandbyPlan["addresses"][number] {
+  return addresses.find(({ address }) => subject.kind === "port" && address === subject.address) ?? at(addresses, 0);
 }
 
 function experienceOf(plan: StandbyPlan, port: Endpoint, since: number): Difference {
+  const subject = portSubject(plan, port);
   const reason = publicText`it was unreachable when this node last held the address`;
-  return {
-    kind: "experience",
-    resource: ownerOf(plan, port),
-    subject: namePort(plan, port),
-    reason,
-    since,
-    isConfirmed: true,
-  };
+  return { kind: "experience", resource: addressOf(plan, subject).resource, subject, reason, since, isConfirmed: true };
 }
 
 /** Returns what a node's record says, for the time until the node has been compared. Undefined if it has no fault. */
@@ -249,8 +245,10 @@ function untestedOf(aspect: Aspect, outcome: Outcome): UntestedAspect[] {
   return reason ? [{ aspect, reason }] : [];
 }
 
-function lostPorts(outcome: Outcome): Endpoint[] {
-  return outcome.kind === "compared" ? outcome.findings.flatMap(({ endpoint }) => endpoint ?? []) : [];
+function lostPorts(plan: StandbyPlan, outcome: Outcome): Endpoint[] {
+  return (outcome.kind === "compared" ? outcome.lacks : []).flatMap(({ subject }) =>
+    subject.kind === "port" ? { address: addressOf(plan, subject).address, port: subject.port } : [],
+  );
 }
 
 /** Returns whether these are all ports that clients are known to use. */

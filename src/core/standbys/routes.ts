@@ -1,8 +1,9 @@
 /** The default routes of a node, without which clients in other networks get no answer. */
 
-import type { AddressFamily } from "../cib/health/comparisons.js";
+import type { Lack } from "../cib/health/comparisons.js";
 import type { Name, NodeName } from "../model/names.js";
 import { publicText } from "../model/public-text.js";
+import type { AddressFamily } from "../model/subject.js";
 import { interfaceOf, type Observations } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 
@@ -24,6 +25,6 @@ export function defaultRoutesOf(
   );
 }
 
-export function missingRoute(family: AddressFamily) {
-  return { subject: `${family} clients in other networks`, reason: publicText`it has no default route` };
+export function missingRoute(family: AddressFamily): Lack {
+  return { subject: { kind: "clients", family }, reason: publicText`it has no default route` };
 }

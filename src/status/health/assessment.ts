@@ -5,7 +5,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { assessServices, type ServiceAssessment, withExpiredCertificates } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
 import { describeRisk, isFatalLoss, type NodeLoss } from "../../core/services/node-loss.js";
-import { mergeCaveats, withCaveat } from "../../core/services/standbys.js";
+import { listSubjects, mergeCaveats, withCaveat } from "../../core/services/standbys.js";
 import { isUnreachable } from "../cluster/membership.js";
 import type { StatusModel } from "../model.js";
 import type { Verdict } from "../overview/schema.js";
@@ -64,7 +64,10 @@ export function describeRedundancy({ state, view }: StatusModel, services: Asses
   if (worst?.outcome === "impaired") {
     // The warning about the standby has the reason.
     const outcome = worst.servesNobody ? `not survive losing ${nodes}` : `survive losing ${nodes} only in part`;
-    return noPromise("warning", `${would} ${outcome}: ${listNames(worst.nodes)} would not serve ${worst.lacks}`);
+    return noPromise(
+      "warning",
+      `${would} ${outcome}: ${listNames(worst.nodes)} would not serve ${listSubjects(worst.lacking)}`,
+    );
   }
   if (state.dc === undefined) return noPromise("warning", "Unknown: there is no DC");
   if (worst?.outcome === "unknown") return noPromise("quiet", `Unknown: ${worst.reason}`);

@@ -7,7 +7,7 @@ import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/nam
 import type { ClusterView } from "../../core/scheduler/current.js";
 import { adviseOnDifference } from "../../core/services/fault-texts.js";
 import { listNames } from "../../core/services/faults.js";
-import { comparisonOf, shortfallOf } from "../../core/services/standbys.js";
+import { comparisonOf, listReasons, listSubjects } from "../../core/services/standbys.js";
 import { listFaults } from "./faults.js";
 import { advise, concerning, type HealthProblem, nodeProblem } from "./problem.js";
 
@@ -47,7 +47,6 @@ export function differenceWarnings(view: ClusterView, differences: readonly Stan
   const groups = Map.groupBy(differences, (each) => `${each.node} ${each.kind} ${each.reason} ${isInherited(each)}`);
   return [...groups.values()].map((group) => {
     const { node, service } = at(group, 0);
-    const { lacks, reason } = shortfallOf(group);
     const ids = group.map((each) => each.service);
     const services = listNames(ids.map((id) => nameInStatement(view.input.configuration, id)));
     const warning = (text: string) => concerning(ids, nodeProblem(text, node));
@@ -58,12 +57,14 @@ export function differenceWarnings(view: ClusterView, differences: readonly Stan
       const isSingle = group.every((each) => each.service === service);
       const cleanup = isSingle ? cleanupCommand(view.input.configuration, service) : "crm resource cleanup";
       return advise(
-        warning(`${services} ${isSingle ? "has" : "have"} probably lost ${lacks} on ${node}: ${reason}`),
+        warning(
+          `${services} ${isSingle ? "has" : "have"} probably lost ${listSubjects(group)} on ${node}: ${listReasons(group)}`,
+        ),
         `${cure}; if no other node can test the repair, end this warning with \`${cleanup}\``,
       );
     }
     return advise(
-      warning(`${services} would lose ${lacks} on ${node}: ${reason}`),
+      warning(`${services} would lose ${listSubjects(group)} on ${node}: ${listReasons(group)}`),
       others.length > 0
         ? `${cure}; likewise for the others: see \`${whyCommand(view.input.configuration, service)}\``
         : cure,

@@ -18,6 +18,8 @@ import { formatViewId } from "../../core/model/view-id.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
 import { votersOf } from "../../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../../core/scheduler/current.js";
+import type { NodeLoss } from "../../core/services/node-loss.js";
+import { listReasons, listSubjects } from "../../core/services/standbys.js";
 import { nodeAttributes } from "../cluster/attributes.js";
 import { clusterName } from "../cluster/cluster-name.js";
 import { voteCounts } from "../cluster/membership.js";
@@ -51,6 +53,12 @@ export function statusJsonWithoutScheduler(model: StatusModel): StatusJson {
   return buildStatus(model, assessmentWithoutScheduler(model), undefined);
 }
 
+function lossJson(loss: NodeLoss): StatusJson["services"][number]["losses"][number] {
+  if (loss.outcome !== "impaired") return loss;
+  const { lacking, ...rest } = loss;
+  return { ...rest, lacks: listSubjects(lacking), reason: listReasons(lacking) };
+}
+
 function buildStatus(model: StatusModel, services: Assessment, explain: Explainer | undefined): StatusJson {
   const { state, view } = model;
   const rows = resourceRows(model, services);
@@ -78,6 +86,7 @@ function buildStatus(model: StatusModel, services: Assessment, explain: Explaine
     failureBans: failureBans(model).map(failureBanJson),
     services: services.map(({ faults: _, parts, ...service }) => ({
       ...service,
+      losses: service.losses.map(lossJson),
       resources: parts.map(({ id }) => id),
     })),
     checks: checkRows(model).map((check) => ({ ...check, since: isoTime(check.since) })),

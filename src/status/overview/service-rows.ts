@@ -8,7 +8,7 @@ import { isHelper } from "../../core/scheduler/services.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
 import type { NodeLoss } from "../../core/services/node-loss.js";
-import { withCaveat } from "../../core/services/standbys.js";
+import { listReasons, listSubjects, withCaveat } from "../../core/services/standbys.js";
 import { unprobedServices } from "../health/address-probe.js";
 import { type Assessment, worstLoss } from "../health/assessment.js";
 import type { HealthProblem } from "../health/problem.js";
@@ -93,8 +93,8 @@ export function describeFailover(loss: NodeLoss, serving: readonly string[]): Fa
     case "fails":
       return { text: `goes down: ${loss.reason}`, tone: "warning" };
     case "impaired": {
-      const brief = `moves to ${listNames(loss.nodes)}, but loses ${loss.lacks}`;
-      return { text: `${brief}: ${loss.reason}`, brief, tone: "warning" };
+      const brief = `moves to ${listNames(loss.nodes)}, but loses ${listSubjects(loss.lacking)}`;
+      return { text: `${brief}: ${listReasons(loss.lacking)}`, brief, tone: "warning" };
     }
     case "conditional": {
       const brief = `moves only if ${loss.reason}`;

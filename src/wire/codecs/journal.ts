@@ -1,12 +1,7 @@
 /** Codecs for journal entries, on the wire and on disk (proto/journal.proto). */
 
 import * as enums from "#enums";
-import {
-  ADDRESS_FAMILIES,
-  type HolderRecord,
-  OUTAGE_CAUSES,
-  type OutagePort,
-} from "../../core/cib/health/comparisons.js";
+import { type HolderRecord, OUTAGE_CAUSES, type OutagePort } from "../../core/cib/health/comparisons.js";
 import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
 import {
   type CommandSummary,
@@ -21,6 +16,7 @@ import {
 import type { JournalSpan } from "../../core/journal/span.js";
 import { MESSAGE_LEVELS, type ReportedProblem, type VerdictMessage } from "../../core/journal/verdict-message.js";
 import type { Refusal } from "../../core/model/refusal.js";
+import { ADDRESS_FAMILIES } from "../../core/model/subject.js";
 import { CHANGE_KINDS, type ServiceFault, type SummaryLine } from "../../core/scheduler/graph.js";
 import {
   count,

@@ -6,13 +6,7 @@ import type { ShieldedFile } from "../../core/cib/files/access.js";
 import { BACKEND_TRENDS } from "../../core/cib/health/backend-attributes.js";
 import type { Listener } from "../../core/cib/health/check-listeners.js";
 import type { CheckEvidence, CheckResult } from "../../core/cib/health/check-results.js";
-import {
-  ASPECTS,
-  type Comparison,
-  DIFFERENCE_KINDS,
-  type Difference,
-  type UntestedAspect,
-} from "../../core/cib/health/comparisons.js";
+import { ASPECTS, type Comparison, type UntestedAspect } from "../../core/cib/health/comparisons.js";
 import {
   type AlertFailure,
   type DeviceResponse,
@@ -75,6 +69,7 @@ import {
 } from "../codec.js";
 import { canaryReport } from "./canary-report.js";
 import { nameList, stringMap, viewId } from "./common.js";
+import { difference } from "./difference.js";
 import { skippedTest } from "./managed-files.js";
 import { agentName } from "./resources.js";
 
@@ -209,15 +204,6 @@ export const probeResults = optionalItems(
 );
 
 const aspect = enumeration(enums.Aspect, ASPECTS);
-
-const difference = record<Difference>({
-  kind: enumeration(enums.DifferenceKind, DIFFERENCE_KINDS),
-  resource: text,
-  subject: text,
-  reason: publicText,
-  since: number,
-  isConfirmed: flag,
-});
 
 const comparison = record<Comparison>({
   holder: text,

@@ -94,7 +94,14 @@ const COMPARISON: Comparison = {
   compared: ["firewall"],
   untested: [],
   differences: [
-    { kind: "firewall", resource: "vip", subject: "port 443", reason: publicText`x`, since: NOW, isConfirmed: true },
+    {
+      kind: "firewall",
+      resource: "vip",
+      subject: { kind: "port", protocol: "tcp", port: 443 },
+      reason: publicText`x`,
+      since: NOW,
+      isConfirmed: true,
+    },
   ],
   servesNobody: false,
 };

@@ -1,5 +1,6 @@
 // Tags: full
 /** Reads the messages and files that earlier versions wrote. See "Compatibility fixtures" in docs/internals/release-build.md. */
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
@@ -9,6 +10,7 @@ import { PROJECT } from "../../../lab/common/project.js";
 import { readState } from "../../../src/agents/builtin/vip/handover/files.js";
 import { packageVersion } from "../../../src/cli/common/installation.js";
 import { parseBackup } from "../../../src/client/backup-file.js";
+import { describeSubject, type Subject } from "../../../src/core/model/subject.js";
 import { readActiveResources } from "../../../src/daemon/executor/active-resources.js";
 import { AnnouncementSeal } from "../../../src/daemon/links/announcement-seal.js";
 import { HeartbeatOpener } from "../../../src/daemon/links/heartbeat-seal.js";
@@ -31,6 +33,8 @@ import { temporaryDirectory } from "../daemon/temporary-directory.js";
 
 /** A later version may add fields to a message. It decodes them with their defaults, and does not encode those. */
 function withoutNewFields(decoded: unknown, frozen: unknown): unknown {
+  // Up to 0.8.0, the subject of a standby's difference was a phrase.
+  if (isObject(decoded) && typeof frozen === "string") return describeSubject(decoded as Subject);
   if (!isObject(decoded) || !isObject(frozen)) return decoded;
   if (Array.isArray(decoded)) return decoded.map((item, index) => withoutNewFields(item, frozen[index]));
   const known = Object.keys(decoded).filter((key) => Object.hasOwn(frozen, key));

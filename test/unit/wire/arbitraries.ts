@@ -40,6 +40,7 @@ import { DOUBT_REASONS, type JournalEvent } from "../../../src/core/journal/even
 import { MESSAGE_LEVELS } from "../../../src/core/journal/verdict-message.js";
 import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
 import { assumePublic } from "../../../src/core/model/public-text.js";
+import { ADDRESS_FAMILIES, PROTOCOLS, type Subject } from "../../../src/core/model/subject.js";
 import { type Announcement, REJECTION_REASONS } from "../../../src/core/protocol/announcement.js";
 import type { ClusterState, CredentialChange, Request, Response } from "../../../src/core/protocol/client-api.js";
 import { HOST_CHANGES, HOST_QUERIES } from "../../../src/core/protocol/host-tasks.js";
@@ -489,6 +490,15 @@ const slowness = fc.constantFrom("stalled", "lapsing");
 const lateVoters = fc.record({ nodes: fc.array(text, { maxLength: 2 }), hasWitness: fc.boolean() });
 const some = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 2 });
 const aspect = fc.constantFrom(...ASPECTS);
+const subject: fc.Arbitrary<Subject> = fc.oneof(
+  fc.constant({ kind: "cluster" } as const),
+  fc.record({ kind: fc.constantFrom("node", "resource", "backend", "server", "site", "certificate"), id: name }),
+  withOptional(
+    { kind: fc.constant("port" as const), protocol: fc.constantFrom(...PROTOCOLS), port: fc.nat(65535) },
+    { address: name },
+  ),
+  withOptional({ kind: fc.constant("clients" as const) }, { family: fc.constantFrom(...ADDRESS_FAMILIES) }),
+);
 const comparison = withOptional(
   {
     holder: text,
@@ -498,7 +508,7 @@ const comparison = withOptional(
       fc.record({
         kind: fc.constantFrom(...DIFFERENCE_KINDS),
         resource: text,
-        subject: text,
+        subject,
         reason: text.map(assumePublic),
         since: count,
         isConfirmed: fc.boolean(),

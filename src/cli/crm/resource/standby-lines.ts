@@ -7,7 +7,7 @@ import type { NodeName } from "../../../core/model/names.js";
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { adviseOnDifference } from "../../../core/services/fault-texts.js";
 import { listNames } from "../../../core/services/faults.js";
-import { comparedServices, comparisonOf, shortfallOf } from "../../../core/services/standbys.js";
+import { comparedServices, comparisonOf, describeLacks } from "../../../core/services/standbys.js";
 import { describeArpDoubt, describeUntested } from "../../../status/health/standbys.js";
 import type { StatusModel } from "../../../status/model.js";
 import type { Detail } from "./why-detail.js";
@@ -75,9 +75,8 @@ function problemLines(
   const byCure = Map.groupBy(differences, (each) => adviseOnDifference(view.input.configuration, each, node));
   return [
     ...[...byCure].map(([cure, group]) => {
-      const { lacks, reason } = shortfallOf(group);
       const age = group.some(({ isConfirmed }) => isConfirmed) ? "" : " (just found)";
-      return `${node} ${isInherited ? "has the address, but probably does" : "would"} not serve ${lacks}: ${reason}${age}; ${cure}.`;
+      return `${node} ${isInherited ? "has the address, but probably does" : "would"} not serve ${describeLacks(group)}${age}; ${cure}.`;
     }),
     ...(arpDoubt ? [`${describeArpDoubt(arpDoubt)}.`] : []),
   ];

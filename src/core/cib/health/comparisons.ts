@@ -1,6 +1,8 @@
 /** How a standby compares with the holder of a service. The DC stores this. See docs/internals/standbys.md. */
+
 import type { Name, NodeName, ResourceId } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
+import type { AddressFamily, Subject } from "../../model/subject.js";
 
 /** The aspects that are compared. A cause can explain those after it. */
 export const ASPECTS = ["network", "listeners", "firewall", "route", "backends", "sites", "certificates"] as const;
@@ -9,18 +11,18 @@ export type Aspect = (typeof ASPECTS)[number];
 /** `experience`: a port was unreachable while the node held the address, and reachable on the next holder. */
 export const DIFFERENCE_KINDS = [...ASPECTS, "experience"] as const;
 
-export const ADDRESS_FAMILIES = ["IPv4", "IPv6"] as const;
-export type AddressFamily = (typeof ADDRESS_FAMILIES)[number];
+/** Something that clients would lose on a node. */
+export interface Lack {
+  readonly subject: Subject;
+  /** Why, as a phrase about that node, such as `blocked by its firewall`. It is only displayed. */
+  readonly reason: PublicText;
+}
 
 /** Something that the holder serves, and that this node would not. */
-export interface Difference {
+export interface Difference extends Lack {
   readonly kind: (typeof DIFFERENCE_KINDS)[number];
   /** The primitive of the address. */
   readonly resource: ResourceId;
-  /** The thing that clients would lose, such as `port 443`, `UDP port 53`, `backend shop` or `https://shop.example.com:443/`. */
-  readonly subject: Name;
-  /** Why, as a phrase about this node, such as `blocked by its firewall`. */
-  readonly reason: PublicText;
   /** When it was first seen, in milliseconds since 1970. */
   readonly since: number;
   /** It has lasted so long that no tool is still updating the nodes. Only then is it a warning. */

@@ -16,6 +16,7 @@ import { joinPublic, type PublicText, publicText } from "../../model/public-text
 import { getOwn } from "../../model/records.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import { shellLine, shellQuote } from "../../model/shell.js";
+import { describeSubject } from "../../model/subject.js";
 import { causeCode } from "../../model/trace.js";
 import { findHolder } from "../compile/lost-addresses.js";
 import type { ReplicaProblem, Source, Term, Unavailability } from "../compile/source.js";
@@ -148,7 +149,9 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
     case "unsound":
       return describeUnsoundness(context, subject.node, source);
     case "difference":
-      return { text: publicText`${node} does not serve ${source.difference.subject}: ${source.difference.reason}` };
+      return {
+        text: publicText`${node} does not serve ${describeSubject(source.difference.subject)}: ${source.difference.reason}`,
+      };
     case "unproven":
       return { text: publicText`${node} has not shown that clients would reach it` };
     case "slow":

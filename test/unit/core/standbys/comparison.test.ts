@@ -238,7 +238,7 @@ for (const [title, holder, standby, expected] of PROXY_CASES)
   test(`a proxy: ${title}`, () => assert.equal(summarize(compare(proxy, holder, standby)), expected));
 
 test("a new holder keeps a difference for as long as the former holder shows it", () => {
-  const subject = "site shop.test";
+  const subject = { kind: "site", id: "shop.test" } as const;
   const difference = {
     kind: "sites",
     resource: "vip",
@@ -300,7 +300,7 @@ function blocked(changes: Partial<Comparison> = {}): Partial<NodeConditions> {
   const difference = {
     kind: "firewall",
     resource: "vip",
-    subject: "port 80",
+    subject: { kind: "port", protocol: "tcp", port: 80 },
     reason: publicText`blocked`,
     since: 0,
     isConfirmed: true,
@@ -356,6 +356,6 @@ test("a route that moves with the address does not prevent the comparison of lis
   // The standby gets its default route with the address, so only the port differs.
   assert.deepEqual(
     differences.map(({ subject }) => subject),
-    ["port 443"],
+    [{ kind: "port", protocol: "tcp", port: 443 }],
   );
 });

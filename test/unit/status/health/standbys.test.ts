@@ -33,7 +33,7 @@ const address = (id: string, host: number) => [
 const BLOCKED: Difference = {
   kind: "firewall",
   resource: "vip",
-  subject: "port 443",
+  subject: { kind: "port", protocol: "tcp", port: 443 },
   reason: publicText`blocked by its firewall`,
   since: 0,
   isConfirmed: true,
