@@ -3,7 +3,7 @@
  * nested lists. All text is escaped, because names and exit reasons come from agents and peers.
  */
 import { escapeText } from "../formats/xml/printer.js";
-import type { Health } from "./health/problems.js";
+import type { Health } from "./problems/list.js";
 import { type Line, plainText, type Span } from "./text/lines.js";
 
 export interface PageOptions {

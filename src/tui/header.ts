@@ -1,6 +1,7 @@
 /** The top of the live screen: the verdict, what the cluster is doing about it, and the problems. */
-import { describeProblem } from "../status/health/problem.js";
+
 import type { Label, Overview } from "../status/overview/overview.js";
+import { describeProblem } from "../status/problems/problem.js";
 import { describeTraffic } from "../status/resources/traffic.js";
 import { formatTime } from "../status/text/date.js";
 import type { Connection, LiveModel } from "./model.js";

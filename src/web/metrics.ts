@@ -21,10 +21,10 @@ import { type Assessment, assessmentOf } from "../status/health/assessment.js";
 import { backendServers, nodeBackends } from "../status/health/backends.js";
 import { checkRows } from "../status/health/checks.js";
 import { listFaults } from "../status/health/faults.js";
-import { checkHealth } from "../status/health/problems.js";
 import { readinessProblems } from "../status/health/readiness.js";
 import { standbyDifferences } from "../status/health/standbys.js";
 import type { StatusModel } from "../status/model.js";
+import { checkHealth } from "../status/problems/list.js";
 import { failureBans, nodeHistory } from "../status/resources/history.js";
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];

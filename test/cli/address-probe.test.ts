@@ -5,8 +5,8 @@ import { type TestContext, test } from "node:test";
 import { publicText } from "../../src/core/model/public-text.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
 import { EMPTY_SURVEY, type Survey, type SurveyedPort } from "../../src/core/survey/survey.js";
-import { checkHealth } from "../../src/status/health/problems.js";
 import { buildStatusModel } from "../../src/status/model.js";
+import { checkHealth } from "../../src/status/problems/list.js";
 import { openFixture } from "./support/cluster-fixture.js";
 
 const AS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };

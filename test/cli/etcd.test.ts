@@ -3,8 +3,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkHealth } from "../../src/status/health/problems.js";
 import { buildStatusModel } from "../../src/status/model.js";
+import { checkHealth } from "../../src/status/problems/list.js";
 import { openFixture } from "./support/cluster-fixture.js";
 
 const SET = "cluster etcd set --endpoints https://etcd1:2379,https://etcd2:2379/";

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { whyFencingFails } from "../../src/core/services/fence-devices.js";
-import { checkHealth } from "../../src/status/health/problems.js";
 import { buildStatusModel } from "../../src/status/model.js";
+import { checkHealth } from "../../src/status/problems/list.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
 const FAILED = "fence device power has failed to fence lb3";

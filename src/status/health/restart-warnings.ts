@@ -6,7 +6,7 @@ import { at } from "../../core/model/collections.js";
 import { shellQuote } from "../../core/model/shell.js";
 import { awaitsItsTurn } from "../../core/scheduler/compile/changed-proxies.js";
 import type { StatusModel } from "../model.js";
-import { advise, concerning, type HealthProblem, nodeProblem, resourceProblem } from "./problem.js";
+import { advise, concerning, type HealthProblem, nodeProblem, resourceProblem } from "../problems/problem.js";
 
 export function restartWarnings(model: StatusModel): HealthProblem[] {
   return [...worseNodes(model), ...haltedChanges(model)];

@@ -3,8 +3,8 @@
 import type { NodeName } from "../../core/model/names.js";
 import { FAULT_TEXTS } from "../../core/services/fault-texts.js";
 import type { StatusModel } from "../model.js";
+import { advise, clusterWarning, detailedByWhy, type HealthProblem, nodeProblem } from "../problems/problem.js";
 import { listFaults } from "./faults.js";
-import { advise, clusterWarning, detailedByWhy, type HealthProblem, nodeProblem } from "./problem.js";
 
 const { statement, cure } = FAULT_TEXTS["slow-holder"];
 const CONFIRMED_LATE = "addresses have been silent because it confirmed their leases too late";

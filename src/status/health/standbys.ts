@@ -8,8 +8,8 @@ import type { ClusterView } from "../../core/scheduler/current.js";
 import { adviseOnDifference } from "../../core/services/fault-texts.js";
 import { listNames } from "../../core/services/faults.js";
 import { comparisonOf, listReasons, listSubjects } from "../../core/services/standbys.js";
+import { advise, concerning, type HealthProblem, nodeProblem } from "../problems/problem.js";
 import { listFaults } from "./faults.js";
-import { advise, concerning, type HealthProblem, nodeProblem } from "./problem.js";
 
 interface Standby {
   readonly service: ResourceId;

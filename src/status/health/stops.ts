@@ -7,7 +7,7 @@ import { unlessThrown } from "../../core/model/invariant.js";
 import { shellLine } from "../../core/model/shell.js";
 import { forecast } from "../../core/services/forecast.js";
 import type { StatusModel } from "../model.js";
-import { advise, causedByWork, type HealthProblem, nodeProblem } from "./problem.js";
+import { advise, causedByWork, type HealthProblem, nodeProblem } from "../problems/problem.js";
 
 export function stopProblems({ state, now }: StatusModel): HealthProblem[] {
   const { status } = state;

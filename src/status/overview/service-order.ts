@@ -4,10 +4,10 @@ import { listChecks } from "../../core/cib/health/checks.js";
 import type { ResourceId } from "../../core/model/names.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { isFatalLoss } from "../../core/services/node-loss.js";
-import { primitivesWith } from "../health/affected-services.js";
 import type { Assessment } from "../health/assessment.js";
-import type { HealthProblem } from "../health/problem.js";
 import type { StatusModel } from "../model.js";
+import { primitivesWith } from "../problems/affected-services.js";
+import type { HealthProblem } from "../problems/problem.js";
 
 /**
  * Worst first. The last three are up or passive. `no failover`: it would not survive the loss of its node. `warning`:

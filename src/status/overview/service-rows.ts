@@ -11,8 +11,8 @@ import type { NodeLoss } from "../../core/services/node-loss.js";
 import { listReasons, listSubjects, withCaveat } from "../../core/services/standbys.js";
 import { unprobedServices } from "../health/address-probe.js";
 import { type Assessment, worstLoss } from "../health/assessment.js";
-import type { HealthProblem } from "../health/problem.js";
 import type { StatusModel } from "../model.js";
+import type { HealthProblem } from "../problems/problem.js";
 import type { Failover, Label, ResourceRow, ServiceRow, Tone } from "./schema.js";
 import { serviceRanker } from "./service-order.js";
 

@@ -12,10 +12,10 @@ import { describeFaults } from "../../core/services/fault-texts.js";
 import { listNames } from "../../core/services/faults.js";
 import { missingTickets } from "../cluster/tickets.js";
 import { type Assessment, describeRedundancy, essentialServices } from "../health/assessment.js";
-import type { HealthProblem } from "../health/problem.js";
-import { healthLevel } from "../health/problems.js";
-import type { Explainer } from "../health/service-problems.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
+import { healthLevel } from "../problems/list.js";
+import type { HealthProblem } from "../problems/problem.js";
+import type { Explainer } from "../problems/service-problems.js";
 import { pluralize } from "../text/lines.js";
 import type { ResourceRow, Verdict } from "./schema.js";
 

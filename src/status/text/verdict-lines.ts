@@ -3,10 +3,10 @@
 import { listNames } from "../../core/services/faults.js";
 import { unprobedServices } from "../health/address-probe.js";
 import { assessmentOf } from "../health/assessment.js";
-import { splitAdvice } from "../health/problem.js";
 import type { StatusModel } from "../model.js";
 import { buildOverview } from "../overview/overview.js";
 import type { Verdict } from "../overview/schema.js";
+import { splitAdvice } from "../problems/problem.js";
 import { heading, item, type Line, type Span, styled } from "./lines.js";
 
 const LEVELS = { ok: ["healthy", "good"], warning: ["WARNING", "warning"], critical: ["CRITICAL", "bad"] } as const;

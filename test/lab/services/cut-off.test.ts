@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
 import { Cluster } from "../../../lab/cluster/cluster.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
-import { checkHealth } from "../../../src/status/health/problems.js";
+import { checkHealth } from "../../../src/status/problems/list.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 

@@ -5,8 +5,8 @@ import { EMPTY_CONFIGURATION, type Primitive } from "../../../src/core/cib/confi
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { NodeStatus } from "../../../src/core/cib/status.js";
 import { validateConfiguration } from "../../../src/core/cib/validation/validate.js";
-import { checkHealth } from "../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../src/status/model.js";
+import { checkHealth } from "../../../src/status/problems/list.js";
 import { clusterState, member, NOW, primitive, record, running, stopped } from "./cluster-states.js";
 
 const VIP = primitive("vip", "ocf:quorate:vip");

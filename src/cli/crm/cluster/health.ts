@@ -12,9 +12,9 @@ import { isImpaired } from "../../../core/services/assessment.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { failedLinks } from "../../../status/cluster/membership.js";
 import { assessmentOf, describeRedundancy, essentialServices } from "../../../status/health/assessment.js";
-import { describeProblem, type Topic } from "../../../status/health/problem.js";
-import { findProblems } from "../../../status/health/problems.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
+import { findProblems } from "../../../status/problems/list.js";
+import { describeProblem, type Topic } from "../../../status/problems/problem.js";
 import type { BundledRuntime } from "../../common/installation.js";
 import { currentTiming, describeTimingChange } from "../../operations/timing.js";
 

@@ -6,7 +6,6 @@ import { sortedNames } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { assessServices, type ServiceAssessment } from "../../../core/services/assessment.js";
 import { comparedServices } from "../../../core/services/standbys.js";
-import { describeProblem } from "../../../status/health/problem.js";
 import {
   describeArpDoubt,
   describeUntested,
@@ -16,6 +15,7 @@ import {
   type StandbyComparison,
 } from "../../../status/health/standbys.js";
 import { buildStatusModel } from "../../../status/model.js";
+import { describeProblem } from "../../../status/problems/problem.js";
 import { refreshComparisons } from "../../operations/readiness.js";
 import type { Session } from "../../operations/session.js";
 import { idsIn } from "./steps.js";

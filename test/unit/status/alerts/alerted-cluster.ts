@@ -14,8 +14,8 @@ import { clusterState, type NodeState } from "../../../../src/core/node/node.js"
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../../src/core/protocol/host-io.js";
 import { observeVerdict } from "../../../../src/status/alerts/observation.js";
-import { checkHealth } from "../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
+import { checkHealth } from "../../../../src/status/problems/list.js";
 
 const OBSERVATION_MS = 1000;
 

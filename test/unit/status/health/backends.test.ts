@@ -14,11 +14,11 @@ import { newServerChange } from "../../../../src/core/cib/health/node-faults.js"
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { findPossibleDesigns } from "../../../../src/core/services/backend-advice.js";
 import { assessmentOf } from "../../../../src/status/health/assessment.js";
-import { listFindings } from "../../../../src/status/health/findings.js";
-import { findProblems } from "../../../../src/status/health/problems.js";
-import { serviceProblems } from "../../../../src/status/health/service-problems.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { backendRows, serverRows } from "../../../../src/status/overview/backend-rows.js";
+import { listFindings } from "../../../../src/status/problems/findings.js";
+import { findProblems } from "../../../../src/status/problems/list.js";
+import { serviceProblems } from "../../../../src/status/problems/service-problems.js";
 import {
   API,
   CONFIGURATION,

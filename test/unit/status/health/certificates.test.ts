@@ -5,10 +5,10 @@ import { PUBLIC_PROJECTION, projectState } from "../../../../src/core/access/pro
 import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { assessServices } from "../../../../src/core/services/assessment.js";
-import { checkHealth, findProblems } from "../../../../src/status/health/problems.js";
 import { statusJson, statusJsonWithoutScheduler } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { buildOverview } from "../../../../src/status/overview/overview.js";
+import { checkHealth, findProblems } from "../../../../src/status/problems/list.js";
 import { clusterState, member } from "../cluster-states.js";
 import { SITE_PEM, stateWithFile } from "../file-states.js";
 

@@ -5,8 +5,8 @@ import { test } from "node:test";
 import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
-import { checkHealth } from "../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
+import { checkHealth } from "../../../../src/status/problems/list.js";
 import {
   API,
   CONFIGURATION,

@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { describeImpact } from "../../../../src/core/change/consequence.js";
 import { predictImpact } from "../../../../src/core/change/predict.js";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
-import { listFindings } from "../../../../src/status/health/findings.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
+import { listFindings } from "../../../../src/status/problems/findings.js";
 import { failedActions } from "../../../../src/status/resources/history.js";
 import { startCluster } from "./simulated-status.js";
 

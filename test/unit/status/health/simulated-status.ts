@@ -7,8 +7,8 @@ import { runVerb } from "../../../../sim/scenario/verbs.js";
 import { PUBLIC_PROJECTION, projectState } from "../../../../src/core/access/projection.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { assessmentOf, describeRedundancy } from "../../../../src/status/health/assessment.js";
-import { checkHealth } from "../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
+import { checkHealth } from "../../../../src/status/problems/list.js";
 
 export function startCluster(configuration: readonly string[], nodes: string) {
   const scenario = new Scenario(productionCore, "none");

@@ -10,9 +10,9 @@ import {
   type RolloutResult,
 } from "../../../../src/core/cib/files/managed-files.js";
 import { describeUnmanaged, formatUnloaded } from "../../../../src/core/cib/files/unloaded-files.js";
-import { findProblems } from "../../../../src/status/health/problems.js";
 import { statusJson } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
+import { findProblems } from "../../../../src/status/problems/list.js";
 import { fileProblems } from "../../../../src/status/resources/files.js";
 import { HAPROXY, member, record } from "../cluster-states.js";
 import { SITE_PEM, stateWithFile } from "../file-states.js";

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
-import { checkHealth } from "../../../../src/status/health/problems.js";
 import { statusJson } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
+import { checkHealth } from "../../../../src/status/problems/list.js";
 import { plainText } from "../../../../src/status/text/lines.js";
 import { statusText } from "../../../../src/status/text/status-text.js";
 import { clusterState, FAILED_AT, NOW } from "../cluster-states.js";

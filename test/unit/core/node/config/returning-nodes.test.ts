@@ -17,8 +17,8 @@ import { mismatchReports } from "../../../../../src/core/node/peers/mismatches.j
 import type { Announcement } from "../../../../../src/core/protocol/announcement.js";
 import type { MembershipEdit } from "../../../../../src/core/quorum/membership-edits.js";
 import { DEFAULT_DISPLAY } from "../../../../../src/status/display-options.js";
-import { findProblems } from "../../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
+import { findProblems } from "../../../../../src/status/problems/list.js";
 
 const NODES = ["a", "b", "c"];
 const FILE = { configuration: EMPTY_CONFIGURATION, digest: "file" };

@@ -16,8 +16,8 @@ import { guardRequest } from "../../../../../src/core/node/requests/guard.js";
 import { initialDcState } from "../../../../../src/core/node/subsystems.js";
 import type { Request } from "../../../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
-import { checkHealth } from "../../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
+import { checkHealth } from "../../../../../src/status/problems/list.js";
 
 const BASE = readConfiguration(
   ["primitive power stonith:fence_sim", "primitive web ocf:test:Dummy op monitor interval=10s"],

@@ -14,11 +14,11 @@ import { backendCommand } from "../../core/services/backend-command.js";
 import { FAULT_TEXTS, subjectOf, textOf } from "../../core/services/fault-texts.js";
 import type { ClusterFault } from "../../core/services/faults.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
+import { backendServers, serverName } from "../health/backends.js";
+import { describeResult } from "../health/checks.js";
+import { clusterFaults } from "../health/faults.js";
 import type { StatusModel } from "../model.js";
 import { failedActions } from "../resources/history.js";
-import { backendServers, serverName } from "./backends.js";
-import { describeResult } from "./checks.js";
-import { clusterFaults } from "./faults.js";
 import { describeWithheldRetry } from "./withheld-retries.js";
 
 export interface Finding {

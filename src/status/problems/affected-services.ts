@@ -4,8 +4,8 @@ import { type NodeName, primitiveId, type ResourceId } from "../../core/model/na
 import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
 import { isImpaired } from "../../core/services/assessment.js";
 import { isFatalLoss } from "../../core/services/node-loss.js";
+import type { Assessment } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
-import type { Assessment } from "./assessment.js";
 import type { HealthProblem } from "./problem.js";
 
 /** Returns the primitives that a problem concerns. Undefined if it is a problem of a whole node, or of the cluster. */

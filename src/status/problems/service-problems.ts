@@ -10,12 +10,12 @@ import { type ClusterFault, type Fault, listNames } from "../../core/services/fa
 import { passiveResources } from "../../core/services/passive-resources.js";
 import { isUnreachable, mayRunElsewhere } from "../cluster/membership.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
+import { type Assessment, essentialServices } from "../health/assessment.js";
+import { serverName } from "../health/backends.js";
+import { describeResult } from "../health/checks.js";
+import { type FaultOf, faultsOfBackend, listFaults } from "../health/faults.js";
 import type { StatusModel } from "../model.js";
 import { failureBans, retriedFailures } from "../resources/history.js";
-import { type Assessment, essentialServices } from "./assessment.js";
-import { serverName } from "./backends.js";
-import { describeResult } from "./checks.js";
-import { type FaultOf, faultsOfBackend, listFaults } from "./faults.js";
 import { failureAdvice } from "./findings.js";
 import {
   about,

@@ -34,6 +34,12 @@ import { missingTickets, ticketViews } from "../cluster/tickets.js";
 import { twoNodeWarnings, usesAvailabilityMode } from "../cluster/two-node.js";
 import { unmergedWarnings } from "../cluster/unmerged-revisions.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
+import { type Assessment, assessmentOf, describeRedundancy, essentialServices } from "../health/assessment.js";
+import { describeReadinessProblem, type NodeReadinessProblem, readinessProblems } from "../health/readiness.js";
+import { restartWarnings } from "../health/restart-warnings.js";
+import { slowNodeWarnings } from "../health/slow-nodes.js";
+import { differenceWarnings, standbyDifferences } from "../health/standbys.js";
+import { stopProblems } from "../health/stops.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
 import type { Verdict } from "../overview/schema.js";
 import { activeCliConstraints } from "../resources/constraints.js";
@@ -44,7 +50,6 @@ import { findUnloaded } from "../resources/unloaded-files.js";
 import { keyRotationWarnings } from "../text/key-rotation.js";
 import { pluralize } from "../text/lines.js";
 import { timingCommand } from "../text/stall-lines.js";
-import { type Assessment, assessmentOf, describeRedundancy, essentialServices } from "./assessment.js";
 import { failureAdvice } from "./findings.js";
 import {
   about,
@@ -61,12 +66,7 @@ import {
   type Topic,
   withExplainAdvice,
 } from "./problem.js";
-import { describeReadinessProblem, type NodeReadinessProblem, readinessProblems } from "./readiness.js";
-import { restartWarnings } from "./restart-warnings.js";
 import { type Explainer, serviceProblems } from "./service-problems.js";
-import { slowNodeWarnings } from "./slow-nodes.js";
-import { differenceWarnings, standbyDifferences } from "./standbys.js";
-import { stopProblems } from "./stops.js";
 
 export interface Health {
   /** 0 is OK, 1 WARN, 2 CRIT. */
