@@ -1,17 +1,10 @@
 /** Derives from the configuration how each service is probed. The daemon, `crm setup` and `crm why` share it. */
 
-import { isAddressAgent, mayBeUnit, traitsOf } from "../cib/agent-traits.js";
+import { traitsOf } from "../cib/agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf, type Values } from "../cib/configuration.js";
 import { backendId, expectationsOf } from "../cib/health/backend-states.js";
-import {
-  type CheckSettings,
-  type CheckTarget,
-  checkedPort,
-  parseCheck,
-  passwordOrigin,
-} from "../cib/health/check-settings.js";
-import { checksAffecting, isNeededBy } from "../cib/health/checks.js";
-import { CLIENT_PORTS, formatClientPort, MAX_CLIENT_PORTS, parseClientPorts } from "../cib/health/client-ports.js";
+import { type CheckSettings, type CheckTarget, passwordOrigin } from "../cib/health/check-settings.js";
+import { formatClientPort, MAX_CLIENT_PORTS } from "../cib/health/client-ports.js";
 import { includesPort, type ProbedPort } from "../cib/health/probe-results.js";
 import { primitiveValues } from "../cib/options/attribute-sets.js";
 import { addressesIn } from "../cib/setups/setups.js";
@@ -20,19 +13,15 @@ import type { Name, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import { sha256 } from "../model/sha256.js";
 import type { Service } from "../scheduler/services.js";
+import { addressesWithPorts, describeService, type ServiceAddress } from "./service.js";
 import type { Inspection, InspectionRequest, PortRequest, ProbedServer } from "./tasks.js";
 
-export const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
 /** An HTTP check with a longer interval may be too expensive to repeat every few seconds. */
 const MAX_REPEATED_INTERVAL_MS: Millis = 5000;
 /** Bounds the packets of a round, and the size of the status. */
 const MAX_PORTS_PER_SERVICE = 64;
 
-interface ProbedAddress {
-  readonly resource: ResourceId;
-  readonly address: Name;
-  /** Undefined unless the administrator has stated the ports. */
-  readonly statedPorts: readonly number[] | undefined;
+interface ProbedAddress extends ServiceAddress {
   readonly isExclusive: boolean;
 }
 
@@ -63,21 +52,26 @@ export function planAddressProbes(
   services: readonly Service[],
   portChanges?: Values,
 ): ProbePlan[] {
-  const byId = new Map(
-    configuration.resources.flatMap((top) => primitivesOf(top).map((primitive) => [primitive.id, { primitive, top }])),
-  );
+  const tops = new Map(configuration.resources.flatMap((top) => primitivesOf(top).map((each) => [each, top])));
   const serviceIds = new Set(services.map(({ id }) => id));
   return services.flatMap((service) => {
-    const parts = service.parts.flatMap(({ id }) => byId.get(id) ?? []);
-    // An address that this service only follows is a service of its own.
-    const addresses = parts
-      .filter(({ top }) => top.kind !== "clone" && (top.id === service.id || !serviceIds.has(top.id)))
-      .flatMap(({ primitive }) => probedAddresses(configuration, primitive));
+    const { vips, servers: programs, checks: allChecks } = describeService(configuration, service.parts);
+    const addresses = vips.flatMap((vip) => {
+      const { kind, id } = tops.get(vip) ?? vip;
+      // An address that this service only follows is a service of its own.
+      return kind === "clone" || (id !== service.id && serviceIds.has(id)) ? [] : probedAddresses(configuration, vip);
+    });
     if (addresses.length === 0) return [];
-    const programs = parts
-      .map(({ primitive }) => primitive)
-      .filter(({ agent }) => traitsOf(agent).role === "proxy" || mayBeUnit(agent));
-    const { checks, units } = readChecks(configuration, service);
+    // A primary check asks the database's manager, which clients do not use.
+    const own = allChecks.filter(({ passesOn }) => passesOn === "all");
+    const checks = own.flatMap(({ settings, localPort }) =>
+      settings && localPort ? { port: localPort.port, settings } : [],
+    );
+    const units = own.flatMap(({ id, settings }): ProbedServer | [] =>
+      settings?.target.kind === "systemd"
+        ? { resource: id, agent: { class: "systemd", type: settings.target.unit } }
+        : [],
+    );
     const servers = [...programs.map(({ id, agent }) => ({ resource: id, agent })), ...units];
     const optionalBackends = programs.flatMap(({ id: resource }) =>
       [...expectationsOf(configuration, resource)].flatMap(([backend, expectation]) =>
@@ -91,51 +85,20 @@ export function planAddressProbes(
       checks.map(({ port, settings }) => [port, isRepeatable(settings) && settings.target]),
       ...service.parts.flatMap(({ id }) => getOwn(portChanges, id) ?? []),
     ];
-    return {
-      service: service.id,
-      addresses,
-      servers,
-      checks,
-      optionalBackends,
-      digest: sha256(JSON.stringify(definition)),
-    };
+    const digest = sha256(JSON.stringify(definition));
+    return { service: service.id, addresses, servers, checks, optionalBackends, digest };
   });
 }
 
-function probedAddresses(configuration: Configuration, primitive: Primitive): ProbedAddress[] {
-  if (!isAddressAgent(primitive.agent)) return [];
-  const { params, meta } = primitiveValues(primitive, configuration);
-  const stated = parseClientPorts(meta[CLIENT_PORTS] ?? "");
-  const { detectsConflicts = false, usesProvider } = traitsOf(primitive.agent);
+function probedAddresses(configuration: Configuration, vip: Primitive): ProbedAddress[] {
   // An address that depends on a rule may differ from node to node.
-  const hasRule = primitive.params.some(({ rule, values }) => rule && addressesIn(values).length > 0);
-  if (hasRule || (!stated && !detectsConflicts && !usesProvider)) return [];
-  return addressesIn(params).map((address) => ({
-    resource: primitive.id,
-    address,
-    statedPorts: stated?.filter((each) => (each.address ?? address) === address).map(({ port }) => port),
-    isExclusive: detectsConflicts && parseDuration(params.conflict_wait ?? "") !== 0,
-  }));
-}
-
-/**
- * Returns the checks of ports that a service needs, and the systemd units that its checks watch. Omits a primary check,
- * because it asks the database's manager, which clients do not use.
- */
-function readChecks(configuration: Configuration, { parts }: Service) {
-  const checks: PortCheck[] = [];
-  const units: ProbedServer[] = [];
-  for (const check of new Set(parts.flatMap(({ id }) => checksAffecting(configuration, id)))) {
-    if (check.passesOn === "one" || !parts.some((part) => isNeededBy(check, part.id, part.mustBePromoted))) continue;
-    const parsed = parseCheck(check.owner, check.id, check.params, check.monitorMs);
-    if (!parsed.ok) continue;
-    const { settings } = parsed;
-    const local = checkedPort(settings.target);
-    if (local && LOOPBACK.test(local.host)) checks.push({ port: local.port, settings });
-    if (settings.target.kind === "systemd")
-      units.push({ resource: check.id, agent: { class: "systemd", type: settings.target.unit } });
-  }
-  return { checks, units };
+  if (vip.params.some(({ rule, values }) => rule && addressesIn(values).length > 0)) return [];
+  const { detectsConflicts = false, usesProvider } = traitsOf(vip.agent);
+  const { params } = primitiveValues(vip, configuration);
+  const isExclusive = detectsConflicts && parseDuration(params.conflict_wait ?? "") !== 0;
+  return addressesWithPorts(configuration, vip)
+    .filter(({ statedPorts }) => statedPorts || detectsConflicts || usesProvider)
+    .map((each) => ({ ...each, isExclusive }));
 }
 
 /**

@@ -1,15 +1,11 @@
 /** Derives what a canary test looks at on one node. See docs/internals/managed-files.md. */
-import { LOOPBACK } from "../address-probe/plan.js";
-import { ATTEMPT_TIMEOUT_MS, type ProbedServer } from "../address-probe/tasks.js";
-import { isAddressAgent, mayBeUnit, traitsOf } from "../cib/agent-traits.js";
-import { type Configuration, type Primitive, primitivesOf } from "../cib/configuration.js";
-import { type CheckSettings, checkedPort, parseCheck } from "../cib/health/check-settings.js";
-import { isNeededBy, listChecks } from "../cib/health/checks.js";
-import { CLIENT_PORTS, parseClientPorts } from "../cib/health/client-ports.js";
+import { addressesWithPorts, describeService, type ServiceCheck } from "../address-probe/service.js";
+import { ATTEMPT_TIMEOUT_MS } from "../address-probe/tasks.js";
+import { traitsOf } from "../cib/agent-traits.js";
+import type { Configuration } from "../cib/configuration.js";
+import type { CheckSettings } from "../cib/health/check-settings.js";
 import { clientFaults } from "../cib/health/node-faults.js";
 import { isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
-import { primitiveValues } from "../cib/options/attribute-sets.js";
-import { addressesIn } from "../cib/setups/setups.js";
 import type { ClusterStatus } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -58,27 +54,25 @@ export function planCanary(cluster: Cluster, node: NodeName, resources: readonly
     (service) => service.parts.some(({ id }) => resources.includes(id)) && !isDown(cluster, service, node),
   );
   const parts = services.flatMap((service) => service.parts);
-  const primitives = configuration.resources
-    .flatMap(primitivesOf)
-    .filter(({ id }) => parts.some((part) => part.id === id));
-  const servers = primitives
-    .filter(({ id, agent }) => resources.includes(id) && (traitsOf(agent).role === "proxy" || mayBeUnit(agent)))
-    .map(({ id, agent }): ProbedServer => ({ resource: id, agent }));
-  const addresses = primitives.filter(({ agent }) => isAddressAgent(agent));
+  const { vips, servers: allServers, checks: allChecks } = describeService(configuration, parts);
+  const servers = allServers.flatMap(({ id, agent }) => (resources.includes(id) ? { resource: id, agent } : []));
   const probedPorts = services.flatMap(({ id }) => probeResultsOf(status, id)).flatMap(({ ports }) => ports);
-  const checks = findChecks(configuration, parts);
+  // No file of a server can break a check of the network.
+  const checks = allChecks.filter(({ settings }) => settings && !["ping", "interface"].includes(settings.target.kind));
   if (servers.length + checks.length + probedPorts.length === 0) return undefined;
   return {
     resources,
     services: services.map(({ id }) => id),
     servers,
-    addresses: addresses.flatMap((each) => addressesWithPorts(configuration, each)),
-    addressResources: addresses.map(({ id }) => id),
+    addresses: vips
+      .flatMap((vip) => addressesWithPorts(configuration, vip))
+      .map(({ address, statedPorts }) => ({ address, ports: statedPorts })),
+    addressResources: vips.map(({ id }) => id),
     probedPorts,
     checks: checks.map(({ id }) => id),
-    portChecks: checks.flatMap(({ id, settings }) => toPortCheck(id, settings) ?? []),
-    commandChecks: checks.flatMap(({ id, settings }) => (settings.target.kind === "command" ? id : [])),
-    checkDelayMs: Math.max(0, ...checks.map(({ settings }) => delayOf(settings))),
+    portChecks: checks.flatMap((check) => toPortCheck(check) ?? []),
+    commandChecks: checks.flatMap(({ id, settings }) => (settings?.target.kind === "command" ? id : [])),
+    checkDelayMs: Math.max(0, ...checks.map(({ settings }) => (settings ? delayOf(settings) : 0))),
   };
 }
 
@@ -106,33 +100,11 @@ function probeResultsOf({ nodes }: ClusterStatus, service: ResourceId): ProbeRes
     .flatMap(({ conditions }) => getOwn(conditions?.probes, service) ?? []);
 }
 
-function addressesWithPorts(configuration: Configuration, primitive: Primitive): CanaryPlan["addresses"] {
-  const { params, meta } = primitiveValues(primitive, configuration);
-  const stated = parseClientPorts(meta[CLIENT_PORTS] ?? "");
-  return addressesIn(params).map((address) => ({
-    address,
-    ports: stated?.filter((each) => (each.address ?? address) === address).map(({ port }) => port),
-  }));
-}
-
-/**
- * Returns the checks that the parts of a service need, with their settings. Omits the checks of the network, which no
- * file of a server can break.
- */
-function findChecks(configuration: Configuration, parts: Service["parts"]) {
-  return listChecks(configuration).flatMap((check) => {
-    if (!parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted))) return [];
-    const parsed = parseCheck(check.owner, check.id, check.params, check.monitorMs);
-    if (!parsed.ok || ["ping", "interface"].includes(parsed.settings.target.kind)) return [];
-    return { id: check.id, settings: parsed.settings };
-  });
-}
-
 /** A TCP check is none, because a proxy accepts a connection whatever its servers do. */
-function toPortCheck(id: ResourceId, { target }: CheckSettings): PortCheck | undefined {
-  const asked = checkedPort(target);
-  if (!asked || !LOOPBACK.test(asked.host) || target.kind === "tcp") return undefined;
-  const check = { id, port: asked.port, isUdp: asked.protocol === "udp", path: "" };
+function toPortCheck({ id, settings, localPort }: ServiceCheck): PortCheck | undefined {
+  const target = settings?.target;
+  if (!localPort || !target || target.kind === "tcp") return undefined;
+  const check = { id, port: localPort.port, isUdp: localPort.protocol === "udp", path: "" };
   if (target.kind !== "http") return check;
   return { ...check, host: target.host?.toLowerCase().replace(/:\d+$/, ""), path: new URL(target.url).pathname };
 }

@@ -1,6 +1,7 @@
 /** Derives from the configuration which nodes are compared for each service, and what each of them surveys. */
 
 import { type ProbePlan, planAddressProbes } from "../address-probe/plan.js";
+import { describeService } from "../address-probe/service.js";
 import { isAddressAgent, isProviderAddress, traitsOf } from "../cib/agent-traits.js";
 import { listChecks } from "../cib/health/checks.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -13,7 +14,6 @@ import { allowedResources, directDependencies, LOCATION_BANS } from "../schedule
 import { resolve } from "../scheduler/resolve/resolve.js";
 import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
 import { findServices, type Service } from "../scheduler/services.js";
-import { checksOf } from "../services/faults.js";
 import type { NodeSurveyRequest, ServiceGroup } from "../survey/node-survey.js";
 
 export interface StandbyPlan extends ProbePlan, Pick<Service, "parts"> {
@@ -66,7 +66,7 @@ export function planComparisons(input: ScheduleInput): ComparisonPlan {
       mayListenLater:
         hasScript ||
         parts.some(({ mustBePromoted }) => mustBePromoted) ||
-        checksOf(model, parts).some(({ passesOn }) => passesOn === "one"),
+        describeService(input.configuration, parts).checks.some(({ passesOn }) => passesOn === "one"),
       isRouted: primitives.some(({ agent }) => traitsOf(agent).isRouted),
     };
   });

@@ -1,8 +1,8 @@
 /** Derives from the configuration what a node needs to serve the clients of each address. */
 
+import { describeService } from "../../address-probe/service.js";
 import { defaultRequires } from "../../cib/agent-defaults.js";
-import { isAddressAgent } from "../../cib/agent-traits.js";
-import { type ConfiguredCheck, isNeededBy, listChecks } from "../../cib/health/checks.js";
+import type { ConfiguredCheck } from "../../cib/health/checks.js";
 import { lacksAllServers, servesNobody } from "../../cib/health/node-faults.js";
 import { totalFailCount } from "../../cib/operations/failure-attributes.js";
 import { idleStatus } from "../../cib/status.js";
@@ -68,11 +68,9 @@ function findAddressServices(context: CompileContext): AddressService[] {
   return findServices(context).flatMap((service) => {
     const parts = service.parts.map(({ id }) => id);
     const primitives = parts.flatMap((id) => primitivesById.get(id) ?? []);
-    const addresses = primitives.flatMap(({ id, agent }) => (isAddressAgent(agent) ? id : []));
+    const { vips, checks } = describeService(context.input.configuration, service.parts);
+    const addresses = vips.map(({ id }) => id);
     if (addresses.length === 0) return [];
-    const checks = listChecks(context.input.configuration).filter((check) =>
-      service.parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted)),
-    );
     return {
       parts,
       addresses,
