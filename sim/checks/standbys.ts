@@ -3,7 +3,7 @@
  *
  * S11: a damage that can be seen is announced within a minute, a sound node raises nothing, and the loss does what the
  * forecast has said. S12: the address avoids a damaged node. S13: it leaves a holder only within the limits of
- * docs/internals/standbys.md, and a difference stops nothing.
+ * docs/internals/service-health.md, and a difference stops nothing.
  */
 import { inputWithoutSecrets } from "../../src/core/client/scheduler-input.js";
 import type { Millis } from "../../src/core/model/duration.js";

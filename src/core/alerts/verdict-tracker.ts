@@ -1,5 +1,5 @@
 /**
- * Decides when the verdict is worth a message. See docs/internals/alerts.md.
+ * Decides when the verdict is worth a message. See docs/internals/service-health.md.
  *
  * The DC observes the verdict regularly. A problem is reported once it has lasted, and so is its end. What has been
  * reported is read from the earlier messages, so a new DC continues where the last one has stopped.

@@ -1,6 +1,6 @@
 /**
- * The messages that tell the administrator of the verdict (docs/internals/alerts.md). They are journal entries, so
- * every node knows what has been said, and can deliver what another node could not.
+ * The messages that tell the administrator of the verdict (docs/internals/service-health.md). They are journal entries,
+ * so every node knows what has been said, and can deliver what another node could not.
  */
 import type { NodeName } from "../model/names.js";
 

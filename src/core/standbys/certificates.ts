@@ -1,4 +1,4 @@
-/** Finds the certificates in a node's survey that have expired, or will soon. See docs/internals/standbys.md. */
+/** Finds the certificates in a node's survey that have expired, or will soon. See docs/internals/service-health.md. */
 
 import { isSamePort } from "../cib/health/probe-results.js";
 import {

@@ -1,4 +1,4 @@
-/** Turns the observations of a round into the comparisons of one service. See docs/internals/standbys.md. */
+/** Turns the observations of a round into the comparisons of one service. See docs/internals/service-health.md. */
 
 import {
   ASPECTS,

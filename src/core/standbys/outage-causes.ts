@@ -1,5 +1,6 @@
 /**
- * Finds out why a port fails on its holder, and later whether that cause has ended. See docs/internals/standbys.md.
+ * Finds out why a port fails on its holder, and later whether that cause has ended. See
+ * docs/internals/service-health.md.
  *
  * Never: a passed test ends the blame for a fault that this test did not show.
  */

@@ -1,4 +1,4 @@
-/** A host's observations for the comparison of standbys. See docs/internals/standbys.md. */
+/** A host's observations for the comparison of standbys. See docs/internals/service-health.md. */
 import type { Name, ResourceId } from "../model/names.js";
 import type { Endpoint, Offer, SurveyRequest } from "./survey.js";
 

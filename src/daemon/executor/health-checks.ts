@@ -1,7 +1,9 @@
 /**
- * Repeats the attempts of this node's health checks, outside the queues of operations. See docs/internals/checks.md.
+ * Repeats the attempts of this node's health checks, outside the queues of operations. See
+ * docs/internals/service-health.md.
  *
- * Never: an unchanged result is reported; two attempts of one check overlap; a burst of events counts as several attempts.
+ * Never: an unchanged result is reported; two attempts of one check overlap; a burst of events counts as several
+ * attempts.
  */
 
 import { appendFileSync, rmSync, statSync, unlinkSync } from "node:fs";

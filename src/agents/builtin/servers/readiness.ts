@@ -1,4 +1,4 @@
-/** The `ready` action of the servers, which predicts the outcome of a start (docs/internals/readiness.md). */
+/** The `ready` action of the servers, which predicts the outcome of a start (docs/internals/service-health.md). */
 
 import { constants } from "node:fs";
 import { dirname } from "node:path";

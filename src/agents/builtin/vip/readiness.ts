@@ -34,7 +34,7 @@ function without(capability: string): string {
   return `without the capability ${capability}: run quorated as root, and do not remove it from the bounding set`;
 }
 
-/** Throws if an address that is about to be configured is in use or unsuitable (docs/internals/readiness.md). */
+/** Throws if an address that is about to be configured is in use or unsuitable (docs/internals/service-health.md). */
 async function checkProposal(call: AgentCall, settings: VipSettings, network: Network): Promise<void> {
   const proposed = parseAddresses(call.proposal.newAddresses.join(" "));
   const advice = "choose an unused address, or stop the program that added it, such as keepalived";

@@ -1,5 +1,6 @@
 /**
- * Orders the attempts of a check on different nodes without comparing their clocks. See docs/internals/checks.md.
+ * Orders the attempts of a check on different nodes without comparing their clocks. See
+ * docs/internals/service-health.md.
  *
  * A series is a run of attempts with the same outcome. A node that knew of another node's series before it began an
  * attempt has made that attempt later.

@@ -1,6 +1,6 @@
 /**
  * Decides who may answer on the local port of a check. Any user can bind the port of a stopped service, so each node
- * records who its service is. See docs/internals/checks.md.
+ * records who its service is. See docs/internals/service-health.md.
  *
  * Never: a listener replaces the recorded one merely because it has come later.
  */

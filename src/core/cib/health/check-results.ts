@@ -1,4 +1,6 @@
-/** The result of a health check on one node, and how it follows from the attempts. See docs/internals/checks.md. */
+/**
+ * The result of a health check on one node, and how it follows from the attempts. See docs/internals/service-health.md.
+ */
 
 import type { Name } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";

@@ -1,4 +1,4 @@
-/** How a standby compares with the holder of a service. The DC stores this. See docs/internals/standbys.md. */
+/** How a standby compares with the holder of a service. The DC stores this. See docs/internals/service-health.md. */
 
 import type { Name, NodeName, ResourceId } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";

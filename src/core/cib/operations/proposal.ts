@@ -1,4 +1,4 @@
-/** A proposal tells an agent about a definition that is not in effect yet. See docs/internals/readiness.md. */
+/** A proposal tells an agent about a definition that is not in effect yet. See docs/internals/service-health.md. */
 import { OcfRc } from "../../model/ocf.js";
 import type { Values } from "../configuration.js";
 

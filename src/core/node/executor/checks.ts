@@ -1,6 +1,6 @@
 /**
  * Decides which health checks run on this node, and keeps their results. The host repeats the attempts by itself and
- * reports only changes. See docs/internals/checks.md.
+ * reports only changes. See docs/internals/service-health.md.
  *
  * Never: a result outlives its check; a restart of the daemon removes a result that the status has.
  */

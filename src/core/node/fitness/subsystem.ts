@@ -1,4 +1,7 @@
-/** Judges whether this node can serve, for decisions that are made without its peers. See docs/internals/checks.md. */
+/**
+ * Judges whether this node can serve, for decisions that are made without its peers. See
+ * docs/internals/service-health.md.
+ */
 
 import type { Subsystem } from "../context/subsystem.js";
 import { updateReport } from "./report.js";

@@ -1,8 +1,8 @@
 /**
- * Journals the messages about the verdict, and delivers them. See docs/internals/alerts.md.
+ * Journals the messages about the verdict, and delivers them. See docs/internals/service-health.md.
  *
- * The DC delivers each message. While its attempts fail or its executor hangs, the other members try too, because the fault that the message
- * reports may have cut the DC off from the receiver. A delivery is journaled as a receipt.
+ * The DC delivers each message. While its attempts fail or its executor hangs, the other members try too, because the
+ * fault that the message reports may have cut the DC off from the receiver. A delivery is journaled as a receipt.
  *
  * Never: a node gives a message up for any reason but a receipt, its age, or too many newer ones.
  */

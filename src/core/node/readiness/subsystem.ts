@@ -1,4 +1,4 @@
-/** Tests that this node could take over each resource. See docs/internals/readiness.md. */
+/** Tests that this node could take over each resource. See docs/internals/service-health.md. */
 
 import type { Subsystem } from "../context/subsystem.js";
 import { answerReadinessRequests } from "./dc.js";

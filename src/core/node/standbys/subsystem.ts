@@ -1,5 +1,5 @@
 /**
- * Compares each standby with the holder of each service. See docs/internals/standbys.md.
+ * Compares each standby with the holder of each service. See docs/internals/service-health.md.
  *
  * Never: a result stops anything, or delays a recovery.
  */

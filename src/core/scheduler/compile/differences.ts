@@ -1,6 +1,6 @@
 /**
  * Quorate rule: an address avoids a standby that lacks something of the holder, and leaves a holder that no client
- * reaches. See docs/internals/standbys.md.
+ * reaches. See docs/internals/service-health.md.
  *
  * Never: this rule stops an address, overrides a requested move, restarts a unit, or chooses a primary.
  */

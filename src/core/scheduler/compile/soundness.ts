@@ -1,8 +1,9 @@
 /**
  * Quorate rule: an address goes to a node that would serve its clients, as far as checks and backends tell. It leaves
- * its holder only for a node that is confirmed to be better. See docs/internals/checks.md.
+ * its holder only for a node that is confirmed to be better. See docs/internals/service-health.md.
  *
- * Never: these rules stop an address, unless a stranger would get its clients. They yield penalties, and may delay a start.
+ * Never: these rules stop an address, unless a stranger would get its clients. They yield penalties, and may delay a
+ * start.
  */
 
 import { isAddressAgent } from "../../cib/agent-traits.js";

@@ -1,7 +1,7 @@
 /**
  * Quorate rule: when the constraints of a drill have expired, each resource that it has moved is scored as if it were
  * still on its former node. Its stickiness applies there, and not where it runs. Bans, penalties and preferences
- * therefore decide as they would have without the drill. See docs/internals/standbys.md.
+ * therefore decide as they would have without the drill. See docs/internals/service-health.md.
  *
  * Never: a way back outweighs a pin or a penalty, or makes a replica eligible for promotion.
  */
