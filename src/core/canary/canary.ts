@@ -11,17 +11,18 @@ import type { SkippedTest } from "../cib/files/skipped-tests.js";
 import { checkIntervalOf } from "../cib/health/backend-attributes.js";
 import { backendId } from "../cib/health/backend-states.js";
 import type { NodeFacts } from "../cib/health/node-faults.js";
-import { isSamePort } from "../cib/health/probe-results.js";
 import { isHaproxy } from "../cib/health/server-states.js";
 import type { Millis } from "../model/duration.js";
 import { pick } from "../model/records.js";
-import { type Endpoint, NO_REPEATS, requestsToRepeat, type Survey, type SurveyRequest } from "../survey/survey.js";
+import { includesEndpoint } from "../survey/compare.js";
+import { NO_REPEATS, requestsToRepeat, type Survey, type SurveyRequest } from "../survey/survey.js";
 import { findCoverage } from "./coverage.js";
 import { acceptedLosses, expectLosses, findPortChanges, followBackends } from "./intentions.js";
-import { findLosses, helpersIn, includesLoss, mayBeDueToClients, repliesSince, silentProxies } from "./losses.js";
+import { includesLoss, type Loss } from "./loss.js";
+import { findLosses, helpersIn, mayBeDueToClients, repliesSince, silentProxies } from "./losses.js";
 import { type CanaryPlan, hasOnlyProxies } from "./plan.js";
 import { worksInHttp } from "./route-losses.js";
-import type { Loss, Sample } from "./sample.js";
+import type { Sample } from "./sample.js";
 import { withoutRemovedSites } from "./site-losses.js";
 
 export const SAMPLE_INTERVAL_MS: Millis = 300;
@@ -180,10 +181,6 @@ function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }
   const listeners = sample.listeners.filter((each) => !mayDropPorts || includesEndpoint(plan.probedPorts, each));
   const replies = sample.replies.filter((each) => includesEndpoint(listeners, each));
   return beginComparison({ ...sample, listeners, replies });
-}
-
-function includesEndpoint(endpoints: readonly Endpoint[], wanted: Endpoint): boolean {
-  return endpoints.some((each) => isSamePort(each, wanted));
 }
 
 function judgeNewFiles(

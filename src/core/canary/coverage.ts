@@ -18,7 +18,7 @@ export type Coverage = Pick<CanaryReport, "services" | "ports" | "commandChecks"
 
 /** Returns the coverage of a sample whose survey has made requests. `baseline` is the sample of the old files. */
 export function findCoverage(plan: CanaryPlan, sample: Sample, baseline = sample): Coverage {
-  const passes = (id: string) => !sample.faults.some(({ kind, subject }) => kind === "check" && subject === id);
+  const passes = (id: string) => !sample.faults.some(({ kind, resource }) => kind === "check" && resource === id);
   const checks = plan.portChecks.filter(({ id }) => passes(id));
   // The kernel serves the ports of LVS, so only the address probe knows them.
   const probed = plan.probedPorts.map(

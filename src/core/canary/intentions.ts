@@ -3,14 +3,15 @@
  *
  * Never: the loss of a health check is accepted; the last backend of a proxy becomes optional.
  */
+
 import { type CanaryReport, type ExpectationChange, portLossName } from "../cib/files/canary-report.js";
 import { backendId } from "../cib/health/backend-states.js";
-import { isSamePort } from "../cib/health/probe-results.js";
 import { pick } from "../model/records.js";
-import { missingListeners, serves } from "../survey/compare.js";
+import { includesEndpoint, missingListeners, serves } from "../survey/compare.js";
 import type { Endpoint } from "../survey/survey.js";
+import { backendLoss, includesLoss, type Loss } from "./loss.js";
 import type { CanaryPlan } from "./plan.js";
-import type { Loss, Sample } from "./sample.js";
+import type { Sample } from "./sample.js";
 
 /** Returns the losses that `names` accept. The clients of a lost site or backend get errors, so those are accepted with it. */
 export function acceptedLosses(losses: readonly Loss[], names: readonly string[], earlier: readonly Loss[]): Loss[] {
@@ -31,7 +32,7 @@ export function findPortChanges(
   const plain = (endpoint: Endpoint) => pick(endpoint, "address", "port");
   const closed = missingListeners([...before.listeners, ...probedPorts], after.listeners);
   const mayClose = (endpoint: Endpoint) =>
-    names.includes(portLossName(endpoint.port)) || before.failingPorts?.some((each) => isSamePort(each, endpoint));
+    names.includes(portLossName(endpoint.port)) || includesEndpoint(before.failingPorts ?? [], endpoint);
   const tcpPorts = ({ ports }: Sample) => ports.filter(({ protocol }) => protocol !== "udp");
   return {
     closedPorts: closed.filter(mayClose).map(plain),
@@ -77,9 +78,8 @@ export function followBackends(before: Sample, after: Sample): ExpectationChange
 export function expectLosses(accepted: readonly Loss[], { backends }: Sample): ExpectationChange[] {
   return backends.flatMap((lost): ExpectationChange | [] => {
     const { resource, backend, state } = lost;
-    const isAccepted = accepted.some(({ kind, subject }) => kind === "backend" && subject === backendId(lost));
     const hasOther = backends.some((each) => each !== lost && each.resource === resource && serves(each));
-    if (!isAccepted) return [];
+    if (!includesLoss(accepted, backendLoss(lost))) return [];
     if (state === "backup-only") return { resource, backend, expectation: "one" };
     return state === "empty" && hasOther ? { resource, backend, expectation: "optional" } : [];
   });

@@ -3,15 +3,17 @@
  *
  * Never: a fault that the first sample has too is a loss.
  */
+
 import { describeLimit, describeMissingListener } from "../address-probe/judge.js";
 import { portLossName } from "../cib/files/canary-report.js";
 import { backendId } from "../cib/health/backend-states.js";
-import { formatClientPort } from "../cib/health/client-ports.js";
+import { isSameSubject, type Protocol } from "../model/subject.js";
 import { FAULT_TEXTS } from "../services/fault-texts.js";
 import { failingBackends, missingListeners, removedBackends, serves } from "../survey/compare.js";
-import type { FrontendReplies, Survey, SurveyedBackend } from "../survey/survey.js";
+import type { Endpoint, FrontendReplies, Survey, SurveyedBackend, Upstream } from "../survey/survey.js";
+import { backendLoss, endpointSubject, includesLoss, type Loss, namedLoss } from "./loss.js";
 import { newDeadEnds, portsTurnedHttp } from "./route-losses.js";
-import { type Loss, requiredUpstreams, type Sample, unusedBackends } from "./sample.js";
+import { requiredUpstreams, type Sample, unusedBackends } from "./sample.js";
 import { lostHandshakes, lostSites, worseCertificates, worseReplies } from "./site-losses.js";
 
 /** Fewer replies say nothing about a frontend. */
@@ -23,25 +25,19 @@ const ERROR_LIMITS = [
   { count: "denied", maxRise: 0.8, outcome: "are denied" },
 ] as const;
 
-export function includesLoss(losses: readonly Loss[], { kind, subject }: Loss): boolean {
-  return losses.some((each) => each.kind === kind && each.subject === subject);
-}
-
 /** Returns the losses, with the likely cause first. */
 export function findLosses(before: Sample, after: Sample): Loss[] {
   const backends = lostBackends(before, after);
   const servers = closedServers(before, after);
   // One name is enough for one mistake.
-  const isKnown = (loss: Loss) =>
-    includesLoss(backends, loss) ||
-    after.upstreams.some(
-      (each) => backendId(each) === loss.subject && servers.some(({ subject }) => subject === each.endpoint),
-    );
+  const hasLostServer = ({ endpoint }: Upstream) =>
+    servers.some(({ subject }) => isSameSubject(subject, { kind: "server", id: endpoint }));
+  const known = [...backends, ...after.upstreams.filter(hasLostServer).map((each) => backendLoss(each))];
   return [
     ...lostListeners(before, after),
     ...portsTurnedHttp(before, after),
     ...backends,
-    ...newDeadEnds(before, after).filter((loss) => !isKnown(loss)),
+    ...newDeadEnds(before, after).filter((loss) => !includesLoss(known, loss)),
     ...lostHelpers(before, after),
     ...servers,
     ...reachedLimits(before, after),
@@ -57,22 +53,9 @@ export function findLosses(before: Sample, after: Sample): Loss[] {
 
 /** Returns whether clients can have caused a loss in this sample. At a connection limit, the node's own requests fail too. */
 export function mayBeDueToClients({ kind }: Loss, { limits, faults }: Sample): boolean {
-  switch (kind) {
-    case "traffic":
-    case "limit":
-      return true;
-    case "reply":
-    case "check":
-    case "address-probe":
-      return limits.length > 0 || faults.some((fault) => fault.kind === "limit");
-    case "backend":
-    case "server":
-    case "listener":
-    case "protocol":
-    case "site":
-    case "certificate":
-      return false;
-  }
+  if (kind === "traffic" || kind === "limit") return true;
+  const isAtLimit = limits.length > 0 || faults.some((fault) => fault.kind === "limit");
+  return isAtLimit && (kind === "reply" || kind === "check" || kind === "address-probe");
 }
 
 /** Returns the proxies that no longer report their backends. That is no loss, because any reader can fill a stats socket. */
@@ -90,17 +73,18 @@ function lostListeners(before: Sample, after: Sample): Loss[] {
   // If the errors have moved to a new port, its number may be a typing error, made while the servers are down.
   const haveErrorsMoved = missingListeners(after.failingPorts ?? [], before.ports).length > 0;
   const required = missingListeners(before.listeners, haveErrorsMoved ? [] : (before.failingPorts ?? []));
-  const tcp = missingListeners(required, after.listeners).map((listener) => ({
-    subject: formatClientPort(listener),
-    name: portLossName(listener.port),
-    reason: describeMissingListener(listener),
-  }));
-  const udp = missingListeners(before.udpListeners, after.udpListeners).map((listener) => ({
-    subject: `udp ${formatClientPort(listener)}`,
-    name: portLossName(listener.port, true),
-    reason: `nothing listens on UDP port ${listener.port} of ${listener.address}`,
-  }));
-  return [...tcp, ...udp].map((loss) => ({ ...loss, kind: "listener" }));
+  const loss = (listener: Endpoint, protocol: Protocol, reason: string): Loss => ({
+    kind: "listener",
+    subject: endpointSubject(listener, protocol),
+    name: portLossName(listener.port, protocol === "udp"),
+    reason,
+  });
+  return [
+    ...missingListeners(required, after.listeners).map((each) => loss(each, "tcp", describeMissingListener(each))),
+    ...missingListeners(before.udpListeners, after.udpListeners).map((each) =>
+      loss(each, "udp", `nothing listens on UDP port ${each.port} of ${each.address}`),
+    ),
+  ];
 }
 
 /**
@@ -117,17 +101,10 @@ function lostBackends(before: Sample, after: Sample): Loss[] {
       .filter(serves)
       .filter((old) => later.some((each) => backendId(each) === backendId(old)));
     const lost = failingBackends([...earlier, ...putToUse], later);
-    if (lost.length === 0 && earlier.some(serves) && !later.some(serves))
-      return [
-        {
-          kind: "backend",
-          subject: resource,
-          name: `backend:${resource}`,
-          reason: `no backend of ${resource} has a usable server`,
-          lags,
-        },
-      ];
-    return lost.map((each) => ({ ...backendLoss(each), lags }));
+    if (lost.length > 0 || !earlier.some(serves) || later.some(serves))
+      return lost.map((each) => ({ ...failingBackend(each), lags }));
+    const reason = `no backend of ${resource} has a usable server`;
+    return [{ ...namedLoss("backend", { kind: "resource", id: resource }, reason), lags }];
   });
 }
 
@@ -144,7 +121,7 @@ function lostHelpers(before: Sample, after: Sample): Loss[] {
   return [...Map.groupBy(helpersIn(after), ({ resource }) => resource)].flatMap(([resource, later]) => {
     const earlier = helpersIn(before).filter((each) => each.resource === resource);
     const lost = later.some(serves) ? [] : failingBackends(earlier, later);
-    return lost.map((each) => backendLoss(each));
+    return lost.map(failingBackend);
   });
 }
 
@@ -170,32 +147,21 @@ function closedServers(before: Sample, after: Sample): Loss[] {
       ({ state, endpoint, resource }) => state === "closed" && !doubtful.has(endpoint) && !unseen.includes(resource),
     )
     .filter((each) => !lost.has(backendId(each)))
-    .map(({ endpoint }) => ({
-      kind: "server",
-      subject: endpoint,
-      name: `server:${endpoint}`,
-      reason: `the server ${endpoint} accepts no connection`,
-    }));
+    .map(({ endpoint: id }) => namedLoss("server", { kind: "server", id }, `the server ${id} accepts no connection`));
 }
 
-function backendLoss(lost: SurveyedBackend, reason = describeBackend(lost)): Loss {
-  return { kind: "backend", subject: backendId(lost), name: `backend:${lost.backend}`, reason };
-}
-
-function describeBackend({ backend, state, detail }: SurveyedBackend): string {
-  const statement = FAULT_TEXTS[state === "backup-only" ? state : "empty-backend"].statement(backend, "");
-  return detail ? `${statement}: ${detail}` : statement;
+function failingBackend(lost: SurveyedBackend): Loss {
+  const statement = FAULT_TEXTS[lost.state === "backup-only" ? lost.state : "empty-backend"].statement(
+    lost.backend,
+    "",
+  );
+  return backendLoss(lost, lost.detail ? `${statement}: ${lost.detail}` : statement);
 }
 
 function reachedLimits(before: Sample, after: Sample): Loss[] {
   return after.limits
     .filter(({ resource }) => !before.limits.some((each) => each.resource === resource))
-    .map((limit) => ({
-      kind: "limit",
-      subject: limit.resource,
-      name: `limit:${limit.resource}`,
-      reason: describeLimit(limit),
-    }));
+    .map((limit) => namedLoss("limit", { kind: "resource", id: limit.resource }, describeLimit(limit)));
 }
 
 /** Returns the replies that the frontends have sent between two readings of their counters. */
@@ -232,5 +198,5 @@ function risenErrors(before: Sample, later: FrontendReplies): Loss | undefined {
   const exceeded = ERROR_LIMITS.find(({ count, maxRise }) => riseOf(count) - repaired > maxRise);
   if (!exceeded) return undefined;
   const reason = `${later[exceeded.count]} of ${total} requests to frontend ${frontend} ${exceeded.outcome}`;
-  return { kind: "traffic", subject: `${resource} ${frontend}`, name: `traffic:${frontend}`, reason };
+  return { ...namedLoss("traffic", { kind: "frontend", id: frontend }, reason), resource };
 }

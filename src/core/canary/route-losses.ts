@@ -1,22 +1,19 @@
 /** The losses that show in the routes of a proxy's configuration, without any request. */
+
 import { backendId } from "../cib/health/backend-states.js";
-import { formatClientPort } from "../cib/health/client-ports.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import { serves } from "../survey/compare.js";
 import { canGetWorse, type DeadEnd, type PortRoute, type Survey } from "../survey/survey.js";
-import type { Loss, Sample } from "./sample.js";
+import { backendLoss, endpointSubject, type Loss } from "./loss.js";
+import type { Sample } from "./sample.js";
 
 /** Returns a loss for each TCP port that now expects HTTP. Its clients can still connect, so no other test notices. */
 export function portsTurnedHttp(before: Survey, after: Survey): Loss[] {
-  const routesIn = ({ ports }: Survey) =>
-    new Map(ports.flatMap((each) => (each.routes ? [[formatClientPort(each), each.routes] as const] : [])));
-  const earlier = routesIn(before);
-  const later = routesIn(after);
   return before.listeners.flatMap((listener): Loss | [] => {
-    const subject = formatClientPort(listener);
-    if (!hasTurnedHttp(earlier.get(subject) ?? [], later.get(subject) ?? [])) return [];
+    const routesIn = ({ ports }: Survey) => ports.findLast((each) => each.routes && isSamePort(each, listener))?.routes;
+    if (!hasTurnedHttp(routesIn(before) ?? [], routesIn(after) ?? [])) return [];
     const reason = `port ${listener.port} of ${listener.address} answers in HTTP instead of passing TCP on`;
-    return { kind: "protocol", subject, name: `reply:${listener.port}`, reason };
+    return { kind: "protocol", subject: endpointSubject(listener), name: `reply:${listener.port}`, reason };
   });
 }
 
@@ -29,7 +26,8 @@ function hasTurnedHttp(earlier: readonly PortRoute[], later: readonly PortRoute[
 
 /** Returns whether the port of a `protocol` loss is tested with requests, none of which has failed. */
 export function worksInHttp({ subject }: Loss, { ports, replies }: Survey): boolean {
-  const port = ports.find((each) => formatClientPort(each) === subject && ["http", "https"].includes(each.protocol));
+  if (subject.kind !== "port") return false;
+  const port = ports.find((each) => isSamePort(each, subject) && ["http", "https"].includes(each.protocol));
   return port !== undefined && replies.filter((each) => isSamePort(each, port)).every(canGetWorse);
 }
 
@@ -51,14 +49,9 @@ export function newDeadEnds(before: Sample, after: Sample): Loss[] {
       findSame(earlier, deadEnd) ?? gone.find((each) => listServers(before, each) === listServers(after, deadEnd));
     if (isOptional || wasUnknown || hasServed(before, deadEnd) || routes <= (predecessor?.routes ?? 0)) return [];
     const { state, detail } = surveyed ?? {};
-    return {
-      kind: "backend",
-      subject: backendId(deadEnd),
-      name: `backend:${backend}`,
-      reason: `a new route leads to backend ${backend}, which has no usable server${detail ? `: ${detail}` : ""}`,
-      // No check has failed, so HAProxy may still be resolving the names of the servers.
-      mayEnd: state === "empty" && detail === undefined,
-    };
+    const reason = `a new route leads to backend ${backend}, which has no usable server${detail ? `: ${detail}` : ""}`;
+    // If no check has failed, HAProxy may still be resolving the names of the servers.
+    return { ...backendLoss(deadEnd, reason), mayEnd: state === "empty" && detail === undefined };
   });
 }
 

@@ -1,13 +1,16 @@
 /** A sample is one look of the canary test at its node. */
+
 import type { Configuration } from "../cib/configuration.js";
-import { portLossName, type ReportedLoss } from "../cib/files/canary-report.js";
+import { portLossName } from "../cib/files/canary-report.js";
 import type { Expectation } from "../cib/health/backend-expectations.js";
 import { backendId, expectationsOf, requiredBackends } from "../cib/health/backend-states.js";
 import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
 import type { ProbeFailure } from "../cib/health/probe-results.js";
+import type { Subject } from "../model/subject.js";
 import { FAULT_TEXTS } from "../services/fault-texts.js";
 import { isRequired } from "../survey/compare.js";
 import type { Endpoint, Survey, SurveyedBackend, Upstream } from "../survey/survey.js";
+import { endpointSubject, type Loss, namedLoss } from "./loss.js";
 import { type CanaryPlan, hasOnlyProxies } from "./plan.js";
 import { portGivesOnlyErrors } from "./server-errors.js";
 
@@ -17,27 +20,6 @@ const PROBED_TRAFFIC: Partial<Record<ProbeFailure["cause"], Loss["kind"]>> = {
   "not-accepting": "limit",
   "server-errors": "traffic",
 };
-
-export interface Loss extends ReportedLoss {
-  readonly kind:
-    | "backend"
-    | "server"
-    | "listener"
-    | "protocol"
-    | "site"
-    | "certificate"
-    | "reply"
-    | "limit"
-    | "traffic"
-    | "check"
-    | "address-probe";
-  /** Tells it from the other losses of its kind. */
-  readonly subject: string;
-  /** It is read from the status, which lags by some seconds. */
-  readonly lags?: boolean;
-  /** A sound proxy may have it for some seconds after a reload. */
-  readonly mayEnd?: boolean;
-}
 
 /** A survey without the optional backends, together with what only the node's status knows. */
 export interface Sample extends Survey {
@@ -70,19 +52,10 @@ export function takeSample(
     const { kind, resource } = fault;
     if (kind === "check" && plan.checks.includes(resource)) {
       const reason = `${FAULT_TEXTS.check.statement(resource, "")} (${fault.reason})`;
-      return { kind, subject: resource, reason, lags: true };
+      return { kind, subject: { kind: "resource", id: resource }, resource, reason, lags: true };
     }
-    if (kind === "address-probe" && plan.services.includes(fault.service) && fault.cause !== "duplicate") {
-      const subject = [resource, fault.address, fault.port, fault.backendName].join();
-      return {
-        kind: PROBED_TRAFFIC[fault.cause] ?? kind,
-        subject,
-        name: nameProbeLoss(fault),
-        reason: fault.reason,
-        lags: true,
-      };
-    }
-    return [];
+    const isProbed = kind === "address-probe" && plan.services.includes(fault.service) && fault.cause !== "duplicate";
+    return isProbed ? { ...probeLoss(fault), resource, lags: true } : [];
   });
   // The stated ports must accept TCP, so they cannot name all UDP ports of a proxy.
   const udpListeners = hasOnlyProxies(plan)
@@ -93,10 +66,12 @@ export function takeSample(
   return { ...survey, udpListeners, backends, allBackends, failingPorts, faults, time };
 }
 
-function nameProbeLoss({ cause, resource, port, backendName }: Omit<ProbeFailure, "since">): string | undefined {
-  const kind = PROBED_TRAFFIC[cause];
-  if (kind) return `${kind}:${backendName ?? resource}`;
-  return cause === "check" || port === undefined ? undefined : portLossName(port);
+function probeLoss({ cause, resource, address, port, backendName, reason }: Omit<ProbeFailure, "since">): Loss {
+  const kind = PROBED_TRAFFIC[cause] ?? "address-probe";
+  if (backendName) return namedLoss(kind, { kind: "backend", id: backendName }, reason);
+  const subject: Subject = address && port ? endpointSubject({ address, port }) : { kind: "resource", id: resource };
+  if (kind !== "address-probe") return { kind, subject, name: `${kind}:${resource}`, reason };
+  return { kind, subject, name: cause === "check" || port === undefined ? undefined : portLossName(port), reason };
 }
 
 /** Returns the backends that are optional only because they get no clients. */

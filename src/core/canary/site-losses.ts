@@ -1,20 +1,28 @@
 /** The losses that the canary test finds with its own requests and TLS handshakes. */
+
 import { formatClientPort } from "../cib/health/client-ports.js";
 import { isSamePort } from "../cib/health/probe-results.js";
-import { certificateFault, covers, isSameSite, isWorse, siteNamesOf, worsenedReplies } from "../survey/compare.js";
+import {
+  certificateFault,
+  covers,
+  includesEndpoint,
+  isSameSite,
+  isWorse,
+  siteNamesOf,
+  worsenedReplies,
+} from "../survey/compare.js";
 import { type Site, type Survey, type SurveyedCertificate, type SurveyedReply, urlOf } from "../survey/survey.js";
-import type { Loss, Sample } from "./sample.js";
+import { type Loss, namedLoss } from "./loss.js";
+import type { Sample } from "./sample.js";
 import { siteGivesOnlyErrors } from "./server-errors.js";
 
 /** Returns a loss for each working site that is no longer configured. Its requests may still succeed, at the default site. */
 export function lostSites(before: Survey, after: Survey): Loss[] {
   const lost = removedHosts(before, after).filter((host) => !siteGivesOnlyErrors(host, before));
-  return lost.map((host) => ({
-    kind: "site",
-    subject: host,
-    name: `site:${host}`,
-    reason: `the proxy has no route for the site ${host}: no rule names it, or its backend does not exist`,
-  }));
+  return lost.map((id) => {
+    const reason = `the proxy has no route for the site ${id}: no rule names it, or its backend does not exist`;
+    return namedLoss("site", { kind: "site", id }, reason);
+  });
 }
 
 /** Returns `after` without the results of the sites that were asked for only because `before` had them. */
@@ -42,13 +50,14 @@ export function worseReplies(before: Survey, after: Survey): Loss[] {
     .filter(({ earlier }) => !repeatsOtherSite(earlier, requests, before))
     .map(({ earlier, later }) => {
       const url = urlOf(later);
-      return {
-        kind: "reply",
-        subject: url,
-        name: later.host === undefined ? `reply:${later.port}` : `site:${later.host}`,
-        reason: `${url} gives ${later.description} instead of ${earlier.description}`,
-      };
+      return requestLoss(later, url, "reply", `${url} gives ${later.description} instead of ${earlier.description}`);
     });
+}
+
+/** A request without a host is accepted by its `test` and its port. */
+function requestLoss({ host, port }: Site, url: string, test: "reply" | "tls", reason: string): Loss {
+  const name = host === undefined ? `${test}:${port}` : `site:${host}`;
+  return { kind: "reply", subject: { kind: "site", id: url }, name, reason };
 }
 
 /**
@@ -63,12 +72,11 @@ function repeatsOtherSite(request: Site, lost: readonly Site[], { certificates }
 
 /** Returns the requests whose port has closed, and that get a worse reply on every port that has opened instead. */
 function worsenedByMove(before: Survey, after: Survey): { earlier: SurveyedReply; later: SurveyedReply }[] {
-  const isOpen = (ports: readonly Site[], site: Site) => ports.some((each) => isSamePort(each, site));
-  const onNewPorts = after.replies.filter((reply) => !isOpen(before.ports, reply));
+  const onNewPorts = after.replies.filter((reply) => !includesEndpoint(before.ports, reply));
   return before.replies.flatMap((earlier) => {
     const successors = onNewPorts.filter(({ address, host }) => address === earlier.address && host === earlier.host);
     const [later] = successors;
-    return later && !isOpen(after.listeners, earlier) && successors.every((each) => isWorse(each, earlier))
+    return later && !includesEndpoint(after.listeners, earlier) && successors.every((each) => isWorse(each, earlier))
       ? { earlier, later }
       : [];
   });
@@ -79,12 +87,9 @@ export function lostHandshakes(before: Survey, after: Survey): Loss[] {
   const removed = removedHosts(before, after);
   return after.failedHandshakes
     .filter((site) => before.certificates.some((each) => isSameSite(each, site)) && !removed.includes(site.host ?? ""))
-    .map((site) => ({
-      kind: "reply",
-      subject: `tls ${nameSite(site)}`,
-      name: site.host === undefined ? `tls:${site.port}` : `site:${site.host}`,
-      reason: `the TLS handshake with ${nameSite(site)} fails`,
-    }));
+    .map((site) =>
+      requestLoss(site, `tls://${nameSite(site)}`, "tls", `the TLS handshake with ${nameSite(site)} fails`),
+    );
 }
 
 /** Returns a loss for each certificate that clients would refuse, unlike its predecessor. `now` is in milliseconds since 1970. */
@@ -93,12 +98,8 @@ export function worseCertificates(before: Survey, after: Survey, now: number): L
   return before.certificates.flatMap((expected): Loss[] => {
     const shown = after.certificates.find((each) => isSameSite(each, expected));
     if (!shown || removed.includes(expected.host ?? "")) return [];
-    const loss = (subject: string, reason: string): Loss => ({
-      kind: "certificate",
-      subject,
-      name: `certificate:${subject}`,
-      reason: `clients would refuse ${nameSite(shown)}: ${reason}`,
-    });
+    const loss = (id: string, reason: string) =>
+      namedLoss("certificate", { kind: "certificate", id }, `clients would refuse ${nameSite(shown)}: ${reason}`);
     const lacking = lostNames(expected, shown, after).filter((name) => !removed.includes(name));
     if (lacking.length > 0) return lacking.map((name) => loss(name, `its certificate is not valid for ${name}`));
     // The default certificate may now be that of another site, and each server behind the proxy may have its own.

@@ -11,12 +11,12 @@ export type Subject =
   | { readonly kind: "cluster" }
   | { readonly kind: "node"; readonly id: NodeName }
   | { readonly kind: "resource"; readonly id: ResourceId }
-  /** `address` is present only if the service has several. */
+  /** A standby's difference has an `address` only if the service has several. */
   | { readonly kind: "port"; readonly protocol: Protocol; readonly port: number; readonly address?: Name }
   /** All clients of a service, or with a `family`, only its clients in other networks. */
   | { readonly kind: "clients"; readonly family?: AddressFamily }
-  /** `id` is the name of a backend, `BACKEND/SERVER`, the URL or the host name of a site, or the name of a certificate. */
-  | { readonly kind: "backend" | "server" | "site" | "certificate"; readonly id: Name };
+  /** `id` is a name. A server has `BACKEND/SERVER` or `HOST:PORT`, and a site its URL or its host name. */
+  | { readonly kind: "frontend" | "backend" | "server" | "site" | "certificate"; readonly id: Name };
 
 /** Returns a text that is equal for equal subjects. Journals store it in the ids of problems, so it must not change. */
 export function subjectKey(subject: Subject): string {

@@ -22,6 +22,7 @@ import {
   certificateFault,
   covers,
   failingBackends,
+  includesEndpoint,
   isRequired,
   isSameSite,
   missingListeners,
@@ -37,7 +38,7 @@ import {
   type SurveyedListener,
   urlOf,
 } from "../survey/survey.js";
-import { firewallOf, includesEndpoint, isCutOff, isKnownClosed, tcpPortsOf } from "./firewalls.js";
+import { firewallOf, isCutOff, isKnownClosed, tcpPortsOf } from "./firewalls.js";
 import { unreachablePorts } from "./holder-records.js";
 import { earlierComparison, interfaceOf, type Observations, probeOn, runsOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";

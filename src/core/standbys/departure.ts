@@ -9,9 +9,10 @@ import type { Difference, HolderRecord, Lack } from "../cib/health/comparisons.j
 import { isUnreachable } from "../cib/health/probe-results.js";
 import type { NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
+import { includesEndpoint } from "../survey/compare.js";
 import type { Endpoint } from "../survey/survey.js";
 import { BLOCKED, CUT_OFF, NO_LISTENER, portSubject } from "./aspects.js";
-import { firewallOf, firewallSeenBy, includesEndpoint, isCutOff, probersOf } from "./firewalls.js";
+import { firewallOf, firewallSeenBy, isCutOff, probersOf } from "./firewalls.js";
 import { unreachablePorts } from "./holder-records.js";
 import { type Observations, offerOf, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";

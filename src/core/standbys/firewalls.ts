@@ -5,6 +5,7 @@ import { formatClientPort, MAX_CLIENT_PORTS } from "../cib/health/client-ports.j
 import { isSamePort } from "../cib/health/probe-results.js";
 import type { Name, NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
+import { includesEndpoint } from "../survey/compare.js";
 import type { FirewallResult, FirewallTest } from "../survey/node-survey.js";
 import type { Endpoint } from "../survey/survey.js";
 import { type ClosedPort, findHolder, interfaceOf, type Observations, offerOf, probeOn } from "./observations.js";
@@ -133,8 +134,4 @@ export function resultOf(
 ): FirewallResult | undefined {
   const ownAddress = interfaceOf(seen, node, address)?.ownAddress;
   return getOwn(seen.firewalls, prober)?.find((each) => each.address === ownAddress);
-}
-
-export function includesEndpoint(endpoints: readonly Partial<Endpoint>[], wanted: Endpoint): boolean {
-  return endpoints.some((each) => isSamePort(each, wanted));
 }

@@ -8,7 +8,8 @@
 import { isBlockedOnly, type ProbeDoubt, type ProbeDoubts } from "../cib/health/probe-results.js";
 import type { NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
-import { includesEndpoint, probersOf, resultOf } from "./firewalls.js";
+import { includesEndpoint } from "../survey/compare.js";
+import { probersOf, resultOf } from "./firewalls.js";
 import { type Observations, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";
 

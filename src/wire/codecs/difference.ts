@@ -16,6 +16,7 @@ const subject = union<Subject>({
   resource: { id: text },
   port: { protocol: enumeration(enums.Protocol, PROTOCOLS), port: count, address: optional(text) },
   clients: { family: optional(enumeration(enums.AddressFamily, ADDRESS_FAMILIES)) },
+  frontend: { id: text },
   backend: { id: text },
   server: { id: text },
   site: { id: text },

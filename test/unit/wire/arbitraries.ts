@@ -492,7 +492,10 @@ const some = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 2 });
 const aspect = fc.constantFrom(...ASPECTS);
 const subject: fc.Arbitrary<Subject> = fc.oneof(
   fc.constant({ kind: "cluster" } as const),
-  fc.record({ kind: fc.constantFrom("node", "resource", "backend", "server", "site", "certificate"), id: name }),
+  fc.record({
+    kind: fc.constantFrom("node", "resource", "frontend", "backend", "server", "site", "certificate"),
+    id: name,
+  }),
   withOptional(
     { kind: fc.constant("port" as const), protocol: fc.constantFrom(...PROTOCOLS), port: fc.nat(65535) },
     { address: name },

@@ -4,7 +4,7 @@
  * Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
  */
 
-import type { Loss } from "../../canary/sample.js";
+import type { Loss } from "../../canary/loss.js";
 import { EMPTY_REPORT, mergeReports } from "../../cib/files/canary-report.js";
 import {
   findFile,

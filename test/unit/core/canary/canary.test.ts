@@ -75,7 +75,11 @@ const CERTIFICATE = {
 const shows = (...changes: Partial<SurveyedCertificate>[]) => ({
   certificates: changes.map((each) => ({ ...CERTIFICATE, ...each })),
 });
-const FAILING_CHECK = { faults: [{ kind: "check", subject: "web", reason: "", lags: true } as const] };
+const FAILING_CHECK = {
+  faults: [
+    { kind: "check", subject: { kind: "resource", id: "web" }, resource: "web", reason: "", lags: true } as const,
+  ],
+};
 const APP_DOWN = backends({ app: "empty", api: "up" });
 const SOUND: Sample = {
   ...EMPTY_SURVEY,

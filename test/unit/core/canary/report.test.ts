@@ -58,7 +58,7 @@ test("a check closes the gap of its own path and site, while it passes", () => {
   const paths = [{ path: "/api" }, { path: "/cron" }, { host: "b.example", path: "/api" }];
   assert.deepEqual(gapsOf({ paths }, {}, [CHECK]), ["paths /cron b.example /api"]);
   assert.deepEqual(gapsOf({ paths: [{ path: "/api/" }] }, {}, [{ ...CHECK, path: "/api/" }]), ["paths /api/"]);
-  const faults = [{ kind: "check", subject: "api", reason: "" } as const];
+  const faults = [{ kind: "check", subject: { kind: "resource", id: "api" }, resource: "api", reason: "" } as const];
   assert.deepEqual(gapsOf({ paths }, { faults }, [CHECK]), ["paths /api /cron b.example /api"]);
 });
 
@@ -119,7 +119,9 @@ test("an expectation follows a rename only if it is clear which backend has succ
 });
 
 test("a backend that is emptied on purpose becomes optional, unless it is the last", () => {
-  const accepted = [{ kind: "backend", subject: "proxy.old", reason: "" } as const];
+  const accepted = [
+    { kind: "backend", subject: { kind: "backend", id: "old" }, resource: "proxy", reason: "" } as const,
+  ];
   const optional = { resource: "proxy", backend: "old", expectation: "optional" };
   assert.deepEqual(expectLosses(accepted, withBackends("old dead, other dead, web a")), [optional]);
   assert.deepEqual(expectLosses(accepted, withBackends("old dead")), []);

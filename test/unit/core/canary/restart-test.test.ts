@@ -29,7 +29,11 @@ const site = (grade: "served" | "failed") => ({
   replies: [{ address, port: 80, scheme: "http", grade, description: grade } as const],
 });
 const DEAF = { listeners: [] };
-const FAILING_CHECK = { faults: [{ kind: "check", subject: "web", reason: "the check fails" } as const] };
+const FAILING_CHECK = {
+  faults: [
+    { kind: "check", subject: { kind: "resource", id: "web" }, resource: "web", reason: "the check fails" } as const,
+  ],
+};
 const SOUND: Sample = {
   ...EMPTY_SURVEY,
   ...backend("up"),

@@ -50,7 +50,12 @@ test("a port that gives only server errors may close", () => {
   const moved = sampleOf({ ports: [{ ...PORT, port: 81 }], replies: [reply(502, undefined, 81)] });
   assert.equal(findLosses(sampleOf(failing), moved)[0]?.name, "port:80");
 
-  const probed = { kind: "address-probe", subject: "80", name: "port:80", reason: "" } as const;
+  const probed = {
+    kind: "address-probe",
+    subject: { kind: "port", protocol: "tcp", port: 80 },
+    name: "port:80",
+    reason: "",
+  } as const;
   assert.deepEqual(findLosses(sampleOf(failing), { ...sampleOf({}), faults: [probed] }), []);
   assert.deepEqual(findPortChanges(planOf(), sampleOf(failing), sampleOf({}), []).closedPorts, [{ address, port: 80 }]);
 });
