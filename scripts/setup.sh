@@ -60,6 +60,7 @@ test_packages=(
   "resource-agents-paf /usr/lib/ocf/resource.d/heartbeat/pgsqlms"
   "patroni patroni"
   "python3-etcd /usr/lib/python3/dist-packages/etcd"
+  "python3-aiosmtpd /usr/lib/python3/dist-packages/aiosmtpd"
   "dnsmasq-base dnsmasq"
   "certbot certbot"
   "pebble pebble"

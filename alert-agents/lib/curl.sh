@@ -1,4 +1,13 @@
 # shellcheck shell=sh
+# The exit code for a message that the receiver has refused for good. Neither curl nor sendmail uses it.
+EXIT_REFUSED=110
+
+# refused REASON: ends the agent, and tells the daemon not to let this message hold back later ones.
+refused() {
+  printf '%s\n' "$1" >&2
+  exit "$EXIT_REFUSED"
+}
+
 # run_curl OPTION...: runs curl with further options from descriptor 3. Every user can read a program's arguments, so
 # URLs, recipients and passwords must come that way.
 run_curl() {

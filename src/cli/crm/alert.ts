@@ -20,7 +20,10 @@ export const ALERT: Commands = {
     summary: "Send a mail when a service is down, after a failover, and when all is well again. Ends with a test.",
     options: [
       nameOption("mail"),
-      { flags: "--sender <address>", summary: "The sender's address. The default is hacluster@HOST." },
+      {
+        flags: "--sender <address>",
+        summary: "The sender, as ADDRESS or 'NAME <ADDRESS>'. The default is hacluster@HOST.",
+      },
       { flags: "--smtp-server <host[:port]>", summary: "Deliver to this server, instead of each node's sendmail." },
       {
         flags: "--smtp-user <name>",
