@@ -226,7 +226,7 @@ function projectConditions(conditions: NodeConditions, projection: Projection): 
     ...(conditions.retried && { retried: mapValues(conditions.retried, (each) => projectOperation(each, projection)) }),
     ...(conditions.alerts && {
       alerts: conditions.alerts.map((each) => ({
-        ...pick(each, "isRetrying"),
+        ...pick(each, "isRetrying", "hasSkipped"),
         alert: output(each.alert, EMPTY),
         reason: output(each.reason),
       })),
@@ -373,7 +373,7 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
       return { kind: "verdict", message, recipients: [] };
     }
     case "verdict-delivered":
-      return { kind: "verdict-delivered", message: EMPTY, recipient: output(event.recipient, EMPTY) };
+      return { ...pick(event, "kind", "isSkipped"), message: EMPTY, recipient: output(event.recipient, EMPTY) };
     case "retry":
       return pick(event, "kind", "resource", "node", "attempt", "delayMs");
     case "rollout":

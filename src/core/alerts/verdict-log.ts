@@ -14,6 +14,8 @@ const MAX_WAITING = 10;
 /** In journal order. */
 export type VerdictLog = readonly JournalEntry[];
 export type MessageEntry = JournalEntry & { readonly event: EventOf<"verdict"> };
+/** The receiver's reasons for refusing messages from this node, by their `entryKey`. */
+export type RefusedMessages = Readonly<Record<string, string>>;
 
 /** Returns the log with those of the entries that belong in it, or the same log if there are none. */
 export function extendVerdictLog(log: VerdictLog, entries: readonly JournalEntry[]): VerdictLog {
@@ -36,6 +38,19 @@ export function messagesOf(log: VerdictLog): MessageEntry[] {
  */
 export function undeliveredMessages(log: VerdictLog, notes: readonly JournalNote[], recipient: string): MessageEntry[] {
   return (findUndelivered(log).get(recipient) ?? []).filter((message) => !hasReceipt(notes, message, recipient));
+}
+
+/**
+ * Returns the refusals that still hold when a new message has arrived, or when the waiting ones have all been refused.
+ * A refusal may concern the sender, as with a wrong token, and end with a repair. So the newest message is offered
+ * again, and so is the alarm of each outage that it still reports.
+ */
+export function lastingRefusals(refused: RefusedMessages, waiting: readonly MessageEntry[]): RefusedMessages {
+  const present = new Set(waiting.at(-1)?.event.message.problems.map(({ id }) => id));
+  const isAlarm = ({ event }: MessageEntry) =>
+    event.message.problems.some(({ id, level, isNew }) => isNew && level === "critical" && present.has(id));
+  const outdated = waiting.slice(0, -1).flatMap((message) => (isAlarm(message) ? [] : entryKey(message.id)));
+  return Object.fromEntries(Object.entries(refused).filter(([key]) => outdated.includes(key)));
 }
 
 const findUndelivered = memoize((log: VerdictLog) => {

@@ -197,7 +197,8 @@ export type JournalEvent =
   /** The verdict has changed, and the message is to be sent to `recipients`, which are named as in a `Receipt`. */
   | { readonly kind: "verdict"; readonly message: VerdictMessage; readonly recipients: readonly string[] }
   /** The entry's node has delivered a message. */
-  | ({ readonly kind: "verdict-delivered" } & Receipt)
+  /** With `isSkipped`, the receiver has refused the message, and no node offers it again. */
+  | ({ readonly kind: "verdict-delivered"; readonly isSkipped?: boolean } & Receipt)
   /** The entry's node has requested to shut down. */
   | { readonly kind: "stopping" }
   /**

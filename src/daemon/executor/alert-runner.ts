@@ -24,6 +24,8 @@ import { exitReason } from "./exit-reason.js";
 const MAX_CONCURRENT = 8;
 const MAX_QUEUED = 200;
 const DATE_TIMEOUT_MS = 5000;
+/** See alert-agents/lib/curl.sh. In another program, this exit code can mean anything. */
+const EXIT_REFUSED = 110;
 
 export class AlertRunner {
   private queue: AlertRun[] = [];
@@ -47,10 +49,10 @@ export class AlertRunner {
   /** Bypasses the queue. Never rejects. */
   async runNow(run: AlertRun): Promise<AlertTestResult> {
     const { alert, recipient, topic, label, receipt } = run;
-    const { user, error } = await attempt(run);
+    const { user, error, isRefused } = await attempt(run);
     if (error !== undefined) this.logger.warn({ alert, user }, `alert ${label} failed: ${error}`);
     const failure = error === undefined ? {} : { error };
-    this.report({ alert, recipient, topic, ...(receipt && { receipt }), ...failure });
+    this.report({ alert, recipient, topic, ...(receipt && { receipt }), ...(isRefused && { isRefused }), ...failure });
     return { label, user, ...failure };
   }
 
@@ -94,13 +96,21 @@ function queueKey({ alert, recipient }: AlertRun): string {
   return `${alert} ${recipient}`;
 }
 
-async function attempt(run: AlertRun): Promise<{ readonly user: string; readonly error: string | undefined }> {
+interface Attempt {
+  readonly user: string;
+  readonly error: string | undefined;
+  readonly isRefused?: boolean;
+}
+
+async function attempt(run: AlertRun): Promise<Attempt> {
   const user = await findAlertUser(run.user).catch((error: Error) => error);
   // A failed lookup must not make the program run as root.
   if (user instanceof Error) return { user: run.user, error: user.message };
+  const result = await runAlertAgent(run, user);
   return {
     user: user?.name ?? `uid ${process.getuid?.()}`,
-    error: describeFailure(await runAlertAgent(run, user), run),
+    error: describeFailure(result, run),
+    isRefused: result.kind === "exited" && result.rc === EXIT_REFUSED && ownAgentOf(run) !== undefined,
   };
 }
 

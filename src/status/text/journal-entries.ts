@@ -102,7 +102,9 @@ function summarize(entry: JournalEntry, findEntry: FindEntry): [text: string, st
     case "verdict":
       return [`alert: ${event.message.level.toUpperCase()}: ${event.message.headline}`];
     case "verdict-delivered":
-      return [`${node} has delivered an alert${event.recipient && ` to ${event.recipient}`}`];
+      return [
+        `${node} has ${event.isSkipped ? "skipped a refused" : "delivered an"} alert${event.recipient && ` to ${event.recipient}`}`,
+      ];
     case "stopping":
       return [`${node} requested shutdown`];
     case "serving":

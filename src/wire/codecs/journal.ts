@@ -213,7 +213,7 @@ const event = union<JournalEvent>({
     ),
   },
   verdict: { message: verdictMessage, recipients: list(text) },
-  "verdict-delivered": { message: text, recipient: text },
+  "verdict-delivered": { message: text, recipient: text, isSkipped: optional(flag) },
   "probed-ports": { service: text, digest: text, ports: probedPorts },
   "address-owner": { resource: text, addresses: list(text), owner: addressOwner },
   "provider-servers": { resource: text, provider: text, servers: stringMap },

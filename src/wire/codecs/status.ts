@@ -179,7 +179,7 @@ export const slowness = optional(enumeration(enums.Slowness, SLOWNESSES));
 export const lateVoters = optional(record<LateVoters>({ nodes: list(text), hasWitness: flag }));
 
 export const alertFailures = optionalItems(
-  list(record<AlertFailure>({ alert: text, reason: text, isRetrying: optional(flag) })),
+  list(record<AlertFailure>({ alert: text, reason: text, isRetrying: optional(flag), hasSkipped: optional(flag) })),
 );
 
 export const probedPortFields = { address: text, port: count, method: enumeration(enums.ProbeMethod, PROBE_METHODS) };

@@ -7,6 +7,7 @@ import { userInfo } from "node:os";
 import { text } from "node:stream/consumers";
 import { after, before, test } from "node:test";
 import { enabledRecipients, VERDICT_TOPIC } from "../../../src/core/alerts/alert-runs.js";
+import type { AlertResult } from "../../../src/core/alerts/failures.js";
 import { verdictRuns } from "../../../src/core/alerts/verdict-runs.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { at } from "../../../src/core/model/collections.js";
@@ -17,6 +18,7 @@ import { missing } from "../../unit/resource-agents/agent-under-test.js";
 const skip = missing("curl");
 const TOKEN = "T0123/B4567/abcdefghijklmnop";
 const requests: { url: string | undefined; headers: IncomingHttpHeaders; body: string }[] = [];
+const results: AlertResult[] = [];
 const server = createServer(async (request, response) => {
   requests.push({ url: request.url, headers: request.headers, body: await text(request) });
   response.writeHead(Number(request.url?.slice(1, 4)), { location: "/200" }).end();
@@ -46,7 +48,9 @@ async function post(status: number, format?: string, port = (server.address() as
   };
   const runs = verdictRuns(enabledRecipients(alert), { message, author: "lb1", now: 0 }, VERDICT_TOPIC, context);
   const ignore = () => undefined;
-  const runner = new AlertRunner({ debug: ignore, info: ignore, warn: ignore, error: ignore }, ignore);
+  const runner = new AlertRunner({ debug: ignore, info: ignore, warn: ignore, error: ignore }, (result) =>
+    results.push(result),
+  );
   return (await runner.runNow(at(runs, 0))).error;
 }
 
@@ -72,9 +76,16 @@ test("posts text with a title and a priority for ntfy", { skip }, async () => {
 });
 
 test("an error, a redirect and a closed port are failures, which do not quote the URL", { skip }, async () => {
-  assert.equal(await post(404), "exit code 1: the receiver answered with the HTTP status 404");
+  assert.equal(await post(404), "exit code 110: the receiver refused the message with the HTTP status 404");
   assert.equal(await post(302), "exit code 1: the receiver answered with the HTTP status 302");
   const refused = (await post(200, "json", 1)) ?? "";
   assert.match(refused, /^exit code 7: /);
   assert.doesNotMatch(refused, /abcdef/);
+});
+
+test("a client error is a refusal, unless it asks for another attempt", { skip }, async () => {
+  for (const status of [400, 403, 408, 429, 503]) {
+    await post(status);
+    assert.equal(results.at(-1)?.isRefused ?? false, status <= 403, String(status));
+  }
 });

@@ -968,7 +968,10 @@ const journalEvent = oneOf<JournalEvent>({
     ),
     recipients: some(text),
   }),
-  "verdict-delivered": fc.record({ message: text, recipient: text }),
+  "verdict-delivered": fc.record(
+    { message: text, recipient: text, isSkipped: fc.boolean() },
+    { requiredKeys: ["message", "recipient"] },
+  ),
   "address-owner": fc.record({ resource: text, addresses: fc.array(text, few), owner }),
   "provider-servers": fc.record({ resource: text, provider: text, servers: dictionary(text) }),
   "probed-ports": fc.record({ service: text, digest: text, ports: probedPorts }),

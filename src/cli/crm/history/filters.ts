@@ -11,8 +11,9 @@ export function isNotable({ event }: JournalEntry): boolean {
     case "probed-ports":
     case "provider-servers":
     case "holders":
-    case "verdict-delivered":
       return false;
+    case "verdict-delivered":
+      return event.isSkipped === true;
     case "operation":
       return isFailure(event);
     case "decided":

@@ -74,6 +74,8 @@ export interface AlertFailure {
   readonly reason: string;
   /** A message about the verdict has not been delivered, and the node will try again. */
   readonly isRetrying?: boolean;
+  /** The receiver has refused a message for this reason, and has then accepted a later one. */
+  readonly hasSkipped?: boolean;
 }
 
 /** The facts about a node's machine on which fencing depends. */

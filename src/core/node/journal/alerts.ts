@@ -100,10 +100,9 @@ export function ownAlertFailures(state: NodeState, stored: readonly AlertFailure
   const { configuration } = newestRevision(state);
   const { alertHealth, deliveries } = state.journal;
   const retrying = verdictRecipients(configuration).filter(({ key }) => getOwn(deliveries, key)?.failures);
-  return currentAlertFailures(configuration.alerts ?? [], alertHealth, stored).map(({ alert, reason }) => ({
-    alert,
-    reason,
-    ...(retrying.some((each) => each.alert.id === alert) && { isRetrying: true }),
+  return currentAlertFailures(configuration.alerts ?? [], alertHealth, stored).map(({ isRetrying: _, ...failure }) => ({
+    ...failure,
+    ...(retrying.some((each) => each.alert.id === failure.alert) && { isRetrying: true }),
   }));
 }
 

@@ -1,7 +1,7 @@
 /** State of the event journal and of alerts. */
 
 import type { AlertHealth } from "../../alerts/failures.js";
-import { extendVerdictLog, type VerdictLog } from "../../alerts/verdict-log.js";
+import { extendVerdictLog, type RefusedMessages, type VerdictLog } from "../../alerts/verdict-log.js";
 import type { JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";
 import { INITIAL_WRITER, type JournalState, type JournalWriter, newJournal } from "../../journal/state.js";
@@ -33,6 +33,7 @@ export interface Delivery {
   readonly failures: number;
   /** The `entryKey` of the recipient's newest message. */
   readonly newest: string;
+  readonly refused: RefusedMessages;
 }
 
 export type JournalDcSlice = JournalWriter;

@@ -4,18 +4,28 @@
  * The DC delivers each message. While its attempts fail or its executor hangs, the other members try too, because the
  * fault that the message reports may have cut the DC off from the receiver. A delivery is journaled as a receipt.
  *
- * Never: a node gives a message up for any reason but a receipt, its age, or too many newer ones.
+ * A node passes over a message that the receiver has refused. The others still try it, because the refusal may concern only that node.
+ *
+ * Never: a node gives a message up for any reason but a receipt, its age, too many newer ones, or the receiver's refusal
+ * of it and acceptance of a later one.
  */
 
 import { credentialMask } from "../../access/secret-masking.js";
 import { TEST_TOPIC, VERDICT_TOPIC } from "../../alerts/alert-runs.js";
-import { type AlertResult, withoutTopic } from "../../alerts/failures.js";
-import { type MessageEntry, messagesOf, undeliveredMessages } from "../../alerts/verdict-log.js";
+import { type AlertResult, applyAlertResult, SKIPPED_TOPIC, withoutTopic } from "../../alerts/failures.js";
+import {
+  lastingRefusals,
+  type MessageEntry,
+  messagesOf,
+  type RefusedMessages,
+  undeliveredMessages,
+} from "../../alerts/verdict-log.js";
 import { markIfSplitHasEnded, testMessage } from "../../alerts/verdict-news.js";
 import { isAddressedTo, type VerdictRecipient, verdictRecipients, verdictRuns } from "../../alerts/verdict-runs.js";
 import { NAMED_AGENTS } from "../../cib/alert-agents.js";
 import type { Configuration } from "../../cib/configuration.js";
 import { entryKey } from "../../journal/entry.js";
+import type { Receipt } from "../../journal/verdict-message.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
@@ -31,6 +41,8 @@ import { setJournalState } from "./writer.js";
 /** The pause after a failed attempt grows by this much with each failure. */
 const RETRY_STEP_MS: Millis = 10_000;
 const MAX_RETRY_MS: Millis = 300_000;
+/** The shortest pause before a refused message is offered again. */
+const REFUSED_RETRY_MS: Millis = 60_000;
 /** An older message is given up. The alert remains a failing one. */
 const MAX_AGE_MS: Millis = 24 * 3_600_000;
 /** The members begin their attempts this far apart, so that a receiver that returns gets one copy. */
@@ -69,27 +81,25 @@ export function deliverMessages(context: StepContext): void {
   for (const recipient of verdictRecipients(newestRevision(state).configuration)) {
     const undelivered = undeliveredMessages(state.journal.verdictLog, state.journal.notes, recipient.key);
     const waiting = undelivered.filter(({ time }) => now.wall - time < MAX_AGE_MS);
-    const [oldest] = waiting;
     const newest = waiting.at(-1);
     const delivery = getOwn(context.state.journal.deliveries, recipient.key);
     if (delivery?.kind === "running" && now.mono < delivery.dueAt) continue;
-    if (!oldest || !newest) {
-      if (delivery)
-        endDelivery(
-          context,
-          recipient,
-          undelivered.every(({ id }) => entryKey(id) !== delivery.newest),
-        );
+    if (!newest) {
+      if (delivery) endDelivery(context, recipient, delivery, undelivered);
       continue;
     }
     const rank = findRank(state, recipient, delivery);
-    const attempt = { failures: delivery?.failures ?? 0, newest: entryKey(newest.id) };
     if (rank === undefined) continue;
     // A new message is tried at once, even if the older ones have been failing for a long time.
-    if (delivery?.newest !== attempt.newest && rank > 0)
+    const isNew = delivery?.newest !== entryKey(newest.id);
+    if (!isNew && now.mono < delivery.dueAt) continue;
+    const findNext = (refused: RefusedMessages) => waiting.find(({ id }) => !Object.hasOwn(refused, entryKey(id)));
+    const known = delivery?.refused ?? {};
+    const refused = isNew || !findNext(known) ? lastingRefusals(known, waiting) : known;
+    const attempt = { failures: delivery?.failures ?? 0, newest: entryKey(newest.id), refused };
+    if (isNew && rank > 0)
       setDelivery(context, recipient.key, { ...attempt, kind: "waiting", dueAt: now.mono + rank * STAGGER_MS });
-    else if (delivery?.newest !== attempt.newest || now.mono >= delivery.dueAt)
-      startDelivery(context, recipient, oldest, attempt);
+    else startDelivery(context, recipient, findNext(refused) ?? newest, attempt);
   }
 }
 
@@ -112,7 +122,7 @@ function startDelivery(
   context: StepContext,
   recipient: VerdictRecipient,
   { id, time, node: author, event }: MessageEntry,
-  attempt: Pick<Delivery, "failures" | "newest">,
+  attempt: Pick<Delivery, "failures" | "newest" | "refused">,
 ): void {
   const view = currentQuorum(context.state)?.quorate ? actingView(context.state.membership) : undefined;
   const message = markIfSplitHasEnded(event.message, author, view ? memberNames(view) : []);
@@ -129,28 +139,68 @@ function startDelivery(
   );
 }
 
-/** Forgets the attempts for a recipient. Their failures are over once the message has arrived, from whichever node. */
-function endDelivery(context: StepContext, { key, alert, recipient }: VerdictRecipient, hasArrived: boolean): void {
+/**
+ * Forgets the attempts for a recipient. Their failures are over once the message has arrived, from whichever node. But
+ * if the receiver has refused the DC, which tries first, and accepted another node, then the DC needs a repair.
+ */
+function endDelivery(
+  context: StepContext,
+  { key, alert, recipient }: VerdictRecipient,
+  { newest, refused }: Delivery,
+  undelivered: readonly MessageEntry[],
+): void {
   const { deliveries, alertHealth } = context.state.journal;
+  const hasArrived = undelivered.every(({ id }) => entryKey(id) !== newest);
+  const needsRepair = context.state.dc !== undefined && Object.hasOwn(refused, newest);
   const failure = { alert: alert.id, recipient: recipient.value, topic: VERDICT_TOPIC };
   setJournalState(context, {
     deliveries: withoutKey(deliveries, key),
-    alertHealth: hasArrived ? withoutTopic(alertHealth, failure) : alertHealth,
+    alertHealth: hasArrived && !needsRepair ? withoutTopic(alertHealth, failure) : alertHealth,
   });
 }
 
-export function handleDeliveryResult(context: StepContext, { receipt, topic, error }: AlertResult): void {
+export function handleDeliveryResult(context: StepContext, result: AlertResult): void {
   const { state, now } = context;
+  const { receipt, topic, error, isRefused } = result;
   // The receiver may have been repaired, so the waiting messages are tried at once.
   if (topic === TEST_TOPIC && error === undefined)
     setJournalState(context, { deliveries: withoutValues(state.journal.deliveries, ({ kind }) => kind === "waiting") });
   if (!receipt) return;
-  if (error === undefined) recordLocalEvent(context, { kind: "verdict-delivered", ...receipt });
   const delivery = getOwn(state.journal.deliveries, receipt.recipient);
+  if (error === undefined) {
+    skipRefusedMessages(context, result, receipt, delivery?.refused ?? {});
+    recordLocalEvent(context, { kind: "verdict-delivered", ...receipt });
+  }
   if (!delivery) return;
   const failures = error === undefined ? 0 : delivery.failures + 1;
-  const dueAt = now.mono + Math.min(MAX_RETRY_MS, failures * RETRY_STEP_MS);
-  setDelivery(context, receipt.recipient, { ...delivery, kind: "waiting", failures, dueAt });
+  let pauseMs = Math.min(MAX_RETRY_MS, failures * RETRY_STEP_MS);
+  if (isRefused) pauseMs = receipt.message === delivery.newest ? Math.max(pauseMs, REFUSED_RETRY_MS) : 0;
+  const refused = isRefused && error ? withEntry(delivery.refused, receipt.message, error) : delivery.refused;
+  setDelivery(context, receipt.recipient, {
+    ...delivery,
+    kind: "waiting",
+    failures,
+    refused,
+    dueAt: now.mono + pauseMs,
+  });
+}
+
+/** Gives up the refused messages before the one that has arrived. After it, they would read as the present state. */
+function skipRefusedMessages(
+  context: StepContext,
+  result: AlertResult,
+  arrived: Receipt,
+  refused: RefusedMessages,
+): void {
+  const { verdictLog, notes } = context.state.journal;
+  const keys = undeliveredMessages(verdictLog, notes, arrived.recipient).map(({ id }) => entryKey(id));
+  for (const message of keys.slice(0, keys.indexOf(arrived.message) + 1)) {
+    const error = getOwn(refused, message);
+    if (error === undefined || message === arrived.message) continue;
+    recordLocalEvent(context, { kind: "verdict-delivered", message, recipient: arrived.recipient, isSkipped: true });
+    const alertHealth = applyAlertResult(context.state.journal.alertHealth, { ...result, topic: SKIPPED_TOPIC, error });
+    setJournalState(context, { alertHealth });
+  }
 }
 
 /** Returns the monotonic time of the next attempt, or Infinity. An attempt that is overdue waits for a view. */

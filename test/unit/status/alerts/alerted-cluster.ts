@@ -38,6 +38,10 @@ export const SERVICE = [
 export class AlertedCluster {
   /** The nodes that cannot reach the receiver. */
   readonly unreachableFrom = new Set<string>();
+  /** The receiver refuses a message for good if this matches `NODE: SUBJECT`. */
+  refuses: RegExp | undefined;
+  /** The attempts that it has refused, in that form. */
+  readonly refused: string[] = [];
   /** The text of the last message that has arrived. */
   lastText = "";
   private readonly arrived: string[] = [];
@@ -116,11 +120,14 @@ export class AlertedCluster {
 
   private receive(node: string, { alert, recipient, topic, receipt, environment }: AlertRun): void {
     if (!receipt || this.scenario.world.machine(node).daemon?.components.executor.isHanging) return;
-    const error = this.unreachableFrom.has(node) ? "connection refused" : undefined;
-    const result = { alert, recipient, topic, receipt, ...(error && { error }) };
+    const attempt = `${node}: ${environment.CRM_alert_desc}`;
+    const isRefused = this.refuses?.test(attempt) ?? false;
+    if (isRefused) this.refused.push(attempt);
+    const error = isRefused ? "554 no" : this.unreachableFrom.has(node) ? "connection refused" : undefined;
+    const result = { alert, recipient, topic, receipt, isRefused, ...(error && { error }) };
     append(this.inputs, node, { kind: "alert-finished", result });
     if (error) return;
-    this.arrived.push(`${node}: ${environment.CRM_alert_desc}`);
+    this.arrived.push(attempt);
     this.lastText = environment.QUORATE_ALERT_TEXT ?? "";
   }
 }
