@@ -8,7 +8,7 @@ import { namesNode, newerSighting } from "../cib/health/provider-reports.js";
 import { accessDeadlines, initialAccess, plannedTest, withAccessTimeouts, withTestResult } from "./access.js";
 import { beginAssign, endAssign, plannedAssign } from "./assignments.js";
 import type { DriverOperation, DriverResult } from "./driver.js";
-import { patienceDeadlines, withoutOldTenures } from "./patience.js";
+import { patienceDeadlines, withoutOldTenures } from "./overdue.js";
 import { probeDeadlines } from "./probe-evidence.js";
 import { endReading, plannedReading } from "./readings.js";
 import { repairsDeadline, withoutOldRepairs } from "./repairs.js";

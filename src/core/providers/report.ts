@@ -2,7 +2,7 @@
 import { type Delivery, isFailing, type ProviderReport } from "../cib/health/provider-reports.js";
 import type { Millis } from "../model/duration.js";
 import { accessOf, hasOwner } from "./access.js";
-import { isOverdue, warnsOfDelay } from "./patience.js";
+import { isOverdue, warnsOfDelay } from "./overdue.js";
 import { isBlind, isServedUnnamed } from "./phases.js";
 import { isContested } from "./repairs.js";
 import type { Facts, Reconciler, Tenure } from "./state.js";

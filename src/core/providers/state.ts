@@ -32,7 +32,7 @@ export interface Reconciler {
   readonly repairs: readonly number[];
 }
 
-/** The node's recent tenures that ended while the provider was overdue. See patience.ts. */
+/** The node's recent tenures that ended while the provider was overdue. See overdue.ts. */
 interface Abandoned {
   readonly count: number;
   /** Until then, the node reports that the provider is overdue, so that no preference draws the address back. */

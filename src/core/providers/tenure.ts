@@ -1,8 +1,8 @@
 /** Begins and ends the time for which a node has the address, and follows the events around it meanwhile. */
 import { namesNode } from "../cib/health/provider-reports.js";
 import { hasOwner, RETEST_MS, withoutOutage } from "./access.js";
+import { isOverdue, withAbandonedTenure } from "./overdue.js";
 import { sight } from "./owners.js";
-import { isOverdue, withAbandonedTenure } from "./patience.js";
 import { isBlind, startWaiting, waitOf } from "./phases.js";
 import { withProbeEvidence } from "./probe-evidence.js";
 import type { Facts, Reconciler, Surroundings, Tenure } from "./state.js";

@@ -55,7 +55,7 @@ import { beginOwedStop, inheritOwedStop, owedStopOf, trackOwedStop, withOwedStop
 import { answerRequestedStarts } from "./requested-starts.js";
 import { withResumption } from "./resumable-stops.js";
 import { noteGivenUp, RETRY_MS } from "./shortage.js";
-import { monitorPatience } from "./shortage-patience.js";
+import { monitorPatience } from "./shortage-timeouts.js";
 import { updateStartGuards } from "./start-guards.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
 import { admitRun, takeDueRuns } from "./waiting-runs.js";

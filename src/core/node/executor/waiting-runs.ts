@@ -13,7 +13,7 @@ import { getOwn, withoutKey } from "../../model/records.js";
 import type { NodeInput, OperationResult, OperationRun } from "../../protocol/host-io.js";
 import { owedStopOf } from "./owed-stops.js";
 import { noteGivenUp, noteShortage, RETRY_MS, updateShortage } from "./shortage.js";
-import { operationPatience } from "./shortage-patience.js";
+import { operationPatience } from "./shortage-timeouts.js";
 import type { NodeState, PendingRun, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
