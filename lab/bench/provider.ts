@@ -23,7 +23,7 @@ import { formatMarkdownTable } from "./series.js";
 
 const RATE = 100;
 /** After a fault has ended, a pair has this long to serve again. */
-const PATIENCE_MS: Millis = 30_000;
+const RECOVERY_TIMEOUT_MS: Millis = 30_000;
 /** A run ends when no request has failed for this long. It is also the pause before a fault. */
 const STABLE_MS: Millis = 5000;
 const CONTENDERS = { Quorate: startQuorate, keepalived: startKeepalived };
@@ -128,7 +128,7 @@ async function prepareScene(cloud: Cloud, pair: Pair, prober: Prober): Promise<S
 async function measure(prober: Prober, inject: () => Promise<void>): Promise<Omit<Run, "contender" | "fault">> {
   const fromMs = monotonicMs();
   await inject();
-  const deadline = monotonicMs() + PATIENCE_MS;
+  const deadline = monotonicMs() + RECOVERY_TIMEOUT_MS;
   await delay(STABLE_MS);
   while (!isStable(prober) && monotonicMs() < deadline) await delay(200);
   const { failed, recovered } = await prober.measure({ fromMs, toMs: monotonicMs() });

@@ -24,7 +24,7 @@ import { withThreeServices } from "./support/three-services.js";
 import { startWeb, WEB_LAUNCHER } from "./support/web-server.js";
 
 /** On a loaded machine, the fake daemon could be taken for a frozen one. */
-const PATIENT = ["--stale-after", "600"];
+const LONG_STALE_TIMEOUT = ["--stale-after", "600"];
 
 const JOURNAL: readonly JournalEntry[] = [
   {
@@ -44,7 +44,7 @@ const JOURNAL: readonly JournalEntry[] = [
 async function serve(context: TestContext, state = clusterState(), ...args: readonly string[]) {
   const daemon = await cannedDaemon(state, () => ({ kind: "journal", entries: JOURNAL }));
   context.after(() => daemon.close());
-  return { daemon, ...(await startWeb(context, daemon.socket, ...PATIENT, ...args)) };
+  return { daemon, ...(await startWeb(context, daemon.socket, ...LONG_STALE_TIMEOUT, ...args)) };
 }
 
 test("every object has a series, and quorate_up is 0 once the daemon is gone", async (context) => {
@@ -54,7 +54,7 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
     clusterState({ nodes: { lb2: member(running(VIP), { attributes: serverAttributes }), lb3: departedNode } }),
   );
   context.after(() => daemon.close());
-  const web = await startWeb(context, daemon.socket, ...PATIENT);
+  const web = await startWeb(context, daemon.socket, ...LONG_STALE_TIMEOUT);
   const { body: metrics } = await web.get("/metrics");
   for (const line of [
     "quorate_up 1",

@@ -29,7 +29,7 @@ export const SAMPLE_INTERVAL_MS: Millis = 300;
 /** So many samples in a row must be free of losses. As many with a loss confirm it, also if only every other request fails. */
 const SAMPLES = 3;
 /** How long a later attempt bears a loss. The server may have one after every reload, for example while it resolves names. */
-const PATIENCE_MS: Millis = 8000;
+const LOSS_GRACE_MS: Millis = 8000;
 const RECOVERY_MS: Millis = 10_000;
 /** The address probe confirms a failure in its second round. The clients' requests are counted meanwhile. */
 const HOLDER_MS: Millis = 2 * PROBE_INTERVAL_MS + 500;
@@ -209,8 +209,8 @@ function judgeNewFiles(
     return observation.isHolder ? passed : { ...passed, standbyBaseline: baseline };
   }
   const lostAt = [...phase.lostAt, elapsedMs];
-  const isPatient = attempt > 1 || losses.every(({ mayEnd }) => mayEnd);
-  const isConfirmed = lostAt.length >= SAMPLES && (!isPatient || elapsedMs - Math.min(...lostAt) >= PATIENCE_MS);
+  const hasGracePeriod = attempt > 1 || losses.every(({ mayEnd }) => mayEnd);
+  const isConfirmed = lostAt.length >= SAMPLES && (!hasGracePeriod || elapsedMs - Math.min(...lostAt) >= LOSS_GRACE_MS);
   if (!isConfirmed) return { ...phase, sound: 0, lostAt };
   return { kind: "old-files", baseline, sound: 0, suspects: losses, minMs: elapsedMs, isReproduced: false };
 }

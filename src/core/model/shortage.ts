@@ -22,4 +22,4 @@ export function describeNotRun(shortage: Shortage): PublicText {
 }
 
 /** For this long, a shortage alone is no reason to disturb a resource that was working. */
-export const SHORTAGE_PATIENCE_MS = 90_000;
+export const SHORTAGE_TIMEOUT_MS = 90_000;

@@ -9,7 +9,7 @@ import type { Facts, Reconciler } from "./state.js";
 import { MEMORY_MS, turnMs } from "./turns.js";
 
 /** The provider is overdue after this time. It doubles with each abandoned tenure, so that a slow provider can finish. */
-const PATIENCE_MS: Millis = 10_000;
+const PROVIDER_TIMEOUT_MS: Millis = 10_000;
 
 /** Returns when the provider becomes overdue, or Infinity if the node is not waiting for a call of its own. */
 function overdueAt(state: Reconciler, facts: Facts): number {
@@ -25,8 +25,9 @@ function overdueAt(state: Reconciler, facts: Facts): number {
   if (isOutage && !isInDoubt && !attempt.isAccepted) return attempt.since;
   // To follow the late call of an earlier holder would make this node's own call a late one.
   if (tenure.turn.earlier > 0) return (tenure.turn.since ?? attempt.since) + turnMs(state, facts);
-  const patienceMs = (facts.isAbandonedElsewhere ? turnMs(state, facts) : PATIENCE_MS) * 2 ** (abandoned?.count ?? 0);
-  return attempt.since + (hasOwner(state) ? Math.max(patienceMs, switchMs) : patienceMs + switchMs);
+  const timeoutMs =
+    (facts.isAbandonedElsewhere ? turnMs(state, facts) : PROVIDER_TIMEOUT_MS) * 2 ** (abandoned?.count ?? 0);
+  return attempt.since + (hasOwner(state) ? Math.max(timeoutMs, switchMs) : timeoutMs + switchMs);
 }
 
 export function isOverdue(state: Reconciler, facts: Facts): boolean {
@@ -49,7 +50,7 @@ export function withoutOldTenures(state: Reconciler, now: number): Reconciler {
   return isOld ? { ...state, abandoned: undefined } : state;
 }
 
-export function patienceDeadlines(state: Reconciler, facts: Facts): number[] {
+export function overdueDeadlines(state: Reconciler, facts: Facts): number[] {
   const warnsUntil = state.abandoned?.warnsUntil ?? Infinity;
   return [overdueAt(state, facts), warnsUntil, warnsUntil + MEMORY_MS];
 }

@@ -8,7 +8,7 @@ import { namesNode, newerSighting } from "../cib/health/provider-reports.js";
 import { accessDeadlines, initialAccess, plannedTest, withAccessTimeouts, withTestResult } from "./access.js";
 import { beginAssign, endAssign, plannedAssign } from "./assignments.js";
 import type { DriverOperation, DriverResult } from "./driver.js";
-import { patienceDeadlines, withoutOldTenures } from "./overdue.js";
+import { overdueDeadlines, withoutOldTenures } from "./overdue.js";
 import { probeDeadlines } from "./probe-evidence.js";
 import { endReading, plannedReading } from "./readings.js";
 import { repairsDeadline, withoutOldRepairs } from "./repairs.js";
@@ -79,7 +79,7 @@ export function reconcilerDeadline(state: Reconciler, facts: Facts): number {
     lostTurnExpiry(state),
     state.createdAt + FIRST_REPORT_MS,
     repairsDeadline(state),
-    ...patienceDeadlines(state, facts),
+    ...overdueDeadlines(state, facts),
     ...accessDeadlines(state),
     ...probeDeadlines(state, facts),
   ];

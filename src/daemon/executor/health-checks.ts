@@ -38,7 +38,7 @@ import {
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
-import { SHORTAGE_PATIENCE_MS, type Shortage } from "../../core/model/shortage.js";
+import { SHORTAGE_TIMEOUT_MS, type Shortage } from "../../core/model/shortage.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import { optimizeForChecks } from "../system/optimizer.js";
 
@@ -202,7 +202,7 @@ class CheckLoop {
   private timer: NodeJS.Timeout | undefined;
   private dueAt = 0;
   /** Until when attempts that a shortage prevents leave a passing result as it is. Undefined after any other attempt. */
-  private patientUntil: number | undefined;
+  private excusedUntil: number | undefined;
   private reported: { readonly result: CheckResult; readonly at: number } | undefined;
 
   constructor(
@@ -236,7 +236,7 @@ class CheckLoop {
 
   /** The exit is a sign of a failure even if no attempt can confirm it. */
   private handleListenerExit(): void {
-    this.patientUntil = 0;
+    this.excusedUntil = 0;
     this.handleEvent();
   }
 
@@ -292,12 +292,12 @@ class CheckLoop {
   private isExcusedByShortage(attempt: CheckAttempt): boolean {
     const shortage = attempt.hasPassed || attempt.isRefused ? undefined : (attempt.shortage ?? findShortage());
     if (!shortage) {
-      this.patientUntil = undefined;
+      this.excusedUntil = undefined;
       return false;
     }
     this.host.reportShortage?.(shortage);
-    this.patientUntil ??= performance.now() + SHORTAGE_PATIENCE_MS;
-    return this.progress.result?.state === "passing" && performance.now() < this.patientUntil;
+    this.excusedUntil ??= performance.now() + SHORTAGE_TIMEOUT_MS;
+    return this.progress.result?.state === "passing" && performance.now() < this.excusedUntil;
   }
 
   /** Asks again after a short pause if the port of a passing check is closed. A second refusal confirms the first. */

@@ -55,7 +55,7 @@ import { beginOwedStop, inheritOwedStop, owedStopOf, trackOwedStop, withOwedStop
 import { answerRequestedStarts } from "./requested-starts.js";
 import { withResumption } from "./resumable-stops.js";
 import { noteGivenUp, RETRY_MS } from "./shortage.js";
-import { monitorPatience } from "./shortage-timeouts.js";
+import { monitorWaitLimit } from "./shortage-timeouts.js";
 import { updateStartGuards } from "./start-guards.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
 import { admitRun, takeDueRuns } from "./waiting-runs.js";
@@ -314,7 +314,7 @@ function postponeMonitor(context: StepContext, call: Call, result: OperationResu
   const record = context.state.status.nodes[self]?.operations[key];
   // A failure that is known already must keep its record.
   const isActive = call.expectedRc !== OcfRc.notRunning && record !== undefined && !isFailedOperation(record);
-  if (!isActive || state.fenced || now.mono - notRunSince < monitorPatience(recurring)) return;
+  if (!isActive || state.fenced || now.mono - notRunSince < monitorWaitLimit(recurring)) return;
   if (isBeingRestored(context, call.spec.resource)) return;
   noteGivenUp(context, call.spec.resource);
   const failure = buildRecord(context, repeat, { ...result, notReady: true }, record);

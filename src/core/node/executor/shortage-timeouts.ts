@@ -9,7 +9,7 @@ import { isFailedOperation, provesInactive } from "../../cib/operations/operatio
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { type NodeStatus, operationKey } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
-import { SHORTAGE_PATIENCE_MS } from "../../model/shortage.js";
+import { SHORTAGE_TIMEOUT_MS } from "../../model/shortage.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { STARTS } from "./active-resources.js";
 import type { Call, NodeState, RecurringOperation } from "./state.js";
@@ -19,24 +19,24 @@ const BRIEF_MS: Millis = 5000;
 const CAN_WAIT: readonly string[] = ["monitor", "stop", "demote", "migrate_to", "reload-agent"];
 
 /** Returns the limit for a one-time operation. `call` is absent if an administrator or a rollout waits for the result. */
-export function operationPatience(state: NodeState, spec: OperationSpec, call: Call | undefined): Millis {
+export function operationWaitLimit(state: NodeState, spec: OperationSpec, call: Call | undefined): Millis {
   const { operation, timeoutMs, params } = spec;
   const briefMs = Math.min(BRIEF_MS, timeoutMs);
   if (STARTS.includes(operation) && call)
     return (params.CRM_meta_on_fail ?? "restart") === "restart" ? briefMs : timeoutMs;
   if (!call || !CAN_WAIT.includes(operation)) return timeoutMs;
-  if (!mayBeUnserved(state)) return Math.max(timeoutMs, SHORTAGE_PATIENCE_MS);
+  if (!mayBeUnserved(state)) return Math.max(timeoutMs, SHORTAGE_TIMEOUT_MS);
   // An address can leave during a shortage, without a failed stop.
   if (operation === "monitor" || !implementsLease(spec.agent)) return timeoutMs;
   return operation === "stop" ? 0 : briefMs;
 }
 
 /** Returns the limit for a recurring monitor. There is none if an event would reveal the end of the resource. */
-export function monitorPatience({ call: { spec }, isSuspect }: RecurringOperation): Millis {
+export function monitorWaitLimit({ call: { spec }, isSuspect }: RecurringOperation): Millis {
   if (isSuspect) return BRIEF_MS;
   const traits = traitsOf(spec.agent);
   const isWatched = traits.watchesMainProcess || traits.role === "observer" || implementsLease(spec.agent);
-  return isWatched || spec.agent.class === "systemd" ? Infinity : Math.max(spec.timeoutMs, SHORTAGE_PATIENCE_MS);
+  return isWatched || spec.agent.class === "systemd" ? Infinity : Math.max(spec.timeoutMs, SHORTAGE_TIMEOUT_MS);
 }
 
 function mayBeUnserved(state: NodeState): boolean {

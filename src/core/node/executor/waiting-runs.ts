@@ -13,7 +13,7 @@ import { getOwn, withoutKey } from "../../model/records.js";
 import type { NodeInput, OperationResult, OperationRun } from "../../protocol/host-io.js";
 import { owedStopOf } from "./owed-stops.js";
 import { noteGivenUp, noteShortage, RETRY_MS, updateShortage } from "./shortage.js";
-import { operationPatience } from "./shortage-timeouts.js";
+import { operationWaitLimit } from "./shortage-timeouts.js";
 import type { NodeState, PendingRun, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -85,7 +85,7 @@ function decide(context: StepContext, pending: PendingRun, result: OperationResu
   if (pending.isCall && !call && run.operation !== "stop") return [finish(context, pending, result)];
   if (isStop && isCertainlyInactive(context, pending))
     return [finish(context, pending, { kind: "exited", rc: OcfRc.ok, exitReason: "", execMs: 0, queueMs: waitedMs })];
-  if (waitedMs < operationPatience(state, run, call) && pending.leaseEndsAt === undefined && !run.isLastAttempt)
+  if (waitedMs < operationWaitLimit(state, run, call) && pending.leaseEndsAt === undefined && !run.isLastAttempt)
     return [];
   if (!isStop || run.isLastAttempt) return [giveUp(context, pending, result)];
   noteGivenUp(context, run.resource);

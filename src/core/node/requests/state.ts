@@ -19,7 +19,7 @@ export interface RequestsSlice {
 
 /** The trial of the drivers in quorate.yaml (first-drivers.ts). Times are monotonic. */
 export interface FirstDriverTrial {
-  /** That of the file. */
+  /** The digest of the quorate.yaml whose drivers are tried. */
   readonly digest: string;
   readonly startedAt: number;
   /** The number of calls that need no repetition. */

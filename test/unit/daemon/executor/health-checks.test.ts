@@ -188,17 +188,17 @@ test("TCP passes while the port accepts connections", async (context) => {
 
 test("a refused connection is confirmed without waiting for the interval, unless fall is higher than 2", async (context) => {
   const quick = setUp(context);
-  const patient = setUp(context);
+  const slow = setUp(context);
   const server = createServer();
   const params = { target: `tcp://${await listen(context, server)}`, interval: "1h" };
   quick.checks.set("app", checkRun({ ...params, fall: "2" }), false);
-  patient.checks.set("app", checkRun({ ...params, fall: "3" }), false);
-  await eventually("both pass", () => assert.equal(quick.reports.length + patient.reports.length, 2));
+  slow.checks.set("app", checkRun({ ...params, fall: "3" }), false);
+  await eventually("both pass", () => assert.equal(quick.reports.length + slow.reports.length, 2));
   server.close();
-  await patient.attempt(params);
+  await slow.attempt(params);
   await quick.attempt(params);
   await eventually("the check fails", () => assert.equal(quick.reports.at(-1)?.state, "failing"));
-  assert.equal(patient.reports.at(-1)?.state, "passing");
+  assert.equal(slow.reports.at(-1)?.state, "passing");
 });
 
 /** Whether this process has a pidfd of the other. */
