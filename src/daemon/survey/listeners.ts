@@ -27,12 +27,12 @@ const LISTEN_DIRECTIVE = /\b(?:listen|bind)[ \t]+([^\s;]+)/g;
 /** Where a check asks a port of its own node. */
 export const LOOPBACK_ADDRESSES = ["127.0.0.1", "::1"];
 
-export type Subject = Pick<SurveyRequest, "servers" | "addresses">;
+export type SurveyScope = Pick<SurveyRequest, "servers" | "addresses">;
 
-/** The kernel's lists, read once for all subjects of a survey. Each list has the sockets of both protocols. */
+/** The kernel's lists, read once for all scopes of a survey. Each list has the sockets of both protocols. */
 export interface Snapshot {
   readonly network: Network;
-  /** On the addresses of the subjects that have servers, and on the wildcards. */
+  /** On the addresses of the scopes that have servers, and on the wildcards. */
   readonly sockets: readonly TcpSocket[];
   /** Only on the `foreignPorts`, but also on the loopback addresses. */
   readonly foreignSockets: readonly TcpSocket[];
@@ -55,18 +55,18 @@ export interface Listeners extends Readonly<Record<Protocol, readonly FoundListe
 }
 
 /** Throws if the kernel cannot be asked. */
-export function takeSnapshot(subjects: readonly Subject[]): Snapshot {
-  const list = (wanted: Subject["addresses"], ports?: number[]) => {
+export function takeSnapshot(scopes: readonly SurveyScope[]): Snapshot {
+  const list = (wanted: SurveyScope["addresses"], ports?: number[]) => {
     const addresses = [...new Set(wanted.map(({ address }) => address))];
     if (addresses.length === 0) return [];
     // The kernel may lack the module udp_diag.
     return [...listListeners(addresses, ports), ...(unlessThrown(() => listListeners(addresses, ports, "udp")) ?? [])];
   };
-  const all = subjects.flatMap(({ addresses }) => addresses);
+  const all = scopes.flatMap(({ addresses }) => addresses);
   const range = unlessThrown(() => readFileSync("/proc/sys/net/ipv4/ip_local_port_range", "latin1"));
   return {
     network: new Network(),
-    sockets: list(subjects.flatMap(({ servers, addresses }) => (servers.length > 0 ? addresses : []))),
+    sockets: list(scopes.flatMap(({ servers, addresses }) => (servers.length > 0 ? addresses : []))),
     foreignSockets: list(
       [...all, ...LOOPBACK_ADDRESSES.map((address) => ({ address }))],
       [...new Set(all.flatMap(({ foreignPorts = [] }) => foreignPorts))],
@@ -75,10 +75,10 @@ export function takeSnapshot(subjects: readonly Subject[]): Snapshot {
   };
 }
 
-/** Resolves with the listeners, sorted by address as in `subject`, and then by port. */
-export async function findListeners(subject: Subject, snapshot: Snapshot, host: ServerHost): Promise<Listeners> {
-  const { servers, addresses } = subject;
-  const isIntended = intentionTest(subject, snapshot, host);
+/** Resolves with the listeners, sorted by address as in `scope`, and then by port. */
+export async function findListeners(scope: SurveyScope, snapshot: Snapshot, host: ServerHost): Promise<Listeners> {
+  const { servers, addresses } = scope;
+  const isIntended = intentionTest(scope, snapshot, host);
   const own = await selectOwnSockets(servers, snapshot.sockets.filter(isIntended), host);
   const found = addresses.map(({ address, ports, foreignPorts = [] }) => {
     const { network } = snapshot;
@@ -122,7 +122,7 @@ function describeListener(endpoint: Endpoint, sockets: readonly TcpSocket[], isL
  * Returns a test of whether a socket may be meant for clients. A UDP socket for a resolver or for syslog looks like a
  * server's, except for its ephemeral port. Tuning can widen that range, so a port that is stated or configured counts too.
  */
-function intentionTest({ servers, addresses }: Subject, snapshot: Snapshot, host: ServerHost) {
+function intentionTest({ servers, addresses }: SurveyScope, snapshot: Snapshot, host: ServerHost) {
   const stated = addresses.flatMap(({ ports }) => ports ?? []);
   const configured = servers
     .map((server) => withoutComments(server, loadedConfiguration(server, host.directory)))

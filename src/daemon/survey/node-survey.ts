@@ -1,4 +1,5 @@
 /** Surveys this node for the comparison of standbys (core/survey/node-survey.ts). */
+
 import { setTimeout as delay } from "node:timers/promises";
 import { readProcess } from "../../agents/builtin/processes.js";
 import { listWorkers } from "../../agents/builtin/servers/control.js";
@@ -6,8 +7,9 @@ import { isHaproxy } from "../../core/cib/health/server-states.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
+import { pick } from "../../core/model/records.js";
 import type { NodeSurvey, NodeSurveyRequest, ServiceGroup } from "../../core/survey/node-survey.js";
-import type { Offer } from "../../core/survey/survey.js";
+import { EMPTY_SURVEY, type Offer } from "../../core/survey/survey.js";
 import { CheckedPrograms } from "./checked-programs.js";
 import { findCloud } from "./cloud.js";
 import { IdlePorts } from "./idle-ports.js";
@@ -16,7 +18,8 @@ import { type Snapshot, takeSnapshot } from "./listeners.js";
 import { listNginxBackends, type NginxBackend, rateNginxBackends } from "./nginx.js";
 import { isNginx, listServingBlocks } from "./nginx-configuration.js";
 import type { ServerHost } from "./server-sockets.js";
-import { type FoundSites, findSites, type LoadedServer, type SiteContext } from "./sites.js";
+import type { LoadedServer, SiteContext } from "./site-configuration.js";
+import { visitSites } from "./sites.js";
 import { observeServers } from "./survey.js";
 
 /** The groups begin one after another, so that an operation of this worker need not wait for all of them. */
@@ -30,12 +33,12 @@ interface Round extends Pick<NodeSurveyRequest, "isThorough"> {
 }
 
 /** While a proxy is not among `reporting`, the sites are not compared. */
-const UNKNOWN_SITES: FoundSites = { hosts: [], replies: [], certificates: [], silent: [] };
+const UNKNOWN_SITES = { visited: EMPTY_SURVEY, silent: [] };
 
 /** The configuration that a group's proxies have loaded. It holds for as long as `basis` stays the same. */
 interface Loaded {
   readonly basis: unknown;
-  readonly sites: Promise<FoundSites>;
+  readonly sites: ReturnType<typeof visitSites>;
   readonly nginxBackends: Promise<(readonly [ResourceId, readonly NginxBackend[]])[]>;
 }
 
@@ -80,7 +83,7 @@ export class NodeSurveyor {
     // Without its frontends, it is unknown on which ports HAProxy speaks HTTP.
     const isSilent = proxies.some((each) => isHaproxy(each) && !reporting.includes(each.resource));
     const loaded = this.recall(keyOf(group), { ...context, servers: proxies }, round, isSilent);
-    const [{ silent, ...sites }, rated] = await Promise.all([
+    const [{ silent, visited }, rated] = await Promise.all([
       loaded.sites,
       loaded.nginxBackends.then((lists) => Promise.all(lists.map((each) => rateNginxBackends(...each)))),
     ]);
@@ -93,7 +96,7 @@ export class NodeSurveyor {
         ...proxies.filter(isNginx).map(({ resource }) => resource),
       ],
       backends: [...backends, ...rated.flat()],
-      ...sites,
+      ...pick(visited, "hosts", "replies", "certificates"),
     };
   }
 
@@ -112,7 +115,7 @@ export class NodeSurveyor {
     };
     const loaded = {
       basis,
-      sites: isSilent ? Promise.resolve(UNKNOWN_SITES) : findSites(context, round.host.directory),
+      sites: isSilent ? Promise.resolve(UNKNOWN_SITES) : visitSites(context, round.host.directory, "loaded"),
       nginxBackends: Promise.all(context.servers.filter(isNginx).map(listBackends)),
     };
     if (!isSilent) this.loaded.set(key, loaded);

@@ -5,11 +5,12 @@ import { pick } from "../../core/model/records.js";
 import { type DeadEnd, EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../core/survey/survey.js";
 import { findHaproxyDeadEnds, findNginxDeadEnds } from "./dead-ends.js";
 import { readPatternFiles, surveyBackends } from "./haproxy.js";
-import { type FoundListener, findListeners, type Snapshot, type Subject, takeSnapshot } from "./listeners.js";
+import { type FoundListener, findListeners, type Snapshot, type SurveyScope, takeSnapshot } from "./listeners.js";
 import { tryNginxUpstreams } from "./nginx.js";
 import { isNginx, listServingBlocks } from "./nginx-configuration.js";
 import type { ServerHost } from "./server-sockets.js";
-import { describePorts, findSites, type LoadedServer, type SiteContext, visitSites } from "./sites.js";
+import { describePorts, type LoadedServer, type SiteContext } from "./site-configuration.js";
+import { visitSites } from "./sites.js";
 import { loadedConfiguration } from "./state-files.js";
 
 /** Resolves with the survey within a few seconds. Rejects if the kernel cannot be asked. */
@@ -17,8 +18,7 @@ export async function surveyServers(request: SurveyRequest, host: ServerHost): P
   const { state, context } = await observeServers(request, takeSnapshot([request]), host);
   const { requests } = request;
   const survey = { ...EMPTY_SURVEY, ...state, ports: describePorts(context) };
-  if (requests === "loaded")
-    return { ...survey, ...pick(await findSites(context, host.directory), "hosts", "replies", "certificates") };
+  if (requests === "loaded") return { ...survey, ...(await visitSites(context, host.directory, requests)).visited };
   // A backend may fail its first check only after the requests have ended.
   const deadEnds = await listHaproxyDeadEnds(context, host.directory);
   if (requests === "none") return { ...survey, deadEnds };
@@ -27,13 +27,13 @@ export async function surveyServers(request: SurveyRequest, host: ServerHost): P
     const upstreams = await tryNginxUpstreams(resource, blocks);
     return { upstreams, deadEnds: findNginxDeadEnds(resource, blocks, upstreams) };
   };
-  const [sites, ...tried] = await Promise.all([
+  const [{ visited }, ...tried] = await Promise.all([
     visitSites(context, host.directory, requests),
     ...context.servers.filter(isNginx).map(tryUpstreams),
   ]);
   return {
     ...survey,
-    ...sites,
+    ...visited,
     upstreams: [...state.upstreams, ...tried.flatMap((each) => each.upstreams)],
     deadEnds: [...deadEnds, ...tried.flatMap((each) => each.deadEnds)],
   };
@@ -57,12 +57,12 @@ type ServerState = Pick<
 
 /** Resolves with the part of a survey that sends no request to a site, and with what such requests need. */
 export async function observeServers(
-  subject: Subject,
+  scope: SurveyScope,
   snapshot: Snapshot,
   host: ServerHost,
 ): Promise<{ readonly state: ServerState; readonly context: SiteContext }> {
-  const listeners = await findListeners(subject, snapshot, host);
-  const servers = subject.servers.map((each) => ({
+  const listeners = await findListeners(scope, snapshot, host);
+  const servers = scope.servers.map((each) => ({
     ...each,
     configuration: loadedConfiguration(each, host.directory),
   }));
@@ -81,6 +81,6 @@ export async function observeServers(
       frontends,
       limits: proxies.flatMap(({ limits }) => limits),
     },
-    context: { servers, addresses: subject.addresses, listeners, frontends, backends },
+    context: { servers, addresses: scope.addresses, listeners, frontends, backends },
   };
 }
