@@ -61,11 +61,6 @@ export type NodeLoss = { readonly node: NodeName } & LossOutcome;
 /** The cluster after it has reacted to the loss. */
 type Recovery = ReturnType<typeof afterLoss>;
 
-type Simulation =
-  | { readonly kind: "finished"; readonly recovery: Recovery }
-  | { readonly kind: "too-large" }
-  | { readonly kind: "scheduler-failed" };
-
 interface LossInput {
   readonly state: ClusterState;
   readonly view: ClusterView;
@@ -136,12 +131,13 @@ export function lossPredictor(lost: ObservedNode, input: LossInput): (service: L
     survivors: input.view.observation.nodes.filter((node) => node !== lost && node.available),
     primaryChecks: primaryChecksOn(lost, input.view),
   };
-  let simulation: Simulation | undefined;
+  let simulation: Recovery | LossOutcome | undefined;
   return (service) => {
     const failure = evidentFailure(service, context);
     if (failure) return { node: lost.name, ...failure };
     simulation ??= simulate(context);
-    return { node: lost.name, ...simulatedOutcome(service, simulation, context) };
+    const outcome = "outcome" in simulation ? simulation : outcomeOfRecovery(service, simulation, context);
+    return { node: lost.name, ...outcome };
   };
 }
 
@@ -187,13 +183,13 @@ function movingPrimitives({ parts }: Service, lost: ObservedNode, view: ClusterV
   });
 }
 
-function simulate({ state, view, checks, maySimulate, lost, primaryChecks }: LossContext): Simulation {
-  if (!maySimulate) return { kind: "too-large" };
+/** Returns the recovery, or else the outcome for all services. */
+function simulate({ state, view, checks, maySimulate, lost, primaryChecks }: LossContext): Recovery | LossOutcome {
+  if (!maySimulate) return { outcome: "unknown", reason: "the losses of nodes were not simulated" };
   try {
-    const assumed = withPassingChecks(state, lost.name, primaryChecks);
-    return { kind: "finished", recovery: afterLoss(assumed, lost.name, checks, view.input.now) };
+    return afterLoss(withPassingChecks(state, lost.name, primaryChecks), lost.name, checks, view.input.now);
   } catch {
-    return { kind: "scheduler-failed" };
+    return { outcome: "fails", reason: "the scheduler fails" };
   }
 }
 
@@ -207,17 +203,6 @@ function withPassingChecks(state: ClusterState, lost: NodeName, checks: readonly
   return withAssumedResults(state, (known) =>
     pick(passing, ...checks.flatMap(({ id }) => (getOwn(known, id) ? id : []))),
   );
-}
-
-function simulatedOutcome(service: LocatedService, simulation: Simulation, context: LossContext): LossOutcome {
-  switch (simulation.kind) {
-    case "too-large":
-      return { outcome: "unknown", reason: "the losses of nodes were not simulated" };
-    case "scheduler-failed":
-      return { outcome: "fails", reason: "the scheduler fails" };
-    case "finished":
-      return outcomeOfRecovery(service, simulation.recovery, context);
-  }
 }
 
 function outcomeOfRecovery(service: LocatedService, recovery: Recovery, context: LossContext): LossOutcome {
@@ -268,8 +253,8 @@ function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], 
   const elected = sound.length > 0 && sound.length < candidates.length ? listNames(sound, " or ") : "another node";
   const condition = [
     ...(primary ? [`${primary.id} then passes on ${elected}`] : []),
-    ...retryConditions(service, nodes, view),
-    ...ignoredFailureConditions(service, nodes, view),
+    ...sharedCondition(nodes, view, (node) => retryCondition(service, node, view)),
+    ...sharedCondition(nodes, view, (node) => ignoredFailureCondition(service, node, view)),
     ...readinessConditions(service, targets, view),
     ...(candidates.some((node) => compare(node)?.arpDoubt) ? [ARP_WORKS] : []),
   ].join(", and ");
@@ -294,38 +279,40 @@ function outcomeOfTakeover(service: LocatedService, nodes: readonly NodeName[], 
   return { outcome: "survives", nodes, ...(caveat && { caveat }) };
 }
 
-/**
- * Returns a condition if failures now ban the service from each of `nodes`. A passing readiness test does not show that
- * a retry would succeed: if it could see the cause of the failure, the node would not be banned.
- */
-function retryConditions({ parts }: Service, nodes: readonly NodeName[], view: ClusterView): string[] {
-  const conditions = view.observation.nodes
-    .filter(({ name }) => nodes.includes(name))
-    .flatMap((node) => {
-      const banned = parts.flatMap(({ id }) => (isBanned(id, node, view) ? id : []));
-      return banned.length > 0 ? `a retry of ${listNames(banned)} succeeds on ${node.name}` : [];
-    });
+/** Returns the condition of the first of `nodes`, provided that each of them has one. */
+function sharedCondition(
+  nodes: readonly NodeName[],
+  { observation }: ClusterView,
+  conditionOn: (node: ObservedNode) => string | undefined,
+): string[] {
+  const conditions = observation.nodes.flatMap((node) => (nodes.includes(node.name) && conditionOn(node)) || []);
   return conditions.length === nodes.length ? conditions.slice(0, 1) : [];
 }
 
 /**
- * Returns a condition if each of `nodes` runs a part whose monitor fails with `on-fail=ignore`. A simulated promotion
+ * Returns a condition if failures now ban the service from the node. A passing readiness test does not show that
+ * a retry would succeed: if it could see the cause of the failure, the node would not be banned.
+ */
+function retryCondition({ parts }: Service, node: ObservedNode, view: ClusterView): string | undefined {
+  const banned = parts.flatMap(({ id }) => (isBanned(id, node, view) ? id : []));
+  return banned.length > 0 ? `a retry of ${listNames(banned)} succeeds on ${node.name}` : undefined;
+}
+
+/**
+ * Returns a condition if the node runs a part whose monitor fails with `on-fail=ignore`. A simulated promotion
  * replaces that monitor with one that passes, but nothing has repaired the part.
  */
-function ignoredFailureConditions({ parts }: Service, nodes: readonly NodeName[], view: ClusterView): string[] {
-  const isIgnoredOn = (id: ResourceId, index: number) =>
-    (view.observation.instancesOf.get(id) ?? []).some(({ active }) =>
-      active.some(({ node, failureIgnored }) => node === index && failureIgnored),
-    );
-  const conditions = view.observation.nodes
-    .filter(({ name }) => nodes.includes(name))
-    .flatMap(({ name, index }) => {
-      const failed = faultsOn(view, parts, index).find(
-        ({ kind, resource }) => kind === "failed" && isIgnoredOn(resource, index),
-      );
-      return failed ? `${failed.resource} works on ${name}, where its monitor fails` : [];
-    });
-  return conditions.length === nodes.length ? conditions.slice(0, 1) : [];
+function ignoredFailureCondition({ parts }: Service, node: ObservedNode, view: ClusterView): string | undefined {
+  const isIgnored = (id: ResourceId) => activitiesOn(node, id, view).some(({ failureIgnored }) => failureIgnored);
+  const failed = faultsOn(view, parts, node.index).find(
+    ({ kind, resource }) => kind === "failed" && isIgnored(resource),
+  );
+  return failed && `${failed.resource} works on ${node.name}, where its monitor fails`;
+}
+
+function activitiesOn({ index }: ObservedNode, id: ResourceId, view: ClusterView): ObservedInstance["active"] {
+  const instances = view.observation.instancesOf.get(id) ?? [];
+  return instances.flatMap(({ active }) => active).filter(({ node }) => node === index);
 }
 
 /** Returns a condition for the first part whose readiness test fails on one of `nodes` while its dependencies are absent. */
@@ -386,10 +373,9 @@ function findUnpromotedPrimary({ parts }: Service, recovery: Recovery, before: C
 }
 
 /** Returns a clause if the primitive is being stopped on the node. A proxy's stop lasts until its connections have drained. */
-function describePendingStop(id: ResourceId, { index, name }: ObservedNode, view: ClusterView): string | undefined {
-  const activities = (view.observation.instancesOf.get(id) ?? []).flatMap(({ active }) => active);
-  const isStopping = activities.some(({ node, pending }) => node === index && pending === "stop");
-  return isStopping ? `${id} is still stopping on ${name}` : undefined;
+function describePendingStop(id: ResourceId, node: ObservedNode, view: ClusterView): string | undefined {
+  const isStopping = activitiesOn(node, id, view).some(({ pending }) => pending === "stop");
+  return isStopping ? `${id} is still stopping on ${node.name}` : undefined;
 }
 
 function whyCannotStart(id: ResourceId, node: ObservedNode, view: ClusterView): string | undefined {

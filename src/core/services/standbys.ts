@@ -10,15 +10,20 @@ import type { ClusterView } from "../scheduler/current.js";
 import { findServices } from "../scheduler/services.js";
 import { listNames } from "./faults.js";
 
+/** The caveats that concern the whole standby. An earlier one hides the later ones. */
+const CAVEAT_TEXTS = {
+  /** The failover needs a fence device that has no result yet. */
+  "fencing-untested": "fence device not tested",
+  /** The standby differs from the holder, but a tool may still be updating the nodes. */
+  unconfirmed: "checking a difference",
+  "not-compared": "not tested yet",
+  /** The driver cannot test the standby's access to the provider. */
+  "provider-untested": "provider not tested",
+} as const;
+
 /** Why a standby without a known fault is not proven either. That is no warning. */
 export type Caveat =
-  /** `unconfirmed`: it differs from the holder, but a tool may still be updating the nodes. */
-  | { readonly kind: "not-compared" | "unconfirmed" }
-  /** The driver cannot test the standby's access to the provider. */
-  | { readonly kind: "provider-untested" }
-  /** The failover needs a fence device that has no result yet. */
-  | { readonly kind: "fencing-untested" }
-  | { readonly kind: "untested"; readonly aspects: readonly Aspect[] };
+  { readonly kind: keyof typeof CAVEAT_TEXTS } | { readonly kind: "untested"; readonly aspects: readonly Aspect[] };
 
 /** Returns how a standby compares with the holder of a service. Undefined for the holder, and before the first comparison. */
 export function comparisonOf({ settings }: ClusterView, service: ResourceId, node: NodeName): Comparison | undefined {
@@ -47,9 +52,7 @@ export function caveatsOf(comparison: Comparison | undefined): Caveat[] {
 
 /** Returns the one caveat that stands for all of these, or undefined if there is none. */
 export function mergeCaveats(caveats: readonly Caveat[]): Caveat | undefined {
-  const [general] = ["fencing-untested", "unconfirmed", "not-compared", "provider-untested"].flatMap((wanted) =>
-    caveats.filter(({ kind }) => kind === wanted),
-  );
+  const [general] = Object.keys(CAVEAT_TEXTS).flatMap((wanted) => caveats.filter(({ kind }) => kind === wanted));
   if (general || caveats.length === 0) return general;
   const untested = caveats.flatMap((each) => (each.kind === "untested" ? each.aspects : []));
   return { kind: "untested", aspects: ASPECTS.filter((aspect) => untested.includes(aspect)) };
@@ -57,20 +60,9 @@ export function mergeCaveats(caveats: readonly Caveat[]): Caveat | undefined {
 
 /** Returns the statement, followed by its caveat in parentheses if it has one. */
 export function withCaveat(statement: string, caveat: Caveat | undefined): string {
-  switch (caveat?.kind) {
-    case undefined:
-      return statement;
-    case "not-compared":
-      return `${statement} (not tested yet)`;
-    case "unconfirmed":
-      return `${statement} (checking a difference)`;
-    case "provider-untested":
-      return `${statement} (provider not tested)`;
-    case "fencing-untested":
-      return `${statement} (fence device not tested)`;
-    case "untested":
-      return `${statement} (${caveat.aspects.join(", ")} not tested)`;
-  }
+  if (!caveat) return statement;
+  const text = caveat.kind === "untested" ? `${caveat.aspects.join(", ")} not tested` : CAVEAT_TEXTS[caveat.kind];
+  return `${statement} (${text})`;
 }
 
 /** Returns the lack of a backend that has no usable server on a standby, or only backup servers. */
