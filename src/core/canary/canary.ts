@@ -38,7 +38,7 @@ const REPORT_MS: Millis = 3000;
 const MAX_PHASE_MS: Millis = 60_000;
 const MAX_ATTEMPTS = 3;
 
-interface Comparison {
+interface Trial {
   readonly baseline: Sample;
   /** The latest samples without a loss. */
   readonly sound: number;
@@ -46,25 +46,29 @@ interface Comparison {
   readonly countedFrom?: Survey["frontends"];
 }
 
+interface NewFiles extends Trial {
+  readonly kind: "new-files";
+  /** The times of the samples with a loss, from the beginning of the phase. */
+  readonly lostAt: readonly Millis[];
+  /** The accepted losses that any sample has shown. */
+  readonly accepted: readonly Loss[];
+  /** The latest sample for which the node has made requests. */
+  readonly visited?: Sample;
+}
+
+interface OldFiles extends Trial {
+  readonly kind: "old-files";
+  readonly suspects: readonly Loss[];
+  /** The old files get as much time to show the loss as the new ones have taken. */
+  readonly minMs: Millis;
+  /** One of `suspects` has been seen with the old files too. */
+  readonly isReproduced: boolean;
+}
+
 export type CanaryPhase =
   | { readonly kind: "baseline" }
-  | (Comparison & {
-      readonly kind: "new-files";
-      /** The times of the samples with a loss, from the beginning of the phase. */
-      readonly lostAt: readonly Millis[];
-      /** The accepted losses that any sample has shown. */
-      readonly accepted: readonly Loss[];
-      /** The latest sample for which the node has made requests. */
-      readonly visited?: Sample;
-    })
-  | (Comparison & {
-      readonly kind: "old-files";
-      readonly suspects: readonly Loss[];
-      /** The old files get as much time to show the loss as the new ones have taken. */
-      readonly minMs: Millis;
-      /** One of `suspects` has been seen with the old files too. */
-      readonly isReproduced: boolean;
-    })
+  | NewFiles
+  | OldFiles
   /** A standby keeps its baseline, in case it gets the address before the rollout ends. */
   | {
       readonly kind: "passed";
@@ -87,7 +91,7 @@ export interface Canary {
   readonly phase: CanaryPhase;
 }
 
-export interface Observation {
+export interface CanaryInput {
   readonly sample: Sample;
   /** The time since the node has had the files of this phase. */
   readonly elapsedMs: Millis;
@@ -115,15 +119,15 @@ export function isFailingPort({ phase }: Canary, port: number): boolean {
 }
 
 /** Returns the test after one more sample. */
-export function advanceCanary(canary: Canary, observation: Observation): Canary {
+export function advanceCanary(canary: Canary, input: CanaryInput): Canary {
   const { phase } = canary;
   switch (phase.kind) {
     case "baseline":
-      return { ...canary, phase: takeBaseline(canary, observation) };
+      return { ...canary, phase: takeBaseline(canary, input) };
     case "new-files":
-      return { ...canary, phase: judgeNewFiles(canary, withCounters(phase, observation), observation) };
+      return { ...canary, phase: judgeNewFiles(canary, withCounters(phase, input), input) };
     case "old-files": {
-      const next = judgeOldFiles(canary, withCounters(phase, observation), observation);
+      const next = judgeOldFiles(canary, withCounters(phase, input), input);
       return { ...canary, phase: next, attempt: canary.attempt + (next.kind === "baseline" ? 1 : 0) };
     }
     case "passed":
@@ -150,15 +154,15 @@ export function beginComparison(baseline: Sample): CanaryPhase {
   return { kind: "new-files", baseline, sound: 0, lostAt: [], accepted: [] };
 }
 
-function hasEndedRequests({ sound, countedFrom }: Comparison): boolean {
+function hasEndedRequests({ sound, countedFrom }: Trial): boolean {
   return sound >= SAMPLES || countedFrom !== undefined;
 }
 
-function withCounters<Phase extends Comparison>(phase: Phase, { sample }: Observation): Phase {
+function withCounters<Phase extends Trial>(phase: Phase, { sample }: CanaryInput): Phase {
   return hasEndedRequests(phase) ? { countedFrom: sample.frontends, ...phase } : phase;
 }
 
-function compare({ testsTraffic, isRollback }: Canary, { baseline, countedFrom }: Comparison, sample: Sample): Loss[] {
+function compare({ testsTraffic, isRollback }: Canary, { baseline, countedFrom }: Trial, sample: Sample): Loss[] {
   const optional = followBackends(baseline, sample)
     .filter(({ expectation }) => expectation === "optional")
     .map(backendId);
@@ -174,7 +178,7 @@ function compare({ testsTraffic, isRollback }: Canary, { baseline, countedFrom }
   return losses.filter((loss) => !isUndone(loss) && (testsTraffic || !mayBeDueToClients(loss, sample)));
 }
 
-function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }: Observation): CanaryPhase {
+function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }: CanaryInput): CanaryPhase {
   if (hasUntestedBackend(sample) && elapsedMs < MAX_PHASE_MS) return phase;
   // A rollback removes the ports that the last version has added. While a port is missing, another may be the typing error.
   const mayDropPorts = isRollback || plan.probedPorts.some((port) => !includesEndpoint(sample.listeners, port));
@@ -183,12 +187,8 @@ function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }
   return beginComparison({ ...sample, listeners, replies });
 }
 
-function judgeNewFiles(
-  canary: Canary,
-  earlier: Extract<CanaryPhase, { kind: "new-files" }>,
-  observation: Observation,
-): CanaryPhase {
-  const { sample, elapsedMs } = observation;
+function judgeNewFiles(canary: Canary, earlier: NewFiles, input: CanaryInput): CanaryPhase {
+  const { sample, elapsedMs } = input;
   const { plan, attempt, intended } = canary;
   const { baseline } = earlier;
   const found = compare(canary, earlier, sample);
@@ -202,11 +202,11 @@ function judgeNewFiles(
   if (losses.length === 0) {
     const sound = phase.sound + 1;
     const knowsBackends = !hasUntestedBackend(sample) && silentProxies(baseline, sample).length === 0;
-    const isCertain = sound >= SAMPLES && elapsedMs >= holdMs(plan, observation) && knowsBackends;
+    const isCertain = sound >= SAMPLES && elapsedMs >= holdMs(plan, input) && knowsBackends;
     if (!isCertain && elapsedMs < MAX_PHASE_MS) return { ...phase, sound };
     const report = buildReport(canary, phase, sample);
     const passed = { kind: "passed", skippedTests: skippedBackendTests(plan, baseline, sample), report } as const;
-    return observation.isHolder ? passed : { ...passed, standbyBaseline: baseline };
+    return input.isHolder ? passed : { ...passed, standbyBaseline: baseline };
   }
   const lostAt = [...phase.lostAt, elapsedMs];
   const hasGracePeriod = attempt > 1 || losses.every(({ mayEnd }) => mayEnd);
@@ -215,15 +215,8 @@ function judgeNewFiles(
   return { kind: "old-files", baseline, sound: 0, suspects: losses, minMs: elapsedMs, isReproduced: false };
 }
 
-function buildReport(
-  { plan, intended }: Canary,
-  {
-    baseline,
-    accepted,
-    visited,
-  }: Required<Pick<Extract<CanaryPhase, { kind: "new-files" }>, "baseline" | "accepted" | "visited">>,
-  last: Sample,
-): CanaryReport {
+function buildReport({ plan, intended }: Canary, phase: NewFiles, last: Sample): CanaryReport {
+  const { baseline, accepted, visited = last } = phase;
   return mergeReports([
     {
       ...findCoverage(plan, { ...withoutRemovedSites(baseline, visited), faults: last.faults }, baseline),
@@ -246,17 +239,13 @@ function skippedBackendTests({ servers }: CanaryPlan, baseline: Sample, sample: 
 }
 
 /** Waits for the recovery even if the verdict is clear, so that the next rollout does not take the damage for its baseline. */
-function judgeOldFiles(
-  canary: Canary,
-  phase: Extract<CanaryPhase, { kind: "old-files" }>,
-  observation: Observation,
-): CanaryPhase {
-  const { sample, elapsedMs } = observation;
+function judgeOldFiles(canary: Canary, phase: OldFiles, input: CanaryInput): CanaryPhase {
+  const { sample, elapsedMs } = input;
   const { plan, attempt } = canary;
   const losses = compare(canary, phase, sample);
   const isReproduced = phase.isReproduced || losses.some((loss) => !loss.lags && includesLoss(phase.suspects, loss));
   const sound = losses.length > 0 || hasUntestedBackend(sample) ? 0 : phase.sound + 1;
-  const limitMs = hasUntestedBackend(sample) ? MAX_PHASE_MS : RECOVERY_MS + holdMs(plan, observation);
+  const limitMs = hasUntestedBackend(sample) ? MAX_PHASE_MS : RECOVERY_MS + holdMs(plan, input);
   const hasRecovered = sound >= SAMPLES && elapsedMs >= phase.minMs;
   if (!hasRecovered && elapsedMs < Math.min(limitMs, MAX_PHASE_MS)) return { ...phase, sound, isReproduced };
   const isToBlame = !isReproduced && phase.suspects.some((suspect) => !includesLoss(losses, suspect));
@@ -272,7 +261,7 @@ function hasUntestedBackend(sample: Sample): boolean {
 }
 
 /** Returns the time after which the slowest source would have shown a loss. */
-function holdMs(plan: CanaryPlan, { sample, node, isHolder }: Observation): Millis {
+function holdMs(plan: CanaryPlan, { sample, node, isHolder }: CanaryInput): Millis {
   const monitored = sample.backends
     .filter(({ resource }) => !sample.reporting.includes(resource))
     .map((backend) => 2 * checkIntervalOf(node.attributes, backendId(backend)) + REPORT_MS);

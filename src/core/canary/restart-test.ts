@@ -10,7 +10,7 @@ import { findCheck } from "../cib/health/checks.js";
 import type { RestartResult } from "../cib/health/conditions.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import { advanceCanary, beginComparison, type Canary, type Observation, SAMPLE_INTERVAL_MS } from "./canary.js";
+import { advanceCanary, beginComparison, type Canary, type CanaryInput, SAMPLE_INTERVAL_MS } from "./canary.js";
 import { type CanaryPlan, planCanary } from "./plan.js";
 
 /** How long a server may take after its start until it listens and has found its backends. */
@@ -73,17 +73,13 @@ export function afterRestart(test: RestartTest, isHolder: boolean, now: number):
 }
 
 /** Returns the test after one more sample. A node that is `worse` passes as soon as it has recovered. */
-export function advanceRestartTest(
-  test: RestartTest,
-  observation: Omit<Observation, "elapsedMs">,
-  now: number,
-): RestartTest {
+export function advanceRestartTest(test: RestartTest, input: Omit<CanaryInput, "elapsedMs">, now: number): RestartTest {
   const elapsedMs = now - test.since;
-  const canary = advanceCanary(test.canary, { ...observation, elapsedMs });
+  const canary = advanceCanary(test.canary, { ...input, elapsedMs });
   const { phase, plan } = canary;
   if (phase.kind === "passed") return { ...test, stage: "passed", canary, loss: undefined };
   if (phase.kind === "new-files" && test.stage === "baseline")
-    return { ...test, stage: "ready", canary, wasHolder: observation.isHolder };
+    return { ...test, stage: "ready", canary, wasHolder: input.isHolder };
   if (phase.kind !== "old-files") return { ...test, canary };
   const again: Canary = { ...canary, phase: beginComparison(phase.baseline) };
   // A check that has failed while the server was stopped needs time to pass again.
