@@ -54,7 +54,7 @@ export interface Pair {
   readonly offered: Offer;
 }
 
-export type Outcome =
+export type AspectResult =
   /** The service has nothing of this kind. */
   | { readonly kind: "inapplicable" }
   /** `gap`: why a part could not be compared. */
@@ -63,7 +63,7 @@ export type Outcome =
   /** An observation is missing for the moment, so the earlier differences stand. */
   | { readonly kind: "unobserved"; readonly reason: PublicText };
 
-export const COMPARATORS: Readonly<Record<Aspect, (pair: Pair) => Outcome>> = {
+export const COMPARATORS: Readonly<Record<Aspect, (pair: Pair) => AspectResult>> = {
   network: compareNetworks,
   listeners: compareListeners,
   firewall: compareFirewalls,
@@ -73,8 +73,8 @@ export const COMPARATORS: Readonly<Record<Aspect, (pair: Pair) => Outcome>> = {
   certificates: (pair) => obstacleForProxy(pair) ?? compareCertificates(pair),
 };
 
-const INAPPLICABLE: Outcome = { kind: "inapplicable" };
-const NOT_TRIED: Outcome = { kind: "unobserved", reason: publicText`no other node could try the ports` };
+const INAPPLICABLE: AspectResult = { kind: "inapplicable" };
+const NOT_TRIED: AspectResult = { kind: "unobserved", reason: publicText`no other node could try the ports` };
 export const BLOCKED = publicText`blocked by its firewall`;
 export const NO_LISTENER = publicText`nothing listens there`;
 export const CUT_OFF: Lack = {
@@ -94,13 +94,13 @@ function namePort(plan: StandbyPlan, endpoint: Endpoint): Name {
   return describeSubject(portSubject(plan, endpoint));
 }
 
-function withoutPorts({ addresses }: StandbyPlan): Outcome {
+function withoutPorts({ addresses }: StandbyPlan): AspectResult {
   const isNone = addresses.every(({ statedPorts }) => statedPorts?.length === 0);
   return { kind: "untestable", reason: isNone ? publicText`its port is set to none` : publicText`no port is known` };
 }
 
 /** Returns why the standby does not show what it would serve, or undefined if it does. */
-function obstacleForServers({ seen, plan, standby }: Pair): Outcome | undefined {
+function obstacleForServers({ seen, plan, standby }: Pair): AspectResult | undefined {
   const [moving] = plan.movingParts;
   if (moving) return { kind: "untestable", reason: publicText`${moving} starts only when it moves` };
   const stopped = plan.replicas.find((id) => !runsOn(seen, standby, id));
@@ -116,7 +116,7 @@ function silentProxy(plan: StandbyPlan, { reporting }: Offer) {
   return proxiesOf(plan).find((each) => isHaproxy(each) && !reporting.includes(each.resource));
 }
 
-function obstacleForProxy(pair: Pair): Outcome | undefined {
+function obstacleForProxy(pair: Pair): AspectResult | undefined {
   return proxiesOf(pair.plan).length === 0 ? INAPPLICABLE : obstacleForServers(pair);
 }
 
@@ -126,14 +126,14 @@ function ownFaults({ seen, plan, standby }: Pair) {
 }
 
 /** Two nodes that reach each other have nothing to compare. */
-function compareNetworks({ seen, plan, holder, standby }: Pair): Outcome {
+function compareNetworks({ seen, plan, holder, standby }: Pair): AspectResult {
   const verdict = isCutOff(seen, plan, standby, holder);
   if (verdict) return { kind: "compared", lacks: [CUT_OFF] };
   const wasCutOff = earlierComparison(seen, plan, standby)?.differences.some(({ kind }) => kind === "network");
   return verdict === undefined && wasCutOff ? NOT_TRIED : INAPPLICABLE;
 }
 
-function compareListeners(pair: Pair): Outcome {
+function compareListeners(pair: Pair): AspectResult {
   const { plan, served, offered, standby } = pair;
   const obstacle = obstacleForServers(pair);
   if (obstacle) return obstacle;
@@ -189,7 +189,7 @@ function mayOpenLater({ seen, plan, standby }: Pair, { address, port, isBoundToA
   return plan.mayListenLater && !interfaceOf(seen, standby, address)?.ownPorts.includes(port);
 }
 
-function compareFirewalls({ seen, plan, holder, standby, served }: Pair): Outcome {
+function compareFirewalls({ seen, plan, holder, standby, served }: Pair): AspectResult {
   if (isCutOff(seen, plan, standby, holder))
     return { kind: "untestable", reason: publicText`no packet reaches ${standby}` };
   // The status reports a lost carrier or gateway by itself, and the firewall is not to blame for it.
@@ -224,7 +224,7 @@ function compareFirewalls({ seen, plan, holder, standby, served }: Pair): Outcom
   return { kind: "compared", lacks, gap: closedGap ?? udpGap };
 }
 
-function compareRoutes({ seen, plan, holder, standby }: Pair): Outcome {
+function compareRoutes({ seen, plan, holder, standby }: Pair): AspectResult {
   const routed = plan.addresses.filter(({ address }) => interfaceOf(seen, holder, address)?.hasDefaultRoute);
   if (routed.length === 0) return INAPPLICABLE;
   const interfaces = routed.map(({ address }) => ({ address, found: interfaceOf(seen, standby, address) }));
@@ -237,7 +237,7 @@ function compareRoutes({ seen, plan, holder, standby }: Pair): Outcome {
   return { kind: "compared", lacks: [...families].map(missingRoute) };
 }
 
-function compareBackends(pair: Pair): Outcome {
+function compareBackends(pair: Pair): AspectResult {
   const { plan, holder, standby, served, offered } = pair;
   const proxies = proxiesOf(plan);
   const silent = silentProxy(plan, served) ?? silentProxy(plan, offered);
@@ -273,7 +273,7 @@ function siteLack(id: Name, reason: PublicText): Lack {
   return { subject: { kind: "site", id }, reason };
 }
 
-function compareSites(pair: Pair): Outcome {
+function compareSites(pair: Pair): AspectResult {
   const { plan, served, offered, standby } = pair;
   const hasSites = served.hosts.length + served.replies.length > 0;
   const silent = silentProxy(plan, served) ?? (hasSites && silentProxy(plan, offered));
@@ -321,7 +321,7 @@ function namesHolder({ seen, plan, holder }: Pair, name: Name): boolean {
   return isOwnAddress || firstLabel(name) === firstLabel(holder);
 }
 
-function compareCertificates(pair: Pair): Outcome {
+function compareCertificates(pair: Pair): AspectResult {
   const { plan, served, offered, standby } = pair;
   if (served.certificates.length === 0) return INAPPLICABLE;
   const lacks = served.certificates.flatMap((expected): Lack | [] => {

@@ -5,7 +5,7 @@
  * Never: an address leaves twice without a passed probe in between.
  */
 
-import type { Difference, HolderRecord, Lack } from "../cib/health/comparisons.js";
+import type { Aspect, HolderRecord, Lack } from "../cib/health/comparisons.js";
 import { isUnreachable } from "../cib/health/probe-results.js";
 import type { NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
@@ -19,7 +19,7 @@ import type { StandbyPlan } from "./plan.js";
 
 export interface Departure {
   /** Why the ports of the holder fail. */
-  readonly lacks: readonly (Lack & Pick<Difference, "kind">)[];
+  readonly lacks: readonly (Lack & { readonly kind: Aspect })[];
   /** At least one. A node that is blamed for an earlier outage can be among them, and the scheduler takes it last. */
   readonly targets: readonly NodeName[];
 }

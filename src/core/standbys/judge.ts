@@ -13,13 +13,13 @@ import {
 import { awaitsFirstResult } from "../cib/health/probe-results.js";
 import { at } from "../model/collections.js";
 import type { Millis } from "../model/duration.js";
-import type { NodeName } from "../model/names.js";
+import type { NodeName, ResourceId } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
-import { ADDRESS_FAMILIES, type AddressFamily, isSameSubject, type Subject } from "../model/subject.js";
+import { ADDRESS_FAMILIES, type AddressFamily, isSameSubject, type Protocol, type Subject } from "../model/subject.js";
 import { includesEndpoint } from "../survey/compare.js";
 import type { Endpoint } from "../survey/survey.js";
-import { COMPARATORS, type Outcome, portSubject } from "./aspects.js";
+import { type AspectResult, COMPARATORS, portSubject } from "./aspects.js";
 import { type Departure, findDeparture } from "./departure.js";
 import { probersOf, resultOf, tcpPortsOf } from "./firewalls.js";
 import { updateRecords, withoutPorts } from "./holder-records.js";
@@ -136,10 +136,10 @@ function outlastsTakeover(
   const served = offerOf(seen, former, plan);
   const offered = offerOf(seen, holder, plan);
   if (!served || !offered) return true;
-  const outcome = COMPARATORS[kind]({ seen, plan, holder: former, standby: holder, served, offered });
-  return outcome.kind === "compared"
-    ? outcome.lacks.some((each) => isSameSubject(each.subject, subject))
-    : outcome.kind === "unobserved";
+  const result = COMPARATORS[kind]({ seen, plan, holder: former, standby: holder, served, offered });
+  return result.kind === "compared"
+    ? result.lacks.some((each) => isSameSubject(each.subject, subject))
+    : result.kind === "unobserved";
 }
 
 function uncompared(holder: NodeName): Comparison {
@@ -159,15 +159,15 @@ function compareStandby(
   const served = offerOf(seen, holder, plan);
   const offered = offerOf(seen, standby, plan);
   if (!(served && offered) && !earlier && !record?.outage?.isBlamed) return undefined;
-  const outcomeOf = (aspect: Aspect): Outcome => {
+  const compareAspect = (aspect: Aspect): AspectResult => {
     if (served && offered) return COMPARATORS[aspect]({ seen, plan, holder, standby, served, offered });
     const applies = earlier?.compared.includes(aspect) || earlier?.untested.some((each) => each.aspect === aspect);
     const reason = publicText`${served ? standby : holder} could not be surveyed`;
     return applies || aspect === "firewall" ? { kind: "unobserved", reason } : { kind: "inapplicable" };
   };
-  const outcomes = ASPECTS.map((aspect) => ({ aspect, outcome: outcomeOf(aspect) }));
-  const observed = outcomes.flatMap(({ aspect, outcome }) =>
-    differencesOf(seen, plan, aspect, outcome, earlier?.differences ?? []),
+  const results = ASPECTS.map((aspect) => ({ aspect, result: compareAspect(aspect) }));
+  const observed = results.flatMap(({ aspect, result }) =>
+    differencesOf(seen, plan, aspect, result, earlier?.differences ?? []),
   );
   const outage = record?.outage;
   const explains = ({ kind, subject, isConfirmed }: Difference, port: Endpoint) =>
@@ -177,15 +177,16 @@ function compareStandby(
   );
   const experience = unexplained.map((port) => experienceOf(plan, port, outage?.since ?? seen.now));
   const differences = [...observed, ...experience.slice(0, MAX_DIFFERENCES)];
-  const lost = [...outcomes.flatMap(({ outcome }) => lostPorts(plan, outcome)), ...unexplained];
-  const isStale = outcomes.some(
-    ({ aspect, outcome }) => outcome.kind === "unobserved" && observed.some(({ kind }) => kind === aspect),
+  const found = results.flatMap(({ result }) => (result.kind === "compared" ? result.lacks : []));
+  const lost = [...found, ...experience].map(({ subject }) => subject);
+  const isStale = results.some(
+    ({ aspect, result }) => result.kind === "unobserved" && observed.some(({ kind }) => kind === aspect),
   );
   const arpDoubt = findArpDoubt(seen, plan, holder, standby, records);
   return {
     holder,
-    compared: outcomes.flatMap(({ aspect, outcome }) => (outcome.kind === "compared" ? aspect : [])),
-    untested: outcomes.flatMap(({ aspect, outcome }) => untestedOf(aspect, outcome)),
+    compared: results.flatMap(({ aspect, result }) => (result.kind === "compared" ? aspect : [])),
+    untested: results.flatMap(({ aspect, result }) => untestedOf(aspect, result)),
     differences,
     servesNobody:
       observed.some(({ kind }) => kind === "network") ||
@@ -200,18 +201,18 @@ function differencesOf(
   seen: Observations,
   plan: StandbyPlan,
   aspect: Aspect,
-  outcome: Outcome,
+  result: AspectResult,
   earlier: readonly Difference[],
 ): Difference[] {
-  if (outcome.kind === "unobserved") return earlier.filter(({ kind }) => kind === aspect);
-  if (outcome.kind !== "compared") return [];
-  return outcome.lacks.slice(0, MAX_DIFFERENCES).map((each) => toDifference(seen, plan, aspect, each, earlier));
+  if (result.kind === "unobserved") return earlier.filter(({ kind }) => kind === aspect);
+  if (result.kind !== "compared") return [];
+  return result.lacks.slice(0, MAX_DIFFERENCES).map((each) => toDifference(seen, plan, aspect, each, earlier));
 }
 
 function toDifference(
   { now }: Observations,
   plan: StandbyPlan,
-  kind: Difference["kind"],
+  kind: Aspect,
   { subject, reason }: Lack,
   earlier: readonly Difference[],
 ): Difference {
@@ -219,18 +220,19 @@ function toDifference(
   // The clock may have been set back, or may be that of another DC.
   const since = Math.min(first?.since ?? now, now);
   const isConfirmed = first?.isConfirmed === true || now - since >= CONFIRMATION_MS;
-  return { kind, resource: addressOf(plan, subject).resource, subject, reason, since, isConfirmed };
+  return { kind, resource: ownerOf(plan, subject), subject, reason, since, isConfirmed };
 }
 
-/** Returns the address that a port names, or else the first one of the service. */
-function addressOf({ addresses }: StandbyPlan, subject: Subject): StandbyPlan["addresses"][number] {
-  return addresses.find(({ address }) => subject.kind === "port" && address === subject.address) ?? at(addresses, 0);
+/** Returns the primitive of the address that a port names, or else that of the first address. */
+function ownerOf({ addresses }: StandbyPlan, subject: Subject): ResourceId {
+  const named = addresses.find(({ address }) => subject.kind === "port" && address === subject.address);
+  return (named ?? at(addresses, 0)).resource;
 }
 
 function experienceOf(plan: StandbyPlan, port: Endpoint, since: number): Difference {
   const subject = portSubject(plan, port);
   const reason = publicText`it was unreachable when this node last held the address`;
-  return { kind: "experience", resource: addressOf(plan, subject).resource, subject, reason, since, isConfirmed: true };
+  return { kind: "experience", resource: ownerOf(plan, subject), subject, reason, since, isConfirmed: true };
 }
 
 /** Returns what a node's record says, for the time until the node has been compared. Undefined if it has no fault. */
@@ -240,24 +242,24 @@ export function recalledComparison(plan: StandbyPlan, { node, outage }: HolderRe
   return { ...uncompared(node), differences, servesNobody: outage.isWhole };
 }
 
-function untestedOf(aspect: Aspect, outcome: Outcome): UntestedAspect[] {
-  if (outcome.kind === "inapplicable") return [];
-  const reason = outcome.kind === "compared" ? outcome.gap : outcome.reason;
+function untestedOf(aspect: Aspect, result: AspectResult): UntestedAspect[] {
+  if (result.kind === "inapplicable") return [];
+  const reason = result.kind === "compared" ? result.gap : result.reason;
   return reason ? [{ aspect, reason }] : [];
 }
 
-function lostPorts(plan: StandbyPlan, outcome: Outcome): Endpoint[] {
-  return (outcome.kind === "compared" ? outcome.lacks : []).flatMap(({ subject }) =>
-    subject.kind === "port" ? { address: addressOf(plan, subject).address, port: subject.port } : [],
-  );
-}
-
-/** Returns whether these are all ports that clients are known to use. */
-function coversService(seen: Observations, plan: StandbyPlan, holder: NodeName, lost: readonly Endpoint[]): boolean {
+/** Returns whether `lost` has all ports that clients are known to use. A TCP port works without its UDP namesake. */
+function coversService(seen: Observations, plan: StandbyPlan, holder: NodeName, lost: readonly Subject[]): boolean {
+  const isLost = (port: Endpoint, protocol: Protocol) =>
+    lost.some((each) => isSameSubject(each, portSubject(plan, port, protocol)));
   const probed = probeOn(seen, holder, plan.service)?.ports ?? [];
-  const listeners = [...tcpPortsOf(seen, plan, holder), ...(offerOf(seen, holder, plan)?.udpListeners ?? [])];
-  const ports = probed.length > 0 ? probed : listeners;
-  return ports.length > 0 && ports.every((port) => includesEndpoint(lost, port));
+  const udp = offerOf(seen, holder, plan)?.udpListeners ?? [];
+  const tcp = tcpPortsOf(seen, plan, holder);
+  const ports = probed.length > 0 ? probed : [...tcp, ...udp];
+  return (
+    ports.length > 0 &&
+    ports.every((port) => isLost(port, "tcp") || (isLost(port, "udp") && !includesEndpoint(tcp, port)))
+  );
 }
 
 /** Returns why the network may ignore the standby's claim to the address, unless a move has already worked. */

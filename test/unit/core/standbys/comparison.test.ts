@@ -237,6 +237,13 @@ const proxy = running(PROXY);
 for (const [title, holder, standby, expected] of PROXY_CASES)
   test(`a proxy: ${title}`, () => assert.equal(summarize(compare(proxy, holder, standby)), expected));
 
+test("a standby that lacks a UDP port still serves the TCP port of that number", () => {
+  const holder = { udpListeners: ports(80) };
+  assert.equal(compare(proxy, holder, {})?.servesNobody, false);
+  assert.equal(compare(proxy, holder, { listeners: [] })?.servesNobody, true);
+  assert.equal(compare(proxy, { ...holder, listeners: [] }, {})?.servesNobody, true);
+});
+
 test("a new holder keeps a difference for as long as the former holder shows it", () => {
   const subject = { kind: "site", id: "shop.test" } as const;
   const difference = {
