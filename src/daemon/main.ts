@@ -128,12 +128,11 @@ async function requestRestart(settings: DaemonSettings): Promise<void> {
 }
 
 async function stopRunningDaemon({ stateDir }: QuorateConfig, signal: NodeJS.Signals): Promise<void> {
-  const pid = await findLockHolder(stateDir).catch((error: Error) => {
+  const pid = await Promise.try(findLockHolder, stateDir).catch((error: Error) => {
     throw new StartupError(ExitCode.system, `quorated: cannot stop the daemon: ${error.message}`);
   });
   if (pid === undefined) return;
   process.kill(pid, signal);
-  // The lock is released earlier, while a service manager would still consider the daemon running.
   while (processStartTime(pid) !== undefined) await delay(STOP_POLL_MS);
 }
 

@@ -1,5 +1,5 @@
 /** Exclusive locks that the kernel releases when their holder exits (flock(2)). */
-import { closeSync, constants, openSync } from "node:fs";
+import { closeSync, constants, openSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { SystemError, systemCall } from "./libc.js";
 
 const LOCK_EX = 2;
@@ -21,4 +21,27 @@ export function tryLockFile(file: string): number | undefined {
     if (error instanceof SystemError && error.code === "EAGAIN") return undefined;
     throw error;
   }
+}
+
+/** Returns the pid of the process that has locked the file, if this process can see it. */
+export function findFileLocker(file: string): number | undefined {
+  const identify = (path: string) => {
+    const stats = statSync(path, { bigint: true, throwIfNoEntry: false });
+    return stats && `${stats.dev}:${stats.ino}`;
+  };
+  const wanted = identify(file);
+  if (wanted === undefined) return undefined;
+  // On Btrfs and overlayfs, /proc/locks names another device than stat(2), so the descriptors decide.
+  const hasOpened = (pid: number) => {
+    try {
+      return readdirSync(`/proc/${pid}/fd`).some((fd) => identify(`/proc/${pid}/fd/${fd}`) === wanted);
+    } catch {
+      return false;
+    }
+  };
+  const locks = readFileSync("/proc/locks", "latin1").matchAll(/^\d+: FLOCK +ADVISORY +WRITE +(\d+) \w+:\w+:(\d+) /gm);
+  return locks
+    .filter(([, , inode]) => wanted.endsWith(`:${inode}`))
+    .map(([, pid]) => Number(pid))
+    .find(hasOpened);
 }

@@ -81,7 +81,7 @@ export async function checkResources({ file }: DaemonSettings): Promise<FileCont
  * problem. Otherwise any user could keep a new container from starting.
  */
 async function findBindProblems({ config }: DaemonSettings, addresses: readonly string[]): Promise<string[]> {
-  if ((await findLockHolder(config.stateDir)) !== undefined) return [];
+  if (findLockHolder(config.stateDir) !== undefined) return [];
   const { port } = config;
   const problems: string[] = [];
   for (const address of addresses) {
@@ -109,13 +109,9 @@ export async function repairAddresses(settings: DaemonSettings): Promise<readonl
     return deepEqual(addresses, stored) ? [] : [{ node, stored, addresses }];
   });
   const repaired = withRepairs(membership, nodes);
-  const lock = await lockStateDirectory(config.stateDir);
-  try {
-    requireUsable(settings, repaired, newest);
-    await writeAddressRepair(config.stateDir, { since: newest.version, nodes });
-  } finally {
-    await lock.release();
-  }
+  using _lock = lockStateDirectory(config.stateDir);
+  requireUsable(settings, repaired, newest);
+  await writeAddressRepair(config.stateDir, { since: newest.version, nodes });
   if (nodes.length === 0) return [`nothing to repair: the stored addresses are those in ${configFile}`];
   return [
     ...describeMembershipChanges(membership, repaired),

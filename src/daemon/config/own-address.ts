@@ -67,10 +67,10 @@ export async function waitUntilRecognized(config: QuorateConfig, path: string): 
     `waiting for the address of this node, one of ${addresses.join(", ")}: ${first.reason}; ` +
     repairAdvice({ file: { path } });
   // `quorated --stop` finds the daemon through its lock.
-  const lock = await lockStateDirectory(config.stateDir);
+  using _lock = lockStateDirectory(config.stateDir);
   await explainWait(config.runDir, reason, async () => {
     process.stderr.write(`quorated: ${reason}\n`);
     notifyWaitingForAddress();
     while (!findLocalNode(config, thisMachine()).ok) await delay(POLL_MS);
-  }).finally(lock.release);
+  });
 }

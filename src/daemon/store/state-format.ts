@@ -7,6 +7,7 @@
 import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isObject } from "../../core/model/records.js";
+import { ensurePrivateDirectory } from "../system/private-directory.js";
 import { parseLine } from "./checksummed-line.js";
 
 export const STATE_FORMAT = 1;
@@ -26,6 +27,12 @@ export async function checkNodeStateFormat(directory: string): Promise<void> {
     for (const record of records)
       if (name !== "history" || (isObject(record) && "history" in record)) checkFormat(directory, record);
   }
+}
+
+/** Creates the directory of a node, or makes it private. Throws like `checkNodeStateFormat`. */
+export async function prepareStateDirectory(directory: string): Promise<void> {
+  await checkNodeStateFormat(directory);
+  await ensurePrivateDirectory(directory, 0o750);
 }
 
 /** Throws StateFormatError if the directory of a witness is in another format. Only reads. */

@@ -7,6 +7,8 @@ import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";
+import { prepareStateDirectory } from "./state-format.js";
+import { lockStateDirectory } from "./state-lock.js";
 import type { StoreService, StoreSettings } from "./store-worker.js";
 import { type WriteFailure, WriteInDoubtError } from "./write-failure.js";
 
@@ -26,12 +28,17 @@ export class StoreProxy {
     readonly incarnation: number,
   ) {}
 
-  /** Rejects like `Store.open`. `onFatal` is called if the worker dies and cannot be replaced. */
+  /**
+   * Locks the state directory until this process exits. Rejects like `lockStateDirectory` and `Store.open`. `onFatal` is
+   * called if the worker dies and cannot be replaced.
+   */
   static async open(settings: StoreSettings, logger: Logger, onFatal: (error: unknown) => void): Promise<StoreProxy> {
     let proxy: StoreProxy | undefined;
     const reopen = async (store: WorkerProcess<StoreService>) => proxy?.reopen(store, settings);
     const worker = new RestartingWorker({ program: "store-worker", served: {}, reopen, onFatal }, logger);
     try {
+      await prepareStateDirectory(settings.stateDir);
+      lockStateDirectory(settings.stateDir);
       const { disk, incarnation } = await worker.first.call("open", settings);
       proxy = new StoreProxy(worker, disk, incarnation);
       return proxy;

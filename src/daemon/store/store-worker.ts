@@ -38,7 +38,7 @@ export function runStoreWorker(): void {
   let archive: SchedulerInputArchive;
   const service: StoreService = {
     open: async ({ stateDir, owner }) => {
-      store = await Store.open(stateDir, owner, logger, Date.now(), process.ppid);
+      store = await Store.open(stateDir, owner, logger, Date.now());
       return { disk: store.disk, incarnation: store.incarnation };
     },
     reopen: async (settings) => {

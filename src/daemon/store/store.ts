@@ -1,7 +1,7 @@
 /**
  * The durable state of a node.
  *
- *     STATE/lock         the daemon that uses this directory
+ *     STATE/lock         the daemon that uses this directory (state-lock.ts)
  *     STATE/epoch        the highest epoch promised or used, the storage health, the newest revision's version,
  *                        whether leases may be extended, whether the key is retired, and the removal notice
  *     STATE/history      the revisions
@@ -30,12 +30,10 @@ import { assertNever, errorMessage } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
 import type { WorkerLogger } from "../log.js";
 import { readBootId } from "../system/boot-id.js";
-import { ensurePrivateDirectory } from "../system/private-directory.js";
 import { HistoryFile, type LoadedHistory } from "./history-file.js";
 import { JournalFile } from "./journal-file.js";
 import { countSchema, revisionVersionSchema } from "./schemas.js";
-import { checkNodeStateFormat } from "./state-format.js";
-import { lockStateDirectory, type StateLock } from "./state-lock.js";
+import { prepareStateDirectory } from "./state-format.js";
 import { checkOwner, type StateOwner } from "./state-owner.js";
 import { type LoadedRecord, TwoCopyFile } from "./two-copy-file.js";
 import { type WriteFailure, WriteInDoubtError } from "./write-failure.js";
@@ -66,7 +64,6 @@ interface QueuedWrite {
 type EpochRecord = Readonly<z.infer<typeof epochRecordSchema>>;
 
 interface Files {
-  readonly lock: StateLock;
   readonly epoch: TwoCopyFile;
   readonly history: HistoryFile;
   readonly incarnation: TwoCopyFile;
@@ -89,32 +86,9 @@ export class Store {
     this.newest = epochRecord.newest;
   }
 
-  /** Throws StateFormatError, StateDirectoryInUse, StateDirectoryError or the file system's error. */
-  static async open(
-    directory: string,
-    owner: StateOwner,
-    logger: WorkerLogger,
-    wallMs: number,
-    daemonPid = process.pid,
-  ): Promise<Store> {
-    await checkNodeStateFormat(directory);
-    await ensurePrivateDirectory(directory, 0o750);
-    const lock = await lockStateDirectory(directory, daemonPid);
-    try {
-      return await Store.read(directory, owner, lock, logger, wallMs);
-    } catch (error) {
-      if (!lock.inherited) await lock.release();
-      throw error;
-    }
-  }
-
-  private static async read(
-    directory: string,
-    owner: StateOwner,
-    lock: StateLock,
-    logger: WorkerLogger,
-    wallMs: number,
-  ): Promise<Store> {
+  /** The caller holds the lock. Throws StateFormatError, StateDirectoryError or the file system's error. */
+  static async open(directory: string, owner: StateOwner, logger: WorkerLogger, wallMs: number): Promise<Store> {
+    await prepareStateDirectory(directory);
     const epochFile = await TwoCopyFile.open(join(directory, "epoch"));
     const incarnationFile = await TwoCopyFile.open(join(directory, "incarnation"));
     for (const [name, { record }] of [["epoch", epochFile] as const, ["incarnation", incarnationFile] as const])
@@ -140,7 +114,7 @@ export class Store {
       revisions: loadedHistory.revisions,
       journal: journal.entries,
     };
-    const files = { lock, epoch: epochFile.file, history, incarnation: incarnationFile.file, journal: journal.file };
+    const files = { epoch: epochFile.file, history, incarnation: incarnationFile.file, journal: journal.file };
     return new Store(owner, files, assessment.epochRecord, logger, disk, incarnation);
   }
 
@@ -158,12 +132,11 @@ export class Store {
     });
   }
 
-  /** Finishes the queued writes and releases the lock. */
+  /** Finishes the queued writes. */
   async close(): Promise<void> {
     await this.draining;
     await this.files.history.close();
     await this.files.journal.close();
-    await this.files.lock.release();
   }
 
   private async drain(): Promise<void> {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
@@ -13,6 +13,7 @@ import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState, Request } from "../../../src/core/protocol/client-api.js";
+import { findLockHolder } from "../../../src/daemon/store/state-lock.js";
 import { processStartTime } from "../../../src/linux/process-start-time.js";
 import { assertSecretHidden } from "../../lab/support/safety-assertions.js";
 import { listChildProcesses } from "../../unit/daemon/child-processes.js";
@@ -114,7 +115,7 @@ test("one node forms a cluster, keeps its configuration across a crash, and stop
   const { code, output } = await second.exited;
   assert.equal(code, 0, output);
   assert.match(output, /quorated exiting: shutdown requested/);
-  assert.equal(existsSync(join(setup.directory, "state", "lock")), false);
+  assert.equal(findLockHolder(join(setup.directory, "state")), undefined);
 });
 
 test("a second daemon for the same node exits and names the first", async (context) => {
@@ -137,7 +138,7 @@ test("startup fails and releases the lock if the address is in use", async (cont
   const taken = await quorated(context, ["--config", other.config]).exited;
   assert.equal(taken.code, 71);
   assert.match(taken.output, /does another program use port \d+\?/);
-  assert.deepEqual(readdirSync(join(other.directory, "state")).includes("lock"), false);
+  assert.equal(findLockHolder(join(other.directory, "state")), undefined);
 });
 
 test("without its address, --check fails and the daemon waits until it is stopped", async (context) => {
@@ -148,7 +149,7 @@ test("without its address, --check fails and the daemon waits until it is stoppe
   const daemon = await startDaemon(context, setup, "waiting for the address 198.18.0.9");
   daemon.child.kill("SIGTERM");
   assert.equal((await daemon.exited).code, 0);
-  assert.equal(existsSync(join(setup.directory, "state", "lock")), false);
+  assert.equal(findLockHolder(join(setup.directory, "state")), undefined);
   writeFileSync(setup.config, readFileSync(setup.config, "utf8").replace("node: lb1\n", ""));
   await startDaemon(context, setup, "waiting for the address of this node");
 });
@@ -266,7 +267,7 @@ test("three daemons form a cluster; one crashes and rejoins, and one leaves clea
   const left = await waitForState(client, members("lb2 lb3"));
   assert.equal(left.status.nodes.lb1?.state, "left");
   assert.equal((await daemons[0]?.exited)?.code, 0);
-  assert.equal(existsSync(join(one.directory, "state", "lock")), false);
+  assert.equal(findLockHolder(join(one.directory, "state")), undefined);
   client.close();
 });
 

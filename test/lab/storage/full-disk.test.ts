@@ -1,6 +1,6 @@
 /** The executor and the state directory's lock on file systems that are full or read-only. */
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { Executor } from "../../../src/daemon/executor/executor.js";
 import { findLockHolder, lockStateDirectory, StateDirectoryInUse } from "../../../src/daemon/store/state-lock.js";
@@ -40,10 +40,8 @@ await inLab(import.meta.url, () => {
     withSmallFileSystem("/run/small", async (disk) => {
       writeFileSync("/run/small/lock", "");
       disk.fill();
-      const lock = await lockStateDirectory("/run/small");
-      assert.equal(await findLockHolder("/run/small"), process.pid);
-      await assert.rejects(lockStateDirectory("/run/small"), StateDirectoryInUse);
-      await lock.release();
-      assert.deepEqual(readdirSync("/run/small"), ["filler"]);
+      using _lock = lockStateDirectory("/run/small");
+      assert.equal(findLockHolder("/run/small"), process.pid);
+      assert.throws(() => lockStateDirectory("/run/small"), StateDirectoryInUse);
     }));
 });

@@ -36,7 +36,7 @@ test("a user who may not read the lock is not told to remove it", {
 }, async (context) => {
   const { directory } = await setUpNode(context);
   process.seteuid?.(65534);
-  const holder = findLockHolder(directory).finally(() => process.seteuid?.(0));
+  const holder = Promise.try(findLockHolder, directory).finally(() => process.seteuid?.(0));
   await assert.rejects(holder, /EACCES.*: run the command as root$/);
 });
 

@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmdirSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, renameSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
@@ -9,7 +7,6 @@ import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { HISTORY_LIMIT } from "../../../../src/core/cib/revisions/history.js";
 import type { Revision } from "../../../../src/core/cib/revisions/revision.js";
 import { Store } from "../../../../src/daemon/store/store.js";
-import { processStartTime } from "../../../../src/linux/process-start-time.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
@@ -168,42 +165,6 @@ test("a partial record left by a failed write is truncated before the next one",
   await store.persist({ kind: "revision", revision: revision(2) });
   await store.close();
   assert.deepEqual(revisionNumbers(await reopen(directory)), [1, 2]);
-});
-
-test("a second daemon on the same directory is refused with the pid of the first", async (context) => {
-  const directory = temporaryDirectory(context);
-  const { store } = await open(directory);
-  await assert.rejects(open(directory), new RegExp(`in use by process ${process.pid}\\b`));
-  await store.close();
-  assert.equal(existsSync(join(directory, "lock")), false);
-  await reopen(directory);
-});
-
-test("stale and unparsable locks are replaced", async (context) => {
-  const directory = temporaryDirectory(context);
-  const child = spawn("sleep", ["1000"]);
-  const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
-  const alive = { pid: child.pid ?? 0, startTime: processStartTime(child.pid ?? 0), bootId };
-  writeFileSync(join(directory, "lock"), JSON.stringify(alive));
-  await assert.rejects(open(directory), new RegExp(`in use by process ${child.pid}\\b`));
-  const dead = [
-    { ...alive, startTime: "1" },
-    { ...alive, bootId: "before" },
-  ];
-  for (const holder of [...dead.map((each) => JSON.stringify(each)), "", "{}"]) {
-    writeFileSync(join(directory, "lock"), holder);
-    await reopen(directory);
-  }
-  writeFileSync(join(directory, "lock"), JSON.stringify(alive));
-  child.kill("SIGKILL");
-  await once(child, "exit");
-  await reopen(directory);
-});
-
-test("an unreadable lock prevents the start", async (context) => {
-  const directory = temporaryDirectory(context);
-  mkdirSync(join(directory, "lock"));
-  await assert.rejects(open(directory), /cannot read .*lock .*check that no quorated is running, then remove it/);
 });
 
 test("the record of a retired key survives several restarts", async (context) => {
