@@ -1,16 +1,30 @@
 /** The JSON documents that the API derives from a snapshot. */
+import { expandResourceName, nameInStatement } from "../core/cib/setups/resource-names.js";
 import { entryKey, formatEntryId } from "../core/journal/entry.js";
-import { findAvailability } from "../status/incidents/availability.js";
+import { type Availability, findAvailability } from "../status/incidents/availability.js";
 import { findIncidents } from "../status/incidents/incidents.js";
 import { describeEntry } from "../status/text/journal-entries.js";
 import type { Snapshot } from "./snapshot.js";
 
 export function incidentsOf(snapshot: Snapshot) {
-  return snapshot.cached("incidents", () => findIncidents(snapshot.journal));
+  return snapshot.cached("incidents", () =>
+    findIncidents(snapshot.journal, undefined, (id) => serviceName(snapshot, id)),
+  );
 }
 
-export function availabilityOf({ journal, time }: Snapshot) {
-  return findAvailability(journal, time);
+export type NamedAvailability = Availability & { readonly name: string };
+
+/** Omits the services that have been removed. */
+export function availabilityOf(snapshot: Snapshot): NamedAvailability[] {
+  return findAvailability(snapshot.journal, snapshot.time)
+    .filter(({ service }) => snapshot.model.view.settings.resourcesById.has(service))
+    .map((each) => ({ ...each, name: serviceName(snapshot, each.service) }));
+}
+
+/** Returns the name of a set-up for its address, and otherwise the id. */
+function serviceName({ state: { revision } }: Snapshot, id: string): string {
+  const name = nameInStatement(revision.configuration, id);
+  return expandResourceName(revision.configuration, name, "service").includes(id) ? name : id;
 }
 
 /** Returns the journal's entries as the API's events, oldest first. */

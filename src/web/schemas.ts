@@ -71,6 +71,8 @@ export const FAILURE_SIMULATION = z.object({
 export const AVAILABILITY = z.array(
   z.object({
     service: z.string(),
+    name: z.string().describe("The name of its set-up, or else `service`."),
+    unknownSince: z.number().optional().describe("Since then, this node cannot tell whether clients are served."),
     since: z.number().describe("The start of the time that the journal accounts for, in milliseconds since 1970."),
     spanMs: z.number(),
     outageMs: z.number(),

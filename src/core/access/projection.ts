@@ -21,7 +21,7 @@ import type { JournalEntry } from "../journal/entry.js";
 import type { CommandSummary, JournalEvent } from "../journal/event.js";
 import type { FaultReport } from "../membership/faults.js";
 import type { Name } from "../model/names.js";
-import { assumePublic, type Public, type PublicText, publicText } from "../model/public-text.js";
+import { assumePublic, HIDDEN_OUTPUT, type Public, type PublicText, publicText } from "../model/public-text.js";
 import { mapValues, pick } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { ClusterState, Response } from "../protocol/client-api.js";
@@ -54,7 +54,7 @@ export const PUBLIC_PROJECTION: Projection = {
   attributes: (attributes, configuration) => publicAttributes(configuration)(attributes),
   value: () => publicText`${OBSCURED}`,
   comment: () => EMPTY,
-  output: (text, publicVersion) => publicVersion ?? (text ? publicText`details hidden` : EMPTY),
+  output: (text, publicVersion) => publicVersion ?? (text ? HIDDEN_OUTPUT : EMPTY),
 };
 
 /** Refusals with these codes can quote an agent, an explanation or the error of another program. */
@@ -299,8 +299,16 @@ function projectCommand(command: CommandSummary, isRefused: boolean, projection:
     ...mapValues(pick(command, "resource", "node", "to", "from"), filter),
     request: command.request,
     names: command.names.map(filter),
-    comment: projection.comment(command.comment),
+    comment: projection.comment(command.comment) || nameConfigurationCommand(command),
   };
+}
+
+const CONFIGURATION_COMMANDS = ["setup", "configure", "fence", "cluster", "node", "cib"] as const;
+
+/** Returns the first two words of the command that has replaced the configuration. The request itself says nothing. */
+function nameConfigurationCommand({ request, comment }: CommandSummary): PublicText {
+  const name = CONFIGURATION_COMMANDS.find((each) => `${comment} `.startsWith(`crm ${each} `));
+  return name && request === "replace-configuration" ? publicText`crm ${name}` : EMPTY;
 }
 
 function projectEvent(event: JournalEvent, projection: Projection): Public<JournalEvent> {

@@ -43,6 +43,9 @@ export function publicText<const T extends readonly Part[]>(
   return text as PublicText;
 }
 
+/** Stands for the output of a program in the public view. */
+export const HIDDEN_OUTPUT = publicText`details hidden`;
+
 export function joinPublic<const T extends string, const S extends string>(
   parts: readonly T[] & Public<readonly T[]>,
   separator: S & Public<S>,

@@ -24,6 +24,8 @@ export interface Outage {
   readonly unknownSince?: number;
   /** The parts of the outage in which clients may have been served. Absent if there are none. */
   readonly doubts?: readonly TimeSpan[];
+  /** The outage has ended because the service was disabled or removed. */
+  readonly isRetired?: true;
   /** The node that provided the service until `start`. */
   readonly node: NodeName;
   readonly cause: OutageCause;
@@ -69,11 +71,16 @@ export function findOutages(entries: readonly JournalEntry[]): ServiceRecord {
   for (const [service, reports] of reportsByService(sorted)) {
     since.set(service, Math.max(journalStart, reports[0]?.since ?? 0));
     for (const gap of findGaps(reports, absences).flatMap((each) => splitAtLostTarget(each, sorted)))
-      outages.push(
-        withDoubts(gap.end === undefined && unknownSince !== undefined ? { ...gap, unknownSince } : gap, doubts),
-      );
+      outages.push(withDoubts(withIsolation(gap, unknownSince), doubts));
   }
   return { outages: outages.sort((a, b) => a.start - b.start), since };
+}
+
+/** Marks a lasting outage as unknown since this node was cut off. A holder that vanished then may never have failed. */
+function withIsolation(outage: Outage, isolatedAt: number | undefined): Outage {
+  if (outage.end !== undefined || isolatedAt === undefined) return outage;
+  const isSameEvent = outage.cause.kind === "node-lost" && isolatedAt - outage.start <= DOUBT_DELAY_MS;
+  return { ...outage, unknownSince: isSameEvent ? Math.min(outage.start, isolatedAt) : isolatedAt };
 }
 
 /** Returns the outage with those of the doubts that concern it. */
@@ -118,18 +125,20 @@ function reportsByService(entries: readonly JournalEntry[]): Map<ResourceId, Rep
 function findGaps(reports: readonly Report[], absences: readonly Absence[]): Outage[] {
   const gaps: Outage[] = [];
   let last: (End & { readonly report: Report }) | undefined;
-  const addGap = (until: number) => {
+  const addGap = (next?: Report) => {
+    const until = next?.since ?? Number.POSITIVE_INFINITY;
     if (!last || last.time >= until) return;
     const { time: start, cause, report } = last;
     if (cause.kind === "reported" && cause.reason === "disabled") return;
-    gaps.push({ service: report.service, start, ...(until < Infinity && { end: until }), node: report.node, cause });
+    const gap: Outage = { service: report.service, start, ...(next && { end: until }), node: report.node, cause };
+    gaps.push(next?.end?.reason === "disabled" && next.end.time === until ? { ...gap, isRetired: true } : gap);
   };
   for (const [index, report] of reports.entries()) {
-    if (last && !isSeamless(last, report)) addGap(report.since);
+    if (last && !isSeamless(last, report)) addGap(report);
     const end = findEnd(report, reports.slice(index + 1), absences);
     if (!last || end.time >= last.time) last = { ...end, report };
   }
-  addGap(Number.POSITIVE_INFINITY);
+  addGap();
   return gaps;
 }
 
@@ -249,6 +258,8 @@ export interface Availability {
    * the service running, and one that is in doubt counts in full.
    */
   readonly isExact: boolean;
+  /** Since then, this node cannot tell whether clients are served. */
+  readonly unknownSince?: number | undefined;
 }
 
 export function findAvailability(entries: readonly JournalEntry[], now: number): Availability[] {
@@ -260,6 +271,6 @@ export function findAvailability(entries: readonly JournalEntry[], now: number):
     );
     const isExact = own.every(({ cause, doubts }) => cause.kind !== "unwitnessed" && !doubts);
     const outageMs = totalOutageMs(longest, now) + totalDoubtMs(longest, now);
-    return { service, since: start, spanMs: now - start, outageMs, isExact };
+    return { service, since: start, spanMs: now - start, outageMs, isExact, unknownSince: own.at(-1)?.unknownSince };
   });
 }

@@ -7,7 +7,7 @@ import { entryKey, formatEntryId, type JournalEntry } from "../../core/journal/e
 import { describeEntry, type FindEntry } from "../text/journal-entries.js";
 import { findOutages } from "./availability.js";
 import { groupEntries } from "./grouping.js";
-import type { EntryGroup, Incident, IncidentEvent } from "./incident.js";
+import type { EntryGroup, Incident, IncidentEvent, NameOf } from "./incident.js";
 import { assignOutages, outageIncidents, withBackendCause, withOutages } from "./outages.js";
 import { findPhases } from "./phases.js";
 import { describeRollout } from "./rollouts.js";
@@ -22,7 +22,11 @@ const MAX_EVENTS = 30;
  * Returns the incidents, newest first. `entries` must be in journal order. Attribute updates, probes and commands that
  * changed no resource belong to no incident. With `scope`, the incidents and their outages are those of one service.
  */
-export function findIncidents(entries: readonly JournalEntry[], scope?: IncidentScope): Incident[] {
+export function findIncidents(
+  entries: readonly JournalEntry[],
+  scope?: IncidentScope,
+  nameOf: NameOf = (id) => id,
+): Incident[] {
   const byId = new Map(entries.map((entry) => [entryKey(entry.id), entry]));
   const findEntry: FindEntry = (id) => byId.get(entryKey(id));
   const groups = groupEntries(entries);
@@ -31,11 +35,17 @@ export function findIncidents(entries: readonly JournalEntry[], scope?: Incident
   const ownGroups = groups.filter((group) => !scope || byGroup.has(group) || isInScope(group, scope, entries));
   const incidents = ownGroups.map((group) => {
     const outages = byGroup.get(group) ?? [];
-    const incident = toIncident(scope ? narrowToScope(group, scope) : group, findEntry, entries, outages.length > 0);
-    return withOutages(withBackendCause(incident, outages), outages);
+    const incident = toIncident(
+      scope ? narrowToScope(group, scope) : group,
+      findEntry,
+      entries,
+      outages.length > 0,
+      nameOf,
+    );
+    return withOutages(withBackendCause(incident, outages, nameOf), outages);
   });
   // The journal's order is independent of the nodes' clocks, so only the incidents without entries are placed by time.
-  for (const outage of outageIncidents(unexplained))
+  for (const outage of outageIncidents(unexplained, nameOf))
     incidents.splice(incidents.findLastIndex(({ time }) => time <= outage.time) + 1, 0, outage);
   return incidents.reverse();
 }
@@ -45,13 +55,14 @@ function toIncident(
   findEntry: FindEntry,
   journal: readonly JournalEntry[],
   hasOutage: boolean,
+  nameOf: NameOf,
 ): Incident {
   const { first, kind, entries } = group;
   const rollout = kind === "rollout" ? describeRollout(group) : undefined;
   const phases = rollout?.phases ?? findPhases(group);
   const time = Math.min(first.time, ...phases.map(({ start }) => start));
   const { title, result, severity, outcome, recoveredAt }: Summary =
-    rollout ?? summarize(group, phases, findEntry, journal, hasOutage);
+    rollout ?? summarize(group, phases, findEntry, journal, hasOutage, nameOf);
   // Fencing may end long after a leased address has moved, so the duration ends with the last resource action.
   const actions = phases.filter((phase) => phase.kind !== "fencing" && phase.kind !== "detection");
   const ends = (actions.length > 0 ? actions : phases).flatMap(({ end }) => end ?? []);

@@ -7,7 +7,7 @@ import { append } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
 import { type Outage, totalDoubtMs, totalOutageMs } from "./availability.js";
 import { STABLE_MS } from "./grouping.js";
-import type { EntryGroup, Incident } from "./incident.js";
+import type { EntryGroup, Incident, NameOf } from "./incident.js";
 import { listResources } from "./phases.js";
 
 /** The longest time by which a cause precedes its outage: an address outlasts an announced restart by 20 s. */
@@ -60,11 +60,11 @@ export function isUnexplainedChange({ kind, first }: EntryGroup): boolean {
  * Returns the incident as an outage if a proxy had lost its servers, and otherwise unchanged. A move is thus named for
  * its cause.
  */
-export function withBackendCause(incident: Incident, outages: readonly Outage[]): Incident {
+export function withBackendCause(incident: Incident, outages: readonly Outage[], nameOf: NameOf): Incident {
   const causes = outages.filter(lacksServers);
   const [first] = causes;
   if (!first) return incident;
-  const title = `${listResources(causes.map(({ service }) => service))} down on ${first.node}: ${describeCause(first)}`;
+  const title = `${listResources(causes.map(({ service }) => nameOf(service)))} down on ${first.node}: ${describeCause(first)}`;
   const summary = [title, incident.result].filter(Boolean).join("; ");
   return { ...incident, kind: "outage", severity: "critical", title, summary };
 }
@@ -117,6 +117,10 @@ export function withOutages(incident: Incident, outages: readonly Outage[]): Inc
   const severity = incident.severity === "info" && totalMs + unknownMs > NOTICEABLE_MS ? "warning" : incident.severity;
   const ended = { ...rest, time, severity, outage: { ...outage, state: "ended", totalMs } } as const;
   if (incident.outcome === "ongoing") return ended;
+  if (outages.every(({ service }) => outages.findLast((each) => each.service === service)?.isRetired)) {
+    const result = [incident.result, "disabled or removed while down"].filter(Boolean).join("; ");
+    return { ...ended, outcome: "completed", result, summary: `${incident.title}; ${result}` };
+  }
   const outcome = incident.severity === "info" ? incident.outcome : "recovered";
   return { ...ended, outcome, durationMs: Math.max(incident.time + durationMs, end) - time };
 }
@@ -130,7 +134,7 @@ function knownTimes({ start, end = Infinity, doubts = [] }: Outage): number[] {
  * Returns the incidents for these outages. Outages form one incident if they have the same cause, and begin together or
  * before the service is stable again.
  */
-export function outageIncidents(outages: readonly Outage[]): Incident[] {
+export function outageIncidents(outages: readonly Outage[], nameOf: NameOf): Incident[] {
   const batches: Outage[][] = [];
   for (const outage of outages) {
     const continues = ({ service, start, end = start }: Outage) =>
@@ -144,7 +148,7 @@ export function outageIncidents(outages: readonly Outage[]): Incident[] {
   return batches.flatMap((batch) => {
     const [first] = batch;
     if (!first) return [];
-    const services = listResources(batch.map(({ service }) => service));
+    const services = listResources(batch.map(({ service }) => nameOf(service)));
     const isUnseen = first.unknownSince !== undefined && first.cause.kind !== "reported";
     const title = isUnseen ? `${services} last seen on ${first.node}` : `${services} down: ${describeCause(first)}`;
     const incident: Incident = {

@@ -11,7 +11,7 @@ import { withoutTimesAndPids } from "../problems/findings.js";
 import { operationName } from "../resources/history.js";
 import { describeEntry, type FindEntry } from "../text/journal-entries.js";
 import { FOLLOW_UP_MS, failuresIn, isFailureGroup, isFencingConfirmation } from "./grouping.js";
-import type { EntryGroup, Incident, IncidentOutcome, IncidentPhase } from "./incident.js";
+import type { EntryGroup, Incident, IncidentOutcome, IncidentPhase, NameOf } from "./incident.js";
 import { findLaterRecovery } from "./later-recovery.js";
 import { listResources, type TimedAction, timedActions } from "./phases.js";
 import { concludes } from "./summary-lines.js";
@@ -37,6 +37,7 @@ export function summarize(
   findEntry: FindEntry,
   journal: readonly JournalEntry[],
   hasOutage: boolean,
+  nameOf: NameOf,
 ): Summary {
   const actions = finalActions(timedActions(group));
   // Without an outage whose end shows that the actions have helped, a failed check lasts until it passes.
@@ -46,11 +47,12 @@ export function summarize(
   const ownOutcome = findOutcome(group, phases, remedies);
   const recoveredAt =
     endsWithCheck || ownOutcome === "unresolved" ? findLaterRecovery(group, remedies, journal) : undefined;
-  const outcome = recoveredAt === undefined ? ownOutcome : "recovered";
+  const isRemoved = journal.some(({ event, time }) => time === recoveredAt && event.kind === "revision");
+  const outcome = recoveredAt === undefined ? ownOutcome : isRemoved ? "completed" : "recovered";
   const result = [
     ...describeFencing(group, phases),
     ...describeFailedMonitor(group),
-    ...describeActions(actions),
+    ...describeActions(actions, nameOf),
     ...describeEnd(group),
   ];
   const restart = group.entries.find(({ event }) => event.kind === "awaited" && event.announced);
@@ -144,11 +146,11 @@ function finalActions(actions: readonly TimedAction[]): TimedAction[] {
 }
 
 /** Returns phrases that summarize the actions, such as `vip started on lb1` and `proxy started on lb1, lb2`. */
-function describeActions(actions: readonly TimedAction[]): string[] {
+function describeActions(actions: readonly TimedAction[], nameOf: NameOf): string[] {
   const byResource = groupValues(
     actions.map(({ resource, operation, node, state }) => {
       const verb = state === "done" ? (PAST_TENSE[operation] ?? `${operation} done`) : `${operation} ${state}`;
-      return [`${listResources([resource])} ${verb} ${verb === "migrated" ? "to" : "on"}`, node];
+      return [`${listResources([nameOf(resource)])} ${verb} ${verb === "migrated" ? "to" : "on"}`, node];
     }),
   );
   const byChange = groupValues(

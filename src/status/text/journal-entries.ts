@@ -206,7 +206,7 @@ function commandText({ author, command, refused }: EventOf<"command">): string {
 
 function requestText({ request, resource, node, to, from, names }: CommandSummary): string {
   const words = [
-    request,
+    request === "replace-configuration" ? "changed the configuration" : request,
     resource,
     node,
     to === undefined ? undefined : `to ${to}`,

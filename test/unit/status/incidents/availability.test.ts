@@ -7,7 +7,7 @@ import { readConfiguration } from "../../../../sim/scenario/configuration-text.j
 import { Scenario } from "../../../../sim/scenario/scenario.js";
 import { parseScenario } from "../../../../sim/scenario/syntax.js";
 import { runVerb } from "../../../../sim/scenario/verbs.js";
-import { findOutages, totalOutageMs } from "../../../../src/status/incidents/availability.js";
+import { findAvailability, findOutages, totalOutageMs } from "../../../../src/status/incidents/availability.js";
 import { findIncidents, type Incident } from "../../../../src/status/incidents/incidents.js";
 import { describeOutcome } from "../../../../src/status/incidents/outcome-text.js";
 
@@ -113,6 +113,13 @@ test("a disabled service has no outage, and disabling it ends one", () => {
   assert.deepEqual(observe(DATABASE, ["db"], stopAndStart).incidents, []);
   const steps = ["fence-device fence-all fails", "crash gamma", "run for=5s", "crm resource stop db"];
   assert.equal(Math.round((observe(DATABASE, ["db"], steps).incidents[0]?.outage?.totalMs ?? 0) / 1000), 5);
+  const [failure] = observe(
+    DATABASE,
+    ["db"],
+    ["op-fail db start rc=1", "kill-resource db on gamma", "run for=20s", "crm resource stop db"],
+  ).incidents;
+  assert.equal(failure?.outcome, "completed");
+  assert.match(failure.summary, /disabled or removed while down$/);
 });
 
 test("the loss of all servers is an outage, and the loss of one backend of two is not", () => {
@@ -129,7 +136,10 @@ test("the loss of all servers is an outage, and the loss of one backend of two i
 });
 
 test("a node without quorum does not claim to know about a service on an unreachable node", () => {
-  assert.deepEqual(observe(LOAD_BALANCER, [], ["partition beta | alpha gamma"]).incidents.map(outline), [
+  const { incidents, journal } = observe(LOAD_BALANCER, [], ["partition beta | alpha gamma"]);
+  const [availability] = findAvailability(journal, Number.MAX_SAFE_INTEGER);
+  assert.deepEqual([availability?.outageMs, availability?.unknownSince], [0, incidents[0]?.outage?.start]);
+  assert.deepEqual(incidents.map(outline), [
     "alpha, gamma lost; no quorum on beta: unresolved, service unknown from here",
   ]);
 });

@@ -291,7 +291,7 @@ const REPAIRS = {
 test("deleting a failed resource ends its incident, also if it is not a service", () => {
   const { fault } = REPAIRS["a failed start of a clone instance"];
   const [incident] = incidentsAfter([FENCE, ...PROXIES], ...fault, "run for=6s", `config\n  ${FENCE}`, "run for=5s");
-  assert.equal(incident?.outcome, "recovered");
+  assert.equal(incident?.outcome, "completed");
 });
 
 for (const [name, { fault, repair }] of Object.entries(REPAIRS))
