@@ -43,6 +43,6 @@ test("the actions of a service apply to all of it, and those of a part only to t
   const target = items("services").find(({ key }) => key === "service lb")?.target;
   assert.ok(target);
   const commands = availableActions(target, model).map((words) => words.join(" "));
-  assert.ok(commands.includes("resource stop lb") && commands.includes("resource move lb lb2"), commands.join());
+  assert.ok(commands.includes("resource stop lb") && commands.every((each) => / lb( |$)/.test(each)), commands.join());
   assert.ok(resourceActions("lb-vip", model).every(({ args }) => args.includes("lb-vip")));
 });

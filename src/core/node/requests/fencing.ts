@@ -6,12 +6,9 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import type { Refusal } from "../../model/refusal.js";
-import { shellQuote } from "../../model/shell.js";
 import { cause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import { describeGap, nodeFencing } from "../../scheduler/protection.js";
-import { CLUSTER_MAINTENANCE } from "../../scheduler/suspension.js";
+import { findFencingObstacle } from "../../scheduler/request-obstacles.js";
 import type { Continuation } from "../context/continuation.js";
 import { replyToClient } from "../context/reply.js";
 import { abortTransition } from "../controller/abort.js";
@@ -34,7 +31,7 @@ export function fenceNode(
   if (!isNode(context, node)) return nodeNotFound(node);
   clearFencingBackoff(context, node);
   if (action === "on") return unfence(context, queued, node);
-  const obstacle = findFencingObstacle(context, node);
+  const obstacle = findFencingObstacle(currentSchedulerInput(context), node, memberNames(context.dc.view));
   if (obstacle) return { ...obstacle, message: `cannot fence ${node}: ${obstacle.message}` };
   const oneShot: OneShotRequest = { kind: "fence", node, ...(action && { action }) };
   addOneShotRequest(
@@ -44,30 +41,6 @@ export function fenceNode(
     `${node} will be ${action === "off" ? "turned off" : "fenced"}`,
   );
   return undefined;
-}
-
-/**
- * Returns why the node cannot be fenced, or undefined if it can. A request that cannot succeed would keep its node
- * unclean for ever, and one that the scheduler may not carry out (`canFence`) would be dropped.
- */
-function findFencingObstacle(context: StepContext, node: NodeName): Refusal | undefined {
-  const view = tryView(currentSchedulerInput(context));
-  const fencing = view && nodeFencing(view, node);
-  if (fencing?.kind === "nothing" && fencing.cause !== "startup-fencing-disabled")
-    return {
-      code: "failed",
-      message: `${describeGap(fencing.cause)}; if the node is off, run \`crm node clearstate ${shellQuote(node)}\``,
-    };
-  if (Object.keys(context.state.nodeIds).length === 1)
-    return { code: "failed", message: "it is the only node, and a node never fences itself" };
-  if (!view) return undefined;
-  const { options } = view.settings;
-  if (options["maintenance-mode"]) return { code: "unsafe", message: CLUSTER_MAINTENANCE };
-  if (view.input.quorate || options["no-quorum-policy"] === "ignore") return undefined;
-  const members = memberNames(context.dc.view);
-  return members.includes(node) && members.length > 1
-    ? undefined
-    : { code: "no-quorum", message: "this partition has no quorum; see `crm status`" };
 }
 
 function unfence(context: StepContext, queued: QueuedRequest, target: NodeName): Refusal | undefined {

@@ -14,12 +14,10 @@ import { cause, traceCause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { checkedView, tryView } from "../../scheduler/checked-view.js";
 import { planRestartRequest } from "../../scheduler/compile/changed-proxies.js";
-import { compile } from "../../scheduler/compile/compile.js";
-import { belongsTo } from "../../scheduler/compile/policy.js";
-import { type ClusterView, instanceViews } from "../../scheduler/current.js";
+import { instanceViews } from "../../scheduler/current.js";
 import { holdersOf, type OneShotMove, resolveMove } from "../../scheduler/move-request.js";
 import type { ObservedInstance } from "../../scheduler/observe/observation.js";
-import { describeSuspension } from "../../scheduler/suspension.js";
+import { findRestartObstacle } from "../../scheduler/request-obstacles.js";
 import { failCountAttributes } from "../../transition/clear-history.js";
 import { isQuorate } from "../context/queries.js";
 import { abortTransition } from "../controller/abort.js";
@@ -106,19 +104,6 @@ export function restartResource(
   const request = { ...planRestartRequest(view, id), ...(test && { test }) };
   addOneShotRequest(context, client, request, `${id} will be restarted`);
   return undefined;
-}
-
-/** Returns a refusal if the scheduler would skip an instance, or could not start it again. */
-function findRestartObstacle(view: ClusterView, id: ResourceId): Refusal | undefined {
-  const suspension = describeSuspension(view, id);
-  if (suspension) return { code: "unsafe", message: `cannot restart ${id}: ${suspension}` };
-  if (view.input.quorate) return undefined;
-  const { instances } = compile(view.input, view.settings, view.observation);
-  return view.observation.instances.some(
-    (each) => belongsTo(each, id) && instances[each.index]?.startBlocked?.kind === "no-quorum",
-  )
-    ? { code: "no-quorum", message: `cannot restart ${id}: this partition has no quorum; see \`crm status\`` }
-    : undefined;
 }
 
 export function clearResourceHistory(
