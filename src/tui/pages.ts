@@ -1,9 +1,8 @@
 /** The pages that replace the tables: details of the selection, the classic status, all problems, help and output. */
 import { formatScore } from "../core/model/score.js";
 import { DEFAULT_DISPLAY, withSections } from "../status/display-options.js";
-import { type Assessment, assessmentOf } from "../status/health/assessment.js";
+import { describeNodeLoss } from "../status/overview/node-loss.js";
 import type { FileRow, NodeRow, ResourceRow, ServerRow } from "../status/overview/overview.js";
-import { describeFailover } from "../status/overview/service-rows.js";
 import { formatDate } from "../status/text/date.js";
 import { statusText } from "../status/text/status-text.js";
 import { problemSpan } from "./header.js";
@@ -137,23 +136,13 @@ function nodeLines(node: NodeRow, { overview, status }: ClusterData): Line[] {
         return [`Link ${link}`, labelSpan({ text, tone: up ? "good" : "bad" })] as const;
       }),
       ["Runs", node.resources.join(" ") || "nothing"],
-      ...takeovers(node, assessmentOf(status)).map((text, index) => [index === 0 ? "If it fails" : "", text] as const),
+      ...describeNodeLoss(node.name, status).map(
+        (each, index) => [index ? "" : "If it fails", labelSpan(each)] as const,
+      ),
     ),
     [],
     ...statusText(status, { ...display, fencingLevel: 3, onlyNode: node.name }),
   ];
-}
-
-/** Omits the services that do not notice the loss. */
-function takeovers({ name }: NodeRow, services: Assessment): Span[] {
-  return services.flatMap(({ id, nodes, losses }) => {
-    const loss = losses.find(({ node }) => node === name);
-    if (loss?.outcome === "fails") return labelSpan({ text: `${id} stops: ${loss.reason}`, tone: "warning" });
-    if (!loss || !nodes.includes(name)) return [];
-    if (loss.outcome === "unknown") return labelSpan({ text: `${id}: ${loss.reason}`, tone: "quiet" });
-    const { text, tone } = describeFailover(loss, nodes);
-    return labelSpan({ text: `${id} ${text}`, tone });
-  });
 }
 
 function serverLines({ status, reason, resource, weight, sessions, pendingOn, reports }: ServerRow): Line[] {

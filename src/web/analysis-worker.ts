@@ -3,20 +3,24 @@ import { setFlagsFromString } from "node:v8";
 import { parentPort } from "node:worker_threads";
 import { isLarge } from "../core/cib/configuration.js";
 import { expandResourceName, whyCommand } from "../core/cib/setups/resource-names.js";
+import { describeMissingVotes } from "../core/client/missing-votes.js";
 import { inputWithSecrets } from "../core/client/scheduler-input.js";
 import { shellLine, shellQuote } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import { explainChecks, explainPlacement } from "../core/scheduler/explain/explain.js";
+import { explainChecks, explainPlacement, type Paragraph } from "../core/scheduler/explain/explain.js";
 import { outages } from "../core/scheduler/explain/outages.js";
 import { summarize, transitionSummary } from "../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
+import { holdersOf } from "../core/scheduler/move-request.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
 import { applyNodeEvents } from "../core/services/node-events.js";
 import { describeRisk } from "../core/services/node-loss.js";
 import { type Action, nodeActions, resourceActions } from "../status/actions.js";
+import { mayRunElsewhere } from "../status/cluster/membership.js";
 import { assessmentOf, risksOfLosing } from "../status/health/assessment.js";
 import { statusJson } from "../status/json/json.js";
-import { buildStatusModel } from "../status/model.js";
+import { buildStatusModel, type StatusModel } from "../status/model.js";
+import { describeNodeLoss } from "../status/overview/node-loss.js";
 import { buildOverview } from "../status/overview/overview.js";
 import { formatChange } from "../status/text/journal-entries.js";
 
@@ -42,7 +46,7 @@ function analyse({ kind, subject, state, time }: AnalysisJob): object {
   if (kind === "overview") return buildOverview(model);
   const input = inputWithSecrets(state, time);
   if (kind === "explanation")
-    return { ...explain(input, subject), actions: resourceActions(subject, model).map(toCommand) };
+    return { ...explain(input, model, subject), actions: resourceActions(subject, model).map(toCommand) };
   const unrecovered = risksOfLosing(subject, assessmentOf(model)).flatMap((loss) => {
     if (loss.outcome === "unknown") return [];
     return {
@@ -52,9 +56,12 @@ function analyse({ kind, subject, state, time }: AnalysisJob): object {
       ...(loss.outcome === "impaired" && !loss.servesNobody && { isPartial: true }),
     };
   });
+  const simulation = simulateFailure(input, state, subject);
+  const restarted = simulation.outages.map(({ resource }) => resource);
   return {
-    ...simulateFailure(input, state, subject),
+    ...simulation,
     unrecovered,
+    consequences: describeNodeLoss(subject, model, restarted),
     actions: nodeActions(subject, model).map(toCommand),
   };
 }
@@ -63,16 +70,24 @@ function toCommand({ description, args }: Action) {
   return { description, command: shellLine(["crm", ...args]) };
 }
 
-function explain(input: ScheduleInput, name: string) {
+function explain(input: ScheduleInput, model: StatusModel, name: string) {
   const run = runScheduler(input);
   const [resource = name] = expandResourceName(input.configuration, name, "service");
-  const paragraphs = [...explainPlacement(run, resource), ...explainChecks(run, resource)].map(
-    ({ heading, points }) => ({
-      heading,
-      points: points.map(({ text, command }) => ({ text, command })),
-    }),
-  );
+  const holders = holdersOf(model.view, resource);
+  // The scheduler speaks only for this partition, so its "not running" would be a guess.
+  const isUnknown =
+    mayRunElsewhere(model) && !model.view.nodes.some((node) => node.online && holders.includes(node.name));
+  const placement = isUnknown ? [unknownPlacement(model, name)] : explainPlacement(run, resource);
+  const paragraphs = [...placement, ...explainChecks(run, resource)].map(({ heading, points }) => ({
+    heading,
+    points: points.map(({ text, command }) => ({ text, command })),
+  }));
   return { resource, command: whyCommand(input.configuration, resource), paragraphs };
+}
+
+function unknownPlacement({ state }: StatusModel, name: string): Paragraph {
+  const heading = `The state of ${name} is unknown: ${state.self} has no quorum, and the missing nodes may run it.`;
+  return { heading, points: describeMissingVotes(state).map((text) => ({ text })) };
 }
 
 function simulateFailure(input: ScheduleInput, state: ClusterState, node: string) {

@@ -64,6 +64,9 @@ export const FAILURE_SIMULATION = z.object({
       }),
     )
     .describe("The services that would stay down, also considering quorum, fence devices, readiness and checks."),
+  consequences: z
+    .array(z.object({ text: z.string(), tone: z.enum(["good", "warning", "bad", "quiet"]) }))
+    .describe("The fate of each service that would notice the loss."),
   steps: z.array(z.string()).describe("The changes as text."),
   lines: z.array(z.string()).describe("The changes with their reasons, as text."),
 });

@@ -67,7 +67,9 @@ export async function startServer(options: ServerOptions): Promise<() => void> {
   app.setErrorHandler((error: Error & { statusCode?: number }, request, reply) => {
     const { statusCode = 500 } = error;
     if (statusCode === 500) log(`internal error in ${request.routeOptions.url}, please report it: ${error.stack}`);
-    if (statusCode === 401) reply.header("www-authenticate", 'Basic realm="Quorate: the password is the access token"');
+    // A challenge to the dashboard's own requests would open a password dialog at each retry.
+    if (statusCode === 401 && request.headers["sec-fetch-dest"] !== "empty")
+      reply.header("www-authenticate", 'Basic realm="Quorate: the password is the access token"');
     if (statusCode === 405) reply.header("allow", METHODS.join(", "));
     if (statusCode === 429) reply.header("retry-after", "1");
     reply.code(statusCode).send({ error: statusCode === 500 ? "internal error; see the log" : error.message });

@@ -1,23 +1,23 @@
 /** Server-sent events for the dashboard. Each event is complete, so a slow reader simply skips to the newest one. */
 import type { ServerResponse } from "node:http";
 import type { Analyst } from "./analysis.js";
-import { incidentsOf } from "./documents.js";
+import { availabilityOf, incidentsOf } from "./documents.js";
 import type { Feed } from "./feed.js";
 import type { Snapshot } from "./snapshot.js";
 
 export const MAX_STREAMS = 100;
 const INTERVAL_MS = 200;
-/** The last event is repeated this often, so that clients can tell an idle server from a lost one. */
-const REPEAT_MS = 5000;
+/** An idle stream gets a comment with the server's time this often, so that clients can tell it from a lost one. */
+const HEARTBEAT_MS = 700;
 const STALL_TIMEOUT_MS = 15_000;
 
 interface Sent {
-  readonly event: Buffer;
+  readonly event: Buffer | undefined;
   readonly time: number;
 }
 
 export class Streams {
-  private readonly clients = new Map<ServerResponse, Sent | undefined>();
+  private readonly clients = new Map<ServerResponse, Sent>();
   private timer: NodeJS.Timeout | undefined;
   private event: Buffer | undefined;
   /** The snapshot or error of the newest event, which may still be in preparation. */
@@ -38,7 +38,7 @@ export class Streams {
     response.write("retry: 1000\n\n");
     // Events are not kept up to date while nobody listens.
     if (this.clients.size === 0) this.event = this.source = undefined;
-    this.clients.set(response, undefined);
+    this.clients.set(response, { event: undefined, time: performance.now() });
     this.timer ??= setInterval(() => this.broadcast(), INTERVAL_MS).unref();
     // A pipelined response that never got its turn emits no close event, but its request's socket does.
     response.req.socket.once("close", () => this.clients.delete(response));
@@ -54,13 +54,13 @@ export class Streams {
 
   private send(now: number): void {
     const { event } = this;
-    if (!event) return;
     for (const [response, sent] of this.clients) {
-      const age = sent ? now - sent.time : 0;
+      const age = now - sent.time;
       if (response.writableNeedDrain) {
         if (age > STALL_TIMEOUT_MS) response.req.socket.destroy();
-      } else if (sent?.event !== event || age > REPEAT_MS) {
-        response.write(event);
+      } else if (sent.event !== event || age > HEARTBEAT_MS) {
+        response.write(`: ${Date.now()}\n\n`);
+        if (event && sent.event !== event) response.write(event);
         this.clients.set(response, { event, time: now });
       }
     }
@@ -81,7 +81,9 @@ export class Streams {
     try {
       const overview = await this.overviews.analyse(snapshot, "overview");
       const incidents = JSON.stringify(incidentsOf(snapshot));
-      event = Buffer.from(`data: {"connected":true,"overview":${overview},"incidents":${incidents}}\n\n`);
+      const availability = JSON.stringify(availabilityOf(snapshot));
+      const fields = `"overview":${overview},"incidents":${incidents},"availability":${availability}`;
+      event = Buffer.from(`data: {"connected":true,${fields}}\n\n`);
     } catch (error) {
       event = errorEvent((error as Error).message);
     }
@@ -93,5 +95,5 @@ export class Streams {
 }
 
 function errorEvent(error: string): Buffer {
-  return Buffer.from(`data: ${JSON.stringify({ connected: false, error, overview: null, incidents: [] })}\n\n`);
+  return Buffer.from(`data: ${JSON.stringify({ connected: false, error })}\n\n`);
 }

@@ -16,14 +16,16 @@ import { describeRisk } from "../../core/services/node-loss.js";
 import { passiveResources } from "../../core/services/passive-resources.js";
 import { mayRunElsewhere } from "../cluster/membership.js";
 import type { Assessment } from "../health/assessment.js";
+import { checkRows } from "../health/checks.js";
 import type { StatusModel } from "../model.js";
 import { OUTCOME_LABELS, operationName, retriedFailures } from "../resources/history.js";
-import type { Label, ResourceRow, ServiceRow, Standby, Tone } from "./schema.js";
+import type { CheckRow, Label, ResourceRow, ServiceRow, Standby, Tone } from "./schema.js";
 
 export function resourceRows(model: StatusModel, services: Assessment): ResourceRow[] {
+  const checks = checkRows(model);
   return model.view.resources.flatMap((resource) => {
     const byPrimitive = Map.groupBy(instanceViews(resource), ({ historyId }) => primitiveId(historyId));
-    const rows = [...byPrimitive].map(([id, instances]) => primitiveRow(id, instances, model, services));
+    const rows = [...byPrimitive].map(([id, instances]) => primitiveRow(id, instances, model, services, checks));
     const group = rows[0]?.group;
     return group === undefined ? rows : [groupRow(group, rows), ...rows];
   });
@@ -62,7 +64,13 @@ function sumFailures(rows: readonly ResourceRow[]): number {
   return Math.min(INFINITY, sum(rows.map(({ failures }) => failures)));
 }
 
-function primitiveRow(id: string, instances: InstanceView[], model: StatusModel, services: Assessment): ResourceRow {
+function primitiveRow(
+  id: string,
+  instances: InstanceView[],
+  model: StatusModel,
+  services: Assessment,
+  checks: readonly CheckRow[],
+): ResourceRow {
   const found = model.view.settings.resourcesById.get(id);
   const settings = found?.kind === "primitive" ? found : undefined;
   const locations = instances.flatMap(({ on }) => on);
@@ -81,7 +89,7 @@ function primitiveRow(id: string, instances: InstanceView[], model: StatusModel,
     ...(address && { address }),
     nodes: nodesOf(locations),
     promoted: nodesOf(locations.filter(({ role }) => role === "Promoted")),
-    state: stateOf(id, instances, settings, model),
+    state: withFailingCheck(id, stateOf(id, instances, settings, model), checks),
     serving: serving.length > 0,
     servingOn: deliveredTo(id, model) ?? serving,
     disabled: instances.every(({ disabled, orphan }) => disabled || orphan),
@@ -90,6 +98,13 @@ function primitiveRow(id: string, instances: InstanceView[], model: StatusModel,
     ...lastFailureOf(instances, model),
     ...(standby && { standby }),
   };
+}
+
+/** A check counts as started whatever its result, which would look healthy. */
+function withFailingCheck(id: string, state: Label, checks: readonly CheckRow[]): Label {
+  const nodes = checks.flatMap((check) => (check.id === id && check.status.tone === "bad" ? check.node : []));
+  if (nodes.length === 0 || state.tone === "bad") return state;
+  return { text: `${state.text}, failing on ${nodes.join(" ")}`, tone: "warning" };
 }
 
 /** Returns the node that has a provider's address and gets its packets. In a planned move, that is first the source. */

@@ -64,6 +64,9 @@ function serviceVerdict(
         label,
       ),
     );
+    const checks = known.flatMap(({ faults }) => faults.find(({ kind }) => kind === "check")?.resource ?? []);
+    // Each clause names one check, which would hide the extent of a wider outage.
+    if (new Set(checks).size > 1) causes.unshift(`${known.length} of ${essential.length} services`);
     const isTotal = essential.every((each) => each.kind !== "main" || each.state === "down" || each.nodes.length === 0);
     const outage = isTotal ? "Down" : "Partly down";
     const text = `${known.every((each) => each.state === "starting") ? "Starting" : outage}: ${causes.filter(Boolean).join("; ")}`;

@@ -3,9 +3,9 @@ import { useEffect, useRef } from "preact/hooks";
 import Plot from "uplot";
 import { formatElapsed } from "../../core/model/duration.js";
 import { TRAFFIC_HISTORY_MS, TRAFFIC_STEP_MS } from "../../core/protocol/traffic.js";
-import type { Availability } from "../../status/incidents/availability.js";
 import type { Incident } from "../../status/incidents/incident.js";
 import { describeTraffic } from "../../status/resources/traffic.js";
+import type { NamedAvailability } from "../documents.js";
 import type { TrafficDocument } from "../traffic.js";
 import { formatShortTime } from "./format.js";
 import { Section } from "./widgets.js";
@@ -19,21 +19,24 @@ const MAX_SERVICES = 4;
 interface Props {
   readonly traffic: TrafficDocument | undefined;
   readonly incidents: readonly Incident[];
-  readonly availability: readonly Availability[];
+  readonly availability: readonly NamedAvailability[];
   readonly isStale: boolean;
 }
 
 export function Activity({ traffic, incidents, availability, isStale }: Props) {
   if (!traffic || (availability.length === 0 && traffic.histories.length === 0)) return null;
-  const worst = availability.toSorted((a, b) => b.outageMs - a.outageMs).slice(0, MAX_SERVICES);
+  const worst = availability.toSorted((a, b) => b.outageMs - a.outageMs);
+  const items = worst.map((each) => <li key={each.service}>{describeAvailability(each)}</li>);
   return (
     <Section title="Last hour" isStale={isStale} tools={<strong>{describeTraffic(traffic.proxies)}</strong>}>
       <Chart traffic={traffic} incidents={incidents} />
-      <ul class="availability">
-        {worst.map((each) => (
-          <li key={each.service}>{describeAvailability(each)}</li>
-        ))}
-      </ul>
+      <div class="availability">
+        <ul>{items.slice(0, MAX_SERVICES)}</ul>
+        <details hidden={items.length <= MAX_SERVICES}>
+          <summary>{items.length - MAX_SERVICES} more</summary>
+          <ul>{items.slice(MAX_SERVICES)}</ul>
+        </details>
+      </div>
     </Section>
   );
 }
@@ -42,10 +45,11 @@ export function Activity({ traffic, incidents, availability, isStale }: Props) {
  * Returns a line with a service's availability and outage time. The percentage is rounded down, so that an outage is
  * never shown as 100 %.
  */
-function describeAvailability({ service, since, spanMs, outageMs, isExact }: Availability): string {
+function describeAvailability({ name, since, spanMs, outageMs, isExact, unknownSince }: NamedAvailability): string {
   const percent = Math.floor(100_000 * (1 - outageMs / Math.max(1, spanMs))) / 1000;
   const outage = outageMs > 0 ? `no service for ${isExact ? "" : "up to "}${formatElapsed(outageMs)}` : "no outage";
-  return `${service}: ${isExact ? "" : "at least "}${percent} % available since ${formatShortTime(since)}, ${outage}`;
+  if (unknownSince) return `${name}: unknown since ${formatShortTime(unknownSince)}`;
+  return `${name}: ${isExact ? "" : "at least "}${percent} % available since ${formatShortTime(since)}, ${outage}`;
 }
 
 function Chart({ traffic, incidents }: { traffic: TrafficDocument; incidents: readonly Incident[] }) {
@@ -133,7 +137,8 @@ function drawIncidents(chart: Plot, { incidents, now }: Shown["current"], colour
     if (severity === "info" || x(end) <= bbox.left) continue;
     canvas.fillStyle = colour(severity === "critical" ? "bad" : "warning");
     canvas.globalAlpha = 0.18;
-    if (outage) canvas.fillRect(x(outage.start), bbox.top, x(end) - x(outage.start), bbox.height);
+    if (outage && outage.state !== "unknown")
+      canvas.fillRect(x(outage.start), bbox.top, x(end) - x(outage.start), bbox.height);
     canvas.globalAlpha = 1;
     if (x(time) > bbox.left) canvas.fillRect(x(time), bbox.top, 1.5 * devicePixelRatio, bbox.height);
   }

@@ -2,21 +2,25 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Incident } from "../../status/incidents/incident.js";
 import type { Overview } from "../../status/overview/schema.js";
+import type { NamedAvailability } from "../documents.js";
 
-/** The server repeats its last event every 5 seconds. A server that lost power closes no connection. */
-const SILENCE_TIMEOUT_MS = 12_000;
-const RETRY_MS = 2000;
+/** The server writes every second. One that has lost power closes no connection, so only its silence shows that. */
+const SILENCE_MS = 2500;
+const RETRY_MS = 1500;
+const TIMEOUT_MS = 30_000;
+const STREAM_TIMEOUT_MS = 10_000;
 
-/** During an outage, `overview` and `incidents` are the last ones received. */
+/** During an outage, the other fields are the last ones received. */
 export interface Stream {
   readonly overview?: Overview;
   readonly incidents: readonly Incident[];
-  /** When the data was last known to be current, by the browser's clock. */
-  readonly receivedAt?: number;
-  readonly outage?: { readonly of: "server" | "daemon"; readonly error?: string };
+  readonly availability: readonly NamedAvailability[];
+  /** When the data was last known to be current, by the server's clock. */
+  readonly time: number;
+  readonly outage?: { readonly of: "server" | "daemon" | "token"; readonly error?: string } | undefined;
 }
 
-type StreamEvent = { connected: true; overview: Overview; incidents: Incident[] } | { connected: false; error: string };
+const NO_DATA: Stream = { incidents: [], availability: [], time: 0 };
 
 /**
  * Returns the URL of an API path. Unlike the document's base URL, `location` has no user name and password, which
@@ -27,39 +31,73 @@ function apiUrl(path: string): URL {
 }
 
 export function useStream(): Stream {
-  const [stream, setStream] = useState<Stream>({ incidents: [] });
+  const [stream, setStream] = useState(NO_DATA);
   useEffect(() => {
-    let source: EventSource;
     let timer: number | undefined;
-    const schedule = (action: () => void, delayMs: number) => {
+    const show = (update: Partial<Stream>) => {
+      setStream((last) => ({ ...last, ...update }));
       clearTimeout(timer);
-      timer = window.setTimeout(action, delayMs);
+      if (!update.outage) timer = window.setTimeout(() => show({ outage: { of: "server" } }), SILENCE_MS);
     };
-    // EventSource does not retry after an HTTP error, so every failure gets a new one.
-    const reconnect = () => {
-      source.close();
-      setStream((last) => ({ ...last, outage: { of: "server" } }));
-      schedule(connect, RETRY_MS);
-    };
-    const connect = () => {
-      source = new EventSource(apiUrl("stream"));
-      source.onerror = reconnect;
-      source.onmessage = ({ data }) => {
-        schedule(reconnect, SILENCE_TIMEOUT_MS);
-        const event: StreamEvent = JSON.parse(data);
-        if (event.connected)
-          setStream({ overview: event.overview, incidents: event.incidents, receivedAt: Date.now() });
-        else setStream((last) => ({ ...last, outage: { of: "daemon", error: event.error } }));
-      };
-      schedule(reconnect, SILENCE_TIMEOUT_MS);
-    };
-    connect();
-    return () => {
-      source.close();
-      clearTimeout(timer);
-    };
+    followStream(show);
   }, []);
   return stream;
+}
+
+/**
+ * Passes on the updates for as long as the page lives. A browser opens only six connections to a server, so the tabs
+ * share one stream. The newest tab reads it for all, and another one takes over when that falls silent.
+ */
+function followStream(show: (update: Partial<Stream>) => void): void {
+  const tabs = new BroadcastChannel(apiUrl("stream").href);
+  let connection: AbortController | undefined;
+  let timer: number | undefined;
+  const reconnectIn = (delayMs: number) => {
+    clearTimeout(timer);
+    timer = window.setTimeout(connect, delayMs);
+  };
+  const publish = (update: Partial<Stream>, timeoutMs: number) => {
+    show(update);
+    tabs.postMessage({ update, openedAt: performance.timeOrigin });
+    reconnectIn(timeoutMs);
+  };
+  const connect = async () => {
+    connection?.abort();
+    connection = new AbortController();
+    const { signal } = connection;
+    reconnectIn(STREAM_TIMEOUT_MS);
+    const cause = await readStream(signal, (update) => publish(update, STREAM_TIMEOUT_MS)).catch(() => undefined);
+    if (!signal.aborted) publish({ outage: { of: cause ?? "server" } }, RETRY_MS);
+  };
+  tabs.onmessage = ({ data }) => {
+    show(data.update);
+    if (data.openedAt <= performance.timeOrigin) return;
+    connection?.abort();
+    reconnectIn(RETRY_MS);
+  };
+  void connect();
+}
+
+/** Reads the stream until it ends, and returns the cause. EventSource would show neither the status nor the heartbeats. */
+async function readStream(signal: AbortSignal, publish: (update: Partial<Stream>) => void) {
+  const { ok, status, body } = await fetch(apiUrl("stream"), { signal });
+  if (!ok || !body) return status === 401 ? "token" : "server";
+  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
+  let update: Partial<Stream> = {};
+  let rest = "";
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    const messages = (rest + chunk.value).split("\n\n");
+    rest = messages.pop() ?? "";
+    for (const message of messages) {
+      if (message.startsWith(": ") && update.overview) update = { ...update, time: Number(message.slice(2)) };
+      if (!message.startsWith("data: ")) continue;
+      const { connected, error, ...data } = JSON.parse(message.slice("data: ".length));
+      const time = Math.max(update.time ?? 0, data.overview?.time);
+      update = connected ? { ...data, time, outage: undefined } : { outage: { of: "daemon", error } };
+    }
+    publish(update);
+  }
+  return "server";
 }
 
 export interface Answer<T> {
@@ -68,42 +106,28 @@ export interface Answer<T> {
 }
 
 /**
- * Fetches a document, and again whenever `version` changes; not at all while it is undefined. The previous answer stays
- * meanwhile, so that the keyboard focus is not lost. Failed requests are retried.
+ * Fetches a document again and again, unless the data is stale or the tab is hidden. The previous answer stays
+ * meanwhile, so that the keyboard focus is not lost. The server computes an answer only once for each state.
  */
-export function useDocument<T>(path: string, version: string | undefined): Answer<T> {
+export function useDocument<T>(path: string, isPaused: boolean, intervalMs = 1000): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T>>({});
   useEffect(() => {
-    if (version === undefined) return undefined;
-    let isCurrent = true;
-    let timer: number | undefined;
+    let isCurrent = !isPaused;
     const load = async () => {
-      try {
-        const response = await fetch(apiUrl(path), { signal: AbortSignal.timeout(30_000) });
-        const body = await response.json();
-        if (!response.ok) throw new Error(body.error);
-        if (isCurrent) setAnswer({ data: body });
-      } catch (error) {
-        if (!isCurrent) return;
-        setAnswer((last) => ({ ...last, error: (error as Error).message }));
-        timer = window.setTimeout(load, RETRY_MS);
-      }
+      const response = await fetch(apiUrl(path), { signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const body = await response.json();
+      if (!response.ok) throw new Error(body.error);
+      if (isCurrent) setAnswer({ data: body });
     };
-    void load();
+    const poll = async () => {
+      if (!isCurrent) return;
+      if (!document.hidden) await load().catch(({ message }) => setAnswer((last) => ({ ...last, error: message })));
+      window.setTimeout(poll, intervalMs);
+    };
+    void poll();
     return () => {
       isCurrent = false;
-      clearTimeout(timer);
     };
-  }, [path, version]);
+  }, [path, isPaused, intervalMs]);
   return answer;
-}
-
-/** Changes every `intervalMs` while the page is visible, so that a hidden tab causes no requests. */
-export function useTick(intervalMs: number): string {
-  const [count, setCount] = useState(0);
-  useEffect(() => {
-    const timer = window.setInterval(() => document.hidden || setCount((last) => last + 1), intervalMs);
-    return () => clearInterval(timer);
-  }, [intervalMs]);
-  return String(count);
 }

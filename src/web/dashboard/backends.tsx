@@ -15,7 +15,7 @@ export function Backends({
   const backends = groupByBackend(overview);
   if (backends.length === 0) return null;
   return (
-    <Section title="Backends" isStale={isStale}>
+    <Section title="Backends" count={backends.length} isStale={isStale}>
       <Table columns={["Backend and server", "State", "Weight", "Sessions", "Seen from"]}>
         {backends.map(({ resource, name, reports, servers }) => (
           <Fragment key={`${resource} ${name}`}>

@@ -5,14 +5,16 @@ import { Cell, DetailsButton, Section, Status, Table } from "./widgets.js";
 
 export function Checks({ overview: { checks }, select, isStale }: SectionProps) {
   if (checks.length === 0) return null;
+  const failing = new Set(checks.flatMap(({ id, status }) => (status.tone === "bad" ? id : [])));
+  const rows = checks.toSorted((a, b) => Number(failing.has(b.id)) - Number(failing.has(a.id)));
   return (
-    <Section title="Health checks" isStale={isStale}>
+    <Section title="Health checks" count={rows.length} isStale={isStale}>
       <Table columns={["Check", "Node", "State", "Since", "Result"]}>
-        {checks.map(({ id, description, node, status, since, reason, output }, index) => (
+        {rows.map(({ id, description, node, status, since, reason, output }, index) => (
           <tr key={`${id} ${node}`}>
             <th scope="row">
               <DetailsButton text={id} onClick={() => select({ kind: "resource", id })} />{" "}
-              {checks[index - 1]?.id !== id && <span class="muted">{description}</span>}
+              {rows[index - 1]?.id !== id && <span class="muted">{description}</span>}
             </th>
             <Cell column="Node">{node}</Cell>
             <Cell column="State">

@@ -2,14 +2,14 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { shellLine } from "../../core/model/shell.js";
+import { backendCommand } from "../../core/services/backend-command.js";
 import type { FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "../../status/overview/schema.js";
 import type { Explanation, FailureSimulation } from "../schemas.js";
 import { type Answer, useDocument } from "./api.js";
-import { describeConsequences } from "./consequences.js";
 import { capitalize, describeNodes, formatTime } from "./format.js";
 import { NodeFacts } from "./nodes.js";
 import { type Selection, serverId } from "./selection.js";
-import { Command, Facts, Status } from "./widgets.js";
+import { Command, Facts, HiddenCause, Status } from "./widgets.js";
 
 interface DetailsProps {
   readonly overview: Overview;
@@ -51,17 +51,15 @@ export function Details({ overview, selection, isStale, onClose }: DetailsProps)
 }
 
 function findContent(overview: Overview, { kind, id }: Selection, isStale: boolean): Content | undefined {
-  const { revision, nodes, resources, servers, files } = overview;
-  // Answers are fetched again only if something that they depend on has changed.
-  const version = isStale ? undefined : JSON.stringify([revision, nodes, resources]);
+  const { nodes, resources, servers, files } = overview;
   switch (kind) {
     case "node": {
       const node = nodes.find(({ name }) => name === id);
-      return node && { title: id, state: node.state, body: <NodeDetails node={node} version={version} /> };
+      return node && { title: id, state: node.state, body: <NodeDetails node={node} isStale={isStale} /> };
     }
     case "resource": {
       const row = resources.find((resource) => resource.id === id);
-      return row && { title: id, state: row.state, body: <ResourceDetails row={row} version={version} /> };
+      return row && { title: id, state: row.state, body: <ResourceDetails row={row} isStale={isStale} /> };
     }
     case "server": {
       const row = servers.find((server) => serverId(server) === id);
@@ -82,9 +80,9 @@ function findContent(overview: Overview, { kind, id }: Selection, isStale: boole
   }
 }
 
-function ResourceDetails({ row, version }: { row: ResourceRow; version: string | undefined }) {
+function ResourceDetails({ row, isStale }: { row: ResourceRow; isStale: boolean }) {
   const { agent, address, lastFailure, standby } = row;
-  const answer = useDocument<Explanation>(`resources/${encodeURIComponent(row.clone ?? row.id)}/explanation`, version);
+  const answer = useDocument<Explanation>(`resources/${encodeURIComponent(row.clone ?? row.id)}/explanation`, isStale);
   const facts = {
     Service: row.service,
     Agent: agent,
@@ -96,7 +94,7 @@ function ResourceDetails({ row, version }: { row: ResourceRow; version: string |
   return (
     <>
       <Facts facts={facts} />
-      <Question title={row.nodes.length > 0 ? "Why is it here?" : "Why is it not running?"} answer={answer}>
+      <Question title={row.nodes.length > 0 ? "Why is it here?" : "Where does it run?"} answer={answer}>
         {answer.data?.paragraphs.map(({ heading, points }, index) => (
           <div key={index}>
             <h4>{heading}</h4>
@@ -116,8 +114,8 @@ function ResourceDetails({ row, version }: { row: ResourceRow; version: string |
   );
 }
 
-function NodeDetails({ node, version }: { node: NodeRow; version: string | undefined }) {
-  const answer = useDocument<FailureSimulation>(`nodes/${encodeURIComponent(node.name)}/failure-simulation`, version);
+function NodeDetails({ node, isStale }: { node: NodeRow; isStale: boolean }) {
+  const answer = useDocument<FailureSimulation>(`nodes/${encodeURIComponent(node.name)}/failure-simulation`, isStale);
   return (
     <>
       <NodeFacts node={node} />
@@ -134,11 +132,14 @@ function NodeDetails({ node, version }: { node: NodeRow; version: string | undef
 function Consequences({ simulation }: { simulation: FailureSimulation }) {
   return (
     <>
-      {describeConsequences(simulation).map((label) => (
+      {simulation.consequences.length === 0 && (
+        <Status tone="good" text="No service that is up would be interrupted." />
+      )}
+      {simulation.consequences.map((label) => (
         <Status key={label.text} {...label} />
       ))}
       {simulation.steps.length > 0 && <h4>The cluster would try to</h4>}
-      <ul class="points steps">
+      <ul class="points">
         {simulation.steps.map((step) => (
           <li key={step}>{step}</li>
         ))}
@@ -151,18 +152,11 @@ function ServerDetails({ row, service }: { row: ServerRow; service: string | und
   const { resource, backend, server, state, weight = 1, reports } = row;
   const action = (description: string, command: string, ...args: string[]) => ({
     description,
-    command: shellLine([
-      "crm",
-      "backend",
-      command,
-      `${backend}/${server}`,
-      ...args,
-      `--resource=${service ?? resource}`,
-    ]),
+    command: backendCommand(command, [`${backend}/${server}`, ...args], service ?? resource),
   });
   const actions = [
     ...(state === "ready" ? [] : [action("Send it requests again", "enable")]),
-    ...(state === "drain" ? [] : [action("Send it no new clients, and wait for its sessions", "drain", "--wait")]),
+    ...(state === "drain" ? [] : [action("Send it no new clients", "drain")]),
     ...(state === "maint" ? [] : [action("Put it in maintenance", "disable")]),
     action("Set its weight (change the number)", "weight", String(weight)),
   ];
@@ -214,6 +208,7 @@ function Question({ title, answer: { data, error }, children }: QuestionProps) {
       {error && <Status tone="warning" text={`${capitalize(error)}. Trying again.`} />}
       {!error && !data && <p class="muted">Asking the scheduler…</p>}
       {children}
+      <HiddenCause within={data} />
       {data && <p>The same answer on the command line</p>}
       {data && <Command line={data.command} />}
     </section>
@@ -225,6 +220,7 @@ function Actions({ actions }: { actions: Explanation["actions"] }) {
     <section aria-label="Commands">
       <h3>Commands</h3>
       <p class="muted">This page changes nothing. Run a command on any node.</p>
+      {actions.length === 0 && <p>No command would be accepted on this node now.</p>}
       <ul class="actions">
         {actions.map(({ description, command }) => (
           <li key={command}>

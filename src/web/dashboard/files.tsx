@@ -7,7 +7,7 @@ import { Cell, DetailsButton, Section, Status, Table } from "./widgets.js";
 export function Files({ overview: { files }, select, isStale }: SectionProps) {
   if (files.length === 0) return null;
   return (
-    <Section title="Managed files" isStale={isStale}>
+    <Section title="Managed files" count={files.length} isStale={isStale}>
       <Table columns={["File", "State", "Certificate", "Version", "Changed"]}>
         {files.map(({ path, state, certificate, version, time }) => (
           <tr key={path}>

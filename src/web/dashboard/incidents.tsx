@@ -5,9 +5,17 @@ import type { Incident, IncidentPhase } from "../../status/incidents/incident.js
 import { describeOutcome } from "../../status/incidents/outcome-text.js";
 import type { Tone } from "../../status/overview/schema.js";
 import { capitalize, formatShortTime } from "./format.js";
-import { Icon, Section } from "./widgets.js";
+import { HiddenCause, Icon, Section } from "./widgets.js";
 
-export function Incidents({ incidents, isStale }: { incidents: readonly Incident[]; isStale: boolean }) {
+export function Incidents({
+  incidents,
+  now,
+  isStale,
+}: {
+  incidents: readonly Incident[];
+  now: number;
+  isStale: boolean;
+}) {
   // The latest failure is expanded until the user decides otherwise.
   const [choices, setChoices] = useState<Readonly<Record<string, boolean>>>({});
   const [onlyFailures, setOnlyFailures] = useState(false);
@@ -20,28 +28,27 @@ export function Incidents({ incidents, isStale }: { incidents: readonly Incident
     </label>
   );
   return (
-    <Section title="Incidents" isStale={isStale} tools={tools}>
+    <Section title="Incidents" count={shown.length} isStale={isStale} tools={tools}>
       {shown.length === 0 && <p class="empty">The journal has no {onlyFailures ? "failures" : "incidents"}.</p>}
       <ol class="incidents scroll">
         {shown.map((incident) => {
           const isOpen = choices[incident.id] ?? incident === latest;
           const setOpen = (value: boolean) => setChoices((last) => ({ ...last, [incident.id]: value }));
-          return <Item key={incident.id} incident={incident} isOpen={isOpen} setOpen={setOpen} />;
+          return <Item key={incident.id} incident={incident} now={now} isOpen={isOpen} setOpen={setOpen} />;
         })}
       </ol>
     </Section>
   );
 }
 
-function Item({
-  incident,
-  isOpen,
-  setOpen,
-}: {
-  incident: Incident;
-  isOpen: boolean;
-  setOpen: (open: boolean) => void;
-}) {
+interface ItemProps {
+  readonly incident: Incident;
+  readonly now: number;
+  readonly isOpen: boolean;
+  readonly setOpen: (open: boolean) => void;
+}
+
+function Item({ incident, now, isOpen, setOpen }: ItemProps) {
   const { title, result, time, phases, events, omittedEvents } = incident;
   return (
     <li>
@@ -49,12 +56,13 @@ function Item({
         <Icon tone={toneOf(incident)} />
         <span class="title">{title}</span>
         <time dateTime={new Date(time).toISOString()}>{formatShortTime(time)}</time>
-        <span class="result">{[outcomeText(incident), result].filter(Boolean).join(" · ")}</span>
+        <span class="result">{[outcomeText(incident, now), result].filter(Boolean).join(" · ")}</span>
       </button>
       {isOpen && (
         // A newer failure must not collapse the incident that the user is reading.
         <div class="incident-body" onFocusIn={() => setOpen(true)}>
           {phases.length > 0 && <Timeline start={time} phases={phases} />}
+          <HiddenCause within={[title, result]} command="sudo crm history log" />
           <details open={phases.length === 0}>
             <summary>Journal</summary>
             <ol class="journal">
@@ -83,8 +91,8 @@ function toneOf({ severity, outcome }: Incident): Tone {
 }
 
 /** Returns the outcome of an incident, or "" for a change that was completed without an outage. */
-function outcomeText(incident: Incident): string {
-  return incident.outcome === "completed" && !incident.outage ? "" : capitalize(describeOutcome(incident, Date.now()));
+function outcomeText(incident: Incident, now: number): string {
+  return incident.outcome === "completed" && !incident.outage ? "" : capitalize(describeOutcome(incident, now));
 }
 
 function Timeline({ start, phases }: { start: number; phases: readonly IncidentPhase[] }) {

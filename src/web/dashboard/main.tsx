@@ -1,13 +1,12 @@
 /** The dashboard of quorate-web. It renders the overview and the incidents, and sends only GET requests. */
 
 import { render } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
 import { TRAFFIC_POLL_MS } from "../../core/protocol/traffic.js";
-import type { Availability } from "../../status/incidents/availability.js";
 import type { Overview } from "../../status/overview/schema.js";
 import type { TrafficDocument } from "../traffic.js";
 import { Activity } from "./activity.js";
-import { type Stream, useDocument, useStream, useTick } from "./api.js";
+import { type Stream, useDocument, useStream } from "./api.js";
 import { Backends } from "./backends.js";
 import { Checks } from "./checks.js";
 import { Details } from "./details.js";
@@ -15,7 +14,7 @@ import { Files } from "./files.js";
 import { Incidents } from "./incidents.js";
 import { Links, Nodes } from "./nodes.js";
 import { Resources } from "./resources.js";
-import type { Selection } from "./selection.js";
+import { useSelection } from "./selection.js";
 import { Services } from "./services.js";
 import { ThemeSwitch } from "./theme.js";
 import { Tickets } from "./tickets.js";
@@ -24,19 +23,14 @@ import { Status } from "./widgets.js";
 
 function App() {
   const stream = useStream();
-  const { overview, incidents, outage } = stream;
-  const [selection, select] = useState<Selection>();
+  const { overview, incidents, availability, time, outage } = stream;
+  const [selection, select] = useSelection();
   const title = [verdictWord(stream), overview?.cluster, "Quorate"].filter(Boolean).join(" · ");
   useEffect(() => {
     document.title = title;
   }, [title]);
   const isStale = outage !== undefined;
-  const tick = useTick(TRAFFIC_POLL_MS);
-  const version = overview && !isStale ? tick : undefined;
-  const traffic = useDocument<TrafficDocument>("traffic", version).data;
-  // The availability must not lag behind the incidents that are shown below it.
-  const availabilityVersion = version && JSON.stringify([version, incidents]);
-  const availability = useDocument<Availability[]>("availability", availabilityVersion).data ?? [];
+  const traffic = useDocument<TrafficDocument>("traffic", isStale || !overview, TRAFFIC_POLL_MS).data;
   const proxies = traffic?.proxies ?? [];
   return (
     <>
@@ -56,14 +50,20 @@ function App() {
             </div>
             <div class="column">
               <Activity traffic={traffic} incidents={incidents} availability={availability} isStale={isStale} />
-              <Incidents incidents={incidents} isStale={isStale} />
+              <Incidents incidents={incidents} now={time} isStale={isStale} />
               <Links overview={overview} isStale={isStale} />
             </div>
           </div>
         )}
       </main>
       {overview && selection && (
-        <Details overview={overview} selection={selection} isStale={isStale} onClose={() => select(undefined)} />
+        <Details
+          key={selection.id}
+          overview={overview}
+          selection={selection}
+          isStale={isStale}
+          onClose={() => history.state && history.back()}
+        />
       )}
     </>
   );
@@ -75,7 +75,11 @@ function Header({ stream: { overview, outage } }: { stream: Stream }) {
       <img src="icon.svg" alt="" width="22" height="22" />
       <h1>{overview?.cluster || "Quorate"}</h1>
       <p class="facts">{overview && describeSource(overview)}</p>
-      {outage ? <Status tone="bad" text="Reconnecting" /> : overview && <Status tone="good" text="Live" />}
+      {outage ? (
+        <Status tone="bad" text={outage.of === "token" ? "Signed out" : "Reconnecting"} />
+      ) : (
+        overview && <Status tone="good" text="Live" />
+      )}
       <ThemeSwitch />
     </header>
   );

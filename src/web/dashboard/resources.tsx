@@ -12,7 +12,10 @@ const INFINITY = 1_000_000;
 export function Resources({ overview: { resources }, select, isStale }: SectionProps) {
   const [text, setText] = useState("");
   const [onlyProblems, setOnlyProblems] = useState(false);
-  const rows = resources.filter((row) => matches(row, text) && (!onlyProblems || hasProblem(row)));
+  const hits = resources.filter((row) => matches(row, text) && (!onlyProblems || hasProblem(row)));
+  // Without its service and its group, a part would appear to belong to the row above it.
+  const shown = new Set(hits.flatMap(({ id, service, group }) => [id, service, group]));
+  const rows = resources.filter(({ id }) => shown.has(id));
   const canFilter = resources.length >= MIN_ROWS_TO_FILTER || text !== "" || onlyProblems;
   const tools = canFilter ? (
     <>

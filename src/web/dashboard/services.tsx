@@ -6,7 +6,7 @@ export function Services({ overview: { services, resources }, select, isStale }:
   if (services.length === 0) return null;
   const hasOwnRow = (name: string) => resources.some(({ id, kind }) => kind === "service" && id === name);
   return (
-    <Section title="Services" isStale={isStale}>
+    <Section title="Services" count={services.length} isStale={isStale}>
       <Table columns={["Service", "Address", "State", "On", "If that node fails"]}>
         {services.map(({ name, resource, addresses, state, nodes, failover }) => (
           <tr key={name}>

@@ -4,7 +4,7 @@ import { shellQuote } from "../../core/model/shell.js";
 import type { Overview, Tone } from "../../status/overview/schema.js";
 import type { Stream } from "./api.js";
 import { formatTime } from "./format.js";
-import { Command, Icon, Status } from "./widgets.js";
+import { Command, HiddenCause, Icon, Status } from "./widgets.js";
 
 const LEVELS = {
   ok: { word: "Healthy", tone: "good" },
@@ -32,6 +32,7 @@ export function Verdict({ stream }: { stream: Stream }) {
           <strong>{verdictWord(stream)}</strong> <span>{headline}</span>
         </p>
         {outage ? <OutageAdvice stream={stream} /> : current && <Findings overview={current} />}
+        <HiddenCause within={current && [current.verdict, current.services, current.resources]} />
       </div>
     </section>
   );
@@ -59,15 +60,22 @@ function Findings({ overview: { verdict } }: { overview: Overview }): ComponentC
 }
 
 function describeOutage({ overview, outage }: Stream): string {
+  if (outage?.of === "token") return "The access token has changed";
   const where = overview ? ` on ${overview.self}` : "";
   return outage?.of === "server" ? `quorate-web${where} does not answer` : `No status from quorated${where}`;
 }
 
-function OutageAdvice({ stream: { outage, receivedAt } }: { stream: Stream }) {
+function OutageAdvice({ stream: { outage, time } }: { stream: Stream }) {
+  if (outage?.of === "token")
+    return (
+      <button type="button" onClick={() => location.reload()}>
+        Sign in again
+      </button>
+    );
   return (
     <div class="advice">
       <p>
-        {receivedAt !== undefined && `The data below is stale: it is from ${formatTime(receivedAt)}. `}
+        {time > 0 && `The data below is stale: it is from ${formatTime(time)}. `}
         The cluster may still be serving; check on another node. This page reconnects by itself.
       </p>
       {outage?.error && <p class="muted">{outage.error}</p>}

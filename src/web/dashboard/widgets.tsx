@@ -1,6 +1,7 @@
 /** The elements that all sections share. Texts are always children, never markup, so HTML in them is inert. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { HIDDEN_OUTPUT } from "../../core/model/public-text.js";
 import type { Label, Tone } from "../../status/overview/schema.js";
 
 /** Each tone has its own shape, so that none depends on color. */
@@ -31,16 +32,19 @@ export function Status({ tone, text }: Label) {
 interface SectionProps {
   readonly title: string;
   readonly isStale: boolean;
+  /** The number of rows, of which some may be scrolled out of sight. */
+  readonly count?: number;
   /** Shown beside the title. */
   readonly tools?: ComponentChildren;
   readonly children: ComponentChildren;
 }
 
-export function Section({ title, isStale, tools, children }: SectionProps) {
+export function Section({ title, isStale, count, tools, children }: SectionProps) {
   return (
     <section class="card" aria-label={title}>
       <header>
         <h2>{title}</h2>
+        {count ? <span class="tag">{count}</span> : null}
         {isStale && <span class="tag">stale</span>}
         <div class="tools">{tools}</div>
       </header>
@@ -87,6 +91,17 @@ export function DetailsButton({ text, onClick }: { text: string; onClick: () => 
     <button type="button" class="link" aria-haspopup="dialog" onClick={onClick}>
       {text}
     </button>
+  );
+}
+
+/** Says how to see the output of a program, if the public view has left it out of these data. */
+export function HiddenCause({ within, command = "sudo crm why" }: { within: unknown; command?: string }) {
+  if (!JSON.stringify(within)?.includes(HIDDEN_OUTPUT)) return null;
+  return (
+    <div class="advice">
+      <p>The details are hidden because a program's output can contain secrets. To see them, run on a node:</p>
+      <Command line={command} />
+    </div>
   );
 }
 

@@ -1,5 +1,5 @@
 /**
- * A fake daemon for command tests. It serves one fixed cluster state, records requests and returns canned responses.
+ * A fake daemon for command tests. It serves a given cluster state, records requests and returns canned responses.
  */
 
 import { mkdtemp, rm } from "node:fs/promises";
@@ -18,20 +18,28 @@ export interface CannedDaemon {
   readonly socket: string;
   /** The requests, without their random ids. Reading, refreshing and confirming the state is not recorded. */
   readonly requests: readonly Request[];
+  /** Replaces the state, and sends it to the clients that watch it. */
+  publish(state: ClusterState): void;
   close(): Promise<void>;
 }
 
 export async function cannedDaemon(
-  state: ClusterState,
+  initial: ClusterState,
   responder: Responder = () => doneResponse(""),
 ): Promise<CannedDaemon> {
   const directory = await mkdtemp(join(tmpdir(), "quorate-cli-"));
   const socket = join(directory, "quorated.sock");
   const requests: Request[] = [];
   const connections = new Set<Socket>();
+  const watches: (() => void)[] = [];
+  let state = initial;
   const server = createServer((connection) => {
     connections.add(connection);
-    serve(connection, (frame) => respond(frame, state, responder, requests));
+    serve(connection, (received) => {
+      if (received.kind === "watch")
+        watches.push(() => connection.write(frame(serverFrameCodec.encode({ kind: "state", id: received.id, state }))));
+      return respond(received, state, responder, requests);
+    });
   });
   await new Promise<void>((resolve) => server.listen(socket, resolve));
   const close = async () => {
@@ -39,7 +47,11 @@ export async function cannedDaemon(
     await new Promise((resolve) => server.close(resolve));
     await rm(directory, { recursive: true, force: true });
   };
-  return { socket, requests, close };
+  const publish = (next: ClusterState) => {
+    state = next;
+    for (const send of watches) send();
+  };
+  return { socket, requests, publish, close };
 }
 
 export function doneResponse(message: string): Response {

@@ -164,7 +164,10 @@ test("Enter runs crm why for a resource and shows details for a node", () => {
   assert.deepEqual(pending.crm, ["why", "vip"]);
   assert.match(screenText(showOutput(pending.model, "resource vip", ["because"])), /RESOURCE vip.*\n because/s);
   const node = press(liveModel(), "tab", "enter");
-  assert.match(screenText(node), /NODE lb1.*If it fails +● g-web moves to lb2/s);
+  assert.match(
+    screenText(node),
+    /NODE lb1.*If it fails +. g-web: is interrupted until the takeover, and moves to lb2/s,
+  );
   assert.doesNotMatch(screenText(press(node, "escape")), /NODE lb1/);
 });
 

@@ -116,7 +116,7 @@ test("a disabled service has no outage, and disabling it ends one", () => {
   const [failure] = observe(
     DATABASE,
     ["db"],
-    ["op-fail db start rc=1", "kill-resource db on gamma", "run for=20s", "crm resource stop db"],
+    ["op-fail db start rc=1 times=99", "kill-resource db on gamma", "run for=20s", "crm resource stop db"],
   ).incidents;
   assert.equal(failure?.outcome, "completed");
   assert.match(failure.summary, /disabled or removed while down$/);
