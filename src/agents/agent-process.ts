@@ -21,12 +21,7 @@ const DRAIN_MS = 50;
 /** Bytes kept from each end of a shell trace. */
 const TRACE_BYTES = 128 * 1024;
 
-export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers" | "killsDescendants" | "scope"> {
-  readonly path: string;
-  readonly args: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
-  readonly input: string;
-  readonly timeoutMs: number;
+export interface AgentRun extends Omit<LaunchRequest, "descriptors"> {
   /** Bytes kept from the start of standard output. The default is enough for log messages. */
   readonly keptBytes?: number;
   /** The program times out at once if it prints more than this. Anything less is kept in full. */

@@ -105,12 +105,10 @@ function localCopy(path: string, root: string): string {
 
 /** Returns undefined if the file is missing, too large or binary. */
 function readTextFile(file: string, { keepsUtf16 = false } = {}): string | undefined {
-  try {
+  return unlessThrown(() => {
     const stats = statSync(file);
     if (!stats.isFile() || stats.size > MAX_FILE_BYTES) return undefined;
     const text = decodeText(readFileSync(file));
     return text.includes("\0") && !(keepsUtf16 && resemblesUtf16(text)) ? undefined : text;
-  } catch {
-    return undefined;
-  }
+  });
 }

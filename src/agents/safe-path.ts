@@ -7,6 +7,7 @@
 
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
+import { owned } from "../linux/descriptor.js";
 import { unlessCode } from "../linux/errors.js";
 import { hasTrustedOwner, isProtected, isSharedDirectory, isTrusted, MAX_LINKS } from "./trusted-path.js";
 
@@ -93,12 +94,8 @@ export function writePrivateFile(
   how: Parameters<typeof openForWriting>[1] = "truncate",
   directoryMode?: number,
 ): void {
-  const file = openForWriting(path, how, directoryMode);
-  try {
-    fs.writeFileSync(file, text);
-  } finally {
-    fs.closeSync(file);
-  }
+  using file = owned(openForWriting(path, how, directoryMode));
+  fs.writeFileSync(file.fd, text);
 }
 
 /** Replaces the entry at `path` atomically, even if it is a link. With `flush`, the result survives a power failure. */
@@ -118,12 +115,8 @@ export function replaceFile(
       throw error;
     }
     if (!flush) return;
-    const directory = fs.openSync(dirname(pinned), "r");
-    try {
-      fs.fsyncSync(directory);
-    } finally {
-      fs.closeSync(directory);
-    }
+    using directory = owned(fs.openSync(dirname(pinned), "r"));
+    fs.fsyncSync(directory.fd);
   });
 }
 

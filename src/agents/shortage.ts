@@ -1,7 +1,9 @@
 /** Recognises a lack of descriptors, memory or processes, which says nothing about a resource. */
-import { closeSync, openSync } from "node:fs";
+
+import { openSync } from "node:fs";
 import { getOwn } from "../core/model/records.js";
 import type { Shortage } from "../core/model/shortage.js";
+import { owned } from "../linux/descriptor.js";
 
 const BY_CODE: Readonly<Record<string, Shortage>> = {
   EMFILE: "descriptors",
@@ -20,13 +22,11 @@ export function shortageOf(error: unknown): Shortage | undefined {
 
 /** Returns the shortage that keeps this process from opening a few files, if any. */
 export function findShortage(): Shortage | undefined {
-  const descriptors: number[] = [];
+  using descriptors = new DisposableStack();
   try {
-    while (descriptors.length < SPARE_DESCRIPTORS) descriptors.push(openSync("/proc/self", "r"));
+    for (let count = 0; count < SPARE_DESCRIPTORS; count++) descriptors.use(owned(openSync("/proc/self", "r")));
     return undefined;
   } catch (error) {
     return shortageOf(error);
-  } finally {
-    for (const descriptor of descriptors) closeSync(descriptor);
   }
 }

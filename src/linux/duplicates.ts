@@ -70,22 +70,18 @@ async function askWithArp(held: readonly HeldAddress[], waitMs: number): Promise
  * then an option with the hardware address (RFC 4861, section 4.4).
  */
 async function askWithNdp(held: HeldAddress, waitMs: number): Promise<Claim[]> {
-  const raw = new RawSocket(AF_INET6, IPPROTO_ICMPV6);
+  using raw = new RawSocket(AF_INET6, IPPROTO_ICMPV6);
   const target = addressBytes(held.address);
-  try {
-    setSocketOption(raw.fd, SOL_SOCKET, SO_BINDTOIFINDEX, held.link.index);
-    acceptOnly(raw.fd, { hasIpv4Header: false, offset: 20, word: target.readUInt32BE(12) });
-    return (await askAndCollect(raw.fd, [held], waitMs))
-      .filter(
-        (packet) =>
-          packet[0] === ADVERTISEMENT &&
-          target.equals(packet.subarray(8, 24)) &&
-          packet[24] === TARGET_LINK_LAYER_ADDRESS,
-      )
-      .map((packet) => ({ address: held.address, hardware: packet.subarray(26, 32) }));
-  } finally {
-    raw.close();
-  }
+  setSocketOption(raw.fd, SOL_SOCKET, SO_BINDTOIFINDEX, held.link.index);
+  acceptOnly(raw.fd, { hasIpv4Header: false, offset: 20, word: target.readUInt32BE(12) });
+  return (await askAndCollect(raw.fd, [held], waitMs))
+    .filter(
+      (packet) =>
+        packet[0] === ADVERTISEMENT &&
+        target.equals(packet.subarray(8, 24)) &&
+        packet[24] === TARGET_LINK_LAYER_ADDRESS,
+    )
+    .map((packet) => ({ address: held.address, hardware: packet.subarray(26, 32) }));
 }
 
 /** Resolves with the first 32 bytes of each packet that arrives in time. */

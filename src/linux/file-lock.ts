@@ -1,5 +1,7 @@
 /** Exclusive locks that the kernel releases when their holder exits (flock(2)). */
+
 import { closeSync, constants, openSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { unlessCode } from "./errors.js";
 import { SystemError, systemCall } from "./libc.js";
 
 const LOCK_EX = 2;
@@ -32,13 +34,10 @@ export function findFileLocker(file: string): number | undefined {
   const wanted = identify(file);
   if (wanted === undefined) return undefined;
   // On Btrfs and overlayfs, /proc/locks names another device than stat(2), so the descriptors decide.
-  const hasOpened = (pid: number) => {
-    try {
-      return readdirSync(`/proc/${pid}/fd`).some((fd) => identify(`/proc/${pid}/fd/${fd}`) === wanted);
-    } catch {
-      return false;
-    }
-  };
+  const hasOpened = (pid: number) =>
+    unlessCode(["ENOENT", "EACCES"], () =>
+      readdirSync(`/proc/${pid}/fd`).some((fd) => identify(`/proc/${pid}/fd/${fd}`) === wanted),
+    );
   const locks = readFileSync("/proc/locks", "latin1").matchAll(/^\d+: FLOCK +ADVISORY +WRITE +(\d+) \w+:\w+:(\d+) /gm);
   return locks
     .filter(([, , inode]) => wanted.endsWith(`:${inode}`))

@@ -2,10 +2,12 @@
  * Tests a TCP port without the server noticing. A raw socket sends the SYN, so the kernel knows no such connection, and
  * answers the SYN-ACK with a reset. Unlike a connection whose ACK is merely delayed, it stays half-open even if this process stalls.
  */
+
 import { randomInt } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
+import { owned } from "./descriptor.js";
 import { AF_INET, addressText, familyOf, RawSocket, socketAddress } from "./inet.js";
-import { bind, close, connect, receive, SOCK_CLOEXEC, SOCK_DGRAM, SOCK_STREAM, socket, systemCall } from "./libc.js";
+import { bind, connect, receive, SOCK_CLOEXEC, SOCK_DGRAM, SOCK_STREAM, socket, systemCall } from "./libc.js";
 import type { Endpoint } from "./netlink/tcp-sockets.js";
 import { acceptOnly } from "./socket-filter.js";
 import { IPPROTO_TCP, SYN, tcpHeader } from "./tcp-header.js";
@@ -25,29 +27,23 @@ type HandshakeOutcome = "accepted" | "refused" | "unanswered";
 /** Resolves with the server's reaction to a SYN. Rejects with a SystemError if it cannot be sent. Needs CAP_NET_RAW. */
 export async function tryHandshake(source: string, server: Endpoint, waitMs: number): Promise<HandshakeOutcome> {
   const family = familyOf(server.address);
-  const raw = new RawSocket(family, IPPROTO_TCP);
-  let reservation: number | undefined;
-  try {
-    const sequence = randomInt(2 ** 32 - 1);
-    acceptOnly(raw.fd, { hasIpv4Header: family === AF_INET, offset: ACKNOWLEDGEMENT_OFFSET, word: sequence + 1 });
-    // The socket is not connected, because it would then fail on the ICMP errors about any port of the server.
-    raw.bind(source);
-    // A bound socket keeps real connections from using the same source port.
-    reservation = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    const local = socketAddress(source, 0);
-    bind(reservation, local, local.length);
-    const syn = tcpHeader(localEndpoint(reservation), server, SYN, sequence);
-    for (const share of WAITS) {
-      raw.send(syn, server.address);
-      await delay(share * waitMs);
-      const outcome = readAnswer(raw.fd, family === AF_INET, sequence + 1);
-      if (outcome) return outcome;
-    }
-    return "unanswered";
-  } finally {
-    raw.close();
-    if (reservation !== undefined) close(reservation);
+  using raw = new RawSocket(family, IPPROTO_TCP);
+  const sequence = randomInt(2 ** 32 - 1);
+  acceptOnly(raw.fd, { hasIpv4Header: family === AF_INET, offset: ACKNOWLEDGEMENT_OFFSET, word: sequence + 1 });
+  // The socket is not connected, because it would then fail on the ICMP errors about any port of the server.
+  raw.bind(source);
+  // A bound socket keeps real connections from using the same source port.
+  using reservation = owned(socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const local = socketAddress(source, 0);
+  bind(reservation.fd, local, local.length);
+  const syn = tcpHeader(localEndpoint(reservation.fd), server, SYN, sequence);
+  for (const share of WAITS) {
+    raw.send(syn, server.address);
+    await delay(share * waitMs);
+    const outcome = readAnswer(raw.fd, family === AF_INET, sequence + 1);
+    if (outcome) return outcome;
   }
+  return "unanswered";
 }
 
 /**
@@ -66,14 +62,10 @@ function readAnswer(fd: number, hasIpv4Header: boolean, acknowledgement: number)
 
 /** Returns the address from which this host reaches `address`, without sending. Throws a SystemError if it has no route. */
 export function sourceAddress(address: string): string {
-  const fd = socket(familyOf(address), SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  try {
-    const remote = socketAddress(address, 0);
-    connect(fd, remote, remote.length);
-    return localEndpoint(fd).address;
-  } finally {
-    close(fd);
-  }
+  using probe = owned(socket(familyOf(address), SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const remote = socketAddress(address, 0);
+  connect(probe.fd, remote, remote.length);
+  return localEndpoint(probe.fd).address;
 }
 
 function localEndpoint(fd: number): Endpoint {

@@ -84,7 +84,7 @@ export class RawSocket {
     sendto(this.fd, packet, packet.length, MSG_DONTWAIT, name, name.length);
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     close(this.fd);
   }
 }

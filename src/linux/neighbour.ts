@@ -149,15 +149,11 @@ const ALL_NODES = "ff02::1";
  * 4861, section 7.1.2).
  */
 function sendNdp(index: number, group: string, packet: Buffer, source?: string): void {
-  const raw = new RawSocket(AF_INET6, IPPROTO_ICMPV6);
-  try {
-    setSocketOption(raw.fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, 255);
-    setSocketOption(raw.fd, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
-    if (source) raw.bind(source, index);
-    raw.send(packet, group, index);
-  } finally {
-    raw.close();
-  }
+  using raw = new RawSocket(AF_INET6, IPPROTO_ICMPV6);
+  setSocketOption(raw.fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, 255);
+  setSocketOption(raw.fd, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
+  if (source) raw.bind(source, index);
+  raw.send(packet, group, index);
 }
 
 /** Returns the solicited-node multicast address of the target (RFC 4291, section 2.7.1). */

@@ -42,7 +42,7 @@ export function ping(address: string, index: number, waitMs: number): Promise<bo
     const finish = (hasAnswered: boolean) => {
       clearTimeout(timer);
       watch.close();
-      raw.close();
+      raw[Symbol.dispose]();
       resolve(hasAnswered);
     };
     const timer = setTimeout(() => finish(hasReply()), waitMs);

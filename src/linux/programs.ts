@@ -119,16 +119,12 @@ export function socketsOf(pid: number): Set<number> {
  * Returns the first 4,096 descriptors of a process. It may have a million, so the rest of the directory is not read.
  */
 export function listDescriptors(pid: number): number[] {
-  const directory = unlessGone(() => opendirSync(`/proc/${pid}/fd`));
+  using directory = unlessGone(() => opendirSync(`/proc/${pid}/fd`));
   const descriptors: number[] = [];
-  try {
-    while (descriptors.length < MAX_DESCRIPTORS) {
-      const entry = unlessGone(() => directory?.readSync());
-      if (!entry) break;
-      descriptors.push(Number(entry.name));
-    }
-  } finally {
-    directory?.closeSync();
+  while (descriptors.length < MAX_DESCRIPTORS) {
+    const entry = unlessGone(() => directory?.readSync());
+    if (!entry) break;
+    descriptors.push(Number(entry.name));
   }
   return descriptors;
 }

@@ -1,6 +1,8 @@
 /** The features of Unix sockets (unix(7)) that Node.js lacks: the credentials of a peer, and datagrams. */
+
 import type { Socket } from "node:net";
-import { close, getsockopt, MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, SOL_SOCKET, sendto, socket } from "./libc.js";
+import { owned } from "./descriptor.js";
+import { getsockopt, MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, SOL_SOCKET, sendto, socket } from "./libc.js";
 
 const AF_UNIX = 1;
 const SO_PEERCRED = 17;
@@ -27,10 +29,6 @@ export function peerCredentials(fd: number): { readonly pid: number; readonly ui
 export function sendDatagram(path: string, text: string): void {
   const address = Buffer.concat([Buffer.of(AF_UNIX, 0), Buffer.from(path.replace(/^@/, "\0"))]);
   const data = Buffer.from(text);
-  const fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  try {
-    sendto(fd, data, data.length, MSG_DONTWAIT, address, address.length);
-  } finally {
-    close(fd);
-  }
+  using sender = owned(socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  sendto(sender.fd, data, data.length, MSG_DONTWAIT, address, address.length);
 }

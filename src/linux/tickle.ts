@@ -19,7 +19,7 @@ export class Tickler {
   }
 
   close(): void {
-    for (const raw of this.sockets.values()) raw.close();
+    for (const raw of this.sockets.values()) raw[Symbol.dispose]();
     this.sockets.clear();
   }
 
@@ -28,7 +28,7 @@ export class Tickler {
     try {
       raw.bind(address);
     } catch (error) {
-      raw.close();
+      raw[Symbol.dispose]();
       throw error;
     }
     this.sockets.set(address, raw);

@@ -4,7 +4,6 @@
  */
 
 import {
-  closeSync,
   existsSync,
   fstatSync,
   mkdirSync,
@@ -26,6 +25,7 @@ import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import type { ProxyInputs } from "../../core/protocol/file-tasks.js";
 import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
+import { owned } from "../../linux/descriptor.js";
 import { unlessCode } from "../../linux/errors.js";
 import { shortageOf } from "../shortage.js";
 
@@ -292,14 +292,10 @@ export function isShortage(error: unknown): boolean {
 
 /** Returns the first `maxBytes` of a file that another program has written, or "" if it does not exist. */
 export function readFileStart(file: string, maxBytes: number): string {
-  const descriptor = unlessCode(["ENOENT"], () => openSync(file, "r"));
-  if (descriptor === undefined) return "";
-  try {
-    const buffer = Buffer.alloc(Math.min(fstatSync(descriptor).size, maxBytes));
-    return buffer.toString("utf8", 0, readSync(descriptor, buffer));
-  } finally {
-    closeSync(descriptor);
-  }
+  using opened = unlessCode(["ENOENT"], () => owned(openSync(file, "r")));
+  if (!opened) return "";
+  const buffer = Buffer.alloc(Math.min(fstatSync(opened.fd).size, maxBytes));
+  return buffer.toString("utf8", 0, readSync(opened.fd, buffer));
 }
 
 /** Returns the content of a file, or "" if it does not exist. */

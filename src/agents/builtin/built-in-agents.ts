@@ -89,7 +89,7 @@ export class BuiltInAgents {
   async run({ type, action, environment, timeoutMs, host }: BuiltInRun): Promise<BuiltInResult> {
     const timeout = new AbortController();
     // Deferred, so that a process that was paused first sees what has finished in the meantime.
-    const timer = setTimeout(() => setImmediate(() => timeout.abort()), timerDelay(timeoutMs));
+    using _timer = setTimeout(() => setImmediate(() => timeout.abort()), timerDelay(timeoutMs));
     const call = new AgentCall(type, action, environment, timeout.signal, host, performance.now() + timeoutMs);
     try {
       await this.runWithRetries(call);
@@ -102,8 +102,6 @@ export class BuiltInAgents {
       const rc = exitCodeOf(call, error);
       const details = error instanceof AgentFailure ? error.details : {};
       return { kind: "exited", rc, details, stdout: "", stderr: call.stderr };
-    } finally {
-      clearTimeout(timer);
     }
   }
 

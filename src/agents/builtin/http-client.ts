@@ -49,16 +49,12 @@ export async function loadAuthorities(file = SYSTEM_AUTHORITIES.find(existsSync)
  * belong to the service's user, who can replace it with a FIFO or a huge file.
  */
 async function readCertificates(path: string): Promise<Buffer> {
-  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
-  try {
-    const stat = await file.stat();
-    if (!stat.isFile() || stat.size > MAX_CERTIFICATES_BYTES)
-      throw Object.assign(new Error(`${path} must be a regular file of at most 2 MiB`), { code: "EINVAL" });
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(stat.size), 0, stat.size, 0);
-    return buffer.subarray(0, bytesRead);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
+  const stat = await file.stat();
+  if (!stat.isFile() || stat.size > MAX_CERTIFICATES_BYTES)
+    throw Object.assign(new Error(`${path} must be a regular file of at most 2 MiB`), { code: "EINVAL" });
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(stat.size), 0, stat.size, 0);
+  return buffer.subarray(0, bytesRead);
 }
 
 /**

@@ -1,7 +1,6 @@
 /** Reads single processes in /proc (proc(5)). Their owners choose their names, which may contain any character. */
 
 import {
-  closeSync,
   constants,
   existsSync,
   fstatSync,
@@ -16,6 +15,7 @@ import {
 import { constants as osConstants, uptime } from "node:os";
 import { dirname } from "node:path";
 import { unlessThrown } from "../../core/model/invariant.js";
+import { owned } from "../../linux/descriptor.js";
 import { unlessCode } from "../../linux/errors.js";
 import { executableOf, listPids, runsProgram, userOf } from "../../linux/programs.js";
 import { withPinnedPath } from "../safe-path.js";
@@ -107,18 +107,15 @@ function readAnyPidFile(path: string): PidFile | undefined {
 
 function readPinnedPidFile(path: string): PidFile | undefined {
   if (!lstatSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
-  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY | constants.O_NOFOLLOW);
-  try {
-    const stats = fstatSync(file);
-    if (!stats.isFile() || stats.nlink > 1) return undefined;
-    const buffer = Buffer.alloc(64);
-    const text = buffer.toString("latin1", 0, readSync(file, buffer));
-    const pid = Number(/^[ \t]*(\d{1,9})[ \t]*(\n|$)/.exec(text)?.[1]);
-    const isInPublicDirectory = (statSync(dirname(path)).mode & constants.S_IWOTH) !== 0;
-    return pid > 1 ? { pid, stats, isInPublicDirectory } : undefined;
-  } finally {
-    closeSync(file);
-  }
+  const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY | constants.O_NOFOLLOW;
+  using file = owned(openSync(path, flags));
+  const stats = fstatSync(file.fd);
+  if (!stats.isFile() || stats.nlink > 1) return undefined;
+  const buffer = Buffer.alloc(64);
+  const text = buffer.toString("latin1", 0, readSync(file.fd, buffer));
+  const pid = Number(/^[ \t]*(\d{1,9})[ \t]*(\n|$)/.exec(text)?.[1]);
+  const isInPublicDirectory = (statSync(dirname(path)).mode & constants.S_IWOTH) !== 0;
+  return pid > 1 ? { pid, stats, isInPublicDirectory } : undefined;
 }
 
 /**

@@ -217,9 +217,7 @@ function disconnect({ connection }: MessageBus): void {
 
 /** Rejects with a timeout BusFailure at the deadline. */
 export async function withDeadline<T>(promise: Promise<T>, deadline: number): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const expired = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(timedOut()), timerDelay(deadline - performance.now()));
-  });
-  return Promise.race([promise, expired]).finally(() => clearTimeout(timer));
+  const expiry = Promise.withResolvers<never>();
+  using _timer = setTimeout(() => expiry.reject(timedOut()), timerDelay(deadline - performance.now()));
+  return await Promise.race([promise, expiry.promise]);
 }

@@ -310,21 +310,17 @@ export class SystemdUnits {
     limit: TimeLimit,
     job?: string,
   ): Promise<JobOutcome> {
-    const listener = new UnitListener(this.events, `removed ${unit}`);
-    try {
-      if (job) await this.bus.call({ member: job, signature: "ss", body: [unit, "replace"] }, limit.deadline);
-      for (;;) {
-        const countBefore = listener.count;
-        const state = await this.state(unit, limit.deadline);
-        if (await isFinished(state)) return { state, finished: true, result: listener.result };
-        const limitMs = await this.progressLimitMs(state, limit.deadline);
-        if (limitMs !== undefined) limit.extend(limitMs);
-        const remainingMs = limit.deadline - performance.now();
-        const woken = listener.count !== countBefore || (await listener.next(Math.min(remainingMs, POLL_INTERVAL_MS)));
-        if (!woken && remainingMs <= POLL_INTERVAL_MS) return { state, finished: false, result: listener.result };
-      }
-    } finally {
-      listener.close();
+    using listener = new UnitListener(this.events, `removed ${unit}`);
+    if (job) await this.bus.call({ member: job, signature: "ss", body: [unit, "replace"] }, limit.deadline);
+    for (;;) {
+      const countBefore = listener.count;
+      const state = await this.state(unit, limit.deadline);
+      if (await isFinished(state)) return { state, finished: true, result: listener.result };
+      const limitMs = await this.progressLimitMs(state, limit.deadline);
+      if (limitMs !== undefined) limit.extend(limitMs);
+      const remainingMs = limit.deadline - performance.now();
+      const woken = listener.count !== countBefore || (await listener.next(Math.min(remainingMs, POLL_INTERVAL_MS)));
+      if (!woken && remainingMs <= POLL_INTERVAL_MS) return { state, finished: false, result: listener.result };
     }
   }
 
@@ -452,7 +448,7 @@ class UnitListener {
     });
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.events.off(this.removedEvent, this.onEvent).off("lost", this.onEvent);
   }
 

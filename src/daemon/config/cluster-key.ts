@@ -145,20 +145,12 @@ function validateKeyFile(path: string, file: Stats, text: string, hint: string):
       fault: "exposed",
       reason: `the key file ${path} is accessible to other users (mode ${octal(file.mode)}); run: chmod 600 ${shellQuote(path)}`,
     };
-  if (resemblesUtf16(text)) return { ok: false, fault: "malformed", reason: `the key file ${path}: ${UTF16_MESSAGE}` };
+  const malformed = (reason: string) => ({ ok: false, fault: "malformed", reason }) as const;
+  if (resemblesUtf16(text)) return malformed(`the key file ${path}: ${UTF16_MESSAGE}`);
   if (!/^[0-9a-fA-F]*$/.test(digits))
-    return {
-      ok: false,
-      fault: "malformed",
-      reason: `the key file ${path} contains characters other than hexadecimal digits; ${hint}`,
-    };
-  if (digits.length !== DIGITS) {
-    return {
-      ok: false,
-      fault: "malformed",
-      reason: `the key file ${path} has ${digits.length} hexadecimal digits instead of ${DIGITS}; ${hint}`,
-    };
-  }
+    return malformed(`the key file ${path} contains characters other than hexadecimal digits; ${hint}`);
+  if (digits.length !== DIGITS)
+    return malformed(`the key file ${path} has ${digits.length} hexadecimal digits instead of ${DIGITS}; ${hint}`);
   return { ok: true, key: Buffer.from(digits, "hex") };
 }
 

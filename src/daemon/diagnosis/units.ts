@@ -3,6 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import type { Millis } from "../../core/model/duration.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { shellLine, shellQuote } from "../../core/model/shell.js";
 import type { Excerpt } from "../../core/protocol/diagnosis.js";
 import { ERROR_WORDS, excerptOf, MAX_LINES, quoteLine, readOutput } from "./quoting.js";
@@ -46,7 +47,7 @@ async function readJournal(matches: readonly string[]): Promise<LogEntry[]> {
 /** Parses the output of `journalctl --output=json`. Skips lines that are cut off, and entries without a message. */
 export function parseJournal(output: string): LogEntry[] {
   return output.split("\n").flatMap((line) => {
-    const fields = parseFields(line);
+    const fields: Readonly<Record<string, unknown>> = unlessThrown(() => JSON.parse(line)) ?? {};
     // A message with control characters is a list of bytes. One of over 4096 bytes is null.
     const message = Array.isArray(fields.MESSAGE) ? Buffer.from(fields.MESSAGE).toString() : fields.MESSAGE;
     if (typeof message !== "string") return [];
@@ -60,14 +61,6 @@ export function parseJournal(output: string): LogEntry[] {
       wasKilled: isFromSystemd && fields.EXIT_CODE === "killed",
     };
   });
-}
-
-function parseFields(line: string): Readonly<Record<string, unknown>> {
-  try {
-    return { ...JSON.parse(line) };
-  } catch {
-    return {};
-  }
 }
 
 /** Returns the line of the program's latest run that most likely says why it has ended. A killed program has none. */

@@ -1,10 +1,12 @@
 /** Reads the certificates, the key and the password for etcd. */
+
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { constants, open, readlink } from "node:fs/promises";
 import { resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { requireTrustedPath } from "../../agents/trusted-path.js";
 import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { decodeText, findEncodingProblem, firstLine } from "../../core/model/text.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
@@ -50,16 +52,12 @@ async function readFile(file: string | undefined, { isSent = false } = {}): Prom
  * send one of root's files as the password.
  */
 async function readContent(path: string, isSent: boolean): Promise<Buffer> {
-  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
-  try {
-    const stats = await file.stat();
-    if (!stats.isFile() || stats.size > MAX_FILE_BYTES) throw new Error("not a regular file of at most 1 MiB");
-    const isLinked = (await readlink(`/proc/self/fd/${file.fd}`)) !== resolve(path);
-    if (isSent && isLinked) await requireTrustedPath(path);
-    return await buffer(file.createReadStream({ end: MAX_FILE_BYTES }));
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
+  const stats = await file.stat();
+  if (!stats.isFile() || stats.size > MAX_FILE_BYTES) throw new Error("not a regular file of at most 1 MiB");
+  const isLinked = (await readlink(`/proc/self/fd/${file.fd}`)) !== resolve(path);
+  if (isSent && isLinked) await requireTrustedPath(path);
+  return await buffer(file.createReadStream({ end: MAX_FILE_BYTES }));
 }
 
 /** Throws an error that names the file if one does not contain what it should. */
@@ -73,9 +71,7 @@ export function validateCredentials({ ca, cert, key }: EtcdCredentials, options:
 }
 
 function parse<T>(parser: () => T, problem: string): T {
-  try {
-    return parser();
-  } catch {
-    throw new Error(`${problem} in PEM format`);
-  }
+  const parsed = unlessThrown(parser);
+  if (parsed === undefined) throw new Error(`${problem} in PEM format`);
+  return parsed;
 }

@@ -1,6 +1,8 @@
 /** Turns the errors of etcd and of the connection into failures that name the cause and the remedy. */
+
 import { X509Certificate } from "node:crypto";
-import { connect, type DetailedPeerCertificate } from "node:tls";
+import { once } from "node:events";
+import { connect } from "node:tls";
 import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
 import type { EtcdFailure, EtcdFailureCause } from "../../core/etcd/messages.js";
 import type { EtcdCredentials } from "./credentials.js";
@@ -152,18 +154,10 @@ function findInvalidPeriod(name: string, pemOrDer: Buffer | undefined): string |
  */
 function fetchCertificate(endpoint: string): Promise<Buffer | undefined> {
   const { hostname, port } = new URL(endpoint);
-  return new Promise((resolve) => {
-    const socket = connect({
-      host: hostname.replace(/^\[|\]$/g, ""),
-      port: Number(port || 443),
-      rejectUnauthorized: false,
-    });
-    const finish = (certificate?: DetailedPeerCertificate) => {
-      resolve(certificate?.raw);
-      socket.destroy();
-    };
-    socket.setTimeout(INSPECTION_TIMEOUT_MS, finish);
-    socket.on("secureConnect", () => finish(socket.getPeerCertificate(true)));
-    socket.on("error", () => finish());
-  });
+  const host = hostname.replace(/^\[|\]$/g, "");
+  const socket = connect({ host, port: Number(port || 443), rejectUnauthorized: false }).on("error", () => undefined);
+  return once(socket, "secureConnect", { signal: AbortSignal.timeout(INSPECTION_TIMEOUT_MS) })
+    .then(() => socket.getPeerCertificate(true).raw)
+    .catch(() => undefined)
+    .finally(() => socket.destroy());
 }

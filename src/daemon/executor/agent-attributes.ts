@@ -32,8 +32,7 @@ export class AgentAttributes {
    * because the cluster may have restarted.
    */
   publish(resource: ResourceId, wanted: Values, isProbe: boolean): void {
-    const publication = this.publications.get(resource) ?? { wanted, accepted: {}, names: [], isSending: false };
-    this.publications.set(resource, publication);
+    const publication = this.publications.getOrInsert(resource, { wanted, accepted: {}, names: [], isSending: false });
     publication.wanted = wanted;
     if (isProbe) for (const each of [publication, ...this.single.values()]) each.accepted = undefined;
     clearTimeout(publication.timer);

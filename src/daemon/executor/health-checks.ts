@@ -116,12 +116,10 @@ export class HealthChecks {
   /** Resolves when the check has a result, or soon. The check need not have been set yet. */
   async awaitResult(resource: ResourceId): Promise<void> {
     if (this.loops.get(resource)?.progress.result) return;
-    let timer: NodeJS.Timeout | undefined;
-    await new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, FIRST_RESULT_MS);
-      this.waiting.set(resource, resolve);
-    });
-    clearTimeout(timer);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    using _timer = setTimeout(resolve, FIRST_RESULT_MS);
+    this.waiting.set(resource, resolve);
+    await promise;
     this.waiting.delete(resource);
   }
 

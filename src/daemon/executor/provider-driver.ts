@@ -91,14 +91,10 @@ async function findUntrustedInterpreter(script: string, depth = 0): Promise<stri
 /** Returns the path in the file's `#!` line, or undefined if it has none, or is no file that this process can read. */
 async function readInterpreter(path: string): Promise<string | undefined> {
   const stats = await stat(path).catch(() => undefined);
-  const file = stats?.isFile() ? await open(path).catch(ignoreCodes("EACCES")) : undefined;
+  await using file = stats?.isFile() ? await open(path).catch(ignoreCodes("EACCES")) : undefined;
   if (!file) return undefined;
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(MAX_INTERPRETER_LINE_BYTES));
-    return /^#![ \t]*([^ \t\n\0]+)/.exec(buffer.toString("utf8", 0, bytesRead))?.[1];
-  } finally {
-    await file.close();
-  }
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(MAX_INTERPRETER_LINE_BYTES));
+  return /^#![ \t]*([^ \t\n\0]+)/.exec(buffer.toString("utf8", 0, bytesRead))?.[1];
 }
 
 function execute(call: DriverCall, address: string, node: NodeName, user: User | undefined): Promise<AgentResult> {

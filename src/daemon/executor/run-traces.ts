@@ -10,7 +10,7 @@
  * trace of each operation waits for it.
  */
 
-import { closeSync, openSync } from "node:fs";
+import { openSync } from "node:fs";
 import { mkdir, readdir, unlink, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { type AgentResult, type AgentRun, runAgent } from "../../agents/agent-process.js";
@@ -22,6 +22,7 @@ import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { OperationRun } from "../../core/protocol/host-io.js";
+import { owned } from "../../linux/descriptor.js";
 import { unlessCode } from "../../linux/errors.js";
 
 /** The number of trace files kept per resource and operation. */
@@ -61,17 +62,13 @@ function runName({ resource, operation, interval }: OperationRun): string {
  * Its descriptor keeps them from redirecting the asynchronous calls.
  */
 async function writeTrace(path: string, name: string, startedAt: Date, text: string): Promise<void> {
-  const descriptor = await openDirectory(path);
-  const directory = `/proc/self/fd/${descriptor}`;
-  try {
-    const isTrace = (file: string) => file.startsWith(`${name}.`) && STAMP.test(file.slice(name.length + 1));
-    const existingTraces = (await readdir(directory)).filter(isTrace).sort();
-    for (const file of existingTraces.slice(0, Math.max(0, existingTraces.length + 1 - MAX_TRACES)))
-      await unlink(join(directory, file)).catch(() => undefined);
-    await writeFile(join(directory, `${name}.${formatStamp(startedAt)}`), text, { mode: 0o600, flag: "wx" });
-  } finally {
-    closeSync(descriptor);
-  }
+  using opened = owned(await openDirectory(path));
+  const directory = `/proc/self/fd/${opened.fd}`;
+  const isTrace = (file: string) => file.startsWith(`${name}.`) && STAMP.test(file.slice(name.length + 1));
+  const existingTraces = (await readdir(directory)).filter(isTrace).sort();
+  for (const file of existingTraces.slice(0, Math.max(0, existingTraces.length + 1 - MAX_TRACES)))
+    await unlink(join(directory, file)).catch(() => undefined);
+  await writeFile(join(directory, `${name}.${formatStamp(startedAt)}`), text, { mode: 0o600, flag: "wx" });
 }
 
 /** Resolves with a descriptor of the directory, which it creates if necessary. */
@@ -79,8 +76,8 @@ async function openDirectory(path: string): Promise<number> {
   const open = () => withPinnedPath(`${path}/`, {}, (pinned) => openSync(pinned, "r"));
   const existing = unlessCode(["ENOENT"], open);
   if (existing !== undefined) return existing;
-  const parent = await openDirectory(dirname(path));
-  await mkdir(`/proc/self/fd/${parent}/${basename(path)}`, { mode: 0o700 }).finally(() => closeSync(parent));
+  using parent = owned(await openDirectory(dirname(path)));
+  await mkdir(`/proc/self/fd/${parent.fd}/${basename(path)}`, { mode: 0o700 });
   return open();
 }
 

@@ -212,9 +212,7 @@ export class StartGuards {
       const others = mains.filter((other) => other !== name);
       const service = await new UnitGraph(this.units, others, deadline).findParts(name).catch(ignoreInvalidName);
       for (const unit of service ? [service.main, ...service.parts] : []) {
-        const member = byPath.get(unit.state.path) ?? { unit, services: [] };
-        member.services.push(name);
-        byPath.set(unit.state.path, member);
+        byPath.getOrInsert(unit.state.path, { unit, services: [] }).services.push(name);
       }
     }
     return byPath.values();

@@ -39,11 +39,9 @@ export class ContentStore {
     const chunks: Chunk[] = [];
     for (const { hash, size, offset } of wanted) {
       if (!(await this.has(hash))) continue;
-      const file = await open(this.pathOf(hash));
+      await using file = await open(this.pathOf(hash));
       const length = Math.max(0, Math.min(CHUNK_BYTES, size - offset));
-      const { buffer, bytesRead } = await file
-        .read(Buffer.alloc(length), 0, length, offset)
-        .finally(() => file.close());
+      const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset);
       chunks.push({ hash, size, offset, data: buffer.toString("base64", 0, bytesRead) });
     }
     return chunks;
@@ -94,17 +92,13 @@ export class ContentStore {
     if (await this.has(hash)) return true;
     const partial = this.pathOf(hash) + PARTIAL;
     try {
-      const file = await open(partial, constants.O_WRONLY | constants.O_CREAT, 0o600);
-      try {
-        const bytes = Buffer.from(data, "base64");
-        if ((await file.write(bytes, 0, bytes.length, offset)).bytesWritten < bytes.length)
-          throw new Error("the disk is full");
-        if (!isLastChunk(chunk)) return false;
-        await file.truncate(size);
-        await file.sync();
-      } finally {
-        await file.close();
-      }
+      await using file = await open(partial, constants.O_WRONLY | constants.O_CREAT, 0o600);
+      const bytes = Buffer.from(data, "base64");
+      if ((await file.write(bytes, 0, bytes.length, offset)).bytesWritten < bytes.length)
+        throw new Error("the disk is full");
+      if (!isLastChunk(chunk)) return false;
+      await file.truncate(size);
+      await file.sync();
       if (contentHash(await readFile(partial)) !== hash) throw new Error("the content does not match its hash");
       await rename(partial, this.pathOf(hash));
       return true;

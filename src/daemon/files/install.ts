@@ -76,20 +76,16 @@ export async function createFile(
     await symlink(special.target, path);
     return applyLabel(path, label);
   }
-  const file = await open(path, "wx", 0o600);
-  try {
-    await applyLabel(path, label);
-    await file.writeFile(content);
-    await file.chown(uid, gid);
-    // The mode would activate the entries that the file has inherited from the default ACL of its directory.
-    await removeAcl(path);
-    await file.chmod(mode);
-    // Without its ACL the file is only harder to read, which must not fail a rollback.
-    if (acl !== undefined) await writeAcl(path, acl).catch(() => undefined);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, "wx", 0o600);
+  await applyLabel(path, label);
+  await file.writeFile(content);
+  await file.chown(uid, gid);
+  // The mode would activate the entries that the file has inherited from the default ACL of its directory.
+  await removeAcl(path);
+  await file.chmod(mode);
+  // Without its ACL the file is only harder to read, which must not fail a rollback.
+  if (acl !== undefined) await writeAcl(path, acl).catch(() => undefined);
+  await file.sync();
 }
 
 /**

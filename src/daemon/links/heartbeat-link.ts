@@ -8,6 +8,7 @@
  */
 
 import { createSocket, type Socket } from "node:dgram";
+import { once } from "node:events";
 import { isIPv6 } from "node:net";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -152,18 +153,15 @@ export class HeartbeatLink {
   }
 }
 
-function bindSocket(port: number, address: string): Promise<Socket> {
+async function bindSocket(port: number, address: string): Promise<Socket> {
   const family = isIPv6(address) ? 6 : 4;
   // Peers are configured by IP address, so bypass the resolver.
   const socket = createSocket({ type: `udp${family}`, lookup: (ip, _, callback) => callback(null, ip, family) });
-  return new Promise((resolve, reject) => {
-    socket.once("error", (error) => {
-      socket.close();
-      reject(error);
-    });
-    socket.bind({ port, address, exclusive: true }, () => {
-      socket.removeAllListeners("error");
-      resolve(socket);
-    });
+  const listening = once(socket, "listening");
+  socket.bind({ port, address, exclusive: true });
+  await listening.catch((error) => {
+    socket.close();
+    throw error;
   });
+  return socket;
 }

@@ -1,5 +1,5 @@
 /** File operations that are safe against power failure. */
-import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
+import { open, readFile, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { StateDirectoryError } from "./state-owner.js";
 
@@ -10,11 +10,10 @@ import { StateDirectoryError } from "./state-owner.js";
 export async function replaceFile(path: string, content: string | Buffer, mode?: number): Promise<void> {
   const temporary = join(dirname(path), `.${basename(path)}.new`);
   try {
-    await withFile(temporary, "w", async (file) => {
-      await file.writeFile(content);
-      if (mode !== undefined) await file.chmod(mode);
-      await file.sync();
-    });
+    await using file = await open(temporary, "w", 0o600);
+    await file.writeFile(content);
+    if (mode !== undefined) await file.chmod(mode);
+    await file.sync();
     await rename(temporary, path);
   } catch (error) {
     await rm(temporary, { force: true });
@@ -25,15 +24,15 @@ export async function replaceFile(path: string, content: string | Buffer, mode?:
 
 /** Overwrites existing bytes in place, which needs no free disk space. */
 export async function overwrite(path: string, content: string, position: number): Promise<void> {
-  await withFile(path, "r+", async (file) => {
-    await file.write(content, position);
-    await file.datasync();
-  });
+  await using file = await open(path, "r+");
+  await file.write(content, position);
+  await file.datasync();
 }
 
 /** Flushes a directory to disk. A new or renamed file survives a power failure only if its directory is synced too. */
 export async function syncDirectory(path: string): Promise<void> {
-  await withFile(path, "r", (directory) => directory.sync());
+  await using directory = await open(path);
+  await directory.sync();
 }
 
 /**
@@ -53,14 +52,5 @@ export async function readStateFile(path: string): Promise<{ readonly content?: 
     const corruptPath = `${path}.${Date.now()}.corrupt`;
     await rename(path, corruptPath);
     return { damage: `${path} was a directory and has been renamed to ${corruptPath}` };
-  }
-}
-
-async function withFile(path: string, flags: string, use: (file: FileHandle) => Promise<void>): Promise<void> {
-  const file = await open(path, flags, 0o600);
-  try {
-    await use(file);
-  } finally {
-    await file.close();
   }
 }

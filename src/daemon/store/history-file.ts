@@ -14,6 +14,7 @@ import * as z from "zod/mini";
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/revisions/feature-level.js";
 import { buildHistory, HISTORY_LIMIT, isEmptyVersion } from "../../core/cib/revisions/history.js";
 import { compareVersions, type Revision, type RevisionVersion, versionKey } from "../../core/cib/revisions/revision.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { revision as revisionCodec } from "../../wire/codecs/revision.js";
 import { shareStructure } from "../workers/delta.js";
 import { AppendOnlyFile } from "./append-only-file.js";
@@ -170,12 +171,8 @@ function isRevisionRecord(record: unknown): record is { readonly revision: unkno
 /** Decodes with the strict wire codec, so that the record of a later version is rejected instead of misread. */
 function readRevision(record: unknown): Revision | undefined {
   if (!isRevisionRecord(record)) return undefined;
-  try {
-    const revision = revisionCodec.fromWire(record.revision);
-    return (revision.featureLevel ?? BASE_FEATURE_LEVEL) <= supportedLevel() ? revision : undefined;
-  } catch {
-    return undefined;
-  }
+  const revision = unlessThrown(() => revisionCodec.fromWire(record.revision));
+  return (revision?.featureLevel ?? BASE_FEATURE_LEVEL) <= supportedLevel() ? revision : undefined;
 }
 
 /**

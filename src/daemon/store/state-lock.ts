@@ -6,9 +6,11 @@
  *
  * The file also names its last holder. A daemon of 0.8.0 or earlier takes no flock, and has only that record.
  */
-import { closeSync, ftruncateSync, readFileSync, readlinkSync, rmSync, writeSync } from "node:fs";
+
+import { ftruncateSync, readFileSync, readlinkSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { unlessThrown } from "../../core/model/invariant.js";
+import { owned } from "../../linux/descriptor.js";
 import { findFileLocker, tryLockFile } from "../../linux/file-lock.js";
 import { processStartTime } from "../../linux/process-start-time.js";
 import { readKernelBootId } from "../system/boot-id.js";
@@ -35,7 +37,7 @@ export function lockStateDirectory(directory: string): Disposable {
   if (fd === undefined) throw new StateDirectoryInUse(directory, findLockHolder(directory));
   // A full disk must not keep the daemon from starting.
   unlessThrown(() => ftruncateSync(fd, writeSync(fd, describeProcess(process.pid))));
-  return { [Symbol.dispose]: () => closeSync(fd) };
+  return owned(fd);
 }
 
 /** Returns the pid of the running daemon, if any. Takes no lock, which would turn away a daemon that is starting. */

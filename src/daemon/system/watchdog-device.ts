@@ -9,6 +9,7 @@
  * A marker file in the run directory tells the next daemon that an earlier one may have left resources running since
  * the last boot.
  */
+
 import {
   closeSync,
   constants,
@@ -22,6 +23,7 @@ import {
 } from "node:fs";
 import { basename, join } from "node:path";
 import { formatDuration, type Millis } from "../../core/model/duration.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import type { WatchdogAction, WatchdogSettings } from "../../core/protocol/host-io.js";
 import type { WatchdogConfig } from "../../formats/node-config/quorate-config.js";
 import type { Logger } from "../log.js";
@@ -106,11 +108,9 @@ export class WatchdogDevice {
 
 /** Reads the timeout from sysfs. `/dev/watchdog` is an alias of `/dev/watchdog0`. */
 function driverTimeout(device: string): Millis | undefined {
-  try {
+  return unlessThrown(() => {
     const name = basename(realpathSync(device));
     const seconds = readFileSync(join(SYSFS, name === "watchdog" ? "watchdog0" : name, "timeout"), "utf8");
     return Number(seconds) > 0 ? Number(seconds) * 1000 : undefined;
-  } catch {
-    return undefined;
-  }
+  });
 }

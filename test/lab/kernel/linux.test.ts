@@ -176,7 +176,7 @@ await inLab(import.meta.url, () => {
       const flood = new RawSocket(AF_INET, IPPROTO_ICMP);
       const emptyEchoReply = Buffer.from("0000ffff00000000", "hex");
       for (let count = 0; count < 2000; count++) flood.send(emptyEchoReply, "127.0.0.1");
-      flood.close();
+      flood[Symbol.dispose]();
       ip(`neigh replace 198.18.0.77 dev lab-switch lladdr ${macAddress(client.address)}`);
       ip(`route del ${client.address}`, "neigh del 198.18.0.77 dev lab-switch");
       assert.equal(await answered, true);

@@ -5,13 +5,14 @@
  *   orphaned   the main process was killed, but its workers still hold the sockets
  */
 
-import { closeSync, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { MAY_RESUME } from "../../../core/handover/resumable-stop.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../../core/model/invariant.js";
 import { mapValues } from "../../../core/model/records.js";
+import { owned } from "../../../linux/descriptor.js";
 import { createMemoryFile, forbidGrowth } from "../../../linux/memory-file.js";
 import { listTcpSockets, type TcpState } from "../../../linux/netlink/tcp-sockets.js";
 import { isOnHost, isSystemUser, listPids, socketsOf, userOf } from "../../../linux/programs.js";
@@ -227,11 +228,11 @@ export async function startDaemon(server: Server, command: readonly string[], pi
   const environment = mapValues(call.environment, (value, name) =>
     name.startsWith("OCF_RESKEY_") ? undefined : value,
   );
-  const output = createMemoryFile("start-output");
-  const outputFile = `/proc/${process.pid}/fd/${output}`;
+  using output = owned(createMemoryFile("start-output"));
+  const outputFile = `/proc/${process.pid}/fd/${output.fd}`;
   const readOutput = () => readFileStart(outputFile, MAX_START_OUTPUT_BYTES);
   // Without error_log, nginx would go on to write a line to this file for every bad request.
-  const limitOutput = () => succeeds(() => forbidGrowth(output));
+  const limitOutput = () => succeeds(() => forbidGrowth(output.fd));
   try {
     const { rc } = await runProgram(call, command, { outputFile, environment, scope: "resource" });
     if (rc !== 0) throw failure(errorIn(server, readOutput()));
@@ -243,8 +244,6 @@ export async function startDaemon(server: Server, command: readonly string[], pi
   } catch (error) {
     limitOutput();
     throw error;
-  } finally {
-    closeSync(output);
   }
 }
 

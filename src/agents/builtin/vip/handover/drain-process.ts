@@ -4,6 +4,7 @@
  *
  * Never: two run at once. The process inherits a lock from the one that starts it.
  */
+
 import { spawn } from "node:child_process";
 import { closeSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
@@ -11,6 +12,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { POLL_INTERVAL_MS } from "../../../../core/handover/drain.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
+import { owned } from "../../../../linux/descriptor.js";
 import { tryLockFile } from "../../../../linux/file-lock.js";
 import { processStartTime } from "../../../../linux/process-start-time.js";
 import { PACKAGE_ROOT } from "../../../agent-files.js";
@@ -45,6 +47,7 @@ export function readPollStamp(directory: string): number {
 export function startDrainProcess(directory: string, env: Environment): void {
   const lock = tryLockFile(lockFile(directory));
   if (lock === undefined) return;
+  using _lock = owned(lock);
   let pid: number | undefined;
   try {
     const args = [join(PACKAGE_ROOT, "bin/tool.js"), "vip-drain", directory];
@@ -59,8 +62,6 @@ export function startDrainProcess(directory: string, env: Environment): void {
     // A process that is not recorded could not be killed if it hangs.
     if (pid) sendSignal(-pid, "SIGKILL");
     throw error;
-  } finally {
-    closeSync(lock);
   }
 }
 

@@ -70,7 +70,7 @@ export class HandoverLock {
     ftruncateSync(this.fd, this.generation + 1);
   }
 
-  release(): void {
+  [Symbol.dispose](): void {
     closeSync(this.fd);
   }
 }

@@ -5,7 +5,7 @@ import { hostname, uptime } from "node:os";
 import { handleFailure } from "../../../../core/handover/move.js";
 import type { Effect, Forward, HandoverState, Step } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
-import { assertNever } from "../../../../core/model/invariant.js";
+import { assertNever, unlessThrown } from "../../../../core/model/invariant.js";
 import type { NodeName } from "../../../../core/model/names.js";
 import { type AgentCall, type Environment, readIfPresent, replaceRunFile } from "../../agent.js";
 import { batched } from "../../batch.js";
@@ -124,15 +124,8 @@ const cleanUp = batched((requests: readonly (readonly CleanUp[])[]) => {
   const ids = [...holds, ...effects.flatMap((effect) => (effect.kind === "remove-rules" ? [effect] : []))].map(
     ({ id }) => id,
   );
-  if (addresses.length > 0) bestEffort(() => resetConnections(addresses));
-  if (holds.length > 0) bestEffort(() => removeRoutes(holds));
-  if (ids.length > 0) bestEffort(() => removeRules(ids));
+  // If the kernel lacks a feature, there is nothing to clean up.
+  if (addresses.length > 0) unlessThrown(() => resetConnections(addresses));
+  if (holds.length > 0) unlessThrown(() => removeRoutes(holds));
+  if (ids.length > 0) unlessThrown(() => removeRules(ids));
 });
-
-function bestEffort(action: () => void): void {
-  try {
-    action();
-  } catch {
-    // The kernel lacks the feature, so there is nothing to clean up.
-  }
-}

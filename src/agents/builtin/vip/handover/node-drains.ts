@@ -88,7 +88,7 @@ export class NodeDrains {
     } finally {
       // A poll must not apply the timeout of an earlier drain to this one.
       this.resume(call);
-      lock?.release();
+      lock?.[Symbol.dispose]();
       if (isUnlocked) this.unlockedActions--;
       this.pacer.endAction();
     }

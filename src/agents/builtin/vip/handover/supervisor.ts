@@ -55,10 +55,9 @@ export class DrainSupervisor {
     const polls = current.map(async (each) =>
       each.poll({ ...observationOf(each.host.state), ...flagsOf(each.resource) }),
     );
-    await new Promise((resolve) => {
-      const timer = setTimeout(resolve, CHANGE_WAIT_MS);
-      void Promise.allSettled(polls).then(() => resolve(clearTimeout(timer)));
-    });
+    const timeout = Promise.withResolvers<void>();
+    using _timer = setTimeout(timeout.resolve, CHANGE_WAIT_MS);
+    await Promise.race([Promise.allSettled(polls), timeout.promise]);
   }
 
   /** Returns the latest report of each resource, or undefined before its first poll. A fallback is returned only once. */
@@ -90,23 +89,19 @@ class SupervisedHandover {
   /** Removes the state file once the other side has had time to read the last report. */
   refresh(): "locked" | "current" | "finished" {
     this.isCurrent = false;
-    const lock = this.files.tryLock(this.resource);
+    using lock = this.files.tryLock(this.resource);
     if (!lock) return "locked";
-    try {
-      // If the file is corrupt, the last known state still tells what to clean up.
-      if (lock.generation !== this.generation) {
-        this.host.state = readState(this.stateFile) ?? this.host.state;
-        // An action may have loaded a forward again, with a new counter.
-        this.memory = { ...this.memory, progress: {} };
-      }
-      this.generation = lock.generation;
-      this.isCurrent = true;
-      if (!isIdle(this.host.state) || this.memory.done.length > 0) return "current";
-      rmSync(this.stateFile, { force: true });
-      return "finished";
-    } finally {
-      lock.release();
+    // If the file is corrupt, the last known state still tells what to clean up.
+    if (lock.generation !== this.generation) {
+      this.host.state = readState(this.stateFile) ?? this.host.state;
+      // An action may have loaded a forward again, with a new counter.
+      this.memory = { ...this.memory, progress: {} };
     }
+    this.generation = lock.generation;
+    this.isCurrent = true;
+    if (!isIdle(this.host.state) || this.memory.done.length > 0) return "current";
+    rmSync(this.stateFile, { force: true });
+    return "finished";
   }
 
   async poll(seen: Observation): Promise<void> {
@@ -123,16 +118,12 @@ class SupervisedHandover {
   }
 
   private async executeIfCurrent(result: Poll): Promise<boolean> {
-    const lock = this.files.tryLock(this.resource);
-    try {
-      if (!lock || lock.generation !== this.generation) return false;
-      if (result.effects.length === 0) return true;
-      lock.beginChange();
-      this.generation = lock.generation;
-      this.fallbacks.push(...(await this.host.execute(result)));
-      return true;
-    } finally {
-      lock?.release();
-    }
+    using lock = this.files.tryLock(this.resource);
+    if (!lock || lock.generation !== this.generation) return false;
+    if (result.effects.length === 0) return true;
+    lock.beginChange();
+    this.generation = lock.generation;
+    this.fallbacks.push(...(await this.host.execute(result)));
+    return true;
   }
 }

@@ -90,7 +90,7 @@ test("polls continue beside a corrupt state, a running action and an nft that ha
   }
   assert.equal(files.tryLock("flushed"), undefined);
   assert.deepEqual(stateOf("busy"), EXPIRED);
-  action?.release();
+  action?.[Symbol.dispose]();
 });
 
 test("a poll drops its decision if an action has run since it read the state", async (context) => {
@@ -100,7 +100,7 @@ test("a poll drops its decision if an action has run since it read the state", a
   supervisor.refresh();
   const action = files.tryLock("web");
   action?.beginChange();
-  action?.release();
+  action?.[Symbol.dispose]();
   await supervisor.poll(noFlags);
   assert.deepEqual(stateOf("web"), EXPIRED);
 });
@@ -118,7 +118,7 @@ test("an action ends a poll of its own process that hangs, and gets the lock", a
   await drains.whileLocked(call, async () => rmSync(files.path(call.instance, "handover")));
   const lock = files.tryLock(call.instance);
   assert.equal(lock?.generation, 2);
-  lock.release();
+  lock[Symbol.dispose]();
   drains.close();
 });
 
