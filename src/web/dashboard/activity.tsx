@@ -20,15 +20,14 @@ interface Props {
   readonly traffic: TrafficDocument | undefined;
   readonly incidents: readonly Incident[];
   readonly availability: readonly NamedAvailability[];
-  readonly isStale: boolean;
 }
 
-export function Activity({ traffic, incidents, availability, isStale }: Props) {
+export function Activity({ traffic, incidents, availability }: Props) {
   if (!traffic || (availability.length === 0 && traffic.histories.length === 0)) return null;
   const worst = availability.toSorted((a, b) => b.outageMs - a.outageMs);
   const items = worst.map((each) => <li key={each.service}>{describeAvailability(each)}</li>);
   return (
-    <Section title="Last hour" isStale={isStale} tools={<strong>{describeTraffic(traffic.proxies)}</strong>}>
+    <Section title="Last hour" tools={<strong>{describeTraffic(traffic.proxies)}</strong>}>
       <Chart traffic={traffic} incidents={incidents} />
       <div class="availability">
         <ul>{items.slice(0, MAX_SERVICES)}</ul>

@@ -1,8 +1,9 @@
 /** Hooks that read quorate-web's API. Paths are relative, so the page also works below a reverse proxy's prefix. */
-import { useEffect, useState } from "preact/hooks";
+import { useContext, useEffect, useState } from "preact/hooks";
 import type { Incident } from "../../status/incidents/incident.js";
 import type { Overview } from "../../status/overview/schema.js";
 import type { NamedAvailability } from "../documents.js";
+import { IsStale } from "./widgets.js";
 
 /** The server writes every second. One that has lost power closes no connection, so only its silence shows that. */
 const SILENCE_MS = 2500;
@@ -109,7 +110,8 @@ export interface Answer<T> {
  * Fetches a document again and again, unless the data is stale or the tab is hidden. The previous answer stays
  * meanwhile, so that the keyboard focus is not lost. The server computes an answer only once for each state.
  */
-export function useDocument<T>(path: string, isPaused: boolean, intervalMs = 1000): Answer<T> {
+export function useDocument<T>(path: string, intervalMs = 1000): Answer<T> {
+  const isPaused = useContext(IsStale);
   const [answer, setAnswer] = useState<Answer<T>>({});
   useEffect(() => {
     let isCurrent = !isPaused;

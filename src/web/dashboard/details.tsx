@@ -1,22 +1,15 @@
 /** The dialog for the selected object. A modal dialog confines the keyboard focus, and restores it when it closes. */
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useContext, useLayoutEffect, useRef } from "preact/hooks";
 import { shellLine } from "../../core/model/shell.js";
-import { backendCommand } from "../../core/services/backend-command.js";
+import { backendArguments } from "../../core/services/backend-command.js";
 import type { FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "../../status/overview/schema.js";
 import type { Explanation, FailureSimulation } from "../schemas.js";
 import { type Answer, useDocument } from "./api.js";
 import { capitalize, describeNodes, formatTime } from "./format.js";
 import { NodeFacts } from "./nodes.js";
 import { type Selection, serverId } from "./selection.js";
-import { Command, Facts, HiddenCause, Status } from "./widgets.js";
-
-interface DetailsProps {
-  readonly overview: Overview;
-  readonly selection: Selection;
-  readonly isStale: boolean;
-  readonly onClose: () => void;
-}
+import { Command, Facts, HiddenCause, IsStale, Status } from "./widgets.js";
 
 interface Content {
   readonly title: string;
@@ -24,10 +17,12 @@ interface Content {
   readonly body: ComponentChildren;
 }
 
-export function Details({ overview, selection, isStale, onClose }: DetailsProps) {
+export function Details({ overview, selection }: { overview: Overview; selection: Selection }) {
+  const isStale = useContext(IsStale);
+  const onClose = () => history.state && history.back();
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
-  const { title, state, body } = findContent(overview, selection, isStale) ?? {
+  const { title, state, body } = findContent(overview, selection) ?? {
     title: selection.id,
     state: { text: "no longer exists", tone: "quiet" },
   };
@@ -50,16 +45,16 @@ export function Details({ overview, selection, isStale, onClose }: DetailsProps)
   );
 }
 
-function findContent(overview: Overview, { kind, id }: Selection, isStale: boolean): Content | undefined {
+function findContent(overview: Overview, { kind, id }: Selection): Content | undefined {
   const { nodes, resources, servers, files } = overview;
   switch (kind) {
     case "node": {
       const node = nodes.find(({ name }) => name === id);
-      return node && { title: id, state: node.state, body: <NodeDetails node={node} isStale={isStale} /> };
+      return node && { title: id, state: node.state, body: <NodeDetails node={node} /> };
     }
     case "resource": {
       const row = resources.find((resource) => resource.id === id);
-      return row && { title: id, state: row.state, body: <ResourceDetails row={row} isStale={isStale} /> };
+      return row && { title: id, state: row.state, body: <ResourceDetails row={row} /> };
     }
     case "server": {
       const row = servers.find((server) => serverId(server) === id);
@@ -80,9 +75,9 @@ function findContent(overview: Overview, { kind, id }: Selection, isStale: boole
   }
 }
 
-function ResourceDetails({ row, isStale }: { row: ResourceRow; isStale: boolean }) {
+function ResourceDetails({ row }: { row: ResourceRow }) {
   const { agent, address, lastFailure, standby } = row;
-  const answer = useDocument<Explanation>(`resources/${encodeURIComponent(row.clone ?? row.id)}/explanation`, isStale);
+  const answer = useDocument<Explanation>(`resources/${encodeURIComponent(row.clone ?? row.id)}/explanation`);
   const facts = {
     Service: row.service,
     Agent: agent,
@@ -114,8 +109,8 @@ function ResourceDetails({ row, isStale }: { row: ResourceRow; isStale: boolean 
   );
 }
 
-function NodeDetails({ node, isStale }: { node: NodeRow; isStale: boolean }) {
-  const answer = useDocument<FailureSimulation>(`nodes/${encodeURIComponent(node.name)}/failure-simulation`, isStale);
+function NodeDetails({ node }: { node: NodeRow }) {
+  const answer = useDocument<FailureSimulation>(`nodes/${encodeURIComponent(node.name)}/failure-simulation`);
   return (
     <>
       <NodeFacts node={node} />
@@ -150,15 +145,15 @@ function Consequences({ simulation }: { simulation: FailureSimulation }) {
 
 function ServerDetails({ row, service }: { row: ServerRow; service: string | undefined }) {
   const { resource, backend, server, state, weight = 1, reports } = row;
-  const action = (description: string, command: string, ...args: string[]) => ({
-    description,
-    command: backendCommand(command, [`${backend}/${server}`, ...args], service ?? resource),
-  });
+  const action = (description: string, verb: readonly string[], ...args: string[]) => {
+    const operands = backendArguments("", [`${backend}/${server}`, ...args], service ?? resource).slice(2);
+    return { description, command: shellLine(["crm", "backend", ...verb, ...operands]) };
+  };
   const actions = [
-    ...(state === "ready" ? [] : [action("Send it requests again", "enable")]),
-    ...(state === "drain" ? [] : [action("Send it no new clients", "drain")]),
-    ...(state === "maint" ? [] : [action("Put it in maintenance", "disable")]),
-    action("Set its weight (change the number)", "weight", String(weight)),
+    ...(state === "ready" ? [] : [action("Send it requests again", ["enable"])]),
+    ...(state === "drain" ? [] : [action("Send it no new clients, and wait for its sessions", ["drain", "--wait"])]),
+    ...(state === "maint" ? [] : [action("Put it in maintenance", ["disable"])]),
+    action("Set its weight (change the number)", ["weight"], String(weight)),
   ];
   const seen = reports.map((each) => [
     `From ${each.node}`,

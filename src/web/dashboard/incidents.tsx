@@ -7,15 +7,7 @@ import type { Tone } from "../../status/overview/schema.js";
 import { capitalize, formatShortTime } from "./format.js";
 import { HiddenCause, Icon, Section } from "./widgets.js";
 
-export function Incidents({
-  incidents,
-  now,
-  isStale,
-}: {
-  incidents: readonly Incident[];
-  now: number;
-  isStale: boolean;
-}) {
+export function Incidents({ incidents, now }: { incidents: readonly Incident[]; now: number }) {
   // The latest failure is expanded until the user decides otherwise.
   const [choices, setChoices] = useState<Readonly<Record<string, boolean>>>({});
   const [onlyFailures, setOnlyFailures] = useState(false);
@@ -28,7 +20,7 @@ export function Incidents({
     </label>
   );
   return (
-    <Section title="Incidents" count={shown.length} isStale={isStale} tools={tools}>
+    <Section title="Incidents" count={shown.length} tools={tools}>
       {shown.length === 0 && <p class="empty">The journal has no {onlyFailures ? "failures" : "incidents"}.</p>}
       <ol class="incidents scroll">
         {shown.map((incident) => {

@@ -8,64 +8,56 @@ import type { TrafficDocument } from "../traffic.js";
 import { Activity } from "./activity.js";
 import { type Stream, useDocument, useStream } from "./api.js";
 import { Backends } from "./backends.js";
-import { Checks } from "./checks.js";
 import { Details } from "./details.js";
-import { Files } from "./files.js";
 import { Incidents } from "./incidents.js";
-import { Links, Nodes } from "./nodes.js";
+import { Nodes } from "./nodes.js";
 import { Resources } from "./resources.js";
 import { useSelection } from "./selection.js";
-import { Services } from "./services.js";
+import { Checks, Files, Links, Services, Tickets } from "./tables.js";
 import { ThemeSwitch } from "./theme.js";
-import { Tickets } from "./tickets.js";
 import { Verdict, verdictWord } from "./verdict.js";
-import { Status } from "./widgets.js";
+import { IsStale, Status } from "./widgets.js";
 
 function App() {
   const stream = useStream();
-  const { overview, incidents, availability, time, outage } = stream;
-  const [selection, select] = useSelection();
+  const { overview } = stream;
+  const selection = useSelection();
   const title = [verdictWord(stream), overview?.cluster, "Quorate"].filter(Boolean).join(" · ");
   useEffect(() => {
     document.title = title;
   }, [title]);
-  const isStale = outage !== undefined;
-  const traffic = useDocument<TrafficDocument>("traffic", isStale || !overview, TRAFFIC_POLL_MS).data;
-  const proxies = traffic?.proxies ?? [];
   return (
-    <>
+    <IsStale.Provider value={stream.outage !== undefined}>
       <Header stream={stream} />
       <main>
         <Verdict stream={stream} />
-        {overview && (
-          <div class={isStale ? "columns stale" : "columns"}>
-            <div class="column">
-              <Services overview={overview} select={select} isStale={isStale} />
-              <Nodes traffic={proxies} overview={overview} select={select} isStale={isStale} />
-              <Resources overview={overview} select={select} isStale={isStale} />
-              <Checks overview={overview} select={select} isStale={isStale} />
-              <Tickets overview={overview} isStale={isStale} />
-              <Backends traffic={proxies} overview={overview} select={select} isStale={isStale} />
-              <Files overview={overview} select={select} isStale={isStale} />
-            </div>
-            <div class="column">
-              <Activity traffic={traffic} incidents={incidents} availability={availability} isStale={isStale} />
-              <Incidents incidents={incidents} now={time} isStale={isStale} />
-              <Links overview={overview} isStale={isStale} />
-            </div>
-          </div>
-        )}
+        {overview && <Sections {...stream} overview={overview} />}
       </main>
-      {overview && selection && (
-        <Details
-          key={selection.id}
-          overview={overview}
-          selection={selection}
-          isStale={isStale}
-          onClose={() => history.state && history.back()}
-        />
-      )}
-    </>
+      {overview && selection && <Details key={selection.id} overview={overview} selection={selection} />}
+    </IsStale.Provider>
+  );
+}
+
+function Sections({ overview, incidents, availability, time, outage }: Stream & { overview: Overview }) {
+  const traffic = useDocument<TrafficDocument>("traffic", TRAFFIC_POLL_MS).data;
+  const proxies = traffic?.proxies ?? [];
+  return (
+    <div class={outage ? "columns stale" : "columns"}>
+      <div class="column">
+        <Services {...overview} />
+        <Nodes traffic={proxies} overview={overview} />
+        <Resources {...overview} />
+        <Checks {...overview} />
+        <Tickets {...overview} />
+        <Backends traffic={proxies} overview={overview} />
+        <Files {...overview} />
+      </div>
+      <div class="column">
+        <Activity traffic={traffic} incidents={incidents} availability={availability} />
+        <Incidents incidents={incidents} now={time} />
+        <Links {...overview} />
+      </div>
+    </div>
   );
 }
 

@@ -1,17 +1,15 @@
-/** The nodes, and the links to them. */
+/** The nodes and their facts. */
 
 import type { CurrentTraffic } from "../../core/protocol/traffic.js";
 import type { NodeRow, Overview } from "../../status/overview/schema.js";
 import { describeTraffic } from "../../status/resources/traffic.js";
-import { formatShortTime } from "./format.js";
-import type { SectionProps } from "./selection.js";
-import { Cell, DetailsButton, Facts, Section, Status, Table } from "./widgets.js";
+import { detailsButton, Facts, Section, Status } from "./widgets.js";
 
 const MAX_NAMED_RESOURCES = 4;
 
-export function Nodes({ overview, select, isStale, traffic }: SectionProps & { traffic: readonly CurrentTraffic[] }) {
+export function Nodes({ overview, traffic }: { overview: Overview; traffic: readonly CurrentTraffic[] }) {
   return (
-    <Section title="Nodes" isStale={isStale}>
+    <Section title="Nodes">
       <ul class="nodes">
         {overview.nodes.map((node) => (
           <li key={node.name} class={`node ${node.state.tone}`}>
@@ -30,10 +28,11 @@ export function Nodes({ overview, select, isStale, traffic }: SectionProps & { t
               <Status {...node.state} />
             </div>
             <NodeFacts node={node} traffic={describeTraffic(traffic.filter((each) => each.node === node.name))} />
-            <DetailsButton
-              text={node.online ? `What if ${node.name} fails?` : `Commands for ${node.name}`}
-              onClick={() => select({ kind: "node", id: node.name })}
-            />
+            {detailsButton(
+              "node",
+              node.name,
+              node.online ? `What if ${node.name} fails?` : `Commands for ${node.name}`,
+            )}
           </li>
         ))}
       </ul>
@@ -55,26 +54,4 @@ export function NodeFacts({ node, traffic }: { node: NodeRow; traffic?: string |
     Fencing: fencing && (fencing.tone === "good" || fencing.tone === "quiet" ? fencing.text : <Status {...fencing} />),
   };
   return <Facts facts={facts} />;
-}
-
-export function Links({ overview: { links }, isStale }: { overview: Overview; isStale: boolean }) {
-  if (links.length === 0) return null;
-  return (
-    <Section title="Links" isStale={isStale}>
-      <Table columns={["Link", "State", "Address", "Since"]}>
-        {links.map(({ from, to, link, address, up, since }) => (
-          <tr key={`${to} ${link}`}>
-            <th scope="row">
-              {from} → {to} <span class="muted">#{link}</span>
-            </th>
-            <Cell column="State">
-              <Status tone={up ? "good" : "bad"} text={up ? "up" : "down"} />
-            </Cell>
-            <Cell column="Address">{address}</Cell>
-            <Cell column="Since">{since > 0 && formatShortTime(since)}</Cell>
-          </tr>
-        ))}
-      </Table>
-    </Section>
-  );
 }

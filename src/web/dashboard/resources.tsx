@@ -1,15 +1,15 @@
 /** The resource table and its filter. */
 import { useState } from "preact/hooks";
-import type { ResourceRow } from "../../status/overview/schema.js";
+import { formatScore } from "../../core/model/score.js";
+import type { Overview, ResourceRow } from "../../status/overview/schema.js";
 import { describeNodes, formatShortTime, formatTime } from "./format.js";
-import type { SectionProps } from "./selection.js";
-import { Cell, DetailsButton, Section, Status, Table } from "./widgets.js";
+import { detailsButton, type Row, Section, Table } from "./widgets.js";
 
 /** A shorter table needs no filter. */
 const MIN_ROWS_TO_FILTER = 10;
-const INFINITY = 1_000_000;
+const COLUMNS = ["Resource", "State", "Node", "Address", "Since", "Failures", "Standby"];
 
-export function Resources({ overview: { resources }, select, isStale }: SectionProps) {
+export function Resources({ resources }: Overview) {
   const [text, setText] = useState("");
   const [onlyProblems, setOnlyProblems] = useState(false);
   const hits = resources.filter((row) => matches(row, text) && (!onlyProblems || hasProblem(row)));
@@ -40,50 +40,30 @@ export function Resources({ overview: { resources }, select, isStale }: SectionP
     resources.length > 0 && <span class="muted">Select a resource to see why it runs there</span>
   );
   return (
-    <Section title="Resources" isStale={isStale} tools={tools}>
+    <Section title="Resources" tools={tools}>
       {rows.length === 0 ? (
         <p class="empty">{resources.length === 0 ? "No resources are configured." : "No resource matches."}</p>
       ) : (
-        <Table columns={["Resource", "State", "Node", "Address", "Since", "Failures", "Standby"]}>
-          {rows.map((row) => (
-            <Row key={row.id} row={row} onSelect={() => select({ kind: "resource", id: row.id })} />
-          ))}
-        </Table>
+        <Table columns={COLUMNS} rows={rows.map(toRow)} />
       )}
       <span id="after-resources" tabIndex={-1} />
     </Section>
   );
 }
 
-function Row({ row, onSelect }: { row: ResourceRow; onSelect: () => void }) {
+function toRow(row: ResourceRow): Row {
   const { id, kind, service, group, clone, state, address, since, failures, lastFailure, standby } = row;
-  const note = kind === "primitive" ? clone && "clone" : kind.replace("-", " ");
-  return (
-    <>
-      <tr class={lastFailure && "has-note"}>
-        <th scope="row" class={(service ?? group) && "member"}>
-          <DetailsButton text={id} onClick={onSelect} /> {note && <span class="muted">{note}</span>}
-        </th>
-        <Cell column="State">
-          <Status {...state} />
-        </Cell>
-        <Cell column="Node">{describeNodes(row) || undefined}</Cell>
-        <Cell column="Address">{address}</Cell>
-        <Cell column="Since">{since !== undefined && formatShortTime(since)}</Cell>
-        <Cell column="Failures">
-          {failures > 0 && <Status tone="warning" text={failures >= INFINITY ? "INFINITY" : String(failures)} />}
-        </Cell>
-        <Cell column="Standby">{standby && (standby.ready ? standby.text : <Status {...standby} />)}</Cell>
-      </tr>
-      {lastFailure && (
-        <tr class="note">
-          <td colSpan={7}>
-            Last failure at {formatTime(lastFailure.time)}: {lastFailure.text}
-          </td>
-        </tr>
-      )}
-    </>
-  );
+  const cells = [
+    detailsButton("resource", id, id, kind === "primitive" ? clone && "clone" : kind.replace("-", " ")),
+    state,
+    describeNodes(row),
+    address,
+    since !== undefined && formatShortTime(since),
+    failures > 0 && { tone: "warning", text: formatScore(failures) },
+    standby?.ready ? standby.text : standby,
+  ];
+  const note = lastFailure && `Last failure at ${formatTime(lastFailure.time)}: ${lastFailure.text}`;
+  return { key: id, cells, isMember: (service ?? group) !== undefined, note };
 }
 
 function matches({ id, service, group, clone, agent, address, nodes, state }: ResourceRow, filter: string): boolean {

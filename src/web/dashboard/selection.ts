@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Overview, ServerRow } from "../../status/overview/schema.js";
+import type { ServerRow } from "../../status/overview/schema.js";
 
 /** The object whose details are shown. */
 export interface Selection {
@@ -7,21 +7,16 @@ export interface Selection {
   readonly id: string;
 }
 
-export interface SectionProps {
-  readonly overview: Overview;
-  readonly select: (selection: Selection) => void;
-  readonly isStale: boolean;
+/** The selection is an entry in the browser's history, so that Back closes its dialog instead of leaving the page. */
+export function select(selection: Selection): void {
+  history.pushState(selection, "");
+  dispatchEvent(new PopStateEvent("popstate"));
 }
 
-/** The selection is an entry in the browser's history, so that Back closes its dialog instead of leaving the page. */
-export function useSelection(): [Selection | null, (selection: Selection) => void] {
+export function useSelection(): Selection | null {
   const [selection, setSelection] = useState<Selection | null>(history.state);
   useEffect(() => addEventListener("popstate", () => setSelection(history.state)), []);
-  const select = (next: Selection) => {
-    history.pushState(next, "");
-    setSelection(next);
-  };
-  return [selection, select];
+  return selection;
 }
 
 export function serverId({ resource, backend, server }: ServerRow): string {

@@ -1,8 +1,9 @@
 /** The elements that all sections share. Texts are always children, never markup, so HTML in them is inert. */
-import type { ComponentChildren } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { type ComponentChildren, createContext, Fragment } from "preact";
+import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { HIDDEN_OUTPUT } from "../../core/model/public-text.js";
 import type { Label, Tone } from "../../status/overview/schema.js";
+import { type Selection, select } from "./selection.js";
 
 /** Each tone has its own shape, so that none depends on color. */
 const SHAPES: Readonly<Record<Tone, string>> = {
@@ -29,9 +30,11 @@ export function Status({ tone, text }: Label) {
   );
 }
 
+/** True while the page is disconnected, and shows the last data that it has received. */
+export const IsStale = createContext(false);
+
 interface SectionProps {
   readonly title: string;
-  readonly isStale: boolean;
   /** The number of rows, of which some may be scrolled out of sight. */
   readonly count?: number;
   /** Shown beside the title. */
@@ -39,13 +42,13 @@ interface SectionProps {
   readonly children: ComponentChildren;
 }
 
-export function Section({ title, isStale, count, tools, children }: SectionProps) {
+export function Section({ title, count, tools, children }: SectionProps) {
   return (
     <section class="card" aria-label={title}>
       <header>
         <h2>{title}</h2>
         {count ? <span class="tag">{count}</span> : null}
-        {isStale && <span class="tag">stale</span>}
+        {useContext(IsStale) && <span class="tag">stale</span>}
         <div class="tools">{tools}</div>
       </header>
       {children}
@@ -53,28 +56,68 @@ export function Section({ title, isStale, count, tools, children }: SectionProps
   );
 }
 
-/** Renders a table. On a narrow screen each row becomes a block, in which `Cell` shows the column's name. */
-export function Table({ columns, children }: { columns: readonly string[]; children: ComponentChildren }) {
+type Cell = ComponentChildren | Label;
+
+export interface Row {
+  readonly key: string;
+  /** The first cell names the row. */
+  readonly cells: readonly Cell[];
+  /** The row is a part of one above it. */
+  readonly isMember?: boolean;
+  readonly note?: string | undefined;
+}
+
+type TableProps = { readonly columns: readonly string[]; readonly rows: readonly Row[] };
+
+/** Renders a table. On a narrow screen each row becomes a block, in which the cells show their column's name. */
+export function Table({ columns, rows }: TableProps) {
+  const headings = columns.map((column) => <th key={column}>{column}</th>);
   return (
     <div class="scroll">
       <table>
         <thead>
-          <tr>
-            {columns.map((column) => (
-              <th key={column} scope="col">
-                {column}
-              </th>
-            ))}
-          </tr>
+          <tr>{headings}</tr>
         </thead>
-        <tbody>{children}</tbody>
+        <tbody>
+          {rows.map(({ key, cells: [name, ...cells], isMember, note }) => (
+            <Fragment key={key}>
+              <tr>
+                <th scope="row" class={isMember ? "member" : undefined}>
+                  {renderCell(name)}
+                </th>
+                {columns.slice(1).map((column, index) => (
+                  <td key={column} data-column={column}>
+                    {renderCell(cells[index])}
+                  </td>
+                ))}
+              </tr>
+              {note && (
+                <tr class="note">
+                  <td colSpan={columns.length}>{note}</td>
+                </tr>
+              )}
+            </Fragment>
+          ))}
+        </tbody>
       </table>
     </div>
   );
 }
 
-export function Cell({ column, children }: { column: string; children: ComponentChildren }) {
-  return <td data-column={column}>{children}</td>;
+/** An empty string would leave a text node, which CSS does not count as empty. */
+function renderCell(cell: Cell): ComponentChildren {
+  if (cell && typeof cell === "object" && "tone" in cell) return <Status {...(cell as Label)} />;
+  return cell === "" ? undefined : cell;
+}
+
+/** Renders nothing without rows. */
+export function TableSection({ title, columns, rows }: TableProps & { title: string }) {
+  if (rows.length === 0) return null;
+  return (
+    <Section title={title} count={rows.length}>
+      <Table columns={columns} rows={rows} />
+    </Section>
+  );
 }
 
 /** Omits the facts that have no value. */
@@ -86,11 +129,15 @@ export function Facts({ facts }: { facts: Readonly<Record<string, ComponentChild
   );
 }
 
-export function DetailsButton({ text, onClick }: { text: string; onClick: () => void }) {
+/** Opens the dialog of an object. `note` follows the button. */
+export function detailsButton(kind: Selection["kind"], id: string, text = id, note?: string | false) {
   return (
-    <button type="button" class="link" aria-haspopup="dialog" onClick={onClick}>
-      {text}
-    </button>
+    <>
+      <button type="button" class="link" aria-haspopup="dialog" onClick={() => select({ kind, id })}>
+        {text}
+      </button>{" "}
+      {note && <span class="muted">{note}</span>}
+    </>
   );
 }
 
