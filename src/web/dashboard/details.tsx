@@ -146,6 +146,7 @@ function Consequences({ simulation }: { simulation: FailureSimulation }) {
 function ServerDetails({ row, service }: { row: ServerRow; service: string | undefined }) {
   const { resource, backend, server, state, weight = 1, reports } = row;
   const action = (description: string, verb: readonly string[], ...args: string[]) => {
+    // The options of the verb must precede the `--` that a name with a leading hyphen needs.
     const operands = backendArguments("", [`${backend}/${server}`, ...args], service ?? resource).slice(2);
     return { description, command: shellLine(["crm", "backend", ...verb, ...operands]) };
   };
