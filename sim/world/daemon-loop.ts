@@ -113,7 +113,8 @@ export class DaemonLoop<State> {
 
   #create(machine: Machine<State>, settings: NodeSettings): Step<State, NodeEffect> {
     try {
-      const disk = { ...machine.disk.state, activeResources: [...machine.resources.recorded.values()] };
+      const activeResources = [...machine.resources.recorded.values()];
+      const disk = { ...machine.disk.state, activeResources, hasCrashed: machine.hasCrashed };
       return this.world.core.create(settings, disk, machine.clocks());
     } catch (error) {
       throw toViolation(machine.name, error);

@@ -186,6 +186,7 @@ export class Lifecycle<State> {
     if (!daemon) return;
     daemon.lifecycle = lifecycle;
     machine.daemon = undefined;
+    machine.hasCrashed = lifecycle === "killed";
     world.network.end(daemon);
     world.witness.hangUp(daemon, true);
     world.invariants.daemonExited(machine.name);

@@ -141,6 +141,8 @@ export class Machine<State> {
   watchdog: Watchdog | undefined;
   /** True if no daemon has run since boot, or the last one exited with no resource running. */
   isKnownEmpty = true;
+  /** The last daemon of this boot was killed. */
+  hasCrashed = false;
   /** The monotonic clock minus `clock`. */
   #monoOffset: Millis = 0;
   #pausedAt: Millis = 0;
@@ -167,6 +169,7 @@ export class Machine<State> {
 
   switchOff(): void {
     this.powered = false;
+    this.hasCrashed = false;
     this.shortage = undefined;
     this.clock.isPaused = false;
     this.powerCycle++;

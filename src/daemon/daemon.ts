@@ -48,6 +48,7 @@ import { SbdFinder, watchMachine } from "./system/machine-watch.js";
 import { optimizeIfBusy } from "./system/optimizer.js";
 import { ensurePrivateDirectory } from "./system/private-directory.js";
 import { rebootMachine, resetMachine } from "./system/reboot.js";
+import { hasPredecessorCrashed, setRunMarker } from "./system/run-marker.js";
 import { ServiceNotifier } from "./system/service-notifier.js";
 import { WatchdogDevice } from "./system/watchdog-device.js";
 import { VerdictProxy } from "./verdict/verdict-proxy.js";
@@ -142,7 +143,8 @@ export class Daemon {
     const repair = await readAddressRepair(config.stateDir);
     const activeResources = readActiveResources(config.runDir, (message) => this.logger.warn(message));
     keepOldMasks(store.disk.revisions.at(-1)?.configuration, config, (message) => this.logger.warn(message));
-    const loop = new Loop(this.nodeSettings(store, watchdog, repair), { ...store.disk, activeResources });
+    const disk = { ...store.disk, activeResources, hasCrashed: hasPredecessorCrashed(config.runDir) };
+    const loop = new Loop(this.nodeSettings(store, watchdog, repair), disk);
     this.loop = loop;
     await waitForOwnAddress(this.settings, loop.state().membership, this.logger, {
       signal: this.callbacks.interrupted,
@@ -203,6 +205,7 @@ export class Daemon {
       notifier.reportSoon(() => loop.state());
     };
     const components = { store, ...links, executor, ...leases, ipc, witness, watchdog };
+    setRunMarker(config.runDir, true);
     loop.run({ effects: this.effectHandlers(loop, components, onChange), fatal: this.callbacks.onFatal });
     // Ready means that commands work. Waiting for quorum would hold up the boot of the first node.
     notifier.report(loop.state());
@@ -443,8 +446,10 @@ export class Daemon {
       changed: onChange,
       trace: ({ event: { level, name, text } }) =>
         this.logger[level]({ machine: name.slice(0, name.indexOf(".")), event: name }, text),
-      exit: ({ reason, final = false, isRequested = false }) =>
-        void this.close().then(() => this.callbacks.onExit(reason, final, isRequested)),
+      exit: ({ reason, final = false, isRequested = false }) => {
+        setRunMarker(this.settings.config.runDir, false);
+        void this.close().then(() => this.callbacks.onExit(reason, final, isRequested));
+      },
     };
   }
 

@@ -391,7 +391,7 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
     case "scheduler":
       return { kind: "scheduler", ...(event.error !== undefined && { error: output(event.error) }) };
     case "fault":
-      return { ...pick(event, "kind", "peer"), ...projectMessage(event, projection) };
+      return { ...pick(event, "kind", "peer", "isCrash"), ...projectMessage(event, projection) };
     case "stopping":
       return pick(event, "kind");
     case "serving":

@@ -179,7 +179,14 @@ export type JournalEvent =
    */
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis; readonly announced?: boolean }
   /** A partial failure that concerns `peer`, which may be the entry's own node (membership/faults.ts). */
-  | { readonly kind: "fault"; readonly peer: NodeName; readonly message: string; readonly publicMessage?: PublicText }
+  | {
+      readonly kind: "fault";
+      readonly peer: NodeName;
+      readonly message: string;
+      readonly publicMessage?: PublicText;
+      /** The daemon has started after a crash of its predecessor. */
+      readonly isCrash?: boolean;
+    }
   /**
    * A step of the rollout `id` of managed files. It is `started`, then `installing` on each `node` in turn, and ends
    * with one of the other steps. `reason` says why it failed.

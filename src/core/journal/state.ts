@@ -68,10 +68,10 @@ export const INITIAL_WRITER: JournalWriter = {
   command: undefined,
 };
 
-export function newJournal(entries: readonly JournalEntry[], notes: readonly JournalNote[]): JournalState {
+export function newJournal(entries: readonly JournalEntry[]): JournalState {
   return {
     entries,
-    notes,
+    notes: [],
     members: [],
     downLinks: [],
     quorate: false,

@@ -8,6 +8,7 @@
  */
 
 import { membershipDeadline, onlyTimestampsChanged } from "../membership/membership.js";
+import { publicText } from "../model/public-text.js";
 import type { Now, Step } from "../model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
 import { runningActions } from "../transition/transition.js";
@@ -19,7 +20,7 @@ import { abortTransition, completeAction } from "./controller/abort.js";
 import { isDispatchLimitReached } from "./controller/dispatch.js";
 import { hasPeerExits } from "./fencer/restart-grace.js";
 import { earlyHeartbeatDeadline, sendHeartbeat } from "./heartbeat.js";
-import { flushJournal, journalQuorumChange } from "./journal/replication.js";
+import { flushJournal, journalQuorumChange, recordLocalEvent } from "./journal/replication.js";
 import { journalLocalChanges } from "./local-events.js";
 import { trackAwaitedMessages } from "./peers/connection-faults.js";
 import { extendReservation } from "./peers/epoch-reservation.js";
@@ -60,15 +61,20 @@ export function beginStep(state: NodeState, now: Now): StepContext {
 
 export function createNode(settings: NodeSettings, disk: DiskState, now: Now): Step<NodeState, NodeEffect> {
   const context = beginStep(initialNodeState(settings, disk, now), now);
-  logStorageDamage(context);
+  reportStartFaults(context, disk);
   extendReservation(context, context.state.peers.reservedEpoch);
   const first = stepNode(context.state, { kind: "time" }, now);
   return { state: first.state, effects: [...context.effects, ...first.effects] };
 }
 
-function logStorageDamage(context: StepContext): void {
-  for (const text of context.state.replication.storageDamage)
-    context.trace("error", "node.storage-damaged", { damage: text }, text);
+function reportStartFaults(context: StepContext, { damage = [], hasCrashed }: DiskState): void {
+  for (const detail of damage) {
+    context.trace("error", "node.storage-damaged", { damage: detail }, detail);
+    recordLocalEvent(context, { kind: "disk", what: "state", condition: "damaged", detail });
+  }
+  if (!hasCrashed) return;
+  const message = publicText`quorated on ${context.self} crashed or was killed, and has restarted`;
+  recordLocalEvent(context, { kind: "fault", peer: context.self, message, publicMessage: message, isCrash: true });
 }
 
 /** Handles one input. `before` is not modified. The host must carry out the effects in order. */

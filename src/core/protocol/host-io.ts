@@ -468,6 +468,8 @@ export interface DiskState {
    * directory.
    */
   readonly activeResources?: readonly ActiveRecord[];
+  /** The previous daemon of this boot has ended without an `exit` effect. */
+  readonly hasCrashed?: boolean;
 }
 
 /** The operation that holds the definition of a resource that may be active. */

@@ -161,8 +161,9 @@ class Grouping {
         return this.#forFault(`address-probe ${event.service}`, entry, event.failures.length === 0);
       case "scheduler":
         return this.#forFault("scheduler", entry, event.error === undefined);
-      case "stall":
       case "fault":
+        return event.isCrash ? this.#forCrash(entry) : this.#forReport(`fault ${event.message}`, entry);
+      case "stall":
       case "repair":
         return this.#begin("fault", entry);
       default:
@@ -353,6 +354,19 @@ class Grouping {
     return group;
   }
 
+  /** The view that a restarted daemon has joined is part of its crash. */
+  #forCrash(entry: JournalEntry): EntryGroup {
+    const group = this.#viewGroup?.kind === "node-join" ? this.#viewGroup : this.#begin("fault", entry);
+    group.kind = "fault";
+    return group;
+  }
+
+  /** A node and each of its peers report a fault of its disk or executor. */
+  #forReport(subject: string, entry: JournalEntry): EntryGroup {
+    if (Math.abs(entry.time - (this.#open.get(subject)?.first.time ?? 0)) > STABLE_MS) this.#open.delete(subject);
+    return this.#continue(subject, "fault", entry);
+  }
+
   #continue(subject: string, kind: IncidentKind, entry: JournalEntry): EntryGroup {
     const group = this.#open.get(subject) ?? this.#begin(kind, entry);
     this.#open.set(subject, group);
@@ -376,6 +390,10 @@ class Grouping {
 
 export function isFencingConfirmation({ event }: JournalEntry): boolean {
   return event.kind === "command" && event.command.request === "confirm-fenced" && !event.refused;
+}
+
+export function isCrash({ event }: JournalEntry): boolean {
+  return event.kind === "fault" && event.isCrash === true;
 }
 
 export function isFailureGroup({ kind }: EntryGroup): boolean {

@@ -10,7 +10,7 @@ import { sameViewId } from "../../core/model/view-id.js";
 import { withoutTimesAndPids } from "../problems/findings.js";
 import { operationName } from "../resources/history.js";
 import { describeEntry, type FindEntry } from "../text/journal-entries.js";
-import { FOLLOW_UP_MS, failuresIn, isFailureGroup, isFencingConfirmation } from "./grouping.js";
+import { FOLLOW_UP_MS, failuresIn, isCrash, isFailureGroup, isFencingConfirmation } from "./grouping.js";
 import type { EntryGroup, Incident, IncidentOutcome, IncidentPhase, NameOf } from "./incident.js";
 import { findLaterRecovery } from "./later-recovery.js";
 import { listResources, type TimedAction, timedActions } from "./phases.js";
@@ -65,6 +65,8 @@ export function summarize(
 function findTitle(group: EntryGroup, findEntry: FindEntry): string {
   const { kind, first, entries } = group;
   const { event, node } = first;
+  const crash = entries.find(isCrash);
+  if (crash) return describeEntry(crash, findEntry).text;
   const failures = isFailureGroup(group) ? failuresIn(group) : [];
   if (failures.length > 1) return describeFailures(failures);
   if (event.kind === "command" && isAttributeUpdate(first))
@@ -248,7 +250,7 @@ function hasAllResults({ summary }: EventOf<"decided">, later: readonly JournalE
 
 function faultOutcome({ event }: JournalEntry, entries: readonly JournalEntry[]): IncidentOutcome {
   if (event.kind === "repair") return event.how === "repaired" ? "recovered" : "unresolved";
-  if (entries.some(endsFault)) return "recovered";
+  if (entries.some(endsFault) || entries.some(isCrash)) return "recovered";
   const lasts =
     event.kind === "link" ||
     event.kind === "address-probe" ||

@@ -150,7 +150,7 @@ const event = union<JournalEvent>({
     detail: text,
   },
   link: { peer: text, link: count, up: flag },
-  fault: { peer: text, message: text, publicMessage: optional(publicText) },
+  fault: { peer: text, message: text, publicMessage: optional(publicText), isCrash: optional(flag) },
   scheduler: { error: optional(text) },
   retry: { resource: text, node: text, attempt: number, delayMs: number },
   awaited: { peer: text, forMs: number, announced: optional(flag) },

@@ -2,11 +2,7 @@
 
 import type { AlertHealth } from "../../alerts/failures.js";
 import { extendVerdictLog, type RefusedMessages, type VerdictLog } from "../../alerts/verdict-log.js";
-import type { JournalNote } from "../../journal/entry.js";
-import type { JournalEvent } from "../../journal/event.js";
 import { INITIAL_WRITER, type JournalState, type JournalWriter, newJournal } from "../../journal/state.js";
-import type { NodeName } from "../../model/names.js";
-import type { Now } from "../../model/step.js";
 import type { DiskState } from "../../protocol/host-io.js";
 import type { DcSlice, SharedState, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -38,9 +34,9 @@ export interface Delivery {
 
 export type JournalDcSlice = JournalWriter;
 
-export function initialJournalState(self: NodeName, disk: DiskState, now: Now): JournalSlice {
+export function initialJournalState(disk: DiskState): JournalSlice {
   return {
-    ...newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)),
+    ...newJournal(disk.journal ?? []),
     alertSequence: 0,
     alertHealth: {},
     verdictLog: extendVerdictLog([], disk.journal ?? []),
@@ -49,11 +45,3 @@ export function initialJournalState(self: NodeName, disk: DiskState, now: Now): 
 }
 
 export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = INITIAL_WRITER;
-
-/** Returns one note for each problem found in the state directory at startup. */
-function damageNotes(node: NodeName, damage: readonly string[], wall: number): readonly JournalNote[] {
-  return damage.map((detail, index) => {
-    const event: JournalEvent = { kind: "disk", what: "state", condition: "damaged", detail };
-    return { time: wall + index, node, event };
-  });
-}

@@ -16,7 +16,7 @@ import { deliverMessages, deliveryDeadline, handleDeliveryResult, journalMessage
 export const JOURNAL = {
   name: "journal",
 
-  initialState: (settings, disk, now) => initialJournalState(settings.self, disk, now),
+  initialState: (_, disk) => initialJournalState(disk),
   initialDcState: () => INITIAL_JOURNAL_DC_STATE,
   inputs: {
     time(context) {
