@@ -17,6 +17,17 @@ test("why suspects only a standing change of the impaired service", async () => 
   assert.doesNotMatch(await crm("why dns"), /Suspect/);
 });
 
+test("why does not suspect a change while nodes are without power", async () => {
+  await crm("node online --all");
+  await crm("configure location unrelated dns-vip 1: lb1");
+  for (const step of ["crash lb2 lb3", "run for=5s"]) cluster.step(step);
+  const answer = await crm("why dns");
+  for (const step of ["boot lb2 lb3", "run until=idle"]) cluster.step(step);
+  await crm("--force node standby --all");
+  assert.match(answer, /quorum/);
+  assert.doesNotMatch(answer, /Suspect/);
+});
+
 test("why and rollback name a rollout until it is rolled back", {
   skip: process.getuid?.() !== 0 && "needs root",
 }, async () => {

@@ -41,9 +41,12 @@ export async function suspectLines(
   const suspect = findSuspect(history, ids, problemTime ?? now);
   if (!suspect) return [];
   const { author, time } = suspect.kind === "files" ? suspect : suspect.after;
-  if (problemTime !== undefined && !hasFailedAction(model, ids)) {
+  if (!hasFailedAction(model, ids)) {
     const incidents = await readRecentIncidents(session, now, scope);
-    if (hasWorkedAfter(time, problemTime, incidents)) return [];
+    const current = incidents.find(({ outage }) => outage && outage.state !== "ended");
+    if (current && isLossOfNodes(current) && model.view.nodes.some(({ online }) => !online)) return [];
+    const start = problemTime ?? current?.time;
+    if (start !== undefined && hasWorkedAfter(time, start, incidents)) return [];
   }
   const names =
     suspect.kind === "files"
@@ -53,6 +56,10 @@ export async function suspectLines(
     `Suspect: ${author} changed ${listPaths(names)} ${formatRoundedDuration(Math.max(0, now - time))} ago.`,
     `  ${adviseRevert(suspect, state.revision)}`,
   ];
+}
+
+function isLossOfNodes({ kind, outage }: Incident): boolean {
+  return ["node-loss", "quorum-loss", "node-shutdown", "fencing"].includes(kind) || outage?.isLowerBound === true;
 }
 
 /** Returns whether an action other than a monitor has failed. A mistake can stay hidden until the next start or stop. */
