@@ -103,7 +103,7 @@ export function projectJournal(
   projection: Projection,
 ): readonly Public<JournalEntry>[] {
   return entries.map((entry) => ({
-    ...pick(entry, "id", "cause", "time", "node"),
+    ...pick(entry, "id", "cause", "time", "clockShiftMs", "node"),
     event: projectEvent(entry.event, projection),
   }));
 }

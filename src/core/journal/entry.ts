@@ -25,9 +25,16 @@ export interface JournalEntry extends JournalNote {
 export interface JournalNote {
   /** Milliseconds since 1970, by the clock of `node`. */
   readonly time: number;
+  /** How far that clock was ahead of the cluster's steady clock, in milliseconds. Absent if they agreed. */
+  readonly clockShiftMs?: number;
   /** The node on which the event occurred. For a scheduler run, the DC. */
   readonly node: NodeName;
   readonly event: JournalEvent;
+}
+
+/** Returns the time by the cluster's steady clock, which is comparable between entries (node/journal/clock.ts). */
+export function steadyTime({ time, clockShiftMs = 0 }: JournalNote): number {
+  return time - clockShiftMs;
 }
 
 export function compareEntryIds(a: EntryId, b: EntryId): number {

@@ -52,6 +52,8 @@ export interface PeerInfo {
   readonly version: string;
   /** The sender's clock: milliseconds since 1970. */
   readonly clock: number;
+  /** The sender's reading of the cluster's steady clock (node/journal/clock.ts). */
+  readonly steadyClock?: number;
   /** The feature level of the sender's build. Absent means level 1. */
   readonly featureLevel?: number;
   /** The feature level that the sender's newest revision requires. Absent means level 1. */

@@ -1,14 +1,17 @@
-/** Finds in the journal where the cluster has moved or restarted a service without being asked. */
+/** Finds in the journal where the cluster has moved or restarted a service without being asked, or a daemon has crashed. */
+
 import type { Failover } from "../../core/alerts/verdict-news.js";
 import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
-import { formatEntryId, type JournalEntry } from "../../core/journal/entry.js";
+import type { JournalEntry } from "../../core/journal/entry.js";
+import type { ServingPeriod } from "../../core/journal/event.js";
 import { formatElapsed, type Millis } from "../../core/model/duration.js";
 import { type NodeName, primitiveId } from "../../core/model/names.js";
-import { groupEntries } from "../incidents/grouping.js";
+import { isCrash } from "../incidents/grouping.js";
 import type { EntryGroup, Incident, IncidentKind } from "../incidents/incident.js";
-import { findIncidents } from "../incidents/incidents.js";
+import { groupIncidents } from "../incidents/incidents.js";
 import { isUnexplainedChange } from "../incidents/outages.js";
 import { withUnknownTime } from "../incidents/outcome-text.js";
+import { onSteadyClock, steadyPresent } from "../incidents/timeline.js";
 import type { NamedService } from "./services.js";
 import type { Work } from "./work.js";
 
@@ -17,35 +20,37 @@ const RECENT_MS: Millis = 10 * 60_000;
 const PLANNED_KINDS: readonly IncidentKind[] = ["planned-change", "node-join", "node-shutdown", "rollout"];
 const ARRIVALS = ["start", "promote", "migrate_from"];
 
-/** Returns the recent failovers, oldest first. `now` is in milliseconds since 1970. */
+/** Returns the recent failovers that no message has reported, oldest first. `now` is in milliseconds since 1970. */
 export function findFailovers(
   journal: readonly JournalEntry[],
   services: readonly NamedService[],
   work: Work,
   now: number,
 ): Failover[] {
-  const isRecentArrival = (entry: JournalEntry) => now - entry.time < RECENT_MS && arrivalOf(entry) !== undefined;
-  if (!journal.some(isRecentArrival)) return [];
-  const incidents = new Map(findIncidents(journal).map((incident) => [incident.id, incident]));
-  return groupEntries(journal).flatMap((group) => {
-    const incident = incidents.get(formatEntryId(group.first.id));
-    const arrivals = group.entries.filter(isRecentArrival).flatMap((entry) => arrivalOf(entry) ?? []);
-    if (!incident || arrivals.length === 0) return [];
-    return services.flatMap((service) => {
-      const arrival = arrivals.findLast(({ resource }) => service.movable.includes(resource));
+  const entries = onSteadyClock(journal);
+  const since = steadyPresent(entries, now) - RECENT_MS;
+  const isNews = (entry: JournalEntry) => entry.time > since && (isCrash(entry) || arrivalOf(entry) !== undefined);
+  if (!entries.some(isNews)) return [];
+  const failovers = groupIncidents(entries).flatMap(({ incident, group }) => {
+    if (!group) return [];
+    const news = group.entries.filter(isNews);
+    // A service that returns to a restarted daemon has not failed over.
+    if (news.some(isCrash)) return withOutage({ id: incident.id, level: "warning", title: incident.title }, incident);
+    const arrivals = news.flatMap((entry) => arrivalOf(entry) ?? []);
+    return services.flatMap(({ name, movable, assessed }) => {
+      const arrival = arrivals.findLast(({ resource }) => movable.includes(resource));
       const level = arrival && rateIncident(incident, group, work.hadJustJoined(arrival.node, arrival.time));
       // A service that is not up again has a message of its own.
-      if (!arrival || !level || !service.assessed.some(({ nodes }) => nodes.length > 0)) return [];
-      const from = findHolder(journal, service, group.first);
+      if (!arrival || !level || !assessed.some(({ nodes }) => nodes.length > 0)) return [];
+      const from = findHolder(entries.slice(0, entries.indexOf(group.first)), assessed);
       // Without an earlier holder, the service has merely been started.
       if (from === undefined && level === "notice") return [];
-      const title = `${describeMove(service.name, from, arrival.node, level)}: ${incident.title}${describeOutage(incident)}`;
-      const id = `${incident.id} ${service.name} ${arrival.node}`;
-      const outageMs = incident.outage?.totalMs;
-      const failover: Failover = { id, service: service.name, level, title };
-      return outageMs ? { ...failover, level: "warning", outageMs } : failover;
+      const title = `${describeMove(name, from, arrival.node, level)}: ${incident.title}`;
+      return withOutage({ id: `${incident.id} ${name} ${arrival.node}`, service: name, level, title }, incident);
     });
   });
+  const reported = new Set(entries.flatMap(({ event }) => (event.kind === "verdict" ? event.message.failovers : [])));
+  return failovers.filter(({ id }) => !reported.has(id));
 }
 
 function arrivalOf({ event, time }: JournalEntry) {
@@ -62,13 +67,10 @@ function rateIncident({ kind, severity }: Incident, group: EntryGroup, hasTarget
   return isUnexplainedChange(group) && !hasTargetJoined ? "notice" : undefined;
 }
 
-/** Returns the node that had last begun to provide the service before the entry. */
-function findHolder(journal: readonly JournalEntry[], { assessed }: NamedService, before: JournalEntry) {
-  const periods = journal
-    .filter(({ time }) => time <= before.time)
-    .flatMap(({ node, event }) => (event.kind === "serving" ? event.periods.map((each) => ({ ...each, node })) : []))
-    .filter(({ service }) => assessed.some(({ id }) => id === service));
-  return periods.toSorted((a, b) => a.since - b.since).at(-1)?.node;
+/** Returns the node that has last reported that it provides the service. */
+function findHolder(entries: readonly JournalEntry[], assessed: NamedService["assessed"]): NodeName | undefined {
+  const isHeld = ({ service, end }: ServingPeriod) => !end && assessed.some(({ id }) => id === service);
+  return entries.findLast(({ event }) => event.kind === "serving" && event.periods.some(isHeld))?.node;
 }
 
 function describeMove(name: string, from: NodeName | undefined, to: NodeName, level: Failover["level"]): string {
@@ -76,7 +78,10 @@ function describeMove(name: string, from: NodeName | undefined, to: NodeName, le
   return `${name} has ${level === "notice" ? "moved" : "failed over"} ${from === undefined ? "" : `from ${from} `}to ${to}`;
 }
 
-function describeOutage({ outage }: Incident): string {
-  if (outage?.totalMs === undefined) return "";
-  return ` (${withUnknownTime(`no service for ${formatElapsed(outage.totalMs)}`, outage)})`;
+function withOutage(failover: Failover, { outage }: Incident): Failover {
+  if (outage?.totalMs === undefined) return failover;
+  const title = `${failover.title} (${withUnknownTime(`no service for ${formatElapsed(outage.totalMs)}`, outage)})`;
+  return outage.totalMs > 0
+    ? { ...failover, title, level: "warning", outageMs: outage.totalMs }
+    : { ...failover, title };
 }

@@ -1,7 +1,9 @@
 /** The planned work that is going on. A warning that it explains raises no alarm. */
+
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
+import { onSteadyClock, steadyPresent } from "../incidents/timeline.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
 import { activeCliConstraints } from "../resources/constraints.js";
 
@@ -13,13 +15,15 @@ export interface Work {
   readonly nodes: ReadonlySet<NodeName>;
   /** Some work keeps a service from moving to some node. */
   readonly restrictsFailover: boolean;
-  /** Returns whether the node joined shortly before `time`, which is in milliseconds since 1970. */
+  /** Returns whether the node joined shortly before `time`, which is by the steady clock. */
   hadJustJoined(node: NodeName, time: number): boolean;
 }
 
 export function findWork(model: StatusModel, journal: readonly JournalEntry[]): Work {
-  const { view, state, now } = model;
-  const views = journal.flatMap(({ event, time }) => (event.kind === "view" ? { ...event, time } : []));
+  const { view, state } = model;
+  const entries = onSteadyClock(journal);
+  const now = steadyPresent(entries, model.now);
+  const views = entries.flatMap(({ event, time }) => (event.kind === "view" ? { ...event, time } : []));
   const hadJustJoined = (node: NodeName, at: number) =>
     views.some(({ joined, time }) => joined.includes(node) && time <= at && at - time < BOOT_MS);
   const isReturning = (node: NodeName) => {

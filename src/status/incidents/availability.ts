@@ -2,7 +2,7 @@
  * Finds the times at which no node provided a service. Each node journals the periods in which it provides one
  * (core/node/serving). A node that dies cannot report the end of a period, so that comes from the view that lost it.
  *
- * Times are in milliseconds since 1970, by the clocks of several nodes. Clock skew between them enters the result.
+ * Times are in milliseconds, by the cluster's steady clock (timeline.ts).
  */
 
 import type { JournalEntry } from "../../core/journal/entry.js";
@@ -11,6 +11,7 @@ import { append } from "../../core/model/collections.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { isolatedSince } from "../cluster/isolation.js";
 import { type DoubtSpan, findDoubtSpans, subtractSpans, type TimeSpan } from "./doubts.js";
+import { clockShiftAt, onSteadyClock, steadyPresent } from "./timeline.js";
 
 /** The nodes need up to this long to find the evidence for a doubt, which then also applies to the time before. */
 const DOUBT_DELAY_MS = 20_000;
@@ -262,7 +263,9 @@ export interface Availability {
   readonly unknownSince?: number | undefined;
 }
 
-export function findAvailability(entries: readonly JournalEntry[], now: number): Availability[] {
+export function findAvailability(journal: readonly JournalEntry[], timeOfDay: number): Availability[] {
+  const entries = onSteadyClock(journal);
+  const now = steadyPresent(entries, timeOfDay);
   const { outages, since } = findOutages(entries);
   return [...since].map(([service, start]) => {
     const own = outages.filter((outage) => outage.service === service);
@@ -271,6 +274,15 @@ export function findAvailability(entries: readonly JournalEntry[], now: number):
     );
     const isExact = own.every(({ cause, doubts }) => cause.kind !== "unwitnessed" && !doubts);
     const outageMs = totalOutageMs(longest, now) + totalDoubtMs(longest, now);
-    return { service, since: start, spanMs: now - start, outageMs, isExact, unknownSince: own.at(-1)?.unknownSince };
+    const unknownAt = own.at(-1)?.unknownSince;
+    const unknownSince = unknownAt === undefined ? undefined : unknownAt + clockShiftAt(entries);
+    return {
+      service,
+      since: start + clockShiftAt(entries, start),
+      spanMs: now - start,
+      outageMs,
+      isExact,
+      unknownSince,
+    };
   });
 }

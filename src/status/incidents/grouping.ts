@@ -278,9 +278,13 @@ class Grouping {
    * the transition continues the work of another incident.
    */
   #relatedGroup(entry: JournalEntry, event: EventOf<"decided">, followsAttribute: boolean): EntryGroup | undefined {
-    const { leasesExpiredAt } = event;
-    if (leasesExpiredAt !== undefined && entry.time - leasesExpiredAt <= FOLLOW_UP_MS && this.#lastLoss)
-      return this.#lastLoss;
+    const { leasesExpiredAt = Number.NEGATIVE_INFINITY } = event;
+    const endsWait = ({ event: wait, time }: JournalEntry) =>
+      wait.kind === "awaited" &&
+      this.#open.has(`node ${wait.peer}`) &&
+      Math.abs(entry.time - time - wait.forMs) <= FOLLOW_UP_MS;
+    const loss = this.#lastLoss;
+    if (loss && (entry.time - leasesExpiredAt <= FOLLOW_UP_MS || loss.entries.some(endsWait))) return loss;
     const continues = (group: EntryGroup | undefined) =>
       group && isRecent(group, entry) && (!followsAttribute || wasCutShort(group, event));
     return this.#waitingIncident(event) ?? [this.#active, this.#viewGroup].find(continues);

@@ -7,7 +7,6 @@ export type Incident = Shape<typeof INCIDENT>;
 export type IncidentKind = Incident["kind"];
 export type IncidentOutcome = Incident["outcome"];
 export type IncidentPhase = Incident["phases"][number];
-export type IncidentEvent = Incident["events"][number];
 /** Returns the word for a resource in the title and the result of an incident. */
 export type NameOf = (id: string) => string;
 

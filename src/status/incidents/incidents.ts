@@ -3,51 +3,79 @@
  * event pane of crm_mon and the dashboard's timeline show them. Incidents are plain JSON data.
  */
 
-import { entryKey, formatEntryId, type JournalEntry } from "../../core/journal/entry.js";
-import { describeEntry, type FindEntry } from "../text/journal-entries.js";
+import { formatEntryId, type JournalEntry } from "../../core/journal/entry.js";
+import { describeEntry, entryFinder, type FindEntry } from "../text/journal-entries.js";
 import { findOutages } from "./availability.js";
 import { groupEntries } from "./grouping.js";
-import type { EntryGroup, Incident, IncidentEvent, NameOf } from "./incident.js";
+import type { EntryGroup, Incident, NameOf } from "./incident.js";
 import { assignOutages, outageIncidents, withBackendCause, withOutages } from "./outages.js";
 import { findPhases } from "./phases.js";
 import { describeRollout } from "./rollouts.js";
 import { type IncidentScope, isInScope, narrowToScope } from "./scope.js";
 import { type Summary, summarize } from "./summary.js";
 
+import { clockShiftAt, onSteadyClock } from "./timeline.js";
+
 export type { Incident } from "./incident.js";
 
 const MAX_EVENTS = 30;
 
+export interface GroupedIncident {
+  readonly incident: Incident;
+  /** Absent for an outage that no entry explains. */
+  readonly group?: EntryGroup;
+}
+
 /**
- * Returns the incidents, newest first. `entries` must be in journal order. Attribute updates, probes and commands that
+ * Returns the incidents, newest first. `journal` must be in its own order. Attribute updates, probes and commands that
  * changed no resource belong to no incident. With `scope`, the incidents and their outages are those of one service.
  */
-export function findIncidents(
+export function findIncidents(journal: readonly JournalEntry[], scope?: IncidentScope, nameOf?: NameOf): Incident[] {
+  const entries = onSteadyClock(journal);
+  return groupIncidents(entries, scope, nameOf)
+    .map(({ incident }) => {
+      // The reader measures an incident that lasts against the present time of day.
+      const isLasting = incident.outcome === "ongoing" || (incident.outage && incident.outage.state !== "ended");
+      return shiftTimes(incident, clockShiftAt(entries, isLasting ? undefined : incident.time));
+    })
+    .reverse();
+}
+
+/** Returns the incidents, oldest first. Their times, and those of `entries`, are by the steady clock. */
+export function groupIncidents(
   entries: readonly JournalEntry[],
   scope?: IncidentScope,
   nameOf: NameOf = (id) => id,
-): Incident[] {
-  const byId = new Map(entries.map((entry) => [entryKey(entry.id), entry]));
-  const findEntry: FindEntry = (id) => byId.get(entryKey(id));
+): GroupedIncident[] {
+  const findEntry = entryFinder(entries);
   const groups = groupEntries(entries);
   const ownOutages = findOutages(entries).outages.filter(({ service }) => !scope || scope.ids.includes(service));
   const { byGroup, unexplained } = assignOutages(groups, ownOutages);
   const ownGroups = groups.filter((group) => !scope || byGroup.has(group) || isInScope(group, scope, entries));
-  const incidents = ownGroups.map((group) => {
+  const all = ownGroups.map((group): GroupedIncident => {
     const outages = byGroup.get(group) ?? [];
-    const incident = toIncident(
-      scope ? narrowToScope(group, scope) : group,
-      findEntry,
-      entries,
-      outages.length > 0,
-      nameOf,
-    );
-    return withOutages(withBackendCause(incident, outages, nameOf), outages);
+    const narrowed = scope ? narrowToScope(group, scope) : group;
+    const incident = toIncident(narrowed, findEntry, entries, outages.length > 0, nameOf);
+    return { incident: withOutages(withBackendCause(incident, outages, nameOf), outages), group };
   });
-  // The journal's order is independent of the nodes' clocks, so only the incidents without entries are placed by time.
-  for (const outage of outageIncidents(unexplained, nameOf))
-    incidents.splice(incidents.findLastIndex(({ time }) => time <= outage.time) + 1, 0, outage);
-  return incidents.reverse();
+  for (const incident of outageIncidents(unexplained, nameOf))
+    all.splice(all.findLastIndex((each) => each.incident.time <= incident.time) + 1, 0, { incident });
+  return all;
+}
+
+function shiftTimes(incident: Incident, byMs: number): Incident {
+  const { time, outage, phases, events } = incident;
+  return {
+    ...incident,
+    time: time + byMs,
+    ...(outage && { outage: { ...outage, start: outage.start + byMs } }),
+    phases: phases.map(({ start, end, ...phase }) => ({
+      ...phase,
+      start: start + byMs,
+      ...(end !== undefined && { end: end + byMs }),
+    })),
+    events: events.map((event) => ({ ...event, time: event.time + byMs })),
+  };
 }
 
 function toIncident(
@@ -80,11 +108,9 @@ function toIncident(
     result,
     summary: result ? `${title}; ${result}` : title,
     phases,
-    events: events.slice(0, MAX_EVENTS).map((entry) => toEvent(entry, findEntry)),
+    events: events
+      .slice(0, MAX_EVENTS)
+      .map((entry) => ({ time: entry.time, text: describeEntry(entry, findEntry).text })),
     omittedEvents: Math.max(0, events.length - MAX_EVENTS),
   };
-}
-
-function toEvent(entry: JournalEntry, findEntry: FindEntry): IncidentEvent {
-  return { time: entry.time, text: describeEntry(entry, findEntry).text };
 }

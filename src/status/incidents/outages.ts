@@ -70,7 +70,7 @@ export function withBackendCause(incident: Incident, outages: readonly Outage[],
 }
 
 function explains({ event, time, node: origin }: JournalEntry, { service, start, cause, node }: Outage): boolean {
-  if (cause.kind === "unwitnessed") return false;
+  if (cause.kind === "unwitnessed") return event.kind === "fault" && event.isCrash === true && origin === node;
   if (cause.kind === "node-lost") return event.kind === "view" && [...event.lost, ...event.left].includes(node);
   if (cause.reason === "lease-ended")
     return event.kind === "view"

@@ -3,7 +3,7 @@
 import { formatClientPort } from "../../core/cib/health/client-ports.js";
 import { formatVersion } from "../../core/cib/revisions/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
-import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
+import { type EntryId, entryKey, type JournalEntry, steadyTime } from "../../core/journal/entry.js";
 import type { CommandSummary, DispatchedAction, EventOf } from "../../core/journal/event.js";
 import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
 import {
@@ -29,6 +29,11 @@ export interface EntryDescription {
 
 /** Looks up a related entry. Returns undefined if the entry is not available. */
 export type FindEntry = (id: EntryId) => JournalEntry | undefined;
+
+export function entryFinder(entries: readonly JournalEntry[]): FindEntry {
+  const byId = new Map(entries.map((entry) => [entryKey(entry.id), entry]));
+  return (id) => byId.get(entryKey(id));
+}
 
 export function describeEntry(entry: JournalEntry, findEntry: FindEntry): EntryDescription {
   const [text, style] = summarize(entry, findEntry);
@@ -258,8 +263,7 @@ function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): st
   return `${resource}: ${what}, ${outcome[how]}${why && `: ${why}`}`;
 }
 
-/** Formats the time since the entry's cause. The same DC wrote both entries, so their times are comparable. */
-function elapsedSinceCause({ time, cause }: JournalEntry, findEntry: FindEntry): string {
-  const causeEntry = cause && findEntry(cause);
-  return causeEntry ? ` after ${formatElapsed(time - causeEntry.time)}` : "";
+function elapsedSinceCause(entry: JournalEntry, findEntry: FindEntry): string {
+  const cause = entry.cause && findEntry(entry.cause);
+  return cause ? ` after ${formatElapsed(steadyTime(entry) - steadyTime(cause))}` : "";
 }

@@ -67,6 +67,7 @@ export const heartbeat = record<Heartbeat>({
     record<PeerInfo>({
       version: text,
       clock: count,
+      steadyClock: optional(count),
       featureLevel: optional(count),
       requiredLevel: optional(count),
       tokenMs: optional(number),

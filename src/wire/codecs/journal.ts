@@ -227,10 +227,11 @@ export const journalEntry = record<JournalEntry>({
   id: entryId,
   time: number,
   node: text,
+  clockShiftMs: optional(number),
   cause: optional(entryId),
   event,
 });
 
-export const journalNote = record<JournalNote>({ time: number, node: text, event });
+export const journalNote = record<JournalNote>({ time: number, clockShiftMs: optional(number), node: text, event });
 
 export const journalSpan = record<JournalSpan>({ view: viewId, first: count, last: count });

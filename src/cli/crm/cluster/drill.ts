@@ -22,6 +22,7 @@ import { listNames } from "../../../core/services/faults.js";
 import { locateService } from "../../../core/services/service-location.js";
 import { mayRunResources } from "../../../status/cluster/two-node.js";
 import { findOutages, type Outage } from "../../../status/incidents/availability.js";
+import { onSteadyClock } from "../../../status/incidents/timeline.js";
 import { buildStatusModel } from "../../../status/model.js";
 import {
   asCommandError,
@@ -81,7 +82,7 @@ async function drill({ args, session, line }: Invocation): Promise<void> {
     notice: ["If a standby does not work, its clients are not served for several seconds."],
   });
   const send = await session.approveSteps([], []);
-  const known = findOutages(await session.journal()).outages;
+  const known = findOutages(onSteadyClock(await session.journal())).outages;
   const ports = await findAnsweringPorts(session, plan);
   const services = [...plan.homes.keys()];
   const moves = new DrillMoves({ session, line, send, view, services, ports, storesWayBack: outdated.length === 0 });
@@ -301,7 +302,7 @@ async function reportDowntime(session: Session, known: readonly Outage[], { resu
   let outages: readonly Outage[] = [];
   const describeLag = async (state: ClusterState) => {
     const entries = await session.journal();
-    outages = findOutages(entries).outages.filter(isNews);
+    outages = findOutages(onSteadyClock(entries)).outages.filter(isNews);
     const isBehind = outages.some(({ end }) => end === undefined) || namesStoppedService(entries, viewOf(state));
     return isBehind ? "the nodes have not reported the downtime" : undefined;
   };

@@ -1,7 +1,7 @@
 /** Reads the journal and shows the entries in the selected time range: by default the last hour, or all of a report. */
-import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
+import type { JournalEntry } from "../../../core/journal/entry.js";
 import { formatDate } from "../../../status/text/date.js";
-import type { FindEntry } from "../../../status/text/journal-entries.js";
+import { entryFinder } from "../../../status/text/journal-entries.js";
 import type { Session } from "../../operations/session.js";
 import { type Invocation, wantsJson } from "../command.js";
 import { entryJson, entryLines, formatEntries, formatJson, formatTimestamp, printLines } from "./format.js";
@@ -30,6 +30,9 @@ export function inTimeRange<Entry extends { readonly time: number }>(
 ): readonly Entry[] {
   const { from, to } = { ...session.historyFilter, ...options };
   const { since, until } = selectedRange(session, from?.toString(), to?.toString());
+  const first = entries.findIndex(({ time }) => since <= time);
+  // The entries that follow a recent one are recent too, even if a clock has been set back.
+  if (from === undefined && to === undefined && first >= 0) return entries.slice(first);
   return entries.filter(({ time }) => since <= time && time <= until);
 }
 
@@ -55,7 +58,7 @@ export async function showEntries(
 export async function showChanges({ session, options }: Pick<Invocation, "session" | "options">): Promise<void> {
   const [journal, { findChanges }] = await Promise.all([readJournal(session), import("../../../status/changes.js")]);
   const now = session.report === undefined ? Date.now() : (journal.at(-1)?.time ?? 0);
-  const changes = inTimeRange(findChanges(journal, entryFinder(journal), now), options, session);
+  const changes = inTimeRange(findChanges(journal, now), options, session);
   const detailed = options.detail === true || session.historyFilter.detail === true;
   printLines(
     session,
@@ -77,9 +80,4 @@ export function reportIfEmpty(
   const { from, to } = { ...session.historyFilter, ...options };
   const isDefault = from === undefined && to === undefined && session.report === undefined;
   session.info(`no entries ${isDefault ? "in the last hour" : "in this time range"}; ${coverage}`);
-}
-
-export function entryFinder(entries: readonly JournalEntry[]): FindEntry {
-  const byId = new Map(entries.map((entry) => [entryKey(entry.id), entry]));
-  return (id: EntryId) => byId.get(entryKey(id));
 }

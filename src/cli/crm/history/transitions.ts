@@ -2,17 +2,17 @@
  * `transitions`, `transition`, `latest` and `peinputs`: list transitions and show their triggers, actions and results.
  */
 
-import { entryKey, type JournalEntry } from "../../../core/journal/entry.js";
+import { entryKey, type JournalEntry, steadyTime } from "../../../core/journal/entry.js";
 import { formatElapsed } from "../../../core/model/duration.js";
 import { getOwn } from "../../../core/model/records.js";
-import { formatChange, transitionName } from "../../../status/text/journal-entries.js";
+import { entryFinder, formatChange, transitionName } from "../../../status/text/journal-entries.js";
 import { type Line, line } from "../../../status/text/lines.js";
 import { usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 import { type Invocation, wantsJson } from "../command.js";
 import { findTransition, isTransitionEntry, type TransitionEntry } from "./find-transition.js";
 import { entryJson, formatEntries, formatIsoTime, formatJson, formatTimestamp, printLines } from "./format.js";
-import { entryFinder, inTimeRange, readJournal, reportIfEmpty, showEntries } from "./journal.js";
+import { inTimeRange, readJournal, reportIfEmpty, showEntries } from "./journal.js";
 
 export async function listTransitions({ session, options }: Invocation): Promise<void> {
   const journal = await readJournal(session);
@@ -58,7 +58,7 @@ function formatTransition(entry: TransitionEntry, journal: readonly JournalEntry
   const end = findEndEntry(entry, journal);
   const result =
     end?.event.kind === "transition-ended"
-      ? `${end.event.how} after ${formatElapsed(end.time - entry.time)}`
+      ? `${end.event.how} after ${formatElapsed(steadyTime(end) - steadyTime(entry))}`
       : "unfinished";
   const changes = entry.event.summary.map(formatChange).join("; ") || "probes and monitors only";
   return line(

@@ -25,7 +25,7 @@ export async function readRecentIncidents(session: Session, now: number, scope?:
   });
   return findIncidents(journal, scope)
     .filter(({ severity, time }) => severity !== "info" && now - time <= DAY_MS)
-    .sort((a, b) => a.time - b.time);
+    .reverse();
 }
 
 export function incidentLines(incidents: readonly Incident[], now: number, detail: Detail): string[] {
@@ -40,7 +40,7 @@ export function incidentLines(incidents: readonly Incident[], now: number, detai
 function selectIncidents(incidents: readonly Incident[], count: number): Incident[] {
   const sideEffects = incidents.filter((incident) => incidents.some((other) => isSideEffect(incident, other)));
   const ranked = [...new Set([...sideEffects, ...incidents])];
-  return ranked.slice(Math.max(0, ranked.length - count)).sort((a, b) => a.time - b.time);
+  return incidents.filter((incident) => ranked.indexOf(incident) >= ranked.length - count);
 }
 
 /** Returns whether the incident is a check that failed harmlessly while the cluster was recovering a resource. */

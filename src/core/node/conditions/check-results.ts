@@ -55,7 +55,7 @@ export function storeCheckResults(context: StepContext, node: NodeName, checks: 
   if (!hasNewAttributes && deepEqual(stored, checks)) return;
   const attributes = hasNewAttributes ? [{ kind: "attributes" as const, node, set, remove }] : [];
   changeStatus(context, [conditionsChange(context.state.status, node, { checks }), ...attributes], { kind: "nothing" });
-  journalCheckResults(context, node, stored, checks);
+  journalCheckResults(context, node, stored, checks, context.state.peers.peerInfo[node]?.skew?.aheadMs ?? 0);
   const changed = Object.keys({ ...stored, ...checks }).filter((id) =>
     affectsPlacement(getOwn(stored, id), getOwn(checks, id)),
   );

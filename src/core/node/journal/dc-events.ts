@@ -160,13 +160,15 @@ export function journalFencing(context: StepContext, record: FencingRecord): voi
 /**
  * Records the checks of `node` whose state differs from `before`. A check's first result is recorded only if it is
  * news: it contradicts the journal, or the check should pass on every node and fails. A failure also ends when
- * its check stops, except that the check of a managed resource stops in every recovery.
+ * its check stops, except that the check of a managed resource stops in every recovery. The clock of `node` is
+ * `aheadMs` ahead of the DC's.
  */
 export function journalCheckResults(
   context: StepContext,
   node: NodeName,
   before: CheckResults,
   after: CheckResults,
+  aheadMs: number,
 ): void {
   for (const check of Object.keys({ ...before, ...after })) {
     const configured = findCheck(newestRevision(context.state).configuration, check);
@@ -175,7 +177,8 @@ export function journalCheckResults(
     if (configured?.isTimer || result?.state === previous?.state) continue;
     const last = lastCheckEvent(context, check, node);
     if (result && configured) {
-      const { since, reason, output } = result;
+      const { reason, output } = result;
+      const since = result.since - aheadMs;
       const isPassing = result.state === "passing";
       const passesOnOne = configured.passesOn === "one";
       if (!previous && isPassing === (last?.isPassing ?? !passesOnOne)) continue;

@@ -29,6 +29,7 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { alertOnEntries } from "./alerts.js";
+import { timestamp } from "./clock.js";
 import type { StepContext } from "./state.js";
 import { setJournalDcState, setJournalState } from "./writer.js";
 
@@ -44,7 +45,7 @@ const MAX_NOTES = 100;
 
 /** Creates an entry in the current view. DC only. */
 export function appendEntry(context: StepContext, event: JournalEvent, cause?: EntryId): EntryId {
-  return createEntry(context, { time: context.now.wall, node: context.self, event }, cause);
+  return createEntry(context, { ...timestamp(context), node: context.self, event }, cause);
 }
 
 /** Records a local event on any node. The DC turns the note into an entry. */
@@ -167,11 +168,11 @@ function dropRecordedNotes(context: StepContext, added: readonly JournalEntry[])
  * Returns a note of the event with a unique timestamp. The timestamp identifies the entry that is created from the
  * note, so no queued note or stored entry may have it.
  */
-function createNote({ state, self, now }: StepContext, event: JournalEvent): JournalNote {
-  const { notes, entries } = state.journal;
+function createNote(context: StepContext, event: JournalEvent): JournalNote {
+  const { notes, entries } = context.state.journal;
   const isTaken = (note: JournalNote) =>
     notes.some(({ time }) => time === note.time) || entries.some((entry) => isSameEvent(entry, note));
-  let note: JournalNote = { time: now.wall, node: self, event };
+  let note: JournalNote = { ...timestamp(context), node: context.self, event };
   while (isTaken(note)) note = { ...note, time: note.time + 1 };
   return note;
 }

@@ -2,7 +2,9 @@
 
 import type { AlertHealth } from "../../alerts/failures.js";
 import { extendVerdictLog, type RefusedMessages, type VerdictLog } from "../../alerts/verdict-log.js";
+import { steadyTime } from "../../journal/entry.js";
 import { INITIAL_WRITER, type JournalState, type JournalWriter, newJournal } from "../../journal/state.js";
+import type { Now } from "../../model/step.js";
 import type { DiskState } from "../../protocol/host-io.js";
 import type { DcSlice, SharedState, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -12,6 +14,8 @@ export type NodeState = SharedState & Slice<"journal", JournalSlice> & DcSlice<"
 export type StepContext = Context<NodeState>;
 
 export interface JournalSlice extends JournalState {
+  /** The cluster's steady clock minus the monotonic one (clock.ts). */
+  readonly clockBase: number;
   /** The number of alert agent runs that this node has started. */
   readonly alertSequence: number;
   readonly alertHealth: AlertHealth;
@@ -34,9 +38,12 @@ export interface Delivery {
 
 export type JournalDcSlice = JournalWriter;
 
-export function initialJournalState(disk: DiskState): JournalSlice {
+export function initialJournalState(disk: DiskState, now: Now): JournalSlice {
+  const last = disk.journal?.at(-1);
+  const steadyNow = last ? Math.max(steadyTime(last), now.wall - (last.clockShiftMs ?? 0)) : now.wall;
   return {
     ...newJournal(disk.journal ?? []),
+    clockBase: steadyNow - now.mono,
     alertSequence: 0,
     alertHealth: {},
     verdictLog: extendVerdictLog([], disk.journal ?? []),

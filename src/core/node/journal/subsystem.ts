@@ -16,7 +16,7 @@ import { deliverMessages, deliveryDeadline, handleDeliveryResult, journalMessage
 export const JOURNAL = {
   name: "journal",
 
-  initialState: (_, disk) => initialJournalState(disk),
+  initialState: (_, disk, now) => initialJournalState(disk, now),
   initialDcState: () => INITIAL_JOURNAL_DC_STATE,
   inputs: {
     time(context) {

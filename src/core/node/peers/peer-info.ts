@@ -13,6 +13,7 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { pick } from "../../model/records.js";
 import type { PeerReport } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
+import { followClock, steadyNow } from "../journal/clock.js";
 import { heardGeneration } from "./generations.js";
 import { localFileInfo } from "./node-file.js";
 import type { NodeState, StepContext } from "./state.js";
@@ -22,12 +23,14 @@ import { setPeersState } from "./writer.js";
 const MAX_CLOCK_SKEW_MS: Millis = 1000;
 const MIN_SKEW_DURATION_MS: Millis = 10_000;
 
-export function localPeerInfo({ state, now }: StepContext): PeerInfo {
+export function localPeerInfo(context: StepContext): PeerInfo {
+  const { state, now } = context;
   const { version, featureLevel, timing } = newestRevision(state);
   const heard = heardGeneration(state);
   return {
     version: state.settings.version,
     clock: Math.max(0, Math.round(now.wall)),
+    steadyClock: Math.max(0, steadyNow(context)),
     featureLevel: supportedLevel(state.settings.features),
     requiredLevel: featureLevel ?? BASE_FEATURE_LEVEL,
     tokenMs: state.fileTokenMs,
@@ -48,6 +51,7 @@ export function recordPeerInfo(
   const { peerInfo } = context.state.peers;
   const previous = peerInfo[from];
   if (!received) return;
+  if (received.steadyClock !== undefined) followClock(context, from, received.steadyClock);
   const aheadMs = received.clock - context.now.wall;
   const isSkewed = Math.abs(aheadMs) >= MAX_CLOCK_SKEW_MS;
   const hasSkewChanged = previous?.skew ? Math.abs(previous.skew.aheadMs - aheadMs) >= MAX_CLOCK_SKEW_MS : isSkewed;

@@ -186,7 +186,9 @@ function updatePeriod(
   const down = states.find((part) => part.kind === "down");
   if (open && down) {
     logServiceEnd(context, id, down.end);
-    replacePeriod(context, open, { ...open, end: { ...down.end, time: Math.max(open.since, down.end.time) } });
+    // A start in the future shows that the clock has been set back.
+    const time = open.since > context.now.wall ? down.end.time : Math.max(open.since, down.end.time);
+    replacePeriod(context, open, { ...open, end: { ...down.end, time } });
   } else if (!open && states.every((part) => part.kind === "up")) {
     const isLeased = parts.some((part) => context.state.leases.holder.leased.includes(part.id));
     const starts = parts.flatMap((part) =>
