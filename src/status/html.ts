@@ -2,8 +2,9 @@
  * Renders the status as a self-contained, self-refreshing HTML page: the health summary, then the text display as
  * nested lists. All text is escaped, because names and exit reasons come from agents and peers.
  */
+
 import { escapeText } from "../formats/xml/printer.js";
-import type { Health } from "./problems/list.js";
+import type { Health } from "./problems/summary.js";
 import { type Line, plainText, type Span } from "./text/lines.js";
 
 export interface PageOptions {

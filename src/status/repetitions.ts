@@ -20,3 +20,8 @@ export function groupRepetitions<T extends object>(items: readonly T[], keyOf: (
 export function likewise(statement: string, others: readonly string[]): string {
   return others.length > 0 ? `${statement}; likewise ${listNames(others)}` : statement;
 }
+
+/** Reduces a program's message to what is the same on all nodes, by removing its times and pids. */
+export function withoutTimesAndPids(text: string): string {
+  return text.replace(/\d\d:\d\d:\d\d[.,\d]*|[[(]\d+[\])]|pid \d+|\d+#\d+/g, "");
+}

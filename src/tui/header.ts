@@ -1,7 +1,7 @@
 /** The top of the live screen: the verdict, what the cluster is doing about it, and the problems. */
 
 import type { Label, Overview } from "../status/overview/overview.js";
-import { describeProblem } from "../status/problems/problem.js";
+import { describeProblem } from "../status/problems/group.js";
 import { describeTraffic } from "../status/resources/traffic.js";
 import { formatTime } from "../status/text/date.js";
 import type { Connection, LiveModel } from "./model.js";

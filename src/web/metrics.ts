@@ -22,9 +22,8 @@ import { backendServers, nodeBackends } from "../status/health/backends.js";
 import { checkRows } from "../status/health/checks.js";
 import { listFaults } from "../status/health/faults.js";
 import { readinessProblems } from "../status/health/readiness.js";
-import { standbyDifferences } from "../status/health/standbys.js";
 import type { StatusModel } from "../status/model.js";
-import { checkHealth } from "../status/problems/list.js";
+import { checkHealth } from "../status/problems/summary.js";
 import { failureBans, nodeHistory } from "../status/resources/history.js";
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];
@@ -67,7 +66,7 @@ const METRICS: Readonly<Record<string, Metric>> = {
   standby_difference: {
     help: "Always 1, while a standby would not serve something that the holder of a service does",
     samples: ({ view }) =>
-      standbyDifferences(view).map(({ service, node, kind, subject, reason }) => [
+      listFaults(view, "difference").map(({ service, node, difference: { kind, subject, reason } }) => [
         { service, node, kind, subject: describeSubject(subject), reason },
         1,
       ]),

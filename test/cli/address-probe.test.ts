@@ -1,12 +1,13 @@
 // Tags: full
 /** The address probe, from the core to every screen. The simulator stands in for the network. */
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { publicText } from "../../src/core/model/public-text.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
 import { EMPTY_SURVEY, type Survey, type SurveyedPort } from "../../src/core/survey/survey.js";
 import { buildStatusModel } from "../../src/status/model.js";
-import { checkHealth } from "../../src/status/problems/list.js";
+import { checkHealth } from "../../src/status/problems/summary.js";
 import { openFixture } from "./support/cluster-fixture.js";
 
 const AS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };

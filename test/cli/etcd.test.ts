@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildStatusModel } from "../../src/status/model.js";
-import { checkHealth } from "../../src/status/problems/list.js";
+import { checkHealth } from "../../src/status/problems/summary.js";
 import { openFixture } from "./support/cluster-fixture.js";
 
 const SET = "cluster etcd set --endpoints https://etcd1:2379,https://etcd2:2379/";

@@ -1,10 +1,11 @@
 // Tags: full
 /** A failed `crm fence test` counts in the status and the forecast until a node has been fenced. */
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { whyFencingFails } from "../../src/core/services/fence-devices.js";
 import { buildStatusModel } from "../../src/status/model.js";
-import { checkHealth } from "../../src/status/problems/list.js";
+import { checkHealth } from "../../src/status/problems/summary.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
 const FAILED = "fence device power has failed to fence lb3";

@@ -9,7 +9,7 @@ import { activeNodeNames } from "../../src/core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import { statusJson } from "../../src/status/json/json.js";
 import { buildStatusModel } from "../../src/status/model.js";
-import { checkHealth } from "../../src/status/problems/list.js";
+import { checkHealth } from "../../src/status/problems/summary.js";
 import { failedActions } from "../../src/status/resources/history.js";
 import { renderMetrics } from "../../src/web/metrics.js";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";

@@ -1,10 +1,11 @@
 // Tags: full
 /** `crm resource restart` of a clone, when a node does not come back as it was. */
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
 import { buildStatusModel } from "../../src/status/model.js";
-import { checkHealth } from "../../src/status/problems/list.js";
+import { checkHealth } from "../../src/status/problems/summary.js";
 import { openFixture } from "./support/cluster-fixture.js";
 
 /** lb1 holds the address. The proxy on lb2 will listen on no port after its next start. */

@@ -13,7 +13,7 @@ import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import { statusJson } from "../../src/status/json/json.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { buildOverview } from "../../src/status/overview/overview.js";
-import { checkHealth } from "../../src/status/problems/list.js";
+import { checkHealth } from "../../src/status/problems/summary.js";
 import { ticketLines } from "../../src/status/text/status-text.js";
 import { renderMetrics } from "../../src/web/metrics.js";
 import { openFixture } from "./support/cluster-fixture.js";

@@ -3,7 +3,7 @@
 import { isEtcdWitness } from "../../core/cib/membership/membership-config.js";
 import { errorMessage } from "../../core/model/invariant.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { keyRotationWarnings } from "../../status/text/key-rotation.js";
+import { describeKeyRotation } from "../../status/problems/phrases.js";
 import { Interrupted } from "../common/command-error.js";
 import { TimedOut, waitFor } from "./changes/wait.js";
 import type { Session } from "./session.js";
@@ -22,7 +22,7 @@ export async function waitForRotation(session: Session): Promise<boolean> {
   });
   if (!state) return false;
   if (state.keyRotation) {
-    for (const warning of keyRotationWarnings(state)) session.warn(warning);
+    session.warn(describeKeyRotation(state));
     return false;
   }
   session.info("the cluster key was rotated: the old key and earlier join tokens are no longer valid");

@@ -9,7 +9,7 @@ import { filterResources, isNodeShown } from "../../status/filter.js";
 import { DEFAULT_PAGE, type PageOptions, statusHtml } from "../../status/html.js";
 import { statusJson } from "../../status/json/json.js";
 import { buildStatusModel, type StatusModel } from "../../status/model.js";
-import { checkHealth } from "../../status/problems/list.js";
+import { checkHealth } from "../../status/problems/summary.js";
 import { joinSections, plainText } from "../../status/text/lines.js";
 import { serviceLines } from "../../status/text/service-lines.js";
 import { statusText } from "../../status/text/status-text.js";

@@ -1,11 +1,14 @@
 /** What the DC observes of the verdict, and the words in which a message reports a change. */
+
 import { truncate } from "../journal/truncation.js";
 import {
+  type Effect,
   MESSAGE_LEVELS,
   type MessageLevel,
   type ReportedProblem,
   type VerdictMessage,
 } from "../journal/verdict-message.js";
+import { at } from "../model/collections.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { printable } from "../model/printable.js";
@@ -17,7 +20,12 @@ const MAX_LINE_LENGTH = 600;
 const MAX_TEXT_LENGTH = 3000;
 const MAX_LISTED = 5;
 
-export interface ObservedProblem extends Pick<ReportedProblem, "group" | "level" | "title" | "service"> {
+export interface ObservedProblem extends Pick<ReportedProblem, "id" | "group" | "level" | "title" | "service"> {
+  readonly effect: Effect;
+  /** The line of the status, which it may share with other problems. */
+  readonly line: string;
+  /** Another problem stands for it. So it is not reported, but neither does an earlier report of it end. */
+  readonly isCovered?: boolean;
   /** How long it must last before it is reported. */
   readonly delayMs: Millis;
   /** It follows from an administrator's work, and clients do not notice it. */
@@ -70,7 +78,13 @@ export type AddressedMessage = VerdictMessage & { readonly concerns: readonly st
 
 interface Item {
   readonly title: string;
+  readonly group?: string;
   readonly service?: string | undefined;
+}
+
+export function toReport(problem: ObservedProblem, level: MessageLevel, isNew: boolean): ReportedProblem {
+  const { id, group, effect, title, service } = problem;
+  return { id, group, effect, level, title, isNew, ...(service !== undefined && { service }) };
 }
 
 /** Returns the message for some news, which must not be empty. */
@@ -80,18 +94,20 @@ export function writeMessage(news: News, observation: Observation): AddressedMes
   const ends = describeEnds(news, observation);
   const recoveries = ends.filter(({ service }) => service !== undefined);
   const hasAlarm = problems.some(({ level }) => level !== "notice") || raised.length > 0;
-  const isAllWell = ended.length > 0 && !hasAlarm && (observation.isHealthy || recoveries.length > 0);
+  const moves = failovers.filter((failover) => !isPartOfRecovery(failover, ended, recoveries));
+  const isCalm = !hasAlarm && worstLevel(moves) !== "warning";
+  const isAllWell = ended.length > 0 && isCalm && (observation.isHealthy || recoveries.length > 0);
   const level = isAllWell ? "ok" : findLevel(news, problems);
-  const alarms = raised.filter((each) => each.level === "critical");
-  const warnings = raised.filter((each) => each.level === "warning");
-  const moves = failovers.filter(({ service }) => !recoveries.some((each) => each.service === service));
-  const worst = [alarms, moves, warnings, raised].find((items) => items.length > 0);
+  const begun = describeRaised(raised, observation);
+  const alarms = begun.filter((each) => each.level === "critical");
+  const warnings = begun.filter((each) => each.level === "warning");
+  const worst = [alarms, moves, warnings, begun].find((items) => items.length > 0);
   // The end of an outage is always in the headline, unless another has begun.
   const headlines: readonly (readonly Item[] | undefined)[] = alarms.length > 0 ? [alarms] : [recoveries, worst];
   const headline = headlines.flatMap((items) => (items?.length ? summarize(items) : [])).join("; ");
   const lines = [
     ...listItems("", failovers),
-    ...listItems("New: ", raised),
+    ...listItems("New: ", begun),
     ...listItems("Resolved: ", ends),
     "",
     ...observation.lines,
@@ -152,6 +168,29 @@ export function worstLevel(items: readonly { readonly level: MessageLevel }[]): 
   return MESSAGE_LEVELS.findLast((level) => items.some((each) => each.level === level)) ?? "ok";
 }
 
+/** A failover needs no alarm of its own if it has ended a reported outage, or has cured its service at no cost. */
+function isPartOfRecovery({ service, outageMs }: Failover, ended: News["ended"], recoveries: readonly Item[]): boolean {
+  const wasDown = ended.some((each) => each.service === service && meansDown(each));
+  return recoveries.some((each) => each.service === service) && (wasDown || !outageMs);
+}
+
+/** Returns whether the report says that a service is down. For an optional service, that is only a defect. */
+export function meansDown({ service, effect }: ReportedProblem): boolean {
+  return service !== undefined && (effect === "outage" || effect === "defect");
+}
+
+/** Returns one item for problems that share a line of the status, if all of them are new. */
+function describeRaised(raised: readonly ReportedProblem[], { problems }: Observation): ReportedProblem[] {
+  const ids = new Set(raised.map(({ id }) => id));
+  const olderLines = new Set(problems.flatMap(({ id, line, isCovered }) => (ids.has(id) || isCovered ? [] : line)));
+  const lines = new Map(problems.flatMap(({ id, line }) => (olderLines.has(line) ? [] : [[id, line] as const])));
+  return distinct(raised.map((each) => (each.service ? each : { ...each, title: lines.get(each.id) ?? each.title })));
+}
+
+function distinct<T extends Item>(items: readonly T[]): T[] {
+  return [...Map.groupBy(items, ({ title }) => title).values()].map((alike) => at(alike, 0));
+}
+
 /** Returns the ends of problems. Those of services that are up again come first, and only they name their service. */
 function describeEnds({ ended, raised, lasting, held }: News, { services }: Observation): Item[] {
   const isReplaced = ({ service }: Item) =>
@@ -162,15 +201,17 @@ function describeEnds({ ended, raised, lasting, held }: News, { services }: Obse
   const others = (over.length > 0 ? over : ended).filter(({ service }) => !recovered.has(service));
   return [
     ...[...recovered].map((service) => ({ title: `${service} is up again`, service })),
-    ...others.map(({ title }) => ({ title })),
+    ...distinct(others).map(({ title, group }) => ({ title, group })),
   ];
 }
 
-/** Returns the first title, and the number of other services that the items concern. */
+/** Returns the first title, and the number of other services that the items concern, or of other problems of its kind. */
 function summarize([first, ...others]: readonly Item[]): string {
   const services = new Set(others.flatMap(({ service }) => (service !== first?.service && service) || []));
-  const more = services.size > 0 ? ` (and ${services.size} more ${services.size > 1 ? "services" : "service"})` : "";
-  return toLine(first?.title ?? "", MAX_HEADLINE_LENGTH) + more;
+  const alike = others.filter(({ group }) => group !== undefined && group === first?.group).length;
+  const title = toLine(first?.title ?? "", MAX_HEADLINE_LENGTH);
+  if (services.size > 0) return `${title} (and ${services.size} more ${services.size > 1 ? "services" : "service"})`;
+  return alike > 0 ? `${title} (and ${alike} more)` : title;
 }
 
 function listItems(prefix: string, items: readonly Item[]): string[] {

@@ -7,15 +7,21 @@
  * Never: a problem that lasts stays unreported, unless it is planned work.
  * Never: a message says that all is well while the status has an unplanned problem.
  */
-import type { ReportedProblem, VerdictMessage } from "../journal/verdict-message.js";
+import { entryKey } from "../journal/entry.js";
+import { EFFECTS, type ReportedProblem, type VerdictMessage } from "../journal/verdict-message.js";
+import { at } from "../model/collections.js";
 import type { Millis } from "../model/duration.js";
+import { memoize } from "../model/records.js";
+import { identifyReports } from "./unidentified-reports.js";
 import type { MessageEntry } from "./verdict-log.js";
 import {
   type AddressedMessage,
+  meansDown,
   type News,
   type Observation,
   type ObservedProblem,
   raisesOutage,
+  toReport,
   worstLevel,
   writeMessage,
 } from "./verdict-news.js";
@@ -39,7 +45,8 @@ const MAX_PAUSE_MS: Millis = 300_000;
 const PAUSE_HISTORY_MS: Millis = 1_800_000;
 
 interface Tracked {
-  readonly id: string;
+  /** See `keyOf`. */
+  readonly key: string;
   readonly problem: ObservedProblem;
   /** The time for which it has been present as an unplanned problem, less the decay. */
   readonly lastedMs: Millis;
@@ -52,6 +59,8 @@ export interface VerdictTracker {
   readonly problems: readonly Tracked[];
   /** The time for which a failover has been waiting for its message. */
   readonly failoverMs?: Millis;
+  /** The problems of the newest message, whose entry has the key `entry`. */
+  readonly reported?: { readonly entry: string; readonly problems: readonly ReportedProblem[] };
 }
 
 export const INITIAL_TRACKER: VerdictTracker = { problems: [] };
@@ -76,55 +85,56 @@ export interface TrackerResult {
 /** Returns the tracker after an observation, and the message that is due. It is returned again until `messages` has it. */
 export function trackVerdict(previous: VerdictTracker, input: TrackerInput): TrackerResult {
   const { observation, messages, elapsedMs, now } = input;
-  const reported = messages.at(-1)?.event.message.problems ?? [];
+  const last = messages.at(-1);
+  const entry = last ? entryKey(last.id) : "";
+  const known = previous.reported?.entry === entry ? previous.reported : last?.event.message;
+  const reported = identifyReports(known?.problems ?? [], observation.problems);
+  const reports = new Map(reported.map((report) => [keyOf(report), report]));
   const recent = messages.filter(({ time }) => Math.abs(now - time) < HISTORY_MS);
   const problems = advance(withReported(previous.problems, reported), observation.problems, elapsedMs).filter(
-    ({ id, absentMs, lastedMs }) => absentMs === undefined || lastedMs > 0 || reported.some((each) => each.id === id),
+    ({ key, absentMs, lastedMs }) => absentMs === undefined || lastedMs > 0 || reports.has(key),
   );
   const failovers = observation.failovers.filter(
     ({ id }) => !recent.some(({ event }) => event.message.failovers.includes(id)),
   );
   const failoverMs = previous.failoverMs === undefined ? 0 : previous.failoverMs + elapsedMs;
-  const tracker = { problems, ...(failovers.length > 0 && { failoverMs }) };
-  const changes = findChanges(problems, reported, recent);
+  const tracker = { problems, reported: { entry, problems: reported }, ...(failovers.length > 0 && { failoverMs }) };
+  const changes = findChanges(problems, reports, recent);
   const news = { ...changes.news, failovers };
   // A start that ends a reported outage is part of the message about that end.
-  const hasOwnMessage = failovers.some(({ service }) => !service || !reported.some((each) => each.service === service));
+  const down = reported.filter(meansDown).map(({ service }) => service);
+  const hasOwnMessage = failovers.some(({ service }) => !down.includes(service));
   const isDue = changes.isDue || (hasOwnMessage && failoverMs >= FAILOVER_MS);
   const message = isDue ? writeMessage(news, observation) : undefined;
   const isWaiting = changes.isWaiting || isDue || failovers.length > 0;
   return { tracker, ...(message && !mustPause(message, messages, now) && { message }), isWaiting };
 }
 
-/** Adds the problems that another node or an earlier daemon has reported. */
-function withReported(tracked: readonly Tracked[], reported: readonly ReportedProblem[]): Tracked[] {
-  const unknown = reported.filter(({ id }) => !tracked.some((each) => each.id === id));
-  return [
-    ...tracked,
-    ...unknown.map(({ id, isNew: _, ...problem }) => ({
-      id,
-      problem: { ...problem, delayMs: 0, isPlanned: false },
-      lastedMs: 0,
-      plannedMs: 0,
-    })),
-  ];
+/** A problem is tracked once for each of its effects, so that a worse effect is news, and must last like any other. */
+function keyOf({ id, effect = "risk" }: Pick<ReportedProblem, "id" | "effect">): string {
+  return `${id}; ${effect}`;
 }
 
-function advance(tracked: readonly Tracked[], observed: readonly ObservedProblem[], elapsedMs: Millis): Tracked[] {
-  const predecessors = findPredecessors(tracked, observed);
-  const continued = new Set(predecessors.values());
-  const ids = new Set(tracked.map(({ id }) => id));
-  const present = observed.flatMap((problem): Tracked | [] => {
-    const before = predecessors.get(problem);
-    if (before) return { ...afterElapsed(before, elapsedMs), problem };
-    const id = idOf(problem);
-    // Two problems that differ only in a number count as one.
-    if (ids.has(id)) return [];
-    ids.add(id);
-    return { id, problem, lastedMs: 0, plannedMs: 0 };
+/** Adds the problems that another node or an earlier daemon has reported. */
+function withReported(tracked: readonly Tracked[], reported: readonly ReportedProblem[]): Map<string, Tracked> {
+  const all = new Map(tracked.map((each) => [each.key, each]));
+  for (const report of reported) {
+    const key = keyOf(report);
+    const problem = { ...report, effect: report.effect ?? "risk", line: report.title, delayMs: 0, isPlanned: false };
+    if (!all.has(key)) all.set(key, { key, problem, lastedMs: 0, plannedMs: 0 });
+  }
+  return all;
+}
+
+function advance(tracked: Map<string, Tracked>, observed: readonly ObservedProblem[], elapsedMs: Millis): Tracked[] {
+  const byKey = Map.groupBy(observed, keyOf);
+  const present = [...byKey].map(([key, alike]): Tracked => {
+    const before = tracked.get(key);
+    const problem = at(alike, 0);
+    return before ? { ...afterElapsed(before, elapsedMs), problem } : { key, problem, lastedMs: 0, plannedMs: 0 };
   });
-  const absent = tracked
-    .filter((each) => !continued.has(each))
+  const absent = [...tracked.values()]
+    .filter(({ key }) => !byKey.has(key))
     .map((each) => ({
       ...afterElapsed(each, elapsedMs),
       plannedMs: 0,
@@ -134,75 +144,64 @@ function advance(tracked: readonly Tracked[], observed: readonly ObservedProblem
 }
 
 /** Returns the counters of a problem after it has stayed as it was for `elapsedMs`. */
-function afterElapsed({ id, problem, lastedMs, plannedMs, absentMs }: Tracked, elapsedMs: Millis): Tracked {
-  const isCounted = absentMs === undefined && !problem.isPlanned;
+function afterElapsed({ key, problem, lastedMs, plannedMs, absentMs }: Tracked, elapsedMs: Millis): Tracked {
+  const isCounted = absentMs === undefined && !problem.isPlanned && !problem.isCovered;
   return {
-    id,
+    key,
     problem,
     lastedMs: isCounted ? Math.min(problem.delayMs, lastedMs + elapsedMs) : Math.max(0, lastedMs - elapsedMs * DECAY),
     plannedMs: absentMs === undefined && problem.isPlanned ? plannedMs + elapsedMs : 0,
   };
 }
 
-/**
- * Returns the tracked problem that each observed one continues. A title can change while its problem lasts, for example
- * by a figure or a node. So a new title continues a problem of its group that has vanished in the same observation.
- */
-function findPredecessors(tracked: readonly Tracked[], observed: readonly ObservedProblem[]) {
-  const predecessors = new Map<ObservedProblem, Tracked>();
-  const unclaimed = new Set(tracked);
-  const claim = (matches: (candidate: Tracked, problem: ObservedProblem) => boolean) => {
-    for (const problem of observed.filter((each) => !predecessors.has(each))) {
-      const found = [...unclaimed].find((each) => each.problem.group === problem.group && matches(each, problem));
-      if (!found) continue;
-      unclaimed.delete(found);
-      predecessors.set(problem, found);
-    }
-  };
-  claim((candidate, problem) => [candidate.id, idOf(candidate.problem)].includes(idOf(problem)));
-  claim(({ absentMs }) => absentMs === undefined);
-  return predecessors;
-}
-
-function idOf({ group, title }: ObservedProblem): string {
-  return `${group} ${title.replace(/(?<=[\s(])\d[\d.]*/g, "#")}`;
+/** Returns the keys of the problem with each worse effect. */
+function worseKeys({ problem: { id, effect } }: Tracked): string[] {
+  return EFFECTS.slice(EFFECTS.indexOf(effect) + 1).map((worse) => keyOf({ id, effect: worse }));
 }
 
 /** Returns what a message would report now, and whether that is worth one. */
 function findChanges(
   tracked: readonly Tracked[],
-  reported: readonly ReportedProblem[],
+  reports: ReadonlyMap<string, ReportedProblem>,
   recent: readonly MessageEntry[],
 ) {
-  const levels = new Map(reported.map(({ id, level }) => [id, level]));
   const present = tracked.filter(({ absentMs }) => absentMs === undefined);
+  // A warning is no news if a worse form of it has been reported.
+  const reportOf = (each: Tracked) =>
+    reports.get(each.key) ??
+    (each.problem.level === "warning" ? worseKeys(each).flatMap((key) => reports.get(key) ?? [])[0] : undefined);
   // A reminder of planned work does not cover the same problem once it is unplanned.
-  const isReported = ({ id, problem }: Tracked) =>
-    levels.has(id) && (problem.isPlanned || levels.get(id) === problem.level);
-  const unreported = present.filter((each) => !isReported(each));
+  const isReported = (each: Tracked) => {
+    const level = reportOf(each)?.level;
+    return level !== undefined && (level !== "notice" || each.problem.level === level || each.problem.isPlanned);
+  };
+  const unreported = present.filter((each) => !each.problem.isCovered && !isReported(each));
   const unplanned = unreported.filter(({ problem }) => !problem.isPlanned);
   const overdue = unreported.filter(({ problem, plannedMs }) => problem.isPlanned && plannedMs >= PLANNED_MS);
-  const raised = [...unplanned.filter(({ lastedMs }) => lastedMs >= SETTLED_MS), ...overdue];
-  const absent = tracked.filter(({ id, absentMs }) => absentMs !== undefined && levels.has(id));
+  const raised = new Set([...unplanned.filter(({ lastedMs }) => lastedMs >= SETTLED_MS), ...overdue]);
+  const absent = tracked.filter(({ key, absentMs }) => absentMs !== undefined && reports.has(key));
+  // A problem that has got worse has not ended. Its report is dropped when the worse one is sent.
+  const presentByKey = new Map(present.map((each) => [each.key, each]));
+  const worseForms = (each: Tracked) => worseKeys(each).flatMap((key) => presentByKey.get(key) ?? []);
   // An outage hides warnings: a service that is down has no standby that could be broken.
   const hasOutage = present.some(({ problem }) => problem.level === "critical");
-  const endable = absent.filter(({ problem }) => !hasOutage || problem.level === "critical");
-  const isOver = ({ id, absentMs = 0 }: Tracked) => absentMs >= holdMs(id, recent);
+  const endable = absent.filter(
+    (each) => worseForms(each).length === 0 && (!hasOutage || each.problem.level === "critical"),
+  );
+  const isOver = ({ key, problem, absentMs = 0 }: Tracked) => absentMs >= holdMs(reports.get(key) ?? problem, recent);
   // The hold only keeps a problem from causing a message. One that is sent anyway must describe the present.
-  const ended = endable.filter(({ absentMs = 0 }) => absentMs >= SETTLED_MS);
-  const toReport = ({ id, problem: { group, title, service, level, isPlanned } }: Tracked, isNew: boolean) => ({
-    ...{ id, group, title, isNew, ...(service !== undefined && { service }) },
-    level: isNew ? (isPlanned ? "notice" : level) : (levels.get(id) ?? level),
-  });
+  const ended = new Set(endable.filter(({ absentMs = 0 }) => absentMs >= SETTLED_MS));
+  const asBefore = (each: Tracked) =>
+    toReport(each.problem, reportOf(each)?.level === "notice" ? "notice" : each.problem.level, false);
   const news: Omit<News, "failovers"> = {
-    raised: raised.map((each) => toReport(each, true)),
-    ended: ended.map((each) => toReport(each, false)),
-    lasting: present
-      .filter((each) => levels.has(each.id) && !raised.includes(each))
-      .map((each) => toReport(each, false)),
-    held: absent.filter((each) => !ended.includes(each)).map((each) => toReport(each, false)),
+    raised: [...raised].map(({ problem }) => toReport(problem, problem.isPlanned ? "notice" : problem.level, true)),
+    ended: [...ended].map(asBefore),
+    lasting: present.filter((each) => reportOf(each) && !raised.has(each)).map(asBefore),
+    held: absent
+      .filter((each) => !ended.has(each) && !worseForms(each).some((worse) => raised.has(worse)))
+      .map(asBefore),
   };
-  // An end waits for the problems that are about to be reported, since they may be the same fault under another title.
+  // An end waits for the problems that are about to be reported, since they may be the same fault in another form.
   // The warnings that an outage has hidden end with it.
   const isRecovering = absent.some(({ problem }) => problem.level === "critical");
   const leading = endable.filter(({ problem }) => !isRecovering || problem.level === "critical");
@@ -213,14 +212,18 @@ function findChanges(
   return { news, isDue, isWaiting: unplanned.length + endable.length > 0 };
 }
 
+type Recurring = Pick<ReportedProblem, "id" | "group">;
+
+const groupsById = memoize(({ problems }: VerdictMessage) => new Map(problems.map(({ id, group }) => [id, group])));
+
 /** Returns how often the problem has come. The sides of a split may each have reported it, which counts once. */
-function countReports(id: string, recent: readonly MessageEntry[]): number {
-  const hasProblem = recent.map(({ event }) => event.message.problems.some((each) => each.id === id));
+function countReports({ id, group }: Recurring, recent: readonly MessageEntry[]): number {
+  const hasProblem = recent.map(({ event }) => groupsById(event.message).get(id) === group);
   return hasProblem.filter((has, index) => has && !hasProblem[index - 1]).length;
 }
 
-function holdMs(id: string, recent: readonly MessageEntry[]): Millis {
-  const step = recent.length >= MANY_MESSAGES ? HOLD_MS.length : Math.max(1, countReports(id, recent));
+function holdMs(problem: Recurring, recent: readonly MessageEntry[]): Millis {
+  const step = recent.length >= MANY_MESSAGES ? HOLD_MS.length : Math.max(1, countReports(problem, recent));
   return Math.max(...HOLD_MS.slice(0, step));
 }
 

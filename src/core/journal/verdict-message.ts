@@ -11,12 +11,28 @@ import type { NodeName } from "../model/names.js";
 export const MESSAGE_LEVELS = ["test", "ok", "resolved", "notice", "warning", "critical"] as const;
 export type MessageLevel = (typeof MESSAGE_LEVELS)[number];
 
+/**
+ * The effect of a problem, from the least to the most severe.
+ * - `risk`: everything works, but something may fail later, or in a failover.
+ * - `defect`: something does not work, but the clients of the essential services do not notice.
+ * - `degraded`: some clients are not served.
+ * - `outage`: a service is down, or the cluster cannot recover one.
+ */
+export const EFFECTS = ["risk", "defect", "degraded", "outage"] as const;
+export type Effect = (typeof EFFECTS)[number];
+
+export function isCriticalEffect(effect: Effect): boolean {
+  return effect === "degraded" || effect === "outage";
+}
+
 /** A problem that a message has reported. */
 export interface ReportedProblem {
   /** The same whenever the problem comes back. */
   readonly id: string;
-  /** Problems of one group have the same subject and severity. */
+  /** The kind of the problem, or for an outage the kind of its cause. An outage with another cause is no repetition. */
   readonly group: string;
+  /** Absent up to version 0.8.0. See alerts/unidentified-reports.ts. */
+  readonly effect?: Effect;
   readonly level: MessageLevel;
   /** One line, in the words of `crm status`. */
   readonly title: string;

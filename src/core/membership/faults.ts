@@ -50,6 +50,8 @@ export interface PacketLoss {
 export interface FaultReport {
   /** The node that detected it. */
   readonly node: NodeName;
+  /** The kind and the subject of an announced fault, which stay the same while the message changes. Not public. */
+  readonly code?: string;
   /** A full sentence. */
   readonly message: string;
   /** The text for the public view. It names no resource, because ACLs may hide those. */

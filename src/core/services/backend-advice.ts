@@ -68,6 +68,7 @@ export function findPossibleDesigns(
 /** An expectation that has no effect, as after a typing error or a rename. */
 interface UnknownExpectation {
   readonly proxy: ResourceId;
+  readonly backend: string;
   readonly text: string;
   readonly advice: string;
 }
@@ -88,6 +89,7 @@ export function findUnknownExpectations({
         .filter((name) => !backends.some(({ backend }) => backend === name))
         .map((name) => ({
           proxy,
+          backend: name,
           text: `expectation for an unknown backend: ${name} of ${proxy}`,
           advice:
             "no backend of that name has servers; to remove the expectation, run " +
@@ -124,9 +126,9 @@ export function describeRevivedBackends(before: ClusterState, after: ClusterStat
 
 /** Returns a warning for each expectation that a change adds for an unknown backend. */
 export function describeNewUnknownExpectations(before: ClusterState, after: ClusterState): string[] {
-  const known = findUnknownExpectations(before).map(({ text }) => text);
+  const known = findUnknownExpectations(before);
   return findUnknownExpectations({ revision: after.revision, status: before.status })
-    .filter(({ text }) => !known.includes(text))
+    .filter(({ proxy, backend }) => !known.some((each) => each.proxy === proxy && each.backend === backend))
     .map(({ text }) => `${text}; it has no effect until the proxy has a backend of that name with servers`);
 }
 

@@ -15,14 +15,10 @@ import { describeSubject } from "../model/subject.js";
 import { adviseExpectation } from "./backend-advice.js";
 import { backendCommand } from "./backend-command.js";
 import { adviseRenewal, describeExpiry } from "./certificates.js";
-import { type ClusterFault, type Fault, listNames } from "./faults.js";
-
-type AnyFault = Fault | ClusterFault;
+import { type Fault, listNames } from "./faults.js";
 
 /** `names` are the resources, backends or servers. `where` is ` on NODES`, or empty. */
 interface FaultText<F> {
-  /** The heading in the list of problems, if the kind has entries of its own there. */
-  readonly title?: string;
   statement(names: string, where: string, fault: F): string;
   /** An imperative clause. Absent if the cure depends on the placement, which `crm why` explains. */
   cure?(where: string, fault: F, configuration: Configuration): string;
@@ -57,27 +53,18 @@ export const FAULT_TEXTS = {
     statement: (names, where) => `${names} has failed, and has not passed its check since it was restarted${where}`,
   },
   check: {
-    title: "failing check",
     statement: (names, where) => `check ${names} fails${where}`,
     cure: (where, { resource }) => `repair what ${resource} tests${where}`,
   },
-  "several-primaries": {
-    title: "check passes on several nodes",
-    statement: (names, where) => `check ${names} passes${where}`,
-    cure: () => "demote all primaries but one, or correct the check",
-  },
   "empty-backend": {
-    title: "no server up",
     statement: (names, where) => `no server is up in backend ${names}${where}`,
     cure: repairServers,
   },
   "backup-only": {
-    title: "only backup servers up",
     statement: (names, where) => `only backup servers are up in backend ${names}${where}`,
     cure: repairServers,
   },
   "server-down": {
-    title: "server down",
     statement: (names, where, { isUnresolved }) =>
       `server ${names} ${isUnresolved ? "has no address in DNS" : "is down"} for the proxy${where}`,
     cure: repairServers,
@@ -112,7 +99,6 @@ export const FAULT_TEXTS = {
     cure: (_where, fault, configuration) => adviseOnDelivery(configuration, fault),
   },
   "no-provider": {
-    title: "no access to the provider",
     statement: (_names, where, { isRefused }) => `the provider's calls ${isRefused ? "are refused" : "fail"}${where}`,
     cure: (_where, { isRefused }) =>
       isRefused
@@ -120,7 +106,6 @@ export const FAULT_TEXTS = {
         : "check the provider's status page, and the network; until the calls work, the address cannot move",
   },
   contested: {
-    title: "address keeps being reassigned",
     statement: (names, where) => `${names} has been taken back three times in ten minutes${where}`,
     cure: () => "stop whatever else assigns the address, such as a notify script; repairs are two minutes apart now",
   },
@@ -135,15 +120,15 @@ export const FAULT_TEXTS = {
       return fault.doubt ? PROBE_DOUBT_TEXTS[fault.doubt].advice(cure) : cure;
     },
   },
-} satisfies { readonly [Kind in AnyFault["kind"]]: FaultText<AnyFault & { readonly kind: Kind }> };
+} satisfies { readonly [Kind in Fault["kind"]]: FaultText<Fault & { readonly kind: Kind }> };
 
 /** Returns the fault's row of the table. Its functions accept only faults of that kind. */
-export function textOf({ kind }: AnyFault): FaultText<AnyFault> {
-  return FAULT_TEXTS[kind] as FaultText<AnyFault>;
+export function textOf({ kind }: Fault): FaultText<Fault> {
+  return FAULT_TEXTS[kind] as FaultText<Fault>;
 }
 
 /** Returns the server, the backend or the resource that has the fault. `label` names a resource. */
-export function subjectOf(fault: AnyFault, label = (id: ResourceId) => id): string {
+export function subjectOf(fault: Fault, label = (id: ResourceId) => id): string {
   if ("server" in fault) return `${fault.backend}/${fault.server}`;
   return "backend" in fault ? fault.backend : label(fault.resource);
 }
@@ -170,7 +155,7 @@ export function describeFaults(faults: readonly Fault[], label?: (id: ResourceId
 }
 
 /** Returns the cure of the first fault, the command that shows more, and the setting that ends a false alarm. */
-export function adviseOnFaults(configuration: Configuration, faults: readonly AnyFault[]): string {
+export function adviseOnFaults(configuration: Configuration, faults: readonly Fault[]): string {
   const first = at(faults, 0);
   const why = `\`${whyCommand(configuration, first.resource)}\``;
   const cure = textOf(first).cure?.("", first, configuration);

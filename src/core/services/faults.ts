@@ -34,14 +34,6 @@ export type Fault =
 
 export type LocatedFault = NodeFault & { readonly node: NodeName };
 
-/** `several-primaries`: a check passes on this node and on others, although it should pass on one. */
-export type ClusterFault =
-  | LocatedFault
-  | (Pick<LocatedFault, "resource" | "node" | "since"> & {
-      readonly kind: "several-primaries";
-      readonly reason: string;
-    });
-
 export function isAbsence({ kind }: Fault): boolean {
   return ABSENCES.some((each) => each === kind);
 }

@@ -12,16 +12,16 @@ import type { TicketView } from "./tickets.js";
  * Returns the warnings about an automatic ticket, or none for a manual one. The problem that the DC reports comes
  * first. `now` is in milliseconds since 1970.
  */
-export function ticketWarnings(state: ClusterState, { name, arbitration }: TicketView, now: number): string[] {
+export function ticketWarnings(state: ClusterState, { name, arbitration }: TicketView, now: number) {
   if (!arbitration) return [];
-  const { problem, sites } = arbitration;
-  const isAlone = sites?.every((site) => site === state.cluster);
-  return [
-    ...(problem === undefined ? [] : [problem]),
-    ...constraintWarnings(state, name, now),
-    ...watchdogWarnings(state),
-    ...(isAlone ? ["no other site is online with this ticket, in the same etcd and under the same prefix"] : []),
-  ];
+  const isAlone = arbitration.sites?.every((site) => site === state.cluster);
+  const warnings = {
+    arbitration: arbitration.problem === undefined ? [] : [arbitration.problem],
+    constraints: constraintWarnings(state, name, now),
+    watchdog: watchdogWarnings(state),
+    alone: isAlone ? ["no other site is online with this ticket, in the same etcd and under the same prefix"] : [],
+  };
+  return Object.entries(warnings).flatMap(([code, messages]) => messages.map((message) => ({ code, message })));
 }
 
 /**

@@ -2,16 +2,15 @@
 
 import { type Backend, backendId } from "../../core/cib/health/backend-states.js";
 import { listChecks } from "../../core/cib/health/checks.js";
-import { type NodeFault, nodeFaults, ratedBackends } from "../../core/cib/health/node-faults.js";
-import type { ResourceId } from "../../core/model/names.js";
+import { nodeFaults, ratedBackends } from "../../core/cib/health/node-faults.js";
 import { getOwn, memoize } from "../../core/model/records.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
-import type { ClusterFault } from "../../core/services/faults.js";
+import type { LocatedFault } from "../../core/services/faults.js";
 
-export type FaultOf<Kind extends ClusterFault["kind"]> = ClusterFault & { readonly kind: Kind };
+export type FaultOf<Kind extends LocatedFault["kind"]> = LocatedFault & { readonly kind: Kind };
 
 /** Returns the faults of one kind, ordered by node. */
-export function listFaults<Kind extends ClusterFault["kind"]>(view: ClusterView, kind: Kind): FaultOf<Kind>[] {
+export function listFaults<Kind extends LocatedFault["kind"]>(view: ClusterView, kind: Kind): FaultOf<Kind>[] {
   return clusterFaults(view).filter((fault): fault is FaultOf<Kind> => fault.kind === kind);
 }
 
@@ -20,34 +19,42 @@ export function listFaults<Kind extends ClusterFault["kind"]>(view: ClusterView,
  * only one server may run on its backups, unless another node reaches a regular server. A node in standby
  * mode may differ from the holder, because it takes over nothing.
  */
-export const clusterFaults = memoize(({ input, nodes, settings }: ClusterView): readonly ClusterFault[] => {
-  const online = nodes.flatMap(({ name, online }) => (online && settings.nodesByName.get(name)) || []);
-  const primaryChecks = listChecks(input.configuration).filter(
-    ({ passesOn, isReversed }) => passesOn === "one" && !isReversed,
-  );
-  const primaries = primaryChecks.flatMap(({ id: resource }) =>
-    online.flatMap(({ name: node, conditions }) => {
+export const clusterFaults = memoize((view: ClusterView): readonly LocatedFault[] => {
+  const { configuration } = view.input;
+  const online = onlineNodes(view);
+  const primaries = findPrimaries(view);
+  const backends = online.flatMap((facts) => ratedBackends(configuration, facts));
+  const isExpected = (fault: LocatedFault) => {
+    const { kind, node, resource, effect } = fault;
+    if (kind === "check") return primaries.some((each) => each.resource === resource);
+    if (kind === "difference") return view.nodes.some(({ name, standby }) => name === node && standby);
+    if (kind !== "backup-only" || effect !== "warning") return false;
+    return !backends.some(({ id, rating }) => id === backendId(fault) && rating === "up");
+  };
+  return online
+    .flatMap((facts) => nodeFaults(configuration, facts).map((fault) => ({ ...fault, node: facts.name })))
+    .filter((fault) => !isExpected(fault));
+});
+
+/** Returns the nodes that pass a primary check although another node passes it too. */
+export function competingPrimaries(view: ClusterView) {
+  const byCheck = Map.groupBy(findPrimaries(view), ({ resource }) => resource);
+  return [...byCheck.values()].filter((primaries) => primaries.length > 1).flat();
+}
+
+function findPrimaries(view: ClusterView) {
+  const checks = listChecks(view.input.configuration).filter((each) => each.passesOn === "one" && !each.isReversed);
+  return checks.flatMap(({ id: resource }) =>
+    onlineNodes(view).flatMap(({ name: node, conditions }) => {
       const result = getOwn(conditions.checks, resource);
       return result?.state === "passing" ? { resource, node, since: result.since } : [];
     }),
   );
-  const countPrimaries = (id: ResourceId) => primaries.filter(({ resource }) => resource === id).length;
-  const backends = online.flatMap((facts) => ratedBackends(input.configuration, facts));
-  const isExpectedBackup = (fault: NodeFault) =>
-    fault.kind === "backup-only" &&
-    fault.effect === "warning" &&
-    !backends.some(({ id, rating }) => id === backendId(fault) && rating === "up");
-  return [
-    ...online
-      .flatMap((facts) => nodeFaults(input.configuration, facts).map((fault) => ({ ...fault, node: facts.name })))
-      .filter((fault) => !isExpectedBackup(fault))
-      .filter(({ kind, node }) => kind !== "difference" || !nodes.some(({ name, standby }) => name === node && standby))
-      .filter(({ kind, resource }) => kind !== "check" || countPrimaries(resource) === 0),
-    ...primaries
-      .filter(({ resource }) => countPrimaries(resource) > 1)
-      .map((each) => ({ ...each, kind: "several-primaries" as const, reason: "only one node should be the primary" })),
-  ];
-});
+}
+
+function onlineNodes({ nodes, settings }: ClusterView) {
+  return nodes.flatMap(({ name, online }) => (online && settings.nodesByName.get(name)) || []);
+}
 
 const faultsByBackend = memoize((view: ClusterView) =>
   Map.groupBy(

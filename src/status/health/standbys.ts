@@ -1,23 +1,12 @@
-/** The comparisons of the standbys with the holders, as warnings and sentences. */
+/** The comparisons of the standbys with the holders, and the sentences about their gaps. */
 
-import type { Comparison, Difference, UntestedAspect } from "../../core/cib/health/comparisons.js";
-import { cleanupCommand, nameInStatement, whyCommand } from "../../core/cib/setups/resource-names.js";
-import { at } from "../../core/model/collections.js";
+import type { Comparison, UntestedAspect } from "../../core/cib/health/comparisons.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
-import { adviseOnDifference } from "../../core/services/fault-texts.js";
 import { listNames } from "../../core/services/faults.js";
-import { comparisonOf, listReasons, listSubjects } from "../../core/services/standbys.js";
-import { advise, concerning, type HealthProblem, nodeProblem } from "../problems/problem.js";
-import { listFaults } from "./faults.js";
+import { comparisonOf } from "../../core/services/standbys.js";
 
-interface Standby {
-  readonly service: ResourceId;
-  readonly node: NodeName;
-}
-
-export type StandbyComparison = Standby & Comparison;
-type StandbyDifference = Standby & Difference;
+export type StandbyComparison = Comparison & { readonly service: ResourceId; readonly node: NodeName };
 
 /** Returns the comparisons of the online nodes that are not in standby mode, ordered by node and service. */
 export function listComparisons(view: ClusterView): StandbyComparison[] {
@@ -29,47 +18,6 @@ export function listComparisons(view: ClusterView): StandbyComparison[] {
         return comparison ? { ...comparison, service, node } : [];
       }),
     );
-}
-
-/** Returns all differences of a comparison, including the unconfirmed ones. */
-export function differencesOf({ service, node, differences }: StandbyComparison): StandbyDifference[] {
-  return differences.map((each) => ({ ...each, service, node }));
-}
-
-/** Returns the differences that are warnings. */
-export function standbyDifferences(view: ClusterView): StandbyDifference[] {
-  return listFaults(view, "difference").map(({ difference, service, node }) => ({ ...difference, service, node }));
-}
-
-/** Returns one warning for each node and cause, however many services and ports that cause affects. */
-export function differenceWarnings(view: ClusterView, differences: readonly StandbyDifference[]): HealthProblem[] {
-  const isInherited = ({ service, node }: Standby) => comparisonOf(view, service, node)?.isInherited === true;
-  const groups = Map.groupBy(differences, (each) => `${each.node} ${each.kind} ${each.reason} ${isInherited(each)}`);
-  return [...groups.values()].map((group) => {
-    const { node, service } = at(group, 0);
-    const ids = group.map((each) => each.service);
-    const services = listNames(ids.map((id) => nameInStatement(view.input.configuration, id)));
-    const warning = (text: string) => concerning(ids, nodeProblem(text, node));
-    const [cure = "", ...others] = new Set(
-      group.map((each) => adviseOnDifference(view.input.configuration, each, node)),
-    );
-    if (isInherited({ service, node })) {
-      const isSingle = group.every((each) => each.service === service);
-      const cleanup = isSingle ? cleanupCommand(view.input.configuration, service) : "crm resource cleanup";
-      return advise(
-        warning(
-          `${services} ${isSingle ? "has" : "have"} probably lost ${listSubjects(group)} on ${node}: ${listReasons(group)}`,
-        ),
-        `${cure}; if no other node can test the repair, end this warning with \`${cleanup}\``,
-      );
-    }
-    return advise(
-      warning(`${services} would lose ${listSubjects(group)} on ${node}: ${listReasons(group)}`),
-      others.length > 0
-        ? `${cure}; likewise for the others: see \`${whyCommand(view.input.configuration, service)}\``
-        : cure,
-    );
-  });
 }
 
 /** Returns a sentence that names the aspects with their reasons, or nothing if there is none. */

@@ -7,7 +7,7 @@ import type { EventOf } from "../../core/journal/event.js";
 import { at } from "../../core/model/collections.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { sameViewId } from "../../core/model/view-id.js";
-import { withoutTimesAndPids } from "../problems/findings.js";
+import { withoutTimesAndPids } from "../repetitions.js";
 import { operationName } from "../resources/history.js";
 import { describeEntry, type FindEntry } from "../text/journal-entries.js";
 import { FOLLOW_UP_MS, failuresIn, isCrash, isFailureGroup, isFencingConfirmation } from "./grouping.js";

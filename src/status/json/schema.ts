@@ -36,6 +36,8 @@ const VERDICT = z.object({
         text: z.string(),
         advice: z.string().optional().describe("The cause and the next step, unless `text` has them."),
         subject: z.object({ kind: z.enum(["node", "resource"]), id: z.string() }).optional(),
+        resources: z.array(z.string()).describe("The primitives that the problem concerns."),
+        nodes: z.array(z.string()).describe("The nodes that have the problem."),
       }),
     )
     .describe("Critical ones first."),

@@ -10,8 +10,7 @@ import { clusterName } from "../cluster/cluster-name.js";
 import { assessmentOf } from "../health/assessment.js";
 import { checkRows } from "../health/checks.js";
 import type { StatusModel } from "../model.js";
-import { findProblems } from "../problems/list.js";
-import { foldRepetitions } from "../problems/problem.js";
+import { findProblems, foldRepetitions } from "../problems/group.js";
 import { backendRows, serverRows } from "./backend-rows.js";
 import { fileRows } from "./file-rows.js";
 import { linkRows, nodeRows } from "./node-rows.js";
@@ -32,7 +31,12 @@ export function buildOverview(model: StatusModel): Overview {
   const services = assessmentOf(model);
   const resources = resourceRows(model, services);
   const problems = findProblems(model, services, stopExplainer(model));
-  const serviceTable = serviceRows(model, resources, services, problems);
+  const serviceTable = serviceRows(
+    model,
+    resources,
+    services,
+    problems.flatMap((line) => line.problems),
+  );
   return {
     cluster: clusterName(state),
     self: state.self,

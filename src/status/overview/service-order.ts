@@ -6,8 +6,8 @@ import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { isFatalLoss } from "../../core/services/node-loss.js";
 import type { Assessment } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
-import { primitivesWith } from "../problems/affected-services.js";
-import type { HealthProblem } from "../problems/problem.js";
+import { primitivesWith } from "../problems/list.js";
+import type { Problem } from "../problems/problem.js";
 
 /**
  * Worst first. The last three are up or passive. `no failover`: it would not survive the loss of its node. `warning`:
@@ -26,10 +26,7 @@ const SEVERITIES = [
 type Severity = (typeof SEVERITIES)[number];
 
 /** Returns a function that gives the rank of a row from its services. A lower rank comes first. */
-export function serviceRanker(
-  model: StatusModel,
-  problems: readonly HealthProblem[],
-): (services: Assessment) => number {
+export function serviceRanker(model: StatusModel, problems: readonly Problem[]): (services: Assessment) => number {
   const troubled = troubledResources(model, problems);
   return (services) => {
     const isPartlyUp = services.some(({ state }) => state === "up");
@@ -50,7 +47,7 @@ function severityOf(
 }
 
 /** Returns the resources that have a problem, or depend on a check that has one. */
-function troubledResources(model: StatusModel, problems: readonly HealthProblem[]): Set<ResourceId> {
+function troubledResources(model: StatusModel, problems: readonly Problem[]): Set<ResourceId> {
   const own = new Set(problems.flatMap((problem) => primitivesWith(model, problem) ?? []));
   const checks = listChecks(model.view.input.configuration).filter(({ id }) => own.has(id));
   return new Set([...own, ...checks.flatMap(({ dependents }) => dependents.map(({ resource }) => resource))]);

@@ -12,7 +12,7 @@ import { listReasons, listSubjects, withCaveat } from "../../core/services/stand
 import { unprobedServices } from "../health/address-probe.js";
 import { type Assessment, worstLoss } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
-import type { HealthProblem } from "../problems/problem.js";
+import type { Problem } from "../problems/problem.js";
 import type { Failover, Label, ResourceRow, ServiceRow, Tone } from "./schema.js";
 import { serviceRanker } from "./service-order.js";
 
@@ -26,7 +26,7 @@ export function serviceRows(
   model: StatusModel,
   resources: readonly ResourceRow[],
   services: Assessment,
-  problems: readonly HealthProblem[],
+  problems: readonly Problem[],
 ): ServiceRow[] {
   const { view } = model;
   const setups = listSetups(view.input.configuration);

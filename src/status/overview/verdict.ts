@@ -13,9 +13,10 @@ import { listNames } from "../../core/services/faults.js";
 import { missingTickets } from "../cluster/tickets.js";
 import { type Assessment, describeRedundancy, essentialServices } from "../health/assessment.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
-import { healthLevel } from "../problems/list.js";
-import type { HealthProblem } from "../problems/problem.js";
-import type { Explainer } from "../problems/service-problems.js";
+import { nodesOf, type ProblemLine } from "../problems/group.js";
+import { primitivesWith } from "../problems/list.js";
+import type { Explainer } from "../problems/problem.js";
+import { healthLevel } from "../problems/summary.js";
 import { pluralize } from "../text/lines.js";
 import type { ResourceRow, Verdict } from "./schema.js";
 
@@ -25,12 +26,16 @@ export function buildVerdict(
   model: StatusModel,
   resources: readonly ResourceRow[],
   services: Assessment,
-  found: readonly HealthProblem[],
+  lines: readonly ProblemLine[],
 ): Verdict {
-  const problems = found.map((problem) => pick(problem, "critical", "text", "subject", "advice"));
+  const problems = lines.map((line) => ({
+    ...pick(line, "critical", "text", "subject", "advice"),
+    resources: [...new Set(line.problems.flatMap((problem) => primitivesWith(model, problem) ?? []))],
+    nodes: nodesOf(line.problems),
+  }));
   const service = withMissingTickets(serviceVerdict(model, resources, services), model);
   const redundancy = describeRedundancy(model, services);
-  return { level: healthLevel(problems, redundancy), service, redundancy, problems };
+  return { level: healthLevel(lines, redundancy), service, redundancy, problems };
 }
 
 function serviceVerdict(

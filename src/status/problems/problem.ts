@@ -1,109 +1,160 @@
+/**
+ * A problem as data. The list has one for each subject and node, and texts.ts has the words.
+ * See docs/internals/service-health.md.
+ */
+
+import type { Consequence } from "../../core/change/consequence.js";
 import type { Configuration } from "../../core/cib/configuration.js";
-import { whyCommand } from "../../core/cib/setups/resource-names.js";
-import { at } from "../../core/model/collections.js";
-import { primitiveId, type ResourceId } from "../../core/model/names.js";
-import { groupRepetitions, likewise } from "../repetitions.js";
-import type { Subject } from "../text/lines.js";
+import type { Difference } from "../../core/cib/health/comparisons.js";
+import type { AlertFailure } from "../../core/cib/health/conditions.js";
+import type { OperationRecord } from "../../core/cib/status.js";
+import { type Effect, isCriticalEffect } from "../../core/journal/verdict-message.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { type Subject, subjectKey } from "../../core/model/subject.js";
+import type { ClusterState, Mismatch, StallReport } from "../../core/protocol/client-api.js";
+import type { InstanceView } from "../../core/scheduler/current.js";
+import type { ServiceAssessment } from "../../core/services/assessment.js";
+import type { ExpiringCertificate } from "../../core/services/certificates.js";
+import type { LocatedFault } from "../../core/services/faults.js";
+import type { Assessment } from "../health/assessment.js";
+import type { BackendServer } from "../health/backends.js";
+import type { FaultOf } from "../health/faults.js";
+import type { NodeReadinessProblem } from "../health/readiness.js";
+import type { StatusModel } from "../model.js";
 
-/** The headings of `crm cluster health`. */
-export type Topic =
-  | "nodes"
-  | "links"
-  | "clocks"
-  | "fencing"
-  | "readiness"
-  | "standbys"
-  | "services"
-  | "checks"
-  | "files"
-  | "etcd"
-  | "token timeout"
-  | "key"
-  | "quorate.yaml";
+type ProblemSubject =
+  Subject | { readonly kind: "alert" | "file" | "revision" | "setting" | "ticket"; readonly id: string };
 
-export interface HealthProblem {
-  /** Absent for a problem of the cluster as a whole. */
-  readonly topic?: Topic;
-  readonly critical: boolean;
-  readonly text: string;
-  readonly subject?: Subject;
-  /** The cause and the next step, unless `text` has them: a clause, or complete sentences. `crm_mon -s` omits it. */
-  readonly advice?: string;
-  /** The resources that it concerns, which may be none. If absent, `subject` decides (affected-services.ts). */
+interface ProblemBase {
+  readonly subject: ProblemSubject;
+  /** Tells equal subjects apart. It is the service of a port, the proxy of a backend, or the code of a fault. */
+  readonly scope?: string;
+  /** The node that has the problem. */
+  readonly node?: NodeName;
+  readonly effect: Effect;
+  /** When it began or last happened, in milliseconds since 1970, if that is known. */
+  readonly since?: number;
+  /** The resources that it concerns, which may be none. Absent for a problem of a whole node, or of the cluster. */
   readonly resources?: readonly ResourceId[];
-  /** `crm why` says the same in more detail, from the findings or the placement. */
-  readonly isDetailedByWhy?: boolean;
-  /** Problems with the same `key` say the same about different resources. */
-  readonly pattern?: { readonly key: string; readonly resource: ResourceId };
-  /** The nodes that have the problem, if `subject` does not name them all. Work on them explains it. */
-  readonly nodes?: readonly string[];
-  /** `work`: a step of an administrator's work causes it. `alerts`: it is a failing alert. Neither raises an alarm. */
-  readonly origin?: "work" | "alerts";
+  /** An administrator's work causes it. If absent, the problem is planned while someone works on its `node`. */
+  readonly isPlanned?: boolean;
+  /** Only `crm why` shows it, because another problem stands for it, or because it is no alarm. */
+  readonly isDetail?: boolean;
 }
 
-/** Returns a problem that `foldRepetitions` may merge with those of other resources that have the same `facts`. */
-export function repeatable(problem: HealthProblem, resource: ResourceId, facts: readonly unknown[]): HealthProblem {
-  return { ...problem, pattern: { key: JSON.stringify([problem.critical, ...facts]), resource } };
+/** These need no facts besides their subject, their node and the cluster state. */
+type PlainKind =
+  | "no-quorum"
+  | "scheduler-error"
+  | "no-dc"
+  | "forced-quorum"
+  | "unclean-node"
+  | "offline-node"
+  | "left-running"
+  | "failed-link"
+  | "several-primaries"
+  | "maintenance-mode"
+  | "banned-resource"
+  | "address-conflict"
+  | "ban-constraint"
+  | "pinned-resource"
+  | "vacant-ticket"
+  | "unmerged-revision"
+  | "unreachable-gateway"
+  | "address-in-use"
+  | "slow-voter"
+  | "slow-link"
+  | "slow-witness"
+  | "key-rotation";
+
+/** Other commands print the messages of these too, so their sources write them. */
+type QuotedKind = "node-fault" | "etcd" | "unknown-expectation" | "unsafe-option" | "witness" | "ticket" | "file";
+
+/** The kind of a problem, and the facts that its words need. */
+type ProblemFacts =
+  | { readonly kind: PlainKind }
+  | { readonly kind: QuotedKind; readonly message: string; readonly remedy?: string }
+  | {
+      readonly kind: Exclude<LocatedFault["kind"], "address-probe" | "readiness" | "difference">;
+      readonly fault: LocatedFault;
+    }
+  | { readonly kind: "address-probe"; readonly fault: FaultOf<"address-probe"> }
+  | { readonly kind: "readiness"; readonly fault: FaultOf<"readiness">; readonly readiness: NodeReadinessProblem }
+  | {
+      readonly kind: "difference";
+      readonly scope: ResourceId;
+      readonly node: NodeName;
+      readonly difference: Difference;
+    }
+  | { readonly kind: "stopping-node"; readonly blocks: readonly Consequence[] }
+  | { readonly kind: "mismatch"; readonly mismatch: Mismatch }
+  | { readonly kind: "clock"; readonly aheadMs: number }
+  | { readonly kind: "service"; readonly service: ServiceAssessment }
+  | {
+      readonly kind: "multiply-active" | "failed-resource" | "blocked-resource" | "stopped-resource";
+      readonly instances: readonly InstanceView[];
+    }
+  | { readonly kind: "failed-action" | "degraded-resource"; readonly record: OperationRecord }
+  | { readonly kind: "pending-operation"; readonly operation: "start" | "stop" | "stop-after-failure" }
+  | { readonly kind: "disabled-server"; readonly server: BackendServer; readonly isDrained: boolean }
+  | { readonly kind: "certificate"; readonly certificate: ExpiringCertificate; readonly service?: ResourceId }
+  | { readonly kind: "worse-restart"; readonly loss: string; readonly isReload: boolean }
+  | { readonly kind: "halted-restart" | "no-third-vote"; readonly nodes: readonly NodeName[] }
+  /** `message` is about the whole cluster, and `ownMessage` about the subject. */
+  | { readonly kind: "fencing"; readonly message: string; readonly ownMessage: string }
+  | { readonly kind: "failing-alert"; readonly failure: AlertFailure }
+  | { readonly kind: "stall"; readonly stall: StallReport };
+
+export type Problem = ProblemBase & ProblemFacts;
+export type ProblemKind = Problem["kind"];
+export type ProblemOf<Kind extends ProblemKind> = Problem & { readonly kind: Kind };
+
+/** Says why a resource is stopped. It runs the scheduler again, so the callers that need no advice omit it. */
+export type Explainer = (resource: ResourceId) => string | undefined;
+
+/** The problems that share a line, and everything else that its words may need. */
+export interface LineFacts<P> {
+  readonly all: readonly P[];
+  /** The ids of the subjects, and the first of them. */
+  readonly names: readonly string[];
+  readonly name: string;
+  /** Separated by spaces. */
+  readonly nodes: string;
+  readonly model: StatusModel;
+  readonly state: ClusterState;
+  readonly configuration: Configuration;
+  readonly services: Assessment;
+  /** Returns the newest failure of these instances, with the program's own error and the next step. */
+  failureOf(instances: readonly ResourceId[]): string | undefined;
+  /** Returns the line of a check, if it fails. */
+  checkLine(check: ResourceId): { text: string; advice?: string; nodes: readonly NodeName[] } | undefined;
+  explain: Explainer;
 }
 
-/** Returns the problems for a screen. Of many with the same pattern, the first remains and names the others. */
-export function foldRepetitions(problems: readonly HealthProblem[]): HealthProblem[] {
-  return groupRepetitions(problems, (problem) => problem.pattern?.key ?? problem).map((group) => {
-    const first = at(group, 0);
-    const others = group.slice(1).flatMap(({ pattern }) => pattern?.resource ?? []);
-    return { ...first, text: likewise(first.text, others) };
-  });
+export const CLUSTER = { subject: { kind: "cluster" } } as const;
+
+/** Returns the fields of a problem of a whole node. */
+export function ofNode(node: NodeName): Pick<Problem, "subject" | "node"> {
+  return { subject: { kind: "node", id: node }, node };
 }
 
-/** Returns `LABEL: RESOURCE on NODES`, which is repeatable for the same label and nodes. */
-export function resourceWarning(label: string, resource: ResourceId, nodes: string): HealthProblem {
-  const problem = { ...resourceProblem(`${label}: ${resource} on ${nodes}`, resource), nodes: nodes.split(" ") };
-  return repeatable(problem, resource, [label, nodes]);
+/** Returns the fields of a problem of a resource, optionally on one node. */
+export function ofResource(id: ResourceId, node?: NodeName): Pick<Problem, "subject" | "node" | "resources"> {
+  return { subject: { kind: "resource", id }, node, resources: [id] };
 }
 
-export function advise(problem: HealthProblem, advice: string): HealthProblem {
-  return { ...problem, advice };
+export function isCritical({ effect }: Problem): boolean {
+  return isCriticalEffect(effect);
 }
 
-/** Returns a problem and its advice as one paragraph. */
-export function describeProblem(text: string, advice: string | undefined): string {
-  return advice ? `${text}${advice.endsWith(".") ? "." : ";"} ${advice}` : text;
+export function keyOf(subject: ProblemSubject): string {
+  return "id" in subject ? `${subject.kind} ${subject.id}` : subjectKey(subject);
 }
 
-/** Returns advice as lines, one for each sentence. */
-export function splitAdvice(advice: string | undefined): string[] {
-  if (!advice) return [];
-  return advice.endsWith(".") ? advice.split(/(?<=\.) (?=[A-Z])/) : [advice];
-}
-
-export function causedByWork(problem: HealthProblem): HealthProblem {
-  return { ...problem, origin: "work" };
-}
-
-export function about(topic: Topic, problems: readonly HealthProblem[]): HealthProblem[] {
-  return problems.map((problem) => ({ topic, ...problem }));
-}
-
-export function concerning(resources: readonly ResourceId[], problem: HealthProblem): HealthProblem {
-  return { ...problem, resources };
-}
-
-export function detailedByWhy(problem: HealthProblem): HealthProblem {
-  return { ...problem, isDetailedByWhy: true };
-}
-
-export function withExplainAdvice(configuration: Configuration, problem: HealthProblem): HealthProblem {
-  return advise(problem, `\`${whyCommand(configuration, primitiveId(problem.subject?.id ?? ""))}\` says what to do`);
-}
-
-export function clusterWarning(text: string): HealthProblem {
-  return { critical: false, text };
-}
-
-export function nodeProblem(text: string, id: string, critical = false): HealthProblem {
-  return { critical, text, subject: { kind: "node", id } };
-}
-
-export function resourceProblem(text: string, id: string, critical = false): HealthProblem {
-  return { critical, text, subject: { kind: "resource", id } };
+/**
+ * Returns the identity of a problem, which stays the same while its figures and its words change. Journals store it. A
+ * server that is down is one problem, however many proxies have noticed.
+ */
+export function problemId({ kind, subject, scope, node }: Problem): string {
+  return [kind, keyOf(subject), scope, kind === "server-down" ? undefined : node].filter(Boolean).join("; ");
 }

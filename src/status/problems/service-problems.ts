@@ -1,153 +1,111 @@
+/** Lists the problems of the services: the parts that do not run, the faults of nodes (health/faults.ts), and certificates. */
+
 import { backendId } from "../../core/cib/health/backend-states.js";
+import type { Difference } from "../../core/cib/health/comparisons.js";
 import { providerReport } from "../../core/cib/health/provider-reports.js";
-import { nameInStatement } from "../../core/cib/setups/resource-names.js";
-import { at } from "../../core/model/collections.js";
-import { primitiveId, type ResourceId } from "../../core/model/names.js";
+import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
+import type { Effect } from "../../core/journal/verdict-message.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
+import type { Subject } from "../../core/model/subject.js";
 import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
-import { isImpaired, isOutOfSight } from "../../core/services/assessment.js";
-import { adviseOnFaults, describeFaults, FAULT_TEXTS } from "../../core/services/fault-texts.js";
-import { type ClusterFault, type Fault, listNames } from "../../core/services/faults.js";
+import { isImpaired } from "../../core/services/assessment.js";
+import { listExpiringCertificates } from "../../core/services/certificates.js";
+import type { Fault, LocatedFault } from "../../core/services/faults.js";
 import { passiveResources } from "../../core/services/passive-resources.js";
-import { isUnreachable, mayRunElsewhere } from "../cluster/membership.js";
-import { usesAvailabilityMode } from "../cluster/two-node.js";
+import { comparisonOf } from "../../core/services/standbys.js";
 import { type Assessment, essentialServices } from "../health/assessment.js";
 import { serverName } from "../health/backends.js";
-import { describeResult } from "../health/checks.js";
-import { type FaultOf, faultsOfBackend, listFaults } from "../health/faults.js";
+import { clusterFaults, competingPrimaries, type FaultOf, faultsOfBackend } from "../health/faults.js";
+import { readinessOf } from "../health/readiness.js";
 import type { StatusModel } from "../model.js";
-import { failureBans, retriedFailures } from "../resources/history.js";
-import { failureAdvice } from "./findings.js";
-import {
-  about,
-  advise,
-  clusterWarning,
-  concerning,
-  type HealthProblem,
-  nodeProblem,
-  repeatable,
-  resourceProblem,
-  resourceWarning,
-  withExplainAdvice,
-} from "./problem.js";
+import { retriedFailures } from "../resources/history.js";
+import { isCritical, ofNode, ofResource, type Problem, type ProblemOf } from "./problem.js";
 
-/** Says why a resource is stopped. It runs the scheduler again, so the callers that need no advice omit it. */
-export type Explainer = (resource: ResourceId) => string | undefined;
+type PartProblem = ProblemOf<"failed-resource" | "blocked-resource" | "stopped-resource">;
 
-const MAX_EXPLAINED = 3;
-
-/** Returns the problems of resources, backends and checks. One is critical if an essential service needs its subject and is not up. */
-export function serviceProblems(model: StatusModel, services: Assessment, explain?: Explainer): HealthProblem[] {
+/** A problem is critical if an essential service is not up because of its subject. */
+export function serviceProblems(model: StatusModel, services: Assessment): Problem[] {
   const impaired = essentialServices(services).filter(isImpaired);
-  const needed = new Set(impaired.flatMap(({ parts }) => parts.map(({ id }) => id)));
-  const faults = impaired.flatMap((service) => service.faults);
-  const reported = new Set<ResourceId>();
-  /** Notes which primitives have a critical problem, so that their services need no problem of their own. */
-  const isCritical = (instances: readonly InstanceView[]) => {
-    const ids = instances.map(({ historyId }) => primitiveId(historyId)).filter((id) => needed.has(id));
-    for (const id of ids) reported.add(id);
-    return ids.length > 0;
-  };
-  const flagged = (label: string, applies: (instance: InstanceView) => boolean) =>
-    model.view.resources
-      .flatMap(instanceViews)
-      .filter(applies)
-      .map((each) => {
-        const facts = [label, ...each.on.map(({ node }) => node)];
-        const problem = repeatable(
-          resourceProblem(`${label}: ${each.id}`, each.historyId, isCritical([each])),
-          each.id,
-          facts,
-        );
-        const advice = failureAdvice(model, [each.historyId]);
-        return advice === undefined
-          ? withExplainAdvice(model.view.input.configuration, problem)
-          : advise(problem, advice);
-      });
-  const problems = [
-    ...flagged("failed resource", (each) => each.on.some(({ failed }) => failed) || isBeingRetried(model, each)),
-    ...flagged("blocked resource", ({ blocked }) => blocked),
-    ...stoppedResources(model, services, isCritical, explain),
-    ...backendProblems(model, faults),
-  ];
-  const unexplained = impaired.filter(({ state, nodes, faults: [first] }) =>
-    state === "unknown" ? nodes.length > 0 : first && !hasOwnProblem(first) && !reported.has(first.resource),
+  const parts = partProblems(model, new Set(impaired.flatMap((service) => service.parts.map(({ id }) => id))));
+  const explained = new Set(
+    parts.filter(isCritical).flatMap(({ instances }) => instances.map(({ historyId }) => primitiveId(historyId))),
   );
-  const checks = checkProblems(model);
-  const checkBehind = ({ faults: [first] }: Assessment[number]) =>
-    checks.find(({ subject }) => first?.kind === "check" && subject?.id === first.resource);
-  const stated = new Set(unexplained.map(checkBehind));
+  const states = services.filter(isImpaired).map((service) => stateProblem(service, explained));
+  const quotedChecks = states.flatMap(({ isDetail, service }) =>
+    !isDetail && service.faults[0]?.kind === "check" ? service.faults[0].resource : [],
+  );
+  const noticed = new Set(impaired.flatMap(({ faults }) => faults.map(faultKey)));
   return [
-    ...unexplained.map((service) => {
-      const { id, state, cause, nextStep = "" } = service;
-      const [first] = service.faults;
-      const failed =
-        first?.kind === "address-probe" || first?.kind === "undelivered"
-          ? []
-          : service.faults.map(({ resource }) => resource);
-      // The problem of the check has all its nodes, and its output.
-      const check = checkBehind(service);
-      const name = nameInStatement(model.view.input.configuration, id);
-      const problem = resourceProblem(`service ${state}: ${name} (${check?.text ?? cause})`, id, true);
-      return advise(
-        repeatable(problem, id, [state, first?.kind, check?.pattern?.key ?? first?.node]),
-        check?.advice ?? failureAdvice(model, failed) ?? nextStep,
-      );
-    }),
-    ...problems,
-    ...optionalProbeProblems(model, services),
-    ...about(
-      "checks",
-      checks.filter((check) => !stated.has(check)),
+    ...multiplyActive(model),
+    ...states,
+    ...parts,
+    ...clusterFaults(model.view).flatMap((fault) =>
+      faultProblem(model.view, fault, noticed.has(faultKey(fault)), quotedChecks),
     ),
-    ...serverProblems(model),
-    ...providerProblems(model, faults),
+    ...competingPrimaries(model.view).map(
+      ({ resource, node, since }): Problem => ({
+        ...ofResource(resource, node),
+        kind: "several-primaries",
+        effect: "defect",
+        since,
+      }),
+    ),
+    ...certificateProblems(model, services),
   ];
 }
 
-function hasOwnProblem(fault: Fault): boolean {
-  return "backend" in fault || fault.kind === "expired-certificate";
+/** The status leaves out the state of a service if the problem of a part, such as those in `explained`, says more. */
+function stateProblem(service: Assessment[number], explained: ReadonlySet<ResourceId>): ProblemOf<"service"> {
+  const { id, kind, state, nodes } = service;
+  const [first] = service.faults;
+  const problem = { ...ofResource(id), kind: "service", effect: effectOf(service), service } as const;
+  if (kind === "optional") return { ...problem, isDetail: first?.kind !== "address-probe" };
+  const isExplained =
+    !first || "backend" in first || first.kind === "expired-certificate" || explained.has(first.resource);
+  return { ...problem, isDetail: state === "unknown" ? nodes.length === 0 : isExplained };
 }
 
-function isBeingRetried(model: StatusModel, { on, historyId }: InstanceView): boolean {
-  return on.some(
-    ({ node, pending }) =>
-      pending === "Starting" && retriedFailures(model, node).some(({ resource }) => resource === historyId),
-  );
+/** Returns the effect of a service that is not up. That of an optional service is never critical. */
+export function effectOf({ kind, state }: Assessment[number]): Effect {
+  if (kind === "optional") return state === "degraded" ? "risk" : "defect";
+  return state === "degraded" ? "degraded" : "outage";
 }
 
-function stoppedResources(
-  model: StatusModel,
-  services: Assessment,
-  isCritical: (missing: readonly InstanceView[]) => boolean,
-  explain: Explainer | undefined,
-): HealthProblem[] {
+function multiplyActive({ view }: StatusModel): Problem[] {
+  // A device that was started on a lost node is started again at once. It only monitors, so that does no harm.
+  const isActiveTwice = ({ on, agent }: InstanceView) =>
+    agent.class !== "stonith" && on.length > 1 && on.every(({ pending }) => pending === undefined);
+  return view.resources
+    .flatMap(instanceViews)
+    .filter(isActiveTwice)
+    .map((each) => ({ ...ofResource(each.historyId), kind: "multiply-active", effect: "outage", instances: [each] }));
+}
+
+/** `needed` has the primitives of the essential services that are not up. */
+function partProblems(model: StatusModel, needed: ReadonlySet<ResourceId>): PartProblem[] {
+  const problems: PartProblem[] = [];
+  const add = (kind: PartProblem["kind"], id: ResourceId, instances: readonly InstanceView[]) => {
+    const effect = instances.some(({ historyId }) => needed.has(primitiveId(historyId))) ? "outage" : "defect";
+    problems.push({ ...ofResource(id, instances[0]?.on[0]?.node), kind, effect, instances, isPlanned: false });
+  };
   const { stopped: passive } = passiveResources(model.state, model.now);
-  const banned = new Set(failureBans(model).flatMap(({ resource, isConflict }) => (isConflict ? [] : resource)));
-  const stopped = model.view.resources.flatMap((resource) => {
+  for (const resource of model.view.resources) {
+    for (const instance of instanceViews(resource)) {
+      if (hasFailed(model, instance)) add("failed-resource", instance.historyId, [instance]);
+      if (instance.blocked) add("blocked-resource", instance.historyId, [instance]);
+    }
     const missing = missingInstances(resource, passive);
-    return missing.length > 0 ? { id: resource.id, missing } : [];
-  });
-  const isPartial = mayRunElsewhere(model) || (model.view.nodes.some(isUnreachable) && services.some(isOutOfSight));
-  const label = isPartial ? "not running in this partition" : "stopped resource";
-  // The lack of quorum is their common cause, and has the advice.
-  if (stopped[0] && !model.state.quorate && !usesAvailabilityMode(model)) {
-    const text = `${label}: ${listNames(stopped.map(({ id }) => id))}`;
-    const problem = resourceProblem(text, stopped[0].id, isCritical(stopped.flatMap(({ missing }) => missing)));
-    return [
-      concerning(
-        stopped.map(({ id }) => id),
-        problem,
-      ),
-    ];
+    if (missing.length > 0) add("stopped-resource", resource.id, missing);
   }
-  return stopped.map(({ id, missing }, index) => {
-    const failed = missing.map(({ historyId }) => historyId).filter((each) => banned.has(each));
-    const facts = [label, failed.length > 0];
-    const problem = repeatable(resourceProblem(`${label}: ${id}`, id, isCritical(missing)), id, facts);
-    const advice =
-      failureAdvice(model, failed) ?? (problem.critical && index < MAX_EXPLAINED ? explain?.(id) : undefined);
-    return advice === undefined ? withExplainAdvice(model.view.input.configuration, problem) : advise(problem, advice);
-  });
+  return problems;
+}
+
+/** An instance counts as failed until its retry has succeeded. */
+function hasFailed(model: StatusModel, { on, historyId }: InstanceView): boolean {
+  return on.some(
+    ({ node, pending, failed }) =>
+      failed || (pending === "Starting" && retriedFailures(model, node).some(({ resource }) => resource === historyId)),
+  );
 }
 
 /**
@@ -161,95 +119,80 @@ function missingInstances(resource: ResourceView, passive: ReadonlySet<string>):
   return resource.kind === "clone" && !instances.every(isMissing) ? [] : instances.filter(isMissing);
 }
 
-/** Returns one problem, with its cure, for each group of faults of one kind that have the same key. */
-function problemsOf<Kind extends ClusterFault["kind"]>(
-  { view }: StatusModel,
-  kind: Kind,
-  keyOf: (fault: FaultOf<Kind>) => string,
-  describe: (first: FaultOf<Kind>, nodes: string) => HealthProblem,
-): HealthProblem[] {
-  const groups = [...Map.groupBy(listFaults(view, kind), keyOf).values()];
-  return groups.map((faults) =>
-    withCure(describe(at(faults, 0), faults.map(({ node }) => node).join(" ")), view, faults),
-  );
+/** Returns a text that is equal for the same fault on different nodes. */
+function faultKey(fault: Fault): string {
+  return `${fault.kind} ${"backend" in fault ? backendId(fault) : fault.resource}`;
 }
 
-function withCure(problem: HealthProblem, { input }: ClusterView, faults: readonly ClusterFault[]): HealthProblem {
-  const first = at(faults, 0);
-  // The servers in one problem may be down for different reasons.
-  const alike = first.kind === "server-down" ? faults : [first];
-  const reasons = listNames(alike.flatMap((each) => ("reason" in each ? describeResult(each) : [])));
-  const cure = adviseOnFaults(input.configuration, faults);
-  const resources = [...new Set(faults.map(({ resource }) => resource))];
-  const located = { ...concerning(resources, problem), nodes: faults.map(({ node }) => node) };
-  return advise(located, reasons ? `${reasons}; ${cure}` : cure);
+/** `isNoticed`: the fault impairs an essential service. The state of a service quotes the `quotedChecks`. */
+function faultProblem(
+  view: ClusterView,
+  fault: LocatedFault,
+  isNoticed: boolean,
+  quotedChecks: readonly ResourceId[],
+): Problem | [] {
+  const { resource, node, since } = fault;
+  const effect: Effect = fault.effect === "warning" || fault.effect === "serves-some" ? "risk" : "defect";
+  const problem = { ...(resource === WHOLE_NODE ? ofNode(node) : ofResource(resource, node)), effect, since };
+  switch (fault.kind) {
+    case "check":
+      return { ...problem, kind: fault.kind, fault, isDetail: quotedChecks.includes(resource) };
+    case "empty-backend":
+    case "backup-only": {
+      const ofBackend = { ...problem, subject: { kind: "backend", id: fault.backend } as const, scope: resource };
+      return { ...ofBackend, kind: fault.kind, fault, effect: isNoticed ? "degraded" : effect };
+    }
+    case "server-down": {
+      const isDetail = faultsOfBackend(view, fault).some((each) => each.kind !== fault.kind && each.node === node);
+      const subject = { kind: "server", id: serverName(fault) } as const;
+      return { ...problem, kind: fault.kind, fault, subject, scope: resource, isDetail };
+    }
+    case "address-probe": {
+      const ofPort = { ...problem, subject: probedSubject(fault), scope: resource, isDetail: true };
+      return { ...ofPort, kind: fault.kind, fault, effect: isNoticed ? "degraded" : effect };
+    }
+    case "readiness": {
+      const readiness = readinessOf(view, fault);
+      return readiness ? { ...problem, kind: fault.kind, fault, readiness, since: undefined } : [];
+    }
+    case "difference":
+      return differenceProblem(view, fault.service, node, fault.difference);
+    case "undelivered": {
+      const isOverdue = providerReport(view.settings.nodesByName.get(node), resource)?.isOverdue;
+      return { ...problem, kind: fault.kind, fault, isDetail: isNoticed || !isOverdue };
+    }
+    default:
+      return { ...problem, kind: fault.kind, fault };
+  }
 }
 
-/**
- * Returns a problem for each backend that has no server up, or only backup servers. It is critical if it is among
- * `noticed`, the faults that clients notice.
- */
-function backendProblems(model: StatusModel, noticed: readonly Fault[]): HealthProblem[] {
-  return (["empty-backend", "backup-only"] as const).flatMap((kind) =>
-    problemsOf(model, kind, backendId, (fault, nodes) => {
-      const critical = noticed.some((each) => each.kind === kind && backendId(each) === backendId(fault));
-      return nodeProblem(`${FAULT_TEXTS[kind].title}: ${backendId(fault)} on ${nodes}`, fault.node, critical);
-    }),
-  );
+function probedSubject({ resource, port, backendName }: FaultOf<"address-probe">): Subject {
+  if (backendName !== undefined) return { kind: "backend", id: backendName };
+  return port === undefined ? { kind: "resource", id: resource } : { kind: "port", protocol: "tcp", port };
 }
 
-/** Returns one problem for each proxy. Omits the servers of a backend that has a problem of its own. */
-function serverProblems({ view }: StatusModel): HealthProblem[] {
-  const down = listFaults(view, "server-down").filter(
-    (server) => !faultsOfBackend(view, server).some(({ kind, node }) => kind !== "server-down" && node === server.node),
-  );
-  return [...Map.groupBy(down, ({ resource }) => resource).values()].map((faults) =>
-    withCure(clusterWarning(`${FAULT_TEXTS["server-down"].title}: ${listNames(faults.map(serverName))}`), view, faults),
-  );
+/** A difference is worse if the standby would serve nobody, or has become the holder. */
+export function differenceProblem(
+  view: ClusterView,
+  service: ResourceId,
+  node: NodeName,
+  difference: Difference,
+): Problem {
+  const { servesNobody, isInherited } = comparisonOf(view, service, node) ?? {};
+  const effect = servesNobody || isInherited ? "defect" : "risk";
+  const { subject, since } = difference;
+  return { kind: "difference", subject, scope: service, node, effect, since, resources: [service], difference };
 }
 
-/**
- * Returns a problem for each optional service whose address probe fails. The failed probe of an essential service is
- * reported as its outage.
- */
-function optionalProbeProblems({ view }: StatusModel, services: Assessment): HealthProblem[] {
-  return services.flatMap(({ id, kind, state, cause, nextStep = "", faults: [first] }) =>
-    kind === "optional" && first?.kind === "address-probe"
-      ? advise(
-          resourceProblem(`service ${state}: ${nameInStatement(view.input.configuration, id)} (${cause})`, id),
-          nextStep,
-        )
-      : [],
-  );
-}
-
-/** Returns the warnings about providers. `noticed` are the faults that clients notice, which are reported as outages. */
-function providerProblems(model: StatusModel, noticed: readonly Fault[]): HealthProblem[] {
-  const { view } = model;
-  const resourceOf = ({ resource }: Pick<ClusterFault, "resource">) => resource;
-  const isOverdue = ({ node, resource }: ClusterFault) =>
-    providerReport(view.settings.nodesByName.get(node), resource)?.isOverdue;
-  const stalled = listFaults(view, "undelivered").filter(
-    (fault) =>
-      isOverdue(fault) && !noticed.some(({ kind, resource }) => kind === fault.kind && resource === fault.resource),
-  );
-  return [
-    ...(["no-provider", "contested"] as const).flatMap((kind) =>
-      problemsOf(model, kind, resourceOf, ({ resource }, nodes) =>
-        resourceWarning(FAULT_TEXTS[kind].title, resource, nodes),
-      ),
-    ),
-    ...stalled.map((fault) =>
-      advise(resourceWarning("move waits for the provider", fault.resource, fault.node), describeFaults([fault])),
-    ),
-  ];
-}
-
-function checkProblems(model: StatusModel): HealthProblem[] {
-  const checkId = ({ resource }: Pick<ClusterFault, "resource">) => resource;
-  return (["check", "several-primaries"] as const).flatMap((kind) =>
-    problemsOf(model, kind, checkId, ({ resource }, nodes) =>
-      resourceWarning(FAULT_TEXTS[kind].title, resource, nodes),
-    ),
-  );
+/** An expired certificate is critical, because clients refuse it, unless only optional services have it. */
+function certificateProblems({ state, now }: StatusModel, services: Assessment): Problem[] {
+  const essential = essentialServices(services).map(({ id }) => id);
+  return listExpiringCertificates(state, services, now).map((certificate) => {
+    const { source, expiresAt, services: resources } = certificate;
+    const service = resources.find((id) => essential.includes(id)) ?? resources[0];
+    const isOptional = services.some(({ id, kind }) => id === service && kind === "optional");
+    const effect = expiresAt >= now ? "risk" : isOptional ? "defect" : "degraded";
+    const subject = { kind: "certificate", id: source.kind === "file" ? source.path : source.site } as const;
+    return { kind: "certificate", subject, effect, resources, certificate, service };
+  });
 }

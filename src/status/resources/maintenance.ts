@@ -10,7 +10,7 @@ import { groupRepetitions, likewise } from "../repetitions.js";
 
 /**
  * Returns notes on the resources that are unmanaged or in maintenance. With `ids`, covers only these primitives.
- * Maintenance of the whole cluster is a problem of its own (health/problems.ts).
+ * Maintenance of the whole cluster is a problem of its own (problems/operation-problems.ts).
  */
 export function maintenanceNotes({ view: { input, settings } }: StatusModel, ids?: readonly ResourceId[]): string[] {
   if (settings.options["maintenance-mode"]) return [];

@@ -1,10 +1,9 @@
 /** The resources that the protection model keeps waiting, and the options that undermine it. */
 import type { NodeName, ResourceId } from "../../core/model/names.js";
-import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 import { hasLeftCleanly } from "../../core/scheduler/input.js";
 
-export interface LeftRunning {
+interface LeftRunning {
   readonly node: NodeName;
   readonly resources: readonly ResourceId[];
   /** One of the resources is managed again, so it would be recovered if a stop were proven. */
@@ -23,22 +22,15 @@ export function resourcesLeftRunning({ input, observation }: ClusterView): LeftR
   });
 }
 
-export function describeLeftRunning({ node, resources }: LeftRunning): string {
-  return (
-    `left running on ${node} and not recovered elsewhere: ${resources.join(" ")}; run crm cluster start there, ` +
-    `or if it is powered off, confirm with: crm node clearstate ${shellQuote(node)}`
-  );
-}
+const UNSAFE_OPTIONS = [
+  { option: "startup-fencing", condition: "the cluster starts without one of its nodes" },
+  { option: "enable-startup-probes", condition: "a node joins while it runs there" },
+] as const;
 
-/** Returns a warning for each option with which the cluster assumes a stop that nothing has proven. */
-export function protectionWarnings({ settings: { options, primitives } }: ClusterView): string[] {
+/** Returns each option with which the cluster assumes a stop that nothing has proven, and a warning. */
+export function unsafeOptions({ settings: { options, primitives } }: ClusterView) {
   if (!options["stonith-enabled"] || !primitives.some(({ isExclusive }) => isExclusive)) return [];
-  return [
-    ...(options["startup-fencing"]
-      ? []
-      : ["startup-fencing=false: a resource may run twice if the cluster starts without one of its nodes"]),
-    ...(options["enable-startup-probes"]
-      ? []
-      : ["enable-startup-probes=false: a resource may run twice if a node joins while it runs there"]),
-  ];
+  return UNSAFE_OPTIONS.flatMap(({ option, condition }) =>
+    options[option] ? [] : { option, message: `${option}=false: a resource may run twice if ${condition}` },
+  );
 }

@@ -9,7 +9,7 @@ import type { StatusModel } from "../model.js";
 import { buildOverview } from "../overview/overview.js";
 import type { Overview, ServiceRow } from "../overview/schema.js";
 import { abbreviateAddresses } from "../overview/service-rows.js";
-import { splitAdvice } from "../problems/problem.js";
+import { splitAdvice } from "../problems/group.js";
 import { activeCliConstraints } from "../resources/constraints.js";
 import { listDrains, summarizeDrains } from "../resources/drains.js";
 import { maintenanceNotes } from "../resources/maintenance.js";

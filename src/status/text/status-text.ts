@@ -201,6 +201,6 @@ function ticketItems(ticket: TicketView, { state, now }: StatusModel): Line[] {
   return [
     item(1, `${name}: ${granted ? "granted" : "revoked"}${standby ? " [standby]" : ""}${time}`),
     ...(arbitration ? [item(2, `automatic: ${describeArbitration(arbitration, now)}`)] : []),
-    ...ticketWarnings(state, ticket, now).map((text) => item(2, styled(text, "warning"))),
+    ...ticketWarnings(state, ticket, now).map(({ message }) => item(2, styled(message, "warning"))),
   ];
 }

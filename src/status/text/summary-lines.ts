@@ -2,19 +2,15 @@
 
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { describeMissingVotes } from "../../core/client/missing-votes.js";
-import { clockSkews } from "../cluster/clocks.js";
 import { dcVersion } from "../cluster/dc-version.js";
-import { etcdProblems } from "../cluster/etcd.js";
 import { assessClusterFencing } from "../cluster/fencing-readiness.js";
-import { distinctMismatches } from "../cluster/mismatches.js";
-import { twoNodeNotes, twoNodeWarnings } from "../cluster/two-node.js";
-import { unmergedWarnings } from "../cluster/unmerged-revisions.js";
+import { twoNodeNotes } from "../cluster/two-node.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
-import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../resources/protection.js";
+import { summaryProblems } from "../problems/cluster-problems.js";
+import { ProblemWriter } from "../problems/group.js";
 import { resourceCounts } from "../resources/resources.js";
 import { formatDate } from "./date.js";
-import { keyRotationWarnings } from "./key-rotation.js";
 import { heading, item, type Line, line, pluralize, type Span, styled } from "./lines.js";
 import { stallLines } from "./stall-lines.js";
 import { witnessLines } from "./witness-lines.js";
@@ -98,18 +94,8 @@ function warningLines(model: StatusModel, { followsVerdict }: DisplayOptions): L
 
 /** Returns the warnings that the verdict has in the same words. */
 function problemLines(model: StatusModel): Line[] {
-  const { state, view } = model;
-  return [
-    ...unmergedWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
-    ...twoNodeWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
-    ...protectionWarnings(view).map((warning) => item(1, styled(warning, "warning"))),
-    ...resourcesLeftRunning(view).map((each) =>
-      item(1, styled(describeLeftRunning(each), each.isWaiting ? "bad" : "warning")),
-    ),
-    ...clockSkews(state).map(({ text }) => item(1, styled(text, "warning"))),
-    ...keyRotationWarnings(model.state).map((warning) => item(1, styled(warning, "warning"))),
-    ...etcdProblems(state).map((problem) => item(1, styled(problem, "bad"))),
-    ...distinctMismatches(state).map(({ message }) => item(1, styled(message, "bad"))),
-    ...(model.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),
-  ];
+  const lines = new ProblemWriter(model, summaryProblems(model)).lines();
+  return lines.map(({ text, problems }) =>
+    item(1, styled(text, problems.every(({ effect }) => effect === "risk") ? "warning" : "bad")),
+  );
 }

@@ -6,7 +6,7 @@ import { assessmentOf } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import { buildOverview } from "../overview/overview.js";
 import type { Verdict } from "../overview/schema.js";
-import { splitAdvice } from "../problems/problem.js";
+import { splitAdvice } from "../problems/group.js";
 import { heading, item, type Line, type Span, styled } from "./lines.js";
 
 const LEVELS = { ok: ["healthy", "good"], warning: ["WARNING", "warning"], critical: ["CRITICAL", "bad"] } as const;

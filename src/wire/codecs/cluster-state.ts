@@ -19,7 +19,9 @@ import { membershipConfig } from "./membership-config.js";
 import { revision } from "./revision.js";
 import { clusterStatus } from "./status.js";
 
-const faultReports = list(record<FaultReport>({ node: text, message: text, publicMessage: optional(publicText) }));
+const faultReports = list(
+  record<FaultReport>({ node: text, code: optional(text), message: text, publicMessage: optional(publicText) }),
+);
 
 export const clusterState = record<ClusterState>({
   cluster: text,

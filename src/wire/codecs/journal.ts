@@ -14,7 +14,12 @@ import {
   type ServingPeriod,
 } from "../../core/journal/event.js";
 import type { JournalSpan } from "../../core/journal/span.js";
-import { MESSAGE_LEVELS, type ReportedProblem, type VerdictMessage } from "../../core/journal/verdict-message.js";
+import {
+  EFFECTS,
+  MESSAGE_LEVELS,
+  type ReportedProblem,
+  type VerdictMessage,
+} from "../../core/journal/verdict-message.js";
 import type { Refusal } from "../../core/model/refusal.js";
 import { ADDRESS_FAMILIES } from "../../core/model/subject.js";
 import { CHANGE_KINDS, type ServiceFault, type SummaryLine } from "../../core/scheduler/graph.js";
@@ -89,6 +94,7 @@ const verdictMessage = record<VerdictMessage>({
     record<ReportedProblem>({
       id: text,
       group: text,
+      effect: optional(enumeration(enums.ProblemEffect, EFFECTS)),
       level: messageLevel,
       title: text,
       service: optional(text),

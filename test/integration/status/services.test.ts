@@ -1,5 +1,6 @@
 // Tags: unit
 /** What every display says about the services of a simulated cluster, and whether the predicted loss comes true. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkAssessment } from "../../../sim/checks/assessment.js";
@@ -22,7 +23,7 @@ import { DEFAULT_DISPLAY } from "../../../src/status/display-options.js";
 import { statusJson } from "../../../src/status/json/json.js";
 import { buildStatusModel, type StatusModel } from "../../../src/status/model.js";
 import { buildOverview } from "../../../src/status/overview/overview.js";
-import { checkHealth } from "../../../src/status/problems/list.js";
+import { checkHealth } from "../../../src/status/problems/summary.js";
 import { plainText } from "../../../src/status/text/lines.js";
 import { statusText } from "../../../src/status/text/status-text.js";
 import { checkResource, indexResources } from "../../../src/web/health.js";

@@ -1,9 +1,10 @@
 /** A pair whose heartbeats have a second link, and in which one node loses the clients' network but not its carrier. */
+
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
 import { Cluster } from "../../../lab/cluster/cluster.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
-import { checkHealth } from "../../../src/status/problems/list.js";
+import { checkHealth } from "../../../src/status/problems/summary.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 

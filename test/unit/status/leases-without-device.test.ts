@@ -1,4 +1,5 @@
 /** What status and validation report for a cluster that has leases, fencing enabled and no fence device. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../../src/core/cib/configuration.js";
@@ -6,7 +7,7 @@ import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { NodeStatus } from "../../../src/core/cib/status.js";
 import { validateConfiguration } from "../../../src/core/cib/validation/validate.js";
 import { buildStatusModel } from "../../../src/status/model.js";
-import { checkHealth } from "../../../src/status/problems/list.js";
+import { checkHealth } from "../../../src/status/problems/summary.js";
 import { clusterState, member, NOW, primitive, record, running, stopped } from "./cluster-states.js";
 
 const VIP = primitive("vip", "ocf:quorate:vip");

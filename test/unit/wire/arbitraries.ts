@@ -37,7 +37,7 @@ import type { StatusChange } from "../../../src/core/cib/status-changes.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../../src/core/fencing/agent-call.js";
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import { DOUBT_REASONS, type JournalEvent } from "../../../src/core/journal/event.js";
-import { MESSAGE_LEVELS } from "../../../src/core/journal/verdict-message.js";
+import { EFFECTS, MESSAGE_LEVELS } from "../../../src/core/journal/verdict-message.js";
 import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
 import { assumePublic } from "../../../src/core/model/public-text.js";
 import { ADDRESS_FAMILIES, PROTOCOLS, type Subject } from "../../../src/core/model/subject.js";
@@ -959,7 +959,7 @@ const journalEvent = oneOf<JournalEvent>({
         problems: some(
           withOptional(
             { id: text, group: text, level: fc.constantFrom(...MESSAGE_LEVELS), title: text, isNew: fc.boolean() },
-            { service: text },
+            { service: text, effect: fc.constantFrom(...EFFECTS) },
           ),
         ),
         failovers: some(text),

@@ -3,7 +3,8 @@
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { DEFAULT_ETCD_PREFIX, type EtcdOptions } from "../../../core/cib/membership/membership-config.js";
-import { etcdProblems } from "../../../status/cluster/etcd.js";
+import { buildStatusModel } from "../../../status/model.js";
+import { findProblems } from "../../../status/problems/group.js";
 import { CommandEnded, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { reportDeclined } from "../../operations/session.js";
@@ -45,7 +46,9 @@ async function configured({ session }: Invocation) {
 /** Fails if any node has a problem with etcd. */
 async function show(call: Invocation): Promise<number> {
   const { state, etcd } = await configured(call);
-  const problems = etcdProblems(state);
+  const problems = findProblems(buildStatusModel(state, Date.now()), []).flatMap(({ topic, text }) =>
+    topic === "etcd" ? text : [],
+  );
   const rows = Object.entries({
     Endpoints: etcd.endpoints.join(" "),
     Prefix: etcd.prefix,

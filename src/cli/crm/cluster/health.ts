@@ -13,8 +13,8 @@ import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-conf
 import { failedLinks } from "../../../status/cluster/membership.js";
 import { assessmentOf, describeRedundancy, essentialServices } from "../../../status/health/assessment.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
-import { findProblems } from "../../../status/problems/list.js";
-import { describeProblem, type Topic } from "../../../status/problems/problem.js";
+import { describeProblem, findProblems } from "../../../status/problems/group.js";
+import type { Topic } from "../../../status/problems/texts.js";
 import type { BundledRuntime } from "../../common/installation.js";
 import { currentTiming, describeTimingChange } from "../../operations/timing.js";
 
@@ -44,8 +44,8 @@ const MIN_FREE_BYTES = 100e6;
 export function checkHealth(state: ClusterState, local: LocalHealth): readonly HealthCheck[] {
   const isComplete = sortedKeys(state.membership.nodes).every((node) => state.status.nodes[node]?.state === "member");
   const model = buildStatusModel(state, Date.now());
-  const byTopic = Map.groupBy(findProblems(model), ({ topic }) => topic ?? "cluster");
-  const check = (subject: Topic | "cluster", okText = "", notes: readonly string[] = []): HealthCheck => {
+  const byTopic = Map.groupBy(findProblems(model), ({ topic }) => topic);
+  const check = (subject: Topic, okText = "", notes: readonly string[] = []): HealthCheck => {
     const problems = (byTopic.get(subject) ?? []).map(({ text, advice }) =>
       describeProblem(text, advice).replace(new RegExp(`^${subject}: `), ""),
     );

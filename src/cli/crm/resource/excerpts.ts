@@ -7,8 +7,8 @@ import { at } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import type { Excerpt } from "../../../core/protocol/diagnosis.js";
-import type { StatusModel } from "../../../status/model.js";
-import { type Finding, listFindings, withoutTimesAndPids } from "../../../status/problems/findings.js";
+import type { Finding } from "../../../status/problems/group.js";
+import { withoutTimesAndPids } from "../../../status/repetitions.js";
 import { CommandError } from "../../common/command-error.js";
 import { refusalExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
@@ -20,16 +20,14 @@ const MAX_RESOURCES = 4;
 const TIMEOUT_MS: Millis = 8000;
 const HIDDEN = "Only root can see the programs' own logs and all details: run this command with sudo.";
 
+type Suspect = Pick<Finding, "resource" | "nodes"> & Partial<Finding>;
+
 type Answer =
   | { readonly kind: "excerpts"; readonly node: NodeName; readonly excerpts: readonly Excerpt[] }
   | { readonly kind: "unavailable"; readonly note: string };
 
 /** Returns what the nodes with these findings say, or why they cannot be asked. */
-export async function readExcerpts(
-  session: Session,
-  model: StatusModel,
-  findings: readonly Pick<Finding, "resource" | "nodes">[],
-): Promise<Answer[]> {
+export async function readExcerpts(session: Session, findings: readonly Suspect[]): Promise<Answer[]> {
   if (!session.isLive) return [];
   const byResource = Map.groupBy(
     findings.filter(({ resource }) => resource !== WHOLE_NODE),
@@ -38,7 +36,7 @@ export async function readExcerpts(
   return Promise.all(
     [...byResource].slice(0, MAX_RESOURCES).flatMap(([resource, own]) => {
       const nodes = [...new Set(own.flatMap((finding) => finding.nodes))].slice(0, MAX_NODES_PER_RESOURCE);
-      return nodes.sort().map((node) => ask(session, node, taskSubject(model, resource, node)));
+      return nodes.sort().map((node) => ask(session, node, taskSubject(own, resource, node)));
     }),
   );
 }
@@ -73,9 +71,9 @@ function selectLines({ lines, keyLines = [] }: Excerpt, count: number): string[]
 }
 
 /** Adds the time of the newest failure on the node, unless the resource still has another problem there. */
-function taskSubject(model: StatusModel, resource: ResourceId, node: NodeName): string {
-  const findings = listFindings(model, [resource], node).filter((finding) => finding.resource === resource);
-  const time = findings.every(({ kind }) => kind === "failure") ? findings[0]?.time : undefined;
+function taskSubject(findings: readonly Suspect[], resource: ResourceId, node: NodeName): string {
+  const own = findings.flatMap(({ problems = [] }) => problems.filter((problem) => problem.node === node));
+  const time = own.every(({ kind }) => kind === "failed-action") ? own[0]?.since : undefined;
   return time === undefined ? resource : `${resource} ${time}`;
 }
 

@@ -9,7 +9,7 @@ import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { adviseOnProbe, portCommand } from "../../../core/services/fault-texts.js";
 import { EMPTY_SURVEY, type Endpoint, type Survey, urlOf } from "../../../core/survey/survey.js";
 import type { StatusModel } from "../../../status/model.js";
-import type { Finding } from "../../../status/problems/findings.js";
+import type { Finding } from "../../../status/problems/group.js";
 import { CommandError } from "../../common/command-error.js";
 import {
   describeDoubt,

@@ -8,6 +8,7 @@ import { cleanupCommand, nameInCommand } from "../../../core/cib/setups/resource
 import { addressesOf, setupOf } from "../../../core/cib/setups/setups.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../../core/model/names.js";
+import { memoize } from "../../../core/model/records.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import {
@@ -28,14 +29,20 @@ import { standbyNotes } from "../../../status/cluster/standby-comments.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
 import { suggestPrimaryCheck } from "../../../status/health/checks.js";
 import { listFaults } from "../../../status/health/faults.js";
-import { standbyDifferences } from "../../../status/health/standbys.js";
 import type { IncidentScope } from "../../../status/incidents/scope.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import { buildOverview } from "../../../status/overview/overview.js";
-import { affects } from "../../../status/problems/affected-services.js";
-import { type Finding, listFindings } from "../../../status/problems/findings.js";
-import { findProblems } from "../../../status/problems/list.js";
-import { describeProblem, type HealthProblem, splitAdvice } from "../../../status/problems/problem.js";
+import {
+  describeProblem,
+  type Finding,
+  type ProblemLine,
+  ProblemWriter,
+  splitAdvice,
+} from "../../../status/problems/group.js";
+import { affects, listProblems } from "../../../status/problems/list.js";
+import { DEMOTE } from "../../../status/problems/phrases.js";
+import type { Problem, ProblemKind } from "../../../status/problems/problem.js";
+import { rowOf } from "../../../status/problems/texts.js";
 import { describeWithheldRetry } from "../../../status/problems/withheld-retries.js";
 import { failureBans } from "../../../status/resources/history.js";
 import { maintenanceNotes } from "../../../status/resources/maintenance.js";
@@ -53,6 +60,18 @@ import { type Answer, type Detail, FULL_DETAIL } from "./why-detail.js";
 
 /** Bounds the time of `crm why` without a name, which asks the nodes about one service after another. */
 const MAX_SERVICES = 20;
+
+/** The state of the service, the placement and the missing votes say more about these than their lines. */
+const EXPLAINED_KINDS: readonly ProblemKind[] = [
+  "service",
+  "failed-resource",
+  "blocked-resource",
+  "stopped-resource",
+  "multiply-active",
+  "no-quorum",
+];
+
+const writerOf = memoize((model: StatusModel) => new ProblemWriter(model, listProblems(model), assessmentOf(model)));
 
 /** The facts about a resource in the cluster state. */
 interface Subject {
@@ -114,15 +133,40 @@ function incidentScope({ revision }: ClusterState, { ids, services }: Subject): 
 }
 
 /** Returns the problems that affect the subject, and that no other part of the answer states. */
-function otherProblems(model: StatusModel, { node, services, ids }: Subject): HealthProblem[] {
-  const showsStandbys = services.every(({ nodes }) => nodes.length > 0);
-  return findProblems(model)
-    .filter(({ isDetailedByWhy, topic }) => !isDetailedByWhy && !(topic === "standbys" && showsStandbys))
-    .filter(({ subject }) => node === undefined || subject?.kind !== "node" || subject.id === node)
-    .filter((problem) => affects(model, problem, services, ids));
+function otherProblems(model: StatusModel, { node, services, ids, findings }: Subject): ProblemLine[] {
+  const isStated = (problem: Problem) => {
+    const { kind, resources = [] } = problem;
+    if (kind === "difference") return services.every(({ nodes }) => nodes.length > 0);
+    if (kind === "banned-resource" || kind === "address-conflict")
+      return resources.some((id) => failedResources(findings).includes(primitiveId(id)));
+    return EXPLAINED_KINDS.includes(kind) || rowOf(problem).finding !== undefined;
+  };
+  const writer = writerOf(model);
+  const problems = writer.problems.filter((each) => !isStated(each) && affects(model, each, services, ids));
+  return writer.lines(problems).filter(({ subject }) => !node || subject?.kind !== "node" || subject.id === node);
 }
 
-function problemItem({ text, advice }: HealthProblem): string {
+/** Returns the findings about these primitives and checks, optionally on one node only. Those of a whole node concern all. */
+function findingsOf(model: StatusModel, ids: readonly ResourceId[], onlyOn: NodeName | undefined): Finding[] {
+  const writer = writerOf(model);
+  const isShown = ({ node, resources }: Problem) =>
+    (!onlyOn || node === onlyOn) && (!resources || resources.some((id) => ids.includes(primitiveId(id))));
+  return writer.findings(writer.problems.filter(isShown));
+}
+
+function failedResources(findings: readonly Finding[]): ResourceId[] {
+  return findings.flatMap(({ problem, resource }) => (problem.kind === "failed-action" ? resource : []));
+}
+
+function isAboutServers({ problem: { subject, kind } }: Finding): boolean {
+  return kind !== "address-probe" && (subject.kind === "backend" || subject.kind === "server");
+}
+
+function isAboutCheck({ problem }: Finding): boolean {
+  return rowOf(problem).topic === "checks";
+}
+
+function problemItem({ text, advice }: ProblemLine): string {
   return `  * ${describeProblem(text, advice)}`;
 }
 
@@ -142,7 +186,7 @@ export async function explainAllServices(
   const subjects = listSubjects(model);
   const broken = subjects.filter(hasProblem);
   const impaired = broken.filter(({ services }) => services.some(isImpaired));
-  const differing = standbyDifferences(model.view).map(({ service }) => service);
+  const differing = listFaults(model.view, "difference").map(({ service }) => service);
   const atRisk = subjects.filter(({ resource }) => differing.includes(resource));
   const ordered = [...new Set([...impaired, ...broken, ...atRisk, ...subjects])];
   session.print(
@@ -195,7 +239,7 @@ function findSubject(
     dependents.some((dependent) => parts.includes(dependent.resource)),
   );
   const ids = [...parts, ...checks.map(({ id }) => id)];
-  return { resource, otherParts, node, services, ids, findings: listFindings(model, ids, node) };
+  return { resource, otherParts, node, services, ids, findings: findingsOf(model, ids, node) };
 }
 
 function hasProblem({ services, findings }: Subject): boolean {
@@ -206,11 +250,14 @@ function hasProblem({ services, findings }: Subject): boolean {
  * Returns the lines that list the cluster's problems. The problems of the `explained` resources need no advice here.
  */
 function clusterLines(model: StatusModel, explained: readonly ResourceId[]): string[] {
-  const lines = findProblems(model).flatMap(({ topic, subject, text, advice }) => {
-    const isCovered = subject?.kind === "resource" ? explained.includes(primitiveId(subject.id)) : explained.length > 0;
-    const isExplained = topic === "standbys" || (isCovered && (topic === "services" || topic === "checks"));
-    return [`  * ${text}`, ...(isExplained ? [] : splitAdvice(advice).map((sentence) => `      ${sentence}`))];
-  });
+  const lines = writerOf(model)
+    .lines()
+    .flatMap(({ topic, subject, text, advice }) => {
+      const isCovered =
+        subject?.kind === "resource" ? explained.includes(primitiveId(subject.id)) : explained.length > 0;
+      const isExplained = topic === "standbys" || (isCovered && (topic === "services" || topic === "checks"));
+      return [`  * ${text}`, ...(isExplained ? [] : splitAdvice(advice).map((sentence) => `      ${sentence}`))];
+    });
   const heading = lines.length > 0 ? "The cluster reports:" : "The cluster's own monitors report no problem now.";
   return [heading, ...lines, ...standbyNotes(model)];
 }
@@ -224,7 +271,7 @@ async function explainSubject(
   model: StatusModel,
   subject: Subject,
   run: SchedulerRun | undefined,
-  others: readonly HealthProblem[] = [],
+  others: readonly ProblemLine[] = [],
 ): Promise<Answer> {
   const { state } = model;
   const { node, services, ids, findings } = subject;
@@ -234,8 +281,8 @@ async function explainSubject(
     ...new Set(observations.flatMap((each) => (each.kind === kind ? each.text : []))),
   ];
   const problems = observed("problem").map((text) => `  * ${text}`);
-  const excerpts = await readExcerpts(session, model, [...findings, ...suspects]);
-  const isBroken = services.some(hasOutage) || problems.length > 0 || findings.some(({ kind }) => kind === "failure");
+  const excerpts = await readExcerpts(session, [...findings, ...suspects]);
+  const isBroken = services.some(hasOutage) || problems.length > 0 || failedResources(findings).length > 0;
   const recentChange = isBroken
     ? await suspectLines(session, model, ids, incidentScope(state, subject), problemTime(subject))
     : [];
@@ -263,8 +310,10 @@ async function explainSubject(
 function problemTime({ services, findings }: Subject): number | undefined {
   // A service that is stopped without a failure has no symptom, and its older findings say nothing about the stop.
   const isStopped = services.some(({ faults }) => faults.some(isAbsence));
-  const kinds: readonly Finding["kind"][] = isStopped ? ["failure"] : ["failure", "check", "address-probe", "server"];
-  const times = findings.filter(({ kind }) => kinds.includes(kind)).map(({ time }) => time);
+  const isSymptom = (each: Finding) =>
+    each.problem.kind === "failed-action" ||
+    (!isStopped && (isAboutCheck(each) || isAboutServers(each) || each.problem.kind === "address-probe"));
+  const times = findings.filter(isSymptom).map(({ problem }) => problem.since);
   return times.length > 0 && times.every((time) => time !== undefined) ? Math.max(...times) : undefined;
 }
 
@@ -295,17 +344,17 @@ function describeLoss(loss: NodeLoss): string | [] {
 
 function findingLines(
   findings: readonly Finding[],
-  others: readonly HealthProblem[],
+  others: readonly ProblemLine[],
   now: number,
   detail: Detail,
 ): string[] {
   if (findings.length + others.length === 0) return [];
-  const similar = Map.groupBy(findings, ({ kind, resource }) => `${kind} ${resource}`);
+  const similar = Map.groupBy(findings, (each) => `${isAboutServers(each) || each.problem.kind} ${each.resource}`);
   const shown = [...similar.values()].flatMap((group) => group.slice(0, detail.similarFindings));
-  const lines = shown.map(({ kind, text, time }) => {
-    if (time === undefined) return `  * ${text}`;
-    const age = formatRoundedDuration(Math.max(0, now - time));
-    return `  * ${text} (${kind === "failure" ? `${age} ago` : `for ${age}`})`;
+  const lines = shown.map(({ problem: { kind, since }, text }) => {
+    if (since === undefined) return `  * ${text}`;
+    const age = formatRoundedDuration(Math.max(0, now - since));
+    return `  * ${text} (${kind === "failed-action" ? `${age} ago` : `for ${age}`})`;
   });
   const otherLines = others.map((each) =>
     each.critical || detail.advisesOnWarnings ? problemItem(each) : `  * ${each.text}`,
@@ -333,8 +382,8 @@ function placement(
     .flatMap((id) => explainState(run, id))
     .filter(({ staysStopped, points }) => staysStopped && points.some(({ text }) => !reasons.includes(text)));
   const states = [...own, ...stoppedParts];
-  const checks = findings.some(({ kind }) => kind === "check") ? [] : explainChecks(run, resource);
-  const hasAdvice = findings.some(({ kind }) => kind === "failure");
+  const checks = findings.some(isAboutCheck) ? [] : explainChecks(run, resource);
+  const hasAdvice = failedResources(findings).length > 0;
   const said = new Set<string>();
   const paragraphs = [...states, ...checks].map(({ heading, points }): Paragraph => {
     const unsaid = points.filter(({ text }) => !said.has(text));
@@ -353,28 +402,33 @@ function placement(
 
 function adviceLines(model: StatusModel, findings: readonly Finding[]): string[] {
   // Waiting does not help a resource that has failed before.
-  const failed = findings.filter(({ kind }) => kind === "failure").map(({ resource }) => resource);
-  const causes = findings.filter(({ kind, resource }) => kind !== "pending" || !failed.includes(resource));
-  const slowStarts = failed.flatMap((resource) => adviseOnStartPeriod(model.state, resource) ?? []);
-  const primaries = findings.flatMap(
-    ({ kind, resource }) => (kind === "check" && suggestPrimaryCheck(model, resource)) || [],
+  const failed = failedResources(findings);
+  const causes = findings.filter(
+    ({ problem, resource }) => problem.kind !== "pending-operation" || !failed.includes(resource),
   );
+  const slowStarts = failed.flatMap((resource) => adviseOnStartPeriod(model.state, resource) ?? []);
+  const primaries = findings.filter(isAboutCheck).flatMap(({ resource }) => suggestPrimaryCheck(model, resource) ?? []);
   const expectations = expectationAdvice(model, findings);
-  const cures = causes.flatMap((each) => [advise(model, each), ...(each.kind === "server" ? expectations : [])]);
+  const cures = causes.flatMap((each) => [advise(model, each), ...(isAboutServers(each) ? expectations : [])]);
   const steps = new Set([...slowStarts, ...cures, ...primaries].map((step) => `  * ${step}`));
   return steps.size > 0 ? ["What to do:", ...steps] : [];
 }
 
 /** Returns, for each proxy, the expectation that would end its worst alarm. It must follow the advice on the repair. */
 function expectationAdvice({ view }: StatusModel, findings: readonly Finding[]): string[] {
-  const faults = findings.flatMap(({ fault }) => (fault && "backend" in fault ? fault : []));
+  const faults = findings.flatMap(({ problem }) =>
+    "fault" in problem && "backend" in problem.fault ? problem.fault : [],
+  );
   const byProxy = Map.groupBy(faults, ({ resource }) => resource);
   return [...byProxy.values()].map((own) => toSentence(adviseExpectation(view.input.configuration, own)));
 }
 
-function advise(model: StatusModel, { kind, resource, nodes, fault }: Finding): string {
-  if (kind === "failure") return adviseOnFailure(model, resource);
-  if (kind === "pending") return `Wait for ${resource}. If it hangs, the cluster acts when the operation times out.`;
+function advise(model: StatusModel, finding: Finding): string {
+  const { problem, resource, nodes } = finding;
+  if (problem.kind === "failed-action") return adviseOnFailure(model, resource);
+  if (problem.kind === "pending-operation")
+    return `Wait for ${resource}. If it hangs, the cluster acts when the operation times out.`;
+  const fault = "fault" in problem ? problem.fault : undefined;
   const { configuration } = model.view.input;
   if (fault?.kind === "address-probe") {
     // The first failure of a service explains its others, so they share its advice.
@@ -384,13 +438,13 @@ function advise(model: StatusModel, { kind, resource, nodes, fault }: Finding): 
   if (fault?.kind === "undelivered") return toSentence(FAULT_TEXTS.undelivered.cure("", fault, configuration));
   const where = ` on ${nodes.join(", ")}`;
   // A disabled server and a degraded monitor are no faults, but have the same cures.
-  const similar = FAULT_TEXTS[kind === "server" ? "server-down" : "readiness"];
-  const cure = (fault && textOf(fault).cure?.(where, fault, configuration)) ?? similar.cure(where);
-  const ending =
-    kind === "check"
-      ? `; to test it now: crm resource check ${shellQuote(nameInCommand(configuration, resource, "all"))}`
-      : ".";
-  return `${toSentence(cure)} The cluster notices that by itself${ending}`;
+  const similar = FAULT_TEXTS[isAboutServers(finding) ? "server-down" : "readiness"];
+  const ownCure =
+    problem.kind === "several-primaries" ? DEMOTE : fault && textOf(fault).cure?.(where, fault, configuration);
+  const ending = isAboutCheck(finding)
+    ? `; to test it now: crm resource check ${shellQuote(nameInCommand(configuration, resource, "all"))}`
+    : ".";
+  return `${toSentence(ownCure ?? similar.cure(where))} The cluster notices that by itself${ending}`;
 }
 
 function toSentence(clause: string): string {

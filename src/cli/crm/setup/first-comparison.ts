@@ -1,4 +1,5 @@
 /** Compares the standbys of a set-up with its holder, while the administrator is still there to repair them. */
+
 import { includesAny } from "../../../core/change/watch.js";
 import type { Resource } from "../../../core/cib/configuration.js";
 import { at } from "../../../core/model/collections.js";
@@ -9,13 +10,12 @@ import { comparedServices } from "../../../core/services/standbys.js";
 import {
   describeArpDoubt,
   describeUntested,
-  differencesOf,
-  differenceWarnings,
   listComparisons,
   type StandbyComparison,
 } from "../../../status/health/standbys.js";
 import { buildStatusModel } from "../../../status/model.js";
-import { describeProblem } from "../../../status/problems/problem.js";
+import { describeProblem, ProblemWriter } from "../../../status/problems/group.js";
+import { differenceProblem } from "../../../status/problems/service-problems.js";
 import { refreshComparisons } from "../../operations/readiness.js";
 import type { Session } from "../../operations/session.js";
 import { idsIn } from "./steps.js";
@@ -29,10 +29,14 @@ export async function compareStandbys(
   const { view: before } = buildStatusModel(state, Date.now());
   const ids = services.flatMap(({ id, nodes }) => (nodes.length > 0 && comparedServices(before).has(id) ? id : []));
   if (ids.length === 0 || before.nodes.filter(({ online, standby }) => online && !standby).length < 2) return [];
-  const { view } = buildStatusModel(await session.interruption.race(() => refreshComparisons(session)), Date.now());
-  const comparisons = listComparisons(view).filter(({ service }) => ids.includes(service));
+  const model = buildStatusModel(await session.interruption.race(() => refreshComparisons(session)), Date.now());
+  const comparisons = listComparisons(model.view).filter(({ service }) => ids.includes(service));
   if (comparisons.length === 0) return ["No standby has been compared with the holder yet."];
-  for (const { text, advice } of differenceWarnings(view, comparisons.flatMap(differencesOf)))
+  // The status would leave out the differences that are not confirmed yet.
+  const problems = comparisons.flatMap(({ service, node, differences }) =>
+    differences.map((difference) => differenceProblem(model.view, service, node, difference)),
+  );
+  for (const { text, advice } of new ProblemWriter(model, problems).lines())
     session.warn(describeProblem(text, advice));
   const doubt = comparisons.find(({ arpDoubt }) => arpDoubt)?.arpDoubt;
   if (doubt) session.warn(describeArpDoubt(doubt));

@@ -46,7 +46,7 @@ function arbitrationLines(state: ClusterState, ticket: TicketView): readonly str
     `Lease:        ${formatDuration(options.leaseMs)}`,
     `Preferred:    ${options.preferredSite ?? "none"}`,
     `Waiting time: ${seconds(waitMs)}; another site takes over within ${seconds(recoveryBoundMs(options.leaseMs, waitMs))}`,
-    ...ticketWarnings(state, ticket, Date.now()).map((text) => `Problem:      ${text}`),
+    ...ticketWarnings(state, ticket, Date.now()).map(({ message }) => `Problem:      ${message}`),
   ];
 }
 

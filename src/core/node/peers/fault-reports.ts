@@ -113,11 +113,14 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
       (fault) =>
         !silent.includes(node) || ((isPeerFault(fault) || isLocalFault(fault)) && !isMutual(state, node, fault)),
     );
-    const messages = shown.map((fault) => {
+    const reports = shown.map((fault) => {
       const downNode = silent.find((each) => each === node || (isPeerFault(fault) && each === fault.subject));
-      return publicText`${downNode === undefined ? "" : publicText`before ${downNode} went down: `}${formatFault(state, node, fault)}`;
+      const message = publicText`${downNode === undefined ? "" : publicText`before ${downNode} went down: `}${formatFault(state, node, fault)}`;
+      // The leases of many addresses expire together, and have one message.
+      const code = fault.kind === "lease" ? fault.kind : `${fault.kind} ${fault.subject}`;
+      return { node, code, message, publicMessage: message };
     });
-    return [...new Set(messages)].map((message) => ({ node, message, publicMessage: message }));
+    return reports.filter((each) => reports.find(({ message }) => message === each.message) === each);
   });
 }
 

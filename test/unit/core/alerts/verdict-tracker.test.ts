@@ -8,18 +8,36 @@ const SERVICES = Array.from({ length: 30 }, (_, index) => `site${index}`);
 
 function down(service: string, cause = "no server is up"): ObservedProblem {
   const title = `${service} is down: ${cause}`;
-  return { group: `service ${service}`, level: "critical", title, service, delayMs: 5000, isPlanned: false };
+  return {
+    ...warning(title),
+    id: service,
+    group: cause,
+    effect: "outage",
+    level: "critical",
+    service,
+    delayMs: 5000,
+  };
 }
 
 function warning(title: string, isPlanned = false): ObservedProblem {
-  return { group: "warning", level: "warning", title, delayMs: 10_000, isPlanned };
+  return { id: title, group: title, effect: "risk", level: "warning", title, line: title, delayMs: 10_000, isPlanned };
+}
+
+/** Returns the problems of servers that share a line. */
+function serversDown(count: number): ObservedProblem[] {
+  const line = `server down: ${count} servers`;
+  return Array.from({ length: count }, (_, index) => ({
+    ...warning(`server down: web${index}`),
+    group: "server",
+    line,
+  }));
 }
 
 /** Observes a cluster at regular intervals. */
 class Watcher {
   tracker = INITIAL_TRACKER;
   failovers: readonly Failover[] = [];
-  private readonly messages: MessageEntry[] = [];
+  readonly messages: MessageEntry[] = [];
   private now = 0;
 
   /** Returns the messages of the next seconds, as `SECOND LEVEL: HEADLINE`. */
@@ -86,7 +104,7 @@ test("a warning that lasts hides no other, and no end of one", () => {
 
 test("all is well again although a service stays disabled", () => {
   const watcher = new Watcher();
-  const disabled: ObservedProblem = { ...down("site0"), level: "notice", title: "site0 is disabled" };
+  const disabled: ObservedProblem = { ...down("site0"), effect: "risk", level: "notice", title: "site0 is disabled" };
   watcher.observe(60, () => [disabled]);
   watcher.observe(60, () => [down("lb"), disabled]);
   assert.deepEqual(
@@ -104,14 +122,15 @@ test("a warning that has become an outage ends with it", () => {
 
 test("a problem that has come back often does not keep the verdict critical", () => {
   const watcher = new Watcher();
-  const noQuorum: ObservedProblem = { ...warning("no quorum"), level: "critical", delayMs: 5000 };
+  const noQuorum: ObservedProblem = { ...warning("no quorum"), effect: "outage", level: "critical", delayMs: 5000 };
   for (const round of [1, 2, 3, 4]) {
     watcher.observe(20, () => [down("lb", `lb${round} has no quorum`), noQuorum]);
     assert.deepEqual(watcher.observe(15, healthy), ["10 ok: lb is up again"]);
   }
+  // The last outage still counts for a second of the next one.
   assert.deepEqual(
     watcher.observe(10, () => [down("lb")]),
-    ["5 critical: lb is down: no server is up"],
+    ["4 critical: lb is down: no server is up"],
   );
 });
 
@@ -203,4 +222,82 @@ test("a failover and its cause share one message", () => {
     ["5 warning: lb has failed over"],
   );
   assert.deepEqual(watcher.observe(60, healthy), ["10 ok: all is well again"]);
+});
+
+test("a hundred failed servers send one message, and so does each later change", () => {
+  const watcher = new Watcher();
+  assert.deepEqual(
+    watcher.observe(60, (second) => serversDown(Math.min(100, 20 + 20 * second))),
+    ["10 warning: server down: 100 servers"],
+  );
+  assert.deepEqual(
+    watcher.observe(60, () => serversDown(101)),
+    ["10 warning: server down: web100"],
+  );
+  assert.deepEqual(
+    watcher.observe(60, () => serversDown(51)),
+    ["10 resolved: server down: web51 (and 49 more)"],
+  );
+});
+
+test("a worse effect is an alarm, and a milder one is not", () => {
+  const watcher = new Watcher();
+  const mild = warning("lb2 has a warning");
+  const severe: ObservedProblem = { ...mild, title: "lb2 cannot take over", line: "lb2 cannot take over", effect: "defect" };
+  watcher.observe(60, () => [mild]);
+  assert.deepEqual(
+    watcher.observe(60, () => [severe]),
+    ["10 warning: lb2 cannot take over"],
+  );
+  assert.doesNotMatch(watcher.messages.at(-1)?.event.message.text ?? "", /Resolved/);
+  assert.deepEqual(
+    watcher.observe(60, () => [mild]),
+    ["10 resolved: lb2 cannot take over"],
+  );
+  assert.deepEqual(watcher.observe(60, healthy), ["10 ok: all is well again"]);
+});
+
+test("a problem for which another one stands is neither reported nor ended", () => {
+  const watcher = new Watcher();
+  watcher.observe(60, () => serversDown(1));
+  const covered = serversDown(2).map((each) => ({ ...each, isCovered: true }));
+  assert.deepEqual(
+    watcher.observe(60, () => covered),
+    [],
+  );
+});
+
+test("a failover that cost clients something is a warning, even if it has ended the last problem", () => {
+  const failover: Failover = { id: "1", service: "lb", level: "warning", title: "lb has failed over", outageMs: 3000 };
+  const degraded: ObservedProblem = { ...down("lb"), effect: "degraded" };
+  for (const [before, expected] of [
+    [warning("lb2 would lose port 443"), "5 warning: lb has failed over"],
+    [degraded, "5 warning: lb is up again; lb has failed over"],
+    [down("lb"), "10 ok: lb is up again"],
+  ] as const) {
+    const watcher = new Watcher();
+    watcher.observe(60, () => [before]);
+    watcher.failovers = [failover];
+    assert.deepEqual(watcher.observe(60, healthy), [expected]);
+  }
+});
+
+test("the problems that version 0.8.0 has reported are not reported again, but their changes are", () => {
+  const watcher = new Watcher();
+  const earlier = { id: "warning services #", group: "warning services", level: "warning", isNew: true } as const;
+  const problems = [
+    { ...earlier, title: "server down: 3 servers" },
+    { ...earlier, id: "service lb down", level: "critical", title: "lb is down: an older cause", service: "lb" },
+  ] as const;
+  const message = { level: "critical", headline: "", text: "", problems, failovers: [] } as const;
+  const id = { view: { epoch: 1, node: "lb1", incarnation: 1 }, number: 1 };
+  watcher.messages.push({ id, time: 0, node: "lb1", event: { kind: "verdict", message, recipients: [] } });
+  assert.deepEqual(
+    watcher.observe(60, () => [down("lb"), ...serversDown(3)]),
+    [],
+  );
+  assert.deepEqual(
+    watcher.observe(60, () => serversDown(4)),
+    ["10 warning: lb is up again; server down: web3"],
+  );
 });

@@ -1,4 +1,5 @@
 /** A simulated cluster in which the DC watches the verdict as its worker would, and a receiver collects the messages. */
+
 import { isDeepStrictEqual } from "node:util";
 import { type NodeCore, productionCore } from "../../../../sim/node-core.js";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
@@ -15,7 +16,7 @@ import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../../src/core/protocol/host-io.js";
 import { observeVerdict } from "../../../../src/status/alerts/observation.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
-import { checkHealth } from "../../../../src/status/problems/list.js";
+import { checkHealth } from "../../../../src/status/problems/summary.js";
 
 const OBSERVATION_MS = 1000;
 

@@ -136,3 +136,22 @@ test("work on one node does not hide a fault of another", () => {
     /WARNING: failing check: lb-check on b/,
   );
 });
+
+const DISABLED_DB =
+  "primitive db ocf:heartbeat:Dummy meta target-role=Stopped op start timeout=60s op monitor interval=2s";
+
+test("a first start is no outage while it lasts, but a slow restart is", () => {
+  const cluster = new AlertedCluster("a b c", [...SERVICE, DISABLED_DB]);
+  const start = ["op-slow db start takes=40s times=2", "crm resource start db", "run for=70s"];
+  assert.doesNotMatch(cluster.run(...start).join(), /CRITICAL/);
+  assertMessages(cluster.run("crm resource restart db", "run for=30s"), /CRITICAL: db is down/);
+});
+
+test("a first start that times out is an outage", () => {
+  const cluster = new AlertedCluster("a b c", [...SERVICE, DISABLED_DB]);
+  assert.doesNotMatch(
+    cluster.run("op-hang db start times=9", "crm resource start db", "run for=55s").join(),
+    /CRITICAL/,
+  );
+  assertMessages(cluster.run(WAIT), /CRITICAL: db is down/);
+});

@@ -1,4 +1,5 @@
 /** How the screens judge backends by their expectations. Everything is read from the public view. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
@@ -16,8 +17,7 @@ import { findPossibleDesigns } from "../../../../src/core/services/backend-advic
 import { assessmentOf } from "../../../../src/status/health/assessment.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { backendRows, serverRows } from "../../../../src/status/overview/backend-rows.js";
-import { listFindings } from "../../../../src/status/problems/findings.js";
-import { findProblems } from "../../../../src/status/problems/list.js";
+import { findProblems, ProblemWriter } from "../../../../src/status/problems/group.js";
 import { serviceProblems } from "../../../../src/status/problems/service-problems.js";
 import {
   API,
@@ -89,15 +89,16 @@ for (const [expectations, backends, state, problem, setting] of CASES) {
     const model = modelOf(expectations, backends);
     const services = assessmentOf(model);
     assert.equal(services.find(({ parts }) => parts.some(({ id }) => id === "haproxy"))?.state, state);
-    const problems = serviceProblems(model, services);
+    const writer = new ProblemWriter(model, serviceProblems(model, services), services);
+    const problems = writer.lines();
     assert.deepEqual(
       problems.map(({ text }) => text),
       problem ? [problem] : [],
     );
     assert.equal(/`crm backend expect (.*)`$/.exec(problems[0]?.advice ?? "")?.[1], setting);
-    const findings = listFindings(model, ["haproxy"]);
+    const findings = writer.findings(writer.problems);
     assert.equal(
-      findings.some(({ fault }) => fault && "backend" in fault),
+      findings.some((each) => "fault" in each.problem && "backend" in each.problem.fault),
       problem !== undefined,
     );
     const labels = [...backendRows(model).map((row) => row.state), ...serverRows(model).map((row) => row.status)];

@@ -1,4 +1,5 @@
 /** What the displays make of certificates that have expired, or will soon. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PUBLIC_PROJECTION, projectState } from "../../../../src/core/access/projection.js";
@@ -8,7 +9,8 @@ import { assessServices } from "../../../../src/core/services/assessment.js";
 import { statusJson, statusJsonWithoutScheduler } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { buildOverview } from "../../../../src/status/overview/overview.js";
-import { checkHealth, findProblems } from "../../../../src/status/problems/list.js";
+import { findProblems } from "../../../../src/status/problems/group.js";
+import { checkHealth } from "../../../../src/status/problems/summary.js";
 import { clusterState, member } from "../cluster-states.js";
 import { SITE_PEM, stateWithFile } from "../file-states.js";
 

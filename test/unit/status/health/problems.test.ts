@@ -6,7 +6,7 @@ import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/att
 import { publicText } from "../../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
-import { checkHealth } from "../../../../src/status/problems/list.js";
+import { checkHealth } from "../../../../src/status/problems/summary.js";
 import {
   API,
   CONFIGURATION,

@@ -1,11 +1,13 @@
 /** What the status of a simulated cluster says while a fence device, or another resource, fails and is retried. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { describeImpact } from "../../../../src/core/change/consequence.js";
 import { predictImpact } from "../../../../src/core/change/predict.js";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
-import { listFindings } from "../../../../src/status/problems/findings.js";
+import { ProblemWriter } from "../../../../src/status/problems/group.js";
+import { listProblems } from "../../../../src/status/problems/list.js";
 import { failedActions } from "../../../../src/status/resources/history.js";
 import { startCluster } from "./simulated-status.js";
 
@@ -116,7 +118,11 @@ test("any resource keeps its failure during a retry, until a cleanup", () => {
 test("the stop that follows a hung start is described as a result of the failure", () => {
   const { after, state, now } = start([...DB, device("bmc")]);
   after("3s", "op-hang db start", "kill-resource db on b");
-  const findings = () => listFindings(buildStatusModel(state(), now()), ["db"]).map(({ text }) => text);
+  const findings = () => {
+    const model = buildStatusModel(state(), now());
+    const problems = listProblems(model).filter(({ resources }) => resources?.includes("db"));
+    return new ProblemWriter(model, problems).findings(problems).map(({ text }) => text);
+  };
   assert.equal(findings().at(-1), "db is still starting on b");
   after("8s", "op-hang db stop");
   assert.match(findings().join("\n"), /^db failed to start on b.*db is being stopped after its failure on b$/s);

@@ -1,4 +1,5 @@
 /** A simulated cluster whose status is read in the public view of its DC. */
+
 import { dcStates } from "../../../../sim/checks/convergence.js";
 import { productionCore } from "../../../../sim/node-core.js";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
@@ -8,7 +9,7 @@ import { PUBLIC_PROJECTION, projectState } from "../../../../src/core/access/pro
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { assessmentOf, describeRedundancy } from "../../../../src/status/health/assessment.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
-import { checkHealth } from "../../../../src/status/problems/list.js";
+import { checkHealth } from "../../../../src/status/problems/summary.js";
 
 export function startCluster(configuration: readonly string[], nodes: string) {
   const scenario = new Scenario(productionCore, "none");

@@ -1,4 +1,5 @@
 /** What the forecast and the displays make of the stored comparisons of standbys. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { dcStates } from "../../../../sim/checks/convergence.js";
@@ -16,10 +17,11 @@ import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 import { mapValues } from "../../../../src/core/model/records.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
+import { observeVerdict } from "../../../../src/status/alerts/observation.js";
 import { assessmentOf } from "../../../../src/status/health/assessment.js";
 import { buildStatusModel, type StatusModel } from "../../../../src/status/model.js";
 import { buildOverview } from "../../../../src/status/overview/overview.js";
-import { checkHealth } from "../../../../src/status/problems/list.js";
+import { checkHealth } from "../../../../src/status/problems/summary.js";
 import { plainText } from "../../../../src/status/text/lines.js";
 import { serviceLines } from "../../../../src/status/text/service-lines.js";
 import { renderMetrics } from "../../../../src/web/metrics.js";
@@ -160,4 +162,18 @@ test("crm why says what was compared, and when each standby last served", () => 
   const text = standbyLines(model, assessmentOf(model), undefined, "all").join("\n");
   assert.match(text, /b was compared with a: firewall\.\n.*served clients 2 h ago\.\n.*port 443.*open port 443/);
   assert.match(text, /c could not be compared with a\.\n.*never served.*\n.*Not tested: firewall \(no port is known\)/);
+});
+
+test("each port that a standby lacks has its own identity, and losing the last one is a worse effect", () => {
+  const observe = (b: Comparison) =>
+    observeVerdict(withComparisons({ b }), [])
+      ?.problems.filter(({ group }) => group === "difference")
+      .map(({ id, effect, line }) => [id, effect, line]);
+  const http: Difference = { ...BLOCKED, subject: { kind: "port", protocol: "tcp", port: 80 } };
+  const line = (ports: string) => `vip would lose ${ports} on b: blocked by its firewall`;
+  assert.deepEqual(observe(WORSE), [["difference; port 443/tcp; vip; b", "risk", line("port 443")]]);
+  assert.deepEqual(observe({ ...CLOSED, differences: [BLOCKED, http] }), [
+    ["difference; port 443/tcp; vip; b", "defect", line("port 443, port 80")],
+    ["difference; port 80/tcp; vip; b", "defect", line("port 443, port 80")],
+  ]);
 });

@@ -12,7 +12,7 @@ import {
 import { describeUnmanaged, formatUnloaded } from "../../../../src/core/cib/files/unloaded-files.js";
 import { statusJson } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
-import { findProblems } from "../../../../src/status/problems/list.js";
+import { findProblems } from "../../../../src/status/problems/group.js";
 import { fileProblems } from "../../../../src/status/resources/files.js";
 import { HAPROXY, member, record } from "../cluster-states.js";
 import { SITE_PEM, stateWithFile } from "../file-states.js";

@@ -1,10 +1,11 @@
 /** How the status reports a daemon stall. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
 import { statusJson } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
-import { checkHealth } from "../../../../src/status/problems/list.js";
+import { checkHealth } from "../../../../src/status/problems/summary.js";
 import { plainText } from "../../../../src/status/text/lines.js";
 import { statusText } from "../../../../src/status/text/status-text.js";
 import { clusterState, FAILED_AT, NOW } from "../cluster-states.js";

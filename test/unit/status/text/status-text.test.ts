@@ -17,7 +17,7 @@ import {
   withSections,
 } from "../../../../src/status/display-options.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
-import { findProblems } from "../../../../src/status/problems/list.js";
+import { findProblems } from "../../../../src/status/problems/group.js";
 import { colouredText, plainText } from "../../../../src/status/text/lines.js";
 import { ringStatusLines } from "../../../../src/status/text/link-lines.js";
 import { statusText } from "../../../../src/status/text/status-text.js";

@@ -1,11 +1,12 @@
 /** How the status and corosync-qdevice-tool report the witness. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterState, WitnessStatus } from "../../../../src/core/protocol/client-api.js";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
 import { statusJson } from "../../../../src/status/json/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
-import { checkHealth } from "../../../../src/status/problems/list.js";
+import { checkHealth } from "../../../../src/status/problems/summary.js";
 import { plainText } from "../../../../src/status/text/lines.js";
 import { statusText } from "../../../../src/status/text/status-text.js";
 import { qdeviceLines } from "../../../../src/status/text/witness-lines.js";

@@ -6,7 +6,7 @@ import { INFINITY } from "../../../../../src/core/model/score.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
 import { parseQuorateYaml } from "../../../../../src/formats/node-config/quorate-yaml.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
-import { checkHealth as monitor } from "../../../../../src/status/problems/list.js";
+import { checkHealth as monitor } from "../../../../../src/status/problems/summary.js";
 import { CONFIGURATION, clusterState } from "../../../status/cluster-states.js";
 
 const HEALTHY: LocalHealth = { config: undefined, keyProblem: "", freeBytes: 1e9, clockSynchronized: true };

@@ -15,7 +15,7 @@ import { unmergedVersions } from "../../../../../src/core/cib/revisions/unmerged
 import { memberNames } from "../../../../../src/core/membership/view.js";
 import type { Request } from "../../../../../src/core/protocol/client-api.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
-import { findProblems } from "../../../../../src/status/problems/list.js";
+import { findProblems } from "../../../../../src/status/problems/group.js";
 
 const FENCED = ["primitive power stonith:fence_sim", "primitive db ocf:test:Dummy", "property dc-deadtime=1s"];
 const ADDRESS = ["property two-node-mode=auto", "primitive vip ocf:quorate:vip params ip=198.18.0.100"];

@@ -18,7 +18,7 @@ import type { Announcement } from "../../../../../src/core/protocol/announcement
 import type { MembershipEdit } from "../../../../../src/core/quorum/membership-edits.js";
 import { DEFAULT_DISPLAY } from "../../../../../src/status/display-options.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
-import { findProblems } from "../../../../../src/status/problems/list.js";
+import { findProblems } from "../../../../../src/status/problems/group.js";
 
 const NODES = ["a", "b", "c"];
 const FILE = { configuration: EMPTY_CONFIGURATION, digest: "file" };

@@ -17,7 +17,7 @@ import { initialDcState } from "../../../../../src/core/node/subsystems.js";
 import type { Request } from "../../../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
-import { checkHealth } from "../../../../../src/status/problems/list.js";
+import { checkHealth } from "../../../../../src/status/problems/summary.js";
 
 const BASE = readConfiguration(
   ["primitive power stonith:fence_sim", "primitive web ocf:test:Dummy op monitor interval=10s"],
