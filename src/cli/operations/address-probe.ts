@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import {
   judgeAttempts,
   judgeInspection,
+  lacksUdpListener,
   possibleProbers,
   withoutIsolatedFailures,
 } from "../../core/address-probe/judge.js";
@@ -11,15 +12,23 @@ import {
   candidatePorts,
   expectedPorts,
   inspectionRequest,
+  isTestable,
+  learnUdpPorts,
   mergePorts,
   type ProbePlan,
   planAddressProbes,
   portRequest,
 } from "../../core/address-probe/plan.js";
+import { toSurveyed } from "../../core/address-probe/service.js";
 import type { Inspection, PortAttempt, PortRequest } from "../../core/address-probe/tasks.js";
 import { traitsOf } from "../../core/cib/agent-traits.js";
 import type { Configuration } from "../../core/cib/configuration.js";
-import { includesPort, isSamePort, type ProbedPort, type ProbeFailure } from "../../core/cib/health/probe-results.js";
+import {
+  includesEndpoint,
+  includesPort,
+  type ProbedPort,
+  type ProbeFailure,
+} from "../../core/cib/health/probe-results.js";
 import { at } from "../../core/model/collections.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
@@ -28,9 +37,8 @@ import type { ClusterView } from "../../core/scheduler/current.js";
 import { findServices } from "../../core/scheduler/services.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { portCommand } from "../../core/services/fault-texts.js";
-import { listNames } from "../../core/services/faults.js";
 import type { Survey, SurveyRequest } from "../../core/survey/survey.js";
-import { probeResultOf } from "../../status/health/address-probe.js";
+import { describePorts, probeResultOf } from "../../status/health/address-probe.js";
 import type { StatusModel } from "../../status/model.js";
 import { CommandError, ignoring } from "../common/command-error.js";
 import { mapConcurrently } from "../common/concurrency.js";
@@ -49,6 +57,8 @@ export interface ProbeRound {
   readonly prober: NodeName | undefined;
   readonly expected: readonly ProbedPort[];
   readonly passed: readonly ProbedPort[];
+  /** The UDP ports that no node can try, and that have not failed. */
+  readonly untested: readonly (ProbedPort & { readonly lacksListener: boolean })[];
   /** The failures that the status reports if they last. */
   readonly failures: readonly ProbeFailure[];
   /** The failures of ports that have never answered and are not stated, so that clients may not use them. */
@@ -73,21 +83,35 @@ export async function probeNow(
   const plan = probePlanOf(view, service.id);
   const [holder] = service.nodes;
   if (!plan || !holder) return undefined;
-  const expected = expectedPorts(plan, [...alsoExpected(plan), ...(probeResultOf(view, service)?.ports ?? [])]);
-  const request = inspectionRequest(plan, expected, { discovers: true, testsNetwork: true });
+  const { ports = [], answered = [], failures: confirmed = [] } = probeResultOf(view, service) ?? {};
+  // The result lists a stated port even if it has never worked.
+  const stated = expectedPorts(plan, []);
+  const proven = ports.filter(
+    (port) => !includesPort(stated, port) || includesEndpoint([...answered, ...confirmed], port),
+  );
+  const known = [...alsoExpected(plan).filter((port) => isTestable(plan, port)), ...proven];
+  const request = inspectionRequest(plan, expectedPorts(plan, known), { discovers: true, testsNetwork: true });
   const inspection = await ask<Inspection>(session, holder, "inspect-service", request);
-  const requests = mergePorts(expected, candidatePorts(plan, inspection)).map((port) => portRequest(plan, port));
+  const learned = learnUdpPorts(plan, known, inspection);
+  const expected = expectedPorts(plan, learned);
+  const requests = mergePorts(expected, candidatePorts(plan, inspection)).flatMap((port) =>
+    isTestable(plan, port) ? portRequest(plan, port) : [],
+  );
   const { prober, attempts = [] } =
     (await tryFromTwo(session, possibleProbers(configuration, status, plan, holder), requests, inspection)) ?? {};
   const passed = attempts.filter(({ outcome }) => outcome === "passed");
   const now = Date.now();
   const required = attempts.filter((each) => includesPort(expected, each));
-  const others = attempts.filter((each) => !expected.some((port) => isSamePort(port, each)));
+  const others = attempts.filter((each) => !includesEndpoint([...expected, ...stated], each));
   const failures = [
-    ...judgeInspection(plan, inspection, expected, now),
+    ...judgeInspection(plan, inspection, learned, now),
     ...judgeAttempts(plan, inspection, required, now),
   ];
-  return { plan, holder, prober, expected, passed, failures, doubts: judgeAttempts(plan, inspection, others, now) };
+  const untested = expected
+    .filter((port) => !isTestable(plan, port) && !includesEndpoint(failures, port))
+    .map((port) => ({ ...port, lacksListener: lacksUdpListener(inspection, port) }));
+  const doubts = judgeAttempts(plan, inspection, others, now);
+  return { plan, holder, prober, expected, passed, untested, failures, doubts };
 }
 
 /** Returns the results of `probe` that are not undefined. It works on several subjects at a time. Throws Interrupted. */
@@ -138,8 +162,7 @@ export async function surveyHolder(
 ): Promise<Survey | undefined> {
   const servers = plan.servers.filter(({ agent }) => traitsOf(agent).role === "proxy");
   if (servers.length === 0) return undefined;
-  const addresses = plan.addresses.map(({ address, statedPorts }) => ({ address, ports: statedPorts }));
-  return surveyNode(session, holder, { servers, addresses, requests });
+  return surveyNode(session, holder, { servers, addresses: plan.addresses.map(toSurveyed), requests });
 }
 
 /** Returns the survey, or undefined if the node cannot be asked. */
@@ -163,37 +186,42 @@ async function ask<T>(
   return JSON.parse(reply);
 }
 
-/** Returns a phrase such as `ports 80, 443 of 192.0.2.10`. */
-export function describePorts(ports: readonly ProbedPort[]): string {
-  const phrases = [...Map.groupBy(ports, ({ address }) => address)].map(([address, own]) => {
-    const numbers = [...new Set(own.map(({ port }) => port))];
-    return `${numbers.length > 1 ? "ports" : "port"} ${numbers.join(", ")} of ${address}`;
-  });
-  return listNames(phrases, "; ");
+/** Returns clauses about the UDP ports that no node can try, and about their listeners. */
+export function describeUntested({ holder, untested }: ProbeRound): string[] {
+  return [...Map.groupBy(untested, ({ lacksListener }) => lacksListener)].map(([lacksListener, ports]) =>
+    lacksListener
+      ? `UDP is not tested, and on ${holder} nothing listens on ${describePorts(ports)}; unless the kernel forwards the traffic, check the server`
+      : `UDP is not tested, because it has no handshake; ${holder} listens on ${describePorts(ports)}`,
+  );
 }
 
-/** Returns a sentence that says which ports have answered, or why none was tried. Returns none if all have failed. */
-export function describeRound(
-  configuration: Configuration,
-  { plan, prober, passed, failures, doubts }: ProbeRound,
-): string[] {
-  const sound = passed.filter((port) => !failures.some((failure) => isSamePort(failure, port)));
-  if (sound.length > 0) return [`${prober} reaches ${describePorts(sound)}.`];
-  if (failures.length + doubts.length > 0) return [];
+/** Returns sentences that say which ports have answered, and why the others were not tried. Returns none if all have failed. */
+export function describeRound(configuration: Configuration, round: ProbeRound): string[] {
+  const { plan, prober, passed, failures, doubts } = round;
+  const sound = passed.filter((port) => !includesEndpoint(failures, port));
+  const untested = describeUntested(round).map((clause) => `${clause}.`);
+  if (sound.length > 0) return [`${prober} reaches ${describePorts(sound)}.`, ...untested];
+  if (failures.length + doubts.length > 0 || hasOnlyUntested(round)) return untested;
   const { address, resource, statedPorts } = at(plan.addresses, 0);
-  if (!prober) return [`${address} is not probed, because no other node can try.`];
+  if (!prober) return [`${address} is not probed, because no other node can try.`, ...untested];
   if (statedPorts) return [`${address} is not probed, because its port is set to none.`];
   return [
-    `${address} is not probed. To name the port that its clients use: ${portCommand(configuration, resource, "PORT")}`,
+    `${address} is not probed. To name the port that its clients use, such as 443 or 514/udp: ${portCommand(configuration, resource, "PORT")}`,
   ];
 }
 
+function hasOnlyUntested({ expected, untested }: ProbeRound): boolean {
+  return untested.length > 0 && untested.length === expected.length;
+}
+
 /** Returns a clause that says why a round without failures proves nothing. */
-export function whyNotProbed(configuration: Configuration, { plan, prober, expected }: ProbeRound): string {
+export function whyNotProbed(configuration: Configuration, round: ProbeRound): string {
+  const { plan, prober, expected, passed, untested } = round;
+  if (hasOnlyUntested(round) || (passed.length > 0 && untested.length > 0)) return describeUntested(round).join("; ");
   const { address, resource, statedPorts } = at(plan.addresses, 0);
   if (statedPorts?.length === 0) return `the port of ${address} is set to none`;
   if (!prober || expected.length > 0) return `no other node can try ${address}`;
-  return `no port of ${address} has ever answered; to name the port that its clients use, run \`${portCommand(configuration, resource, "PORT")}\``;
+  return `no port of ${address} has ever answered; to name the port that its clients use, such as 443 or 514/udp, run \`${portCommand(configuration, resource, "PORT")}\``;
 }
 
 /** Returns what to say about one of `doubts`, without a final full stop. */

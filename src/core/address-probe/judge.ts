@@ -2,12 +2,18 @@
 
 import type { Configuration } from "../cib/configuration.js";
 import { obstacleToStart } from "../cib/health/node-faults.js";
-import { isSamePort, type ProbedPort, type ProbeFailure } from "../cib/health/probe-results.js";
+import {
+  includesEndpoint,
+  isSamePort,
+  isUdp,
+  type ProbedPort,
+  type ProbeFailure,
+} from "../cib/health/probe-results.js";
 import type { ClusterStatus } from "../cib/status.js";
 import { type Name, type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
-import type { ProbePlan } from "./plan.js";
+import { expectedPorts, isTestable, type ProbePlan } from "./plan.js";
 import type { Inspection, PortAttempt } from "./tasks.js";
 
 /** Returns the members that can stand in for a client. One that is cut off from the clients' network would blame the holder. */
@@ -31,11 +37,14 @@ export function possibleProbers(
 /** Returns the failures that the holder sees by itself. `since` is the present time, in milliseconds since 1970. */
 export function judgeInspection(
   plan: ProbePlan,
-  { duplicates, limits, listeners }: Inspection,
-  expected: readonly ProbedPort[],
+  inspection: Inspection,
+  learned: readonly ProbedPort[],
   since: number,
 ): ProbeFailure[] {
-  const stalled = listeners.filter((each) => each.isStalled && expected.some((port) => isSamePort(port, each)));
+  const { duplicates, limits, listeners } = inspection;
+  const stalled = listeners.filter((each) => each.isStalled && includesEndpoint(expectedPorts(plan, learned), each));
+  // A UDP port that has never had a listener proves nothing, because the kernel may forward it.
+  const closed = learned.filter((port) => !isTestable(plan, port) && lacksUdpListener(inspection, port));
   return [
     ...duplicates.map(({ address, hardwareAddress }): ProbeFailure => {
       const reason = publicText`another host (${hardwareAddress}) also answers for ${address}`;
@@ -45,11 +54,21 @@ export function judgeInspection(
       const reason = describeLimit({ section, limit });
       return { cause: "limit", resource, reason, since };
     }),
-    ...stalled.map(({ address, port }): ProbeFailure => {
-      const reason = publicText`the server does not accept the connections to port ${port} of ${address}`;
-      return { cause: "not-accepting", resource: ownerOf(plan, address), address, port, reason, since };
-    }),
+    ...stalled.map((each) =>
+      failureOf(
+        plan,
+        each,
+        "not-accepting",
+        publicText`the server does not accept the connections to ${describePort(each)}`,
+        since,
+      ),
+    ),
+    ...closed.map((each) => failureOf(plan, each, "no-listener", describeMissingListener(each), since)),
   ];
+}
+
+export function lacksUdpListener({ udpListeners }: Inspection, { address, port }: Port): boolean {
+  return udpListeners !== undefined && !includesEndpoint(udpListeners, { address, port });
 }
 
 /**
@@ -71,17 +90,23 @@ export function judgeAttempts(
 ): ProbeFailure[] {
   const failed = attempts.filter(({ outcome }) => outcome === "failed");
   return failed.flatMap((attempt): ProbeFailure | [] => {
-    const { address, port, method, reason } = attempt;
-    const failure = { resource: ownerOf(plan, address), address, port, since };
-    const place = publicText`port ${port} of ${address}`;
+    const { method, reason } = attempt;
+    const place = describePort(attempt);
     if (method === "check") {
       if (failed.some((each) => each.method === "handshake" && isSamePort(each, attempt))) return [];
-      return { ...failure, cause: "check", reason: publicText`the check fails through ${place}: ${reason}` };
+      return failureOf(plan, attempt, "check", publicText`the check fails through ${place}: ${reason}`, since);
     }
-    return listeners.some((each) => isSamePort(each, attempt))
-      ? { ...failure, cause: "blocked", reason: publicText`${place} cannot be reached: ${reason}` }
-      : { ...failure, cause: "no-listener", reason: describeMissingListener({ address, port }) };
+    return includesEndpoint(listeners, attempt)
+      ? failureOf(plan, attempt, "blocked", publicText`${place} cannot be reached: ${reason}`, since)
+      : failureOf(plan, attempt, "no-listener", describeMissingListener(attempt), since);
   });
+}
+
+type Port = Omit<ProbedPort, "method">;
+
+function failureOf(plan: ProbePlan, place: Port, cause: ProbeFailure["cause"], reason: PublicText, since: number) {
+  const { address, port, protocol } = place;
+  return { cause, resource: ownerOf(plan, address), address, port, ...(protocol && { protocol }), reason, since };
 }
 
 function ownerOf({ addresses, service }: ProbePlan, address: Name) {
@@ -92,6 +117,10 @@ export function describeLimit({ section, limit }: Omit<Inspection["limits"][numb
   return publicText`maxconn ${limit} (${section}) is reached, so new clients wait`;
 }
 
-export function describeMissingListener({ address, port }: Pick<ProbedPort, "address" | "port">): PublicText {
-  return publicText`nothing listens on port ${port} of ${address}`;
+function describePort(each: Port): PublicText {
+  return publicText`${isUdp(each) ? "UDP port" : "port"} ${each.port} of ${each.address}`;
+}
+
+export function describeMissingListener(port: Port): PublicText {
+  return publicText`nothing listens on ${describePort(port)}`;
 }

@@ -3,9 +3,9 @@
 import { traitsOf } from "../cib/agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf, type Values } from "../cib/configuration.js";
 import { backendId, expectationsOf } from "../cib/health/backend-states.js";
-import { type CheckSettings, type CheckTarget, passwordOrigin } from "../cib/health/check-settings.js";
-import { formatClientPort, MAX_CLIENT_PORTS } from "../cib/health/client-ports.js";
-import { includesPort, type ProbedPort } from "../cib/health/probe-results.js";
+import { type CheckPort, type CheckSettings, type CheckTarget, passwordOrigin } from "../cib/health/check-settings.js";
+import { type ClientPort, formatClientPort, MAX_CLIENT_PORTS } from "../cib/health/client-ports.js";
+import { includesEndpoint, includesPort, isUdp, type ProbedPort } from "../cib/health/probe-results.js";
 import { primitiveValues } from "../cib/options/attribute-sets.js";
 import { addressesIn } from "../cib/setups/setups.js";
 import { type Millis, parseDuration } from "../model/duration.js";
@@ -26,8 +26,7 @@ interface ProbedAddress extends ServiceAddress {
 }
 
 /** A check that asks a port of its own node. */
-interface PortCheck {
-  readonly port: number;
+interface PortCheck extends CheckPort {
   readonly settings: CheckSettings;
 }
 
@@ -64,9 +63,7 @@ export function planAddressProbes(
     if (addresses.length === 0) return [];
     // A primary check asks the database's manager, which clients do not use.
     const own = allChecks.filter(({ passesOn }) => passesOn === "all");
-    const checks = own.flatMap(({ settings, localPort }) =>
-      settings && localPort ? { port: localPort.port, settings } : [],
-    );
+    const checks = own.flatMap(({ settings, localPort }) => (settings && localPort ? { ...localPort, settings } : []));
     const units = own.flatMap(({ id, settings }): ProbedServer | [] =>
       settings?.target.kind === "systemd"
         ? { resource: id, agent: { class: "systemd", type: settings.target.unit } }
@@ -79,7 +76,7 @@ export function planAddressProbes(
       ),
     );
     const definition = [
-      addresses.map(({ address, statedPorts }) => [address, statedPorts]),
+      addresses.map(({ address, statedPorts }) => [address, statedPorts?.map(digestOf)]),
       servers.map(({ agent }) => agent.type),
       programs.map((each) => primitiveValues(each, configuration).params.conf),
       checks.map(({ port, settings }) => [port, isRepeatable(settings) && settings.target]),
@@ -88,6 +85,11 @@ export function planAddressProbes(
     const digest = sha256(JSON.stringify(definition));
     return { service: service.id, addresses, servers, checks, optionalBackends, digest };
   });
+}
+
+/** Journals store the digest, so a port without a protocol stays a number. */
+function digestOf({ port, protocol }: ClientPort): number | string {
+  return protocol ? `${port}/${protocol}` : port;
 }
 
 function probedAddresses(configuration: Configuration, vip: Primitive): ProbedAddress[] {
@@ -111,15 +113,26 @@ function isRepeatable({ target, intervalMs }: CheckSettings): boolean {
   return !mayHaveSecret && intervalMs <= MAX_REPEATED_INTERVAL_MS;
 }
 
-function repeatedCheck({ checks }: ProbePlan, port: number): CheckSettings | undefined {
-  return checks.find((each) => each.port === port && isRepeatable(each.settings))?.settings;
+function repeatedCheck({ checks }: ProbePlan, { port, protocol }: ClientPort): CheckSettings | undefined {
+  const asks = (check: PortCheck) => check.port === port && (protocol ?? check.protocol) === check.protocol;
+  return checks.find((each) => asks(each) && isRepeatable(each.settings))?.settings;
+}
+
+/** Returns whether another node can try the port. UDP has no handshake, so it needs a check. */
+export function isTestable(plan: ProbePlan, port: ProbedPort): boolean {
+  return !isUdp(port) || repeatedCheck(plan, port) !== undefined;
+}
+
+function udpPort(address: Name, port: number): ProbedPort {
+  return { address, port, protocol: "udp", method: "check" };
 }
 
 /** Returns the ways to try a port. The first must work if clients use the port; an HTTP check may be for its node alone. */
-function methodsFor(plan: ProbePlan, address: Name, port: number): [ProbedPort, ...ProbedPort[]] {
-  const handshake = { address, port, method: "handshake" } as const;
-  const check = { address, port, method: "check" } as const;
-  const kind = repeatedCheck(plan, port)?.target.kind;
+function methodsFor(plan: ProbePlan, address: Name, stated: ClientPort): [ProbedPort, ...ProbedPort[]] {
+  if (isUdp(stated)) return [udpPort(address, stated.port)];
+  const handshake = { address, port: stated.port, method: "handshake" } as const;
+  const check = { ...handshake, method: "check" } as const;
+  const kind = repeatedCheck(plan, stated)?.target.kind;
   if (kind === undefined) return [handshake];
   return kind === "dns" ? [check] : [handshake, check];
 }
@@ -127,35 +140,67 @@ function methodsFor(plan: ProbePlan, address: Name, port: number): [ProbedPort, 
 /** Returns the union of the lists, up to the limit for one service. */
 export function mergePorts(...lists: readonly (readonly ProbedPort[])[]): ProbedPort[] {
   const merged: ProbedPort[] = [];
-  for (const { address, port, method } of lists.flat())
-    if (merged.length < MAX_PORTS_PER_SERVICE && !includesPort(merged, { address, port, method }))
-      merged.push({ address, port, method });
+  for (const { address, port, protocol, method } of lists.flat()) {
+    const plain = { address, port, ...(protocol && { protocol }), method };
+    if (merged.length < MAX_PORTS_PER_SERVICE && !includesPort(merged, plain)) merged.push(plain);
+  }
   return merged;
 }
 
-/** Returns the ports that must answer: the stated ones, and those that have answered before. */
+/** Returns the ports that must work: the stated ones, and the `learned` ones, which have answered or had a UDP listener. */
 export function expectedPorts(plan: ProbePlan, learned: readonly ProbedPort[]): ProbedPort[] {
   const stated = plan.addresses.flatMap(({ address, statedPorts = [] }) =>
-    statedPorts.map((port) => methodsFor(plan, address, port)[0]),
+    statedPorts.flatMap((each) => {
+      const isGuessed = isUndecided(plan, statedPorts, each) && includesPort(learned, udpPort(address, each.port));
+      return isGuessed ? [] : methodsFor(plan, address, each)[0];
+    }),
   );
   return mergePorts(stated, learned);
 }
 
-/** Returns those of the ports of an earlier definition that may still apply. An HTTP check must pass again first. */
-export function inheritedPorts(plan: ProbePlan, earlier: readonly ProbedPort[]): ProbedPort[] {
-  return earlier.filter(
-    ({ address, port, method }) =>
-      plan.addresses.some((each) => each.address === address && !each.statedPorts) &&
-      methodsFor(plan, address, port)[0].method === method,
+/** Returns whether neither the `stated` ports nor a check tell the protocol of this one. */
+function isUndecided({ checks }: ProbePlan, stated: readonly ClientPort[], { port }: ClientPort): boolean {
+  return ![...stated, ...checks].some((each) => each.port === port && each.protocol);
+}
+
+/**
+ * Returns `learned` with the stated UDP ports that have a listener, or have had one. A port without a protocol counts as
+ * UDP only if nothing listens on it for TCP, and it has never answered. A TCP listener that dies beside a UDP one
+ * therefore stays a failure.
+ */
+export function learnUdpPorts(plan: ProbePlan, learned: readonly ProbedPort[], found: Inspection): ProbedPort[] {
+  const { listeners, udpListeners } = found;
+  const others = learned.filter((port) => !isUdp(port));
+  if (!udpListeners) return others;
+  const udp = plan.addresses.flatMap(({ address, statedPorts = [] }) =>
+    statedPorts.flatMap((stated) => {
+      const place = { address, port: stated.port };
+      const mayBeUdp = isUndecided(plan, statedPorts, stated) && !includesEndpoint([...listeners, ...others], place);
+      const port = udpPort(address, stated.port);
+      const hasListened = includesPort(learned, port) || includesEndpoint(udpListeners, place);
+      return (isUdp(stated) || mayBeUdp) && hasListened ? port : [];
+    }),
   );
+  return mergePorts(others, udp);
+}
+
+/**
+ * Returns those of the ports of an earlier definition that may still apply. An HTTP check must pass again first, and a
+ * UDP port must have a listener again.
+ */
+export function inheritedPorts(plan: ProbePlan, earlier: readonly ProbedPort[]): ProbedPort[] {
+  const required = plan.addresses.flatMap(({ address, statedPorts }) =>
+    (statedPorts ?? earlier).map((each) => methodsFor(plan, address, each)[0]),
+  );
+  return earlier.filter((port) => !isUdp(port) && includesPort(required, port));
 }
 
 /** Returns the ports that clients may use: the stated ones, or else those of the checks and the lowest of the servers. */
 export function candidatePorts(plan: ProbePlan, { listeners }: Inspection): ProbedPort[] {
   return plan.addresses.flatMap(({ address, statedPorts }) => {
     const listening = listeners.flatMap((each) => (each.address === address ? each.port : [])).sort((a, b) => a - b);
-    const ports = statedPorts ?? [...new Set([...plan.checks.map(({ port }) => port), ...listening])];
-    return ports.slice(0, MAX_CLIENT_PORTS).flatMap((port) => methodsFor(plan, address, port));
+    const found = [...new Set([...plan.checks.map(({ port }) => port), ...listening])].map((port) => ({ port }));
+    return (statedPorts ?? found).slice(0, MAX_CLIENT_PORTS).flatMap((each) => methodsFor(plan, address, each));
   });
 }
 
@@ -176,7 +221,7 @@ export function inspectionRequest(
 }
 
 export function portRequest(plan: ProbePlan, port: ProbedPort): PortRequest {
-  const settings = port.method === "check" ? repeatedCheck(plan, port.port) : undefined;
+  const settings = port.method === "check" ? repeatedCheck(plan, port) : undefined;
   const target = settings && aimedAt(settings.target, formatClientPort(port));
   return { ...port, service: plan.service, check: settings && target && { target, timeoutMs: settings.timeoutMs } };
 }

@@ -4,7 +4,7 @@ import { isAddressAgent, mayBeUnit, traitsOf } from "../cib/agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf } from "../cib/configuration.js";
 import { type CheckPort, type CheckSettings, checkedPort, parseCheck } from "../cib/health/check-settings.js";
 import { type ConfiguredCheck, checksAffecting, isNeededBy } from "../cib/health/checks.js";
-import { CLIENT_PORTS, parseClientPorts } from "../cib/health/client-ports.js";
+import { CLIENT_PORTS, type ClientPort, parseClientPorts } from "../cib/health/client-ports.js";
 import { primitiveValues } from "../cib/options/attribute-sets.js";
 import { addressesIn } from "../cib/setups/setups.js";
 import type { Name, ResourceId } from "../model/names.js";
@@ -17,7 +17,7 @@ export interface ServiceAddress {
   readonly resource: ResourceId;
   readonly address: Name;
   /** Undefined unless the administrator has stated the ports. */
-  readonly statedPorts: readonly number[] | undefined;
+  readonly statedPorts: readonly ClientPort[] | undefined;
 }
 
 export interface ServiceCheck extends ConfiguredCheck {
@@ -65,6 +65,11 @@ export function addressesWithPorts(configuration: Configuration, vip: Primitive)
   return addressesIn(params).map((address) => ({
     resource: vip.id,
     address,
-    statedPorts: stated?.filter((each) => (each.address ?? address) === address).map(({ port }) => port),
+    statedPorts: stated?.filter((each) => (each.address ?? address) === address),
   }));
+}
+
+/** A survey takes the stated ports by number, and so finds the listeners of both protocols. */
+export function toSurveyed({ address, statedPorts }: ServiceAddress) {
+  return { address, ports: statedPorts?.map(({ port }) => port) };
 }

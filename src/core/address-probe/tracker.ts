@@ -6,6 +6,7 @@
  */
 
 import {
+  includesEndpoint,
   includesPort,
   isFoundByHolder,
   isSamePort,
@@ -21,6 +22,8 @@ import {
   expectedPorts,
   inheritedPorts,
   inspectionRequest,
+  isTestable,
+  learnUdpPorts,
   mergePorts,
   type ProbePlan,
 } from "./plan.js";
@@ -70,7 +73,7 @@ export function startTracker(
   const learned = isCurrent ? recorded.ports : inheritedPorts(plan, recorded?.ports ?? []);
   const expected = expectedPorts(plan, learned);
   const sightings = failures
-    .filter((failure) => failure.port === undefined || expected.some((port) => isSamePort(port, failure)))
+    .filter((failure) => failure.port === undefined || includesEndpoint(expected, failure))
     .map((failure) => ({ failure, isConfirmed: true }));
   const isLocal = ({ failure }: Sighting) => isFoundByHolder(failure);
   return {
@@ -105,19 +108,20 @@ function isSearching({ search, remote }: Tracker): boolean {
 /** Returns the ports that another node is to try in this round. */
 export function portsToTry(tracker: Tracker, inspection: Inspection): ProbedPort[] {
   const { plan, learned } = tracker;
-  return mergePorts(expectedPorts(plan, learned), isSearching(tracker) ? candidatePorts(plan, inspection) : []);
+  const ports = mergePorts(expectedPorts(plan, learned), isSearching(tracker) ? candidatePorts(plan, inspection) : []);
+  return ports.filter((port) => isTestable(plan, port));
 }
 
 /** Returns the tracker after the first half of a round. `now` is in milliseconds since 1970. */
 export function withInspection(before: Tracker, inspection: Inspection, now: number): Tracker {
   const tracker = before.search.kind === "redefined" ? withoutFormerPorts(before, inspection) : before;
-  const { plan, learned, local } = tracker;
+  const { plan, local } = tracker;
+  const learned = learnUdpPorts(plan, tracker.learned, inspection);
   const streaks = extendStreaks(tracker.streaks, inspection.replies);
-  const failures = [
-    ...judgeInspection(plan, inspection, expectedPorts(plan, learned), now),
-    ...judgeStreaks(plan, streaks, now),
-  ];
-  return { ...tracker, streaks, local: confirm(local, failures) };
+  const failures = [...judgeInspection(plan, inspection, learned, now), ...judgeStreaks(plan, streaks, now)];
+  // The handshake of a port that has turned out to be UDP has failed for no reason.
+  const remote = tracker.remote.filter(({ failure }) => includesEndpoint(expectedPorts(plan, learned), failure));
+  return { ...tracker, learned, streaks, local: confirm(local, failures), remote };
 }
 
 /**
@@ -127,7 +131,7 @@ export function withInspection(before: Tracker, inspection: Inspection, now: num
 function withoutFormerPorts(tracker: Tracker, inspection: Inspection): Tracker {
   const candidates = candidatePorts(tracker.plan, inspection);
   const learned = tracker.learned.filter((port) => includesPort(candidates, port));
-  const remote = tracker.remote.filter(({ failure }) => candidates.some((port) => isSamePort(port, failure)));
+  const remote = tracker.remote.filter(({ failure }) => includesEndpoint(candidates, failure));
   return { ...tracker, learned, remote, search: { kind: "unanswered", pause: 0, wait: 0 } };
 }
 
@@ -166,7 +170,7 @@ export function withoutProber(tracker: Tracker): Tracker {
 /** Returns the confirmed failures of the ports about which the attempts say nothing. */
 function untriedFailures({ remote }: Tracker, attempts: readonly PortAttempt[]): Sighting[] {
   const tried = attempts.filter(({ outcome }) => outcome !== "untried");
-  return remote.filter(({ failure, isConfirmed }) => isConfirmed && !tried.some((each) => isSamePort(each, failure)));
+  return remote.filter(({ failure, isConfirmed }) => isConfirmed && !includesEndpoint(tried, failure));
 }
 
 export function resultOf({ plan, learned, answered, local, remote, untriedRounds }: Tracker): ProbeResult {
@@ -179,7 +183,7 @@ export function resultOf({ plan, learned, answered, local, remote, untriedRounds
   return {
     ports,
     answered: ports.filter((port) => includesPort(answered, port)),
-    isProbed: ports.length > 0 && untriedRounds < MAX_UNTRIED_ROUNDS,
+    isProbed: ports.some((port) => isTestable(plan, port)) && untriedRounds < MAX_UNTRIED_ROUNDS,
     failures,
   };
 }

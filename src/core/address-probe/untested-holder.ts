@@ -2,7 +2,6 @@
 
 import type { Configuration } from "../cib/configuration.js";
 import type { Difference } from "../cib/health/comparisons.js";
-import { awaitsFirstResult } from "../cib/health/probe-results.js";
 import type { ClusterStatus } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
@@ -21,12 +20,8 @@ export function untestedDifferences(
   const { comparisons, probes } = getOwn(status.nodes, holder)?.conditions ?? {};
   const comparison = getOwn(comparisons, service);
   const probe = getOwn(probes, service);
-  if (
-    !comparison?.servesNobody ||
-    comparison.leavesFor ||
-    (probe && probe.ports.length > 0 && !awaitsFirstResult(probe))
-  )
-    return [];
+  const hasResult = probe && probe.ports.length > 0 && probe.answered.length + probe.failures.length > 0;
+  if (!comparison?.servesNobody || comparison.leavesFor || hasResult) return [];
   const differences = comparison.differences.filter(({ isConfirmed }) => isConfirmed);
   // The DC marks a comparison as inherited only in its next round.
   const isUntested =

@@ -11,10 +11,10 @@ import type { SkippedTest } from "../cib/files/skipped-tests.js";
 import { checkIntervalOf } from "../cib/health/backend-attributes.js";
 import { backendId } from "../cib/health/backend-states.js";
 import type { NodeFacts } from "../cib/health/node-faults.js";
+import { includesEndpoint, isUdp } from "../cib/health/probe-results.js";
 import { isHaproxy } from "../cib/health/server-states.js";
 import type { Millis } from "../model/duration.js";
 import { pick } from "../model/records.js";
-import { includesEndpoint } from "../survey/compare.js";
 import { NO_REPEATS, requestsToRepeat, type Survey, type SurveyRequest } from "../survey/survey.js";
 import { findCoverage } from "./coverage.js";
 import { acceptedLosses, expectLosses, findPortChanges, followBackends } from "./intentions.js";
@@ -181,7 +181,8 @@ function compare({ testsTraffic, isRollback }: Canary, { baseline, countedFrom }
 function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }: CanaryInput): CanaryPhase {
   if (hasUntestedBackend(sample) && elapsedMs < MAX_PHASE_MS) return phase;
   // A rollback removes the ports that the last version has added. While a port is missing, another may be the typing error.
-  const mayDropPorts = isRollback || plan.probedPorts.some((port) => !includesEndpoint(sample.listeners, port));
+  const mayDropPorts =
+    isRollback || plan.probedPorts.some((port) => !isUdp(port) && !includesEndpoint(sample.listeners, port));
   const listeners = sample.listeners.filter((each) => !mayDropPorts || includesEndpoint(plan.probedPorts, each));
   const replies = sample.replies.filter((each) => includesEndpoint(listeners, each));
   return beginComparison({ ...sample, listeners, replies });

@@ -6,6 +6,7 @@
 import type { CanaryReport, Gap, Page, PortCoverage } from "../cib/files/canary-report.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import { pick } from "../model/records.js";
+import { missingListeners } from "../survey/compare.js";
 import type { Site, SurveyedPort } from "../survey/survey.js";
 import type { CanaryPlan, PortCheck } from "./plan.js";
 import { requiredUpstreams, type Sample } from "./sample.js";
@@ -22,7 +23,7 @@ export function findCoverage(plan: CanaryPlan, sample: Sample, baseline = sample
   const checks = plan.portChecks.filter(({ id }) => passes(id));
   // The kernel serves the ports of LVS, so only the address probe knows them.
   const probed = plan.probedPorts.map(
-    (each): SurveyedPort => ({ ...each, protocol: "tcp", paths: [], hostPatterns: [] }),
+    (each): SurveyedPort => ({ protocol: "tcp", ...each, paths: [], hostPatterns: [] }),
   );
   const ports = sample.ports.length > 0 ? sample.ports : probed;
   return {
@@ -58,7 +59,7 @@ function countSites(sites: readonly Site[]): number {
 
 /** Returns the results of the requests and handshakes that the port has got. */
 function onPort(port: SurveyedPort, { replies, certificates, failedHandshakes }: Sample) {
-  const isOwn = (site: Pick<SurveyedPort, "address" | "port">) => port.protocol !== "udp" && isSamePort(site, port);
+  const isOwn = (site: Pick<SurveyedPort, "address" | "port">) => isSamePort(site, port);
   return {
     replies: replies.filter(isOwn),
     certificates: certificates.filter(isOwn),
@@ -68,7 +69,7 @@ function onPort(port: SurveyedPort, { replies, certificates, failedHandshakes }:
 
 function findGaps(port: SurveyedPort, sample: Sample, baseline: Sample, checks: readonly PortCheck[]): Gap[] {
   const compared = port.protocol === "udp" ? sample.udpListeners : sample.listeners;
-  const isUnstated = sample.ports.includes(port) && !compared.some((each) => isSamePort(each, port));
+  const isUnstated = sample.ports.includes(port) && missingListeners([port], compared).length > 0;
   if (isUnstated && checks.length === 0) return [{ kind: "unstated", examples: [], count: 0 }];
   const hasReplies = onPort(port, sample).replies.length > 0 || checks.length > 0;
   const toGap = (kind: Gap["kind"], pages: readonly Page[]): Gap[] =>

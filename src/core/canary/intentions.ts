@@ -6,8 +6,9 @@
 
 import { type CanaryReport, type ExpectationChange, portLossName } from "../cib/files/canary-report.js";
 import { backendId } from "../cib/health/backend-states.js";
+import { includesEndpoint, isUdp } from "../cib/health/probe-results.js";
 import { pick } from "../model/records.js";
-import { includesEndpoint, missingListeners, serves } from "../survey/compare.js";
+import { missingListeners, serves } from "../survey/compare.js";
 import type { Endpoint } from "../survey/survey.js";
 import { backendLoss, includesLoss, type Loss } from "./loss.js";
 import type { CanaryPlan } from "./plan.js";
@@ -22,7 +23,7 @@ export function acceptedLosses(losses: readonly Loss[], names: readonly string[]
   return losses.filter((loss) => isNamed(loss) || (explainsErrors && loss.kind === "traffic"));
 }
 
-/** Returns the TCP ports that are new, and those that have closed with the administrator's consent or gave only errors. */
+/** Returns the ports that are new, and those that have closed with the administrator's consent or gave only errors. */
 export function findPortChanges(
   { probedPorts }: CanaryPlan,
   before: Sample,
@@ -30,13 +31,22 @@ export function findPortChanges(
   names: readonly string[],
 ): Pick<CanaryReport, "closedPorts" | "openedPorts"> {
   const plain = (endpoint: Endpoint) => pick(endpoint, "address", "port");
-  const closed = missingListeners([...before.listeners, ...probedPorts], after.listeners);
+  const udp = (endpoint: Endpoint) => ({ ...plain(endpoint), protocol: "udp" }) as const;
+  const closed = missingListeners(
+    [...before.listeners, ...probedPorts.filter((each) => !isUdp(each))],
+    after.listeners,
+  );
   const mayClose = (endpoint: Endpoint) =>
     names.includes(portLossName(endpoint.port)) || includesEndpoint(before.failingPorts ?? [], endpoint);
-  const tcpPorts = ({ ports }: Sample) => ports.filter(({ protocol }) => protocol !== "udp");
+  const closedUdp = missingListeners(probedPorts.filter(isUdp), after.udpListeners).filter(({ port }) =>
+    names.includes(portLossName(port, true)),
+  );
+  // A new UDP port matters only as the successor of a stated one.
+  const openedUdp = closedUdp.length > 0 ? missingListeners(after.udpListeners, before.udpListeners) : [];
+  const tcpPorts = ({ ports }: Sample) => ports.filter((each) => !isUdp(each));
   return {
-    closedPorts: closed.filter(mayClose).map(plain),
-    openedPorts: missingListeners(tcpPorts(after), tcpPorts(before)).map(plain),
+    closedPorts: [...closed.filter(mayClose).map(plain), ...closedUdp.map(udp)],
+    openedPorts: [...missingListeners(tcpPorts(after), tcpPorts(before)).map(plain), ...openedUdp.map(udp)],
   };
 }
 

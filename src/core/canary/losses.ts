@@ -73,17 +73,15 @@ function lostListeners(before: Sample, after: Sample): Loss[] {
   // If the errors have moved to a new port, its number may be a typing error, made while the servers are down.
   const haveErrorsMoved = missingListeners(after.failingPorts ?? [], before.ports).length > 0;
   const required = missingListeners(before.listeners, haveErrorsMoved ? [] : (before.failingPorts ?? []));
-  const loss = (listener: Endpoint, protocol: Protocol, reason: string): Loss => ({
+  const loss = ({ address, port }: Endpoint, protocol: Protocol): Loss => ({
     kind: "listener",
-    subject: endpointSubject(listener, protocol),
-    name: portLossName(listener.port, protocol === "udp"),
-    reason,
+    subject: endpointSubject({ address, port }, protocol),
+    name: portLossName(port, protocol === "udp"),
+    reason: describeMissingListener({ address, port, protocol }),
   });
   return [
-    ...missingListeners(required, after.listeners).map((each) => loss(each, "tcp", describeMissingListener(each))),
-    ...missingListeners(before.udpListeners, after.udpListeners).map((each) =>
-      loss(each, "udp", `nothing listens on UDP port ${each.port} of ${each.address}`),
-    ),
+    ...missingListeners(required, after.listeners).map((each) => loss(each, "tcp")),
+    ...missingListeners(before.udpListeners, after.udpListeners).map((each) => loss(each, "udp")),
   ];
 }
 

@@ -1,17 +1,17 @@
 /** Derives what a canary test looks at on one node. See docs/internals/managed-files.md. */
-import { addressesWithPorts, describeService, type ServiceCheck } from "../address-probe/service.js";
+import { addressesWithPorts, describeService, type ServiceCheck, toSurveyed } from "../address-probe/service.js";
 import { ATTEMPT_TIMEOUT_MS } from "../address-probe/tasks.js";
 import { traitsOf } from "../cib/agent-traits.js";
 import type { Configuration } from "../cib/configuration.js";
 import type { CheckSettings } from "../cib/health/check-settings.js";
 import { clientFaults } from "../cib/health/node-faults.js";
-import { isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
+import { isUnreachable, type ProbedPort, type ProbeResult } from "../cib/health/probe-results.js";
 import type { ClusterStatus } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { Service } from "../scheduler/services.js";
-import type { Endpoint, SurveyRequest } from "../survey/survey.js";
+import type { SurveyRequest } from "../survey/survey.js";
 
 /** A health check that asks a port of its own node for a reply. */
 export interface PortCheck {
@@ -30,7 +30,7 @@ export interface CanaryPlan extends Pick<SurveyRequest, "servers" | "addresses">
   /** The primitives of the addresses. */
   readonly addressResources: readonly ResourceId[];
   /** The ports that the address probe expects to answer. */
-  readonly probedPorts: readonly Endpoint[];
+  readonly probedPorts: readonly Omit<ProbedPort, "method">[];
   readonly checks: readonly ResourceId[];
   readonly portChecks: readonly PortCheck[];
   readonly commandChecks: readonly ResourceId[];
@@ -64,9 +64,7 @@ export function planCanary(cluster: Cluster, node: NodeName, resources: readonly
     resources,
     services: services.map(({ id }) => id),
     servers,
-    addresses: vips
-      .flatMap((vip) => addressesWithPorts(configuration, vip))
-      .map(({ address, statedPorts }) => ({ address, ports: statedPorts })),
+    addresses: vips.flatMap((vip) => addressesWithPorts(configuration, vip)).map(toSurveyed),
     addressResources: vips.map(({ id }) => id),
     probedPorts,
     checks: checks.map(({ id }) => id),

@@ -57,7 +57,7 @@ export function takeSample(
     const isProbed = kind === "address-probe" && plan.services.includes(fault.service) && fault.cause !== "duplicate";
     return isProbed ? { ...probeLoss(fault), resource, lags: true } : [];
   });
-  // The stated ports must accept TCP, so they cannot name all UDP ports of a proxy.
+  // A list of stated ports often omits the UDP ones, so all those of a proxy count.
   const udpListeners = hasOnlyProxies(plan)
     ? survey.ports.filter(({ protocol }) => protocol === "udp")
     : survey.udpListeners;
@@ -66,12 +66,19 @@ export function takeSample(
   return { ...survey, udpListeners, backends, allBackends, failingPorts, faults, time };
 }
 
-function probeLoss({ cause, resource, address, port, backendName, reason }: Omit<ProbeFailure, "since">): Loss {
+function probeLoss(failure: Omit<ProbeFailure, "since">): Loss {
+  const { cause, resource, address, port, protocol, backendName, reason } = failure;
   const kind = PROBED_TRAFFIC[cause] ?? "address-probe";
   if (backendName) return namedLoss(kind, { kind: "backend", id: backendName }, reason);
-  const subject: Subject = address && port ? endpointSubject({ address, port }) : { kind: "resource", id: resource };
+  const subject: Subject =
+    address && port ? endpointSubject({ address, port }, protocol) : { kind: "resource", id: resource };
   if (kind !== "address-probe") return { kind, subject, name: `${kind}:${resource}`, reason };
-  return { kind, subject, name: cause === "check" || port === undefined ? undefined : portLossName(port), reason };
+  return {
+    kind,
+    subject,
+    name: cause === "check" || !port ? undefined : portLossName(port, protocol === "udp"),
+    reason,
+  };
 }
 
 /** Returns the backends that are optional only because they get no clients. */

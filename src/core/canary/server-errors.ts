@@ -9,7 +9,7 @@ import { serves } from "../survey/compare.js";
 import type { Survey, SurveyedPort, SurveyedReply } from "../survey/survey.js";
 
 export function portGivesOnlyErrors(port: SurveyedPort, survey: Survey): boolean {
-  const replies = survey.replies.filter((each) => port.protocol !== "udp" && isSamePort(each, port));
+  const replies = survey.replies.filter((each) => isSamePort(each, port));
   if (replies.length === 0 || !replies.every(isServerError)) return false;
   const isAsked = (host: Name) => replies.some((each) => each.host === host);
   const hasOtherSites = !survey.hasAllHosts || !survey.hosts.every(isAsked) || port.hostPatterns.length > 0;

@@ -1,16 +1,8 @@
 /** The losses that the canary test finds with its own requests and TLS handshakes. */
 
 import { formatClientPort } from "../cib/health/client-ports.js";
-import { isSamePort } from "../cib/health/probe-results.js";
-import {
-  certificateFault,
-  covers,
-  includesEndpoint,
-  isSameSite,
-  isWorse,
-  siteNamesOf,
-  worsenedReplies,
-} from "../survey/compare.js";
+import { includesEndpoint, isSamePort } from "../cib/health/probe-results.js";
+import { certificateFault, covers, isSameSite, isWorse, siteNamesOf, worsenedReplies } from "../survey/compare.js";
 import { type Site, type Survey, type SurveyedCertificate, type SurveyedReply, urlOf } from "../survey/survey.js";
 import { type Loss, namedLoss } from "./loss.js";
 import type { Sample } from "./sample.js";

@@ -1,15 +1,13 @@
 /** Updates the stated ports and the expectations of backends, in the revision that commits a rollout. */
+import { addressesWithPorts } from "../address-probe/service.js";
 import { type Configuration, type Primitive, primitivesOf } from "../cib/configuration.js";
 import { applyEdit } from "../cib/editing/edits.js";
 import type { AddressPort, CanaryReport } from "../cib/files/canary-report.js";
 import { BACKEND_EXPECT, formatExpectations, isBackendName } from "../cib/health/backend-expectations.js";
 import { expectationsOf } from "../cib/health/backend-states.js";
-import { CLIENT_PORTS, formatClientPort, MAX_CLIENT_PORTS, parseClientPorts } from "../cib/health/client-ports.js";
-import { isSamePort } from "../cib/health/probe-results.js";
-import { primitiveValues } from "../cib/options/attribute-sets.js";
-import { addressesOf } from "../cib/setups/setups.js";
+import { CLIENT_PORTS, formatStatedPort, MAX_CLIENT_PORTS } from "../cib/health/client-ports.js";
+import { includesEndpoint } from "../cib/health/probe-results.js";
 import type { ResourceId } from "../model/names.js";
-import { missingListeners } from "../survey/compare.js";
 
 export interface StatedChange {
   readonly resource: ResourceId;
@@ -54,16 +52,15 @@ function changePorts(
   primitive: Primitive,
   { closedPorts, openedPorts }: CanaryReport,
 ): string | undefined {
-  const addresses = addressesOf(primitive);
-  const stated = parseClientPorts(primitiveValues(primitive, configuration).meta[CLIENT_PORTS] ?? "") ?? [];
-  const before = stated.flatMap(({ address, port }) =>
-    (address ? [address] : addresses).map((each) => ({ address: each, port })),
-  );
-  const kept = missingListeners(before, closedPorts);
+  const own = addressesWithPorts(configuration, primitive);
+  const before = own.flatMap(({ address, statedPorts = [] }) => statedPorts.map((each) => ({ ...each, address })));
+  const isClosed = (port: AddressPort) => includesEndpoint(closedPorts, port);
+  const kept = before.filter((port) => !isClosed(port) && !isClosed({ protocol: "udp", ...port }));
   if (kept.length === before.length) return undefined;
-  const after = [...kept, ...openedPorts.filter(({ address }) => addresses.includes(address))];
-  const isOnAll = ({ port }: AddressPort) =>
-    addresses.every((address) => after.some((each) => isSamePort(each, { address, port })));
-  const words = after.map((each) => formatClientPort(isOnAll(each) ? { port: each.port } : each));
+  const after = [...kept, ...openedPorts.filter(({ address }) => own.some((each) => each.address === address))];
+  const words = after.map(({ address, ...port }) => {
+    const isOnAll = own.every((each) => includesEndpoint(after, { ...port, address: each.address }));
+    return formatStatedPort(isOnAll ? port : { ...port, address });
+  });
   return [...new Set(words)].slice(0, MAX_CLIENT_PORTS).join(" ") || "none";
 }

@@ -3,7 +3,13 @@
 import { type ProbePlan, planAddressProbes } from "../address-probe/plan.js";
 import { isAddressAgent } from "../cib/agent-traits.js";
 import type { Comparison } from "../cib/health/comparisons.js";
-import { includesPort, isSamePort, type ProbedPort, type ProbeFailure } from "../cib/health/probe-results.js";
+import {
+  includesEndpoint,
+  includesPort,
+  isUdp,
+  type ProbedPort,
+  type ProbeFailure,
+} from "../cib/health/probe-results.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
@@ -91,7 +97,7 @@ export function restartingParts({ settings }: ClusterView, { parts }: Service): 
  */
 export function portsToCarry(view: ClusterView, service: ResourceId, holder: NodeName): readonly ProbedPort[] {
   const { ports = [], failures = [] } = getOwn(conditionsOf(view, holder)?.probes, service) ?? {};
-  const sound = ports.filter((port) => !failures.some((failure) => isSamePort(failure, port)));
+  const sound = ports.filter((port) => !includesEndpoint(failures, port));
   return sound.length > 0 ? sound : ports;
 }
 
@@ -103,7 +109,10 @@ export function isOnRecord(
   ports: readonly ProbedPort[],
 ): boolean {
   const { ports: known = [], answered = [] } = getOwn(conditionsOf(view, holder)?.probes, service) ?? {};
-  return answered.length > 0 && ports.every((port) => !includesPort(known, port) || includesPort(answered, port));
+  return (
+    answered.length > 0 &&
+    ports.every((port) => isUdp(port) || !includesPort(known, port) || includesPort(answered, port))
+  );
 }
 
 /** Why the ports of a service may rightly stay closed for a while after a move. */
@@ -144,7 +153,7 @@ export type ArrivalVerdict =
  */
 export function judgeArrival(sample: ArrivalSample, { startsServer, awaitsProvider }: Delays): ArrivalVerdict {
   const { required, passed, failures, confirmed, elapsedMs } = sample;
-  const failure = failures.find((each) => required.some((port) => isSamePort(port, each)));
+  const failure = failures.find((each) => includesEndpoint(required, each));
   if (!failure) {
     if (!required.every((port) => includesPort(passed, port)))
       return { kind: elapsedMs < CONFIRMATION_MS ? "pending" : "untested" };
@@ -153,6 +162,6 @@ export function judgeArrival(sample: ArrivalSample, { startsServer, awaitsProvid
   const isCertain =
     awaitsProvider || (startsServer && failure.cause !== "blocked")
       ? elapsedMs >= SLOW_ARRIVAL_MS
-      : elapsedMs >= CONFIRMATION_MS || confirmed.some((each) => isSamePort(each, failure));
+      : elapsedMs >= CONFIRMATION_MS || includesEndpoint(confirmed, failure);
   return { kind: isCertain ? "failed" : "pending", failure };
 }

@@ -21,9 +21,13 @@ export function portsToKeep(before: ProbePlan, after: ProbePlan, reached: readon
   );
   const checksNewPort = after.checks.some(({ port }) => !hasCheck(before, port));
   const hasMoved = ({ port }: ProbedPort) => checksNewPort && hasCheck(before, port) && !hasCheck(after, port);
-  const stated = expectedPorts(after, []).filter((port) => includesPort(ports, port));
+  // A port without a protocol may be a UDP port.
+  const stated = expectedPorts(after, []).flatMap((port) => [
+    port,
+    { ...port, protocol: "udp", method: "check" } as const,
+  ]);
   return mergePorts(
-    stated,
+    ports.filter((port) => includesPort(stated, port)),
     inheritedPorts(after, ports).filter((port) => !hasMoved(port)),
   );
 }

@@ -168,7 +168,7 @@ export function adviseOnFaults(configuration: Configuration, faults: readonly Fa
 /** Returns the cure for a failure of the address probe, and the setting that ends a false alarm. */
 export function adviseOnProbe(
   configuration: Configuration,
-  { cause, resource, port, backendName }: ProbeFailure,
+  { cause, resource, port, protocol, backendName }: ProbeFailure,
   holder: NodeName,
 ): string {
   const command = (ports: string) => `\`${portCommand(configuration, resource, ports)}\``;
@@ -182,7 +182,7 @@ export function adviseOnProbe(
     case "server-errors":
       return `repair its servers, which still pass their checks, with the help of their logs; if the errors are intended, run \`${backendCommand("expect", [backendName ?? "BACKEND", "optional"], nameInCommand(configuration, resource, "server"))}\``;
     case "no-listener":
-      return `start the server on ${holder} if it is stopped, or make it listen on that address; if clients use other ports, run ${command("PORT")}`;
+      return `start the server on ${holder} if it is stopped, or make it listen on that address; if clients use other ports, run ${command("PORT")}${protocol ? "" : `; for UDP, write ${port}/udp`}`;
     case "blocked":
       return `open ${port === undefined ? "the port" : `port ${port}`} in the firewall of ${holder}, and check its routes; if the firewall is meant to admit only clients, turn the probe off with ${command("none")}`;
     case "check":

@@ -10,19 +10,18 @@ import { traitsOf } from "../cib/agent-traits.js";
 import { backendId } from "../cib/health/backend-states.js";
 import type { Aspect, Lack } from "../cib/health/comparisons.js";
 import { clientFaults } from "../cib/health/node-faults.js";
-import { isSamePort, isUnreachable } from "../cib/health/probe-results.js";
+import { includesEndpoint, isSamePort, isUdp, isUnreachable, type ProbedPort } from "../cib/health/probe-results.js";
 import { isHaproxy } from "../cib/health/server-states.js";
 import { NEW_NODE_STATUS } from "../cib/status.js";
 import type { Name, NodeName } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
-import { describeSubject, type Protocol, type Subject } from "../model/subject.js";
+import { describeSubject, type Subject } from "../model/subject.js";
 import { backendLack } from "../services/standbys.js";
 import {
   certificateFault,
   covers,
   failingBackends,
-  includesEndpoint,
   isRequired,
   isSameSite,
   missingListeners,
@@ -84,8 +83,7 @@ export const CUT_OFF: Lack = {
 
 export function portSubject(
   { addresses }: StandbyPlan,
-  { address, port }: Endpoint,
-  protocol: Protocol = "tcp",
+  { address, port, protocol = "tcp" }: Omit<ProbedPort, "method">,
 ): Subject {
   return addresses.length > 1 ? { kind: "port", protocol, port, address } : { kind: "port", protocol, port };
 }
@@ -140,8 +138,8 @@ function compareListeners(pair: Pair): AspectResult {
   const expected = [...served.listeners, ...portsLostByHolder(pair)];
   if (expected.length + served.udpListeners.length === 0) return withoutPorts(plan);
   const missing = [
-    ...missingListeners(expected, offered.listeners).map((each) => ({ ...each, isUdp: false })),
-    ...missingListeners(served.udpListeners, offered.udpListeners).map((each) => ({ ...each, isUdp: true })),
+    ...missingListeners(expected, offered.listeners),
+    ...missingListeners(served.udpListeners, offered.udpListeners),
   ];
   const isCheckFailing = ownFaults(pair).some(({ kind }) => kind === "check");
   if (missing.length > 0 && isCheckFailing && !plan.mayListenLater)
@@ -150,7 +148,7 @@ function compareListeners(pair: Pair): AspectResult {
   const unattributed = missing.filter((each) => mayBeUnattributed(pair, each));
   const lacks = missing
     .filter((each) => !doubtful.includes(each) && !unattributed.includes(each))
-    .map((each) => ({ subject: portSubject(plan, each, each.isUdp ? "udp" : "tcp"), reason: NO_LISTENER }));
+    .map((each) => ({ subject: portSubject(plan, each), reason: NO_LISTENER }));
   const gap = doubtful[0] && publicText`${standby} may open ${namePort(plan, doubtful[0])} only when it takes over`;
   const ownerGap =
     unattributed[0] &&
@@ -196,14 +194,14 @@ function compareFirewalls({ seen, plan, holder, standby, served }: Pair): Aspect
   if (!possibleProbers(seen.configuration, seen.status, plan, holder).includes(standby))
     return { kind: "unobserved", reason: publicText`${standby} cannot use the network of the address` };
   const ports = tcpPortsOf(seen, plan, holder);
-  const udpGap = served.udpListeners[0] && publicText`a firewall cannot be tested for UDP`;
+  const { ports: probed = [], failures = [] } = probeOn(seen, holder, plan.service) ?? {};
+  const udpGap = [...served.udpListeners, ...probed].find(isUdp) && publicText`a firewall cannot be tested for UDP`;
   if (ports.length === 0) return udpGap ? { kind: "untestable", reason: udpGap } : withoutPorts(plan);
   const unaddressed = [standby, holder].find((node) =>
     ports.some(({ address }) => !interfaceOf(seen, node, address)?.ownAddress),
   );
   if (unaddressed)
     return { kind: "untestable", reason: publicText`${unaddressed} has no address of its own in that network` };
-  const { ports: probed = [], failures = [] } = probeOn(seen, holder, plan.service) ?? {};
   // A holder that no client reaches is no standard, but a standby that is blocked like it is still no way out.
   const isComparable = (port: Endpoint) =>
     includesEndpoint(failures, port) ||

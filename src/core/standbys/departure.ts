@@ -6,10 +6,9 @@
  */
 
 import type { Aspect, HolderRecord, Lack } from "../cib/health/comparisons.js";
-import { isUnreachable } from "../cib/health/probe-results.js";
+import { includesEndpoint, isUdp, isUnreachable } from "../cib/health/probe-results.js";
 import type { NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
-import { includesEndpoint } from "../survey/compare.js";
 import type { Endpoint } from "../survey/survey.js";
 import { BLOCKED, CUT_OFF, NO_LISTENER, portSubject } from "./aspects.js";
 import { firewallOf, firewallSeenBy, isCutOff, probersOf } from "./firewalls.js";
@@ -37,7 +36,8 @@ export function findDeparture(
   if (records.some(({ node, isRequested }) => isRequested && node === holder)) return undefined;
   const ports = unreachablePorts(probe);
   const idle = getOwn(seen.surveys, holder)?.idle ?? [];
-  if (!probe.ports.every((port) => includesEndpoint(ports, port) && includesEndpoint(idle, port))) return undefined;
+  const isDead = (port: Endpoint) => includesEndpoint(ports, port) && includesEndpoint(idle, port);
+  if (ports.length === 0 || !probe.ports.every((port) => isUdp(port) || isDead(port))) return undefined;
   const lacks = ports.flatMap((port) => explainOutage(seen, plan, holder, port) ?? []);
   if (lacks.length < ports.length) return undefined;
   // A holder that is cut off cannot try the firewall of its only peer. Any node that reaches the network is better.

@@ -2,10 +2,9 @@
 
 import { possibleProbers } from "../address-probe/judge.js";
 import { formatClientPort, MAX_CLIENT_PORTS } from "../cib/health/client-ports.js";
-import { isSamePort } from "../cib/health/probe-results.js";
+import { includesEndpoint, isSamePort } from "../cib/health/probe-results.js";
 import type { Name, NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
-import { includesEndpoint } from "../survey/compare.js";
 import type { FirewallResult, FirewallTest } from "../survey/node-survey.js";
 import type { Endpoint } from "../survey/survey.js";
 import { type ClosedPort, findHolder, interfaceOf, type Observations, offerOf, probeOn } from "./observations.js";

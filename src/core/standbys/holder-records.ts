@@ -1,12 +1,11 @@
 /** Learns from the address probe which nodes have served clients, and which have held an address without doing so. */
 
 import type { HolderRecord, OutagePort } from "../cib/health/comparisons.js";
-import { isSamePort, isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
+import { includesEndpoint, isSamePort, isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
 import { isFailing, providerReport } from "../cib/health/provider-reports.js";
 import { at } from "../model/collections.js";
 import type { Name, NodeName } from "../model/names.js";
 import { ADDRESS_FAMILIES } from "../model/subject.js";
-import { includesEndpoint } from "../survey/compare.js";
 import type { Endpoint } from "../survey/survey.js";
 import { type Observations, probeOn } from "./observations.js";
 import { explainPort, hasCauseEnded } from "./outage-causes.js";
@@ -14,13 +13,13 @@ import type { StandbyPlan } from "./plan.js";
 import { defaultRoutesOf } from "./routes.js";
 
 /**
- * Returns the ports that no connection reaches. Returns none if overload, a second host or errors of the servers may
+ * Returns the TCP ports that no connection reaches. Returns none if overload, a second host or errors of the servers may
  * be the cause, because those would follow the address.
  */
 export function unreachablePorts({ failures }: ProbeResult): Endpoint[] {
   if (failures.some(({ cause }) => cause === "duplicate" || cause === "limit" || cause === "not-accepting")) return [];
-  return failures.flatMap(({ cause, address, port }) =>
-    (cause === "blocked" || cause === "no-listener") && address && port ? { address, port } : [],
+  return failures.flatMap(({ cause, address, port, protocol }) =>
+    (cause === "blocked" || cause === "no-listener") && !protocol && address && port ? { address, port } : [],
   );
 }
 

@@ -10,14 +10,13 @@ import {
   type Lack,
   type UntestedAspect,
 } from "../cib/health/comparisons.js";
-import { awaitsFirstResult } from "../cib/health/probe-results.js";
+import { awaitsFirstResult, includesEndpoint, type ProbedPort } from "../cib/health/probe-results.js";
 import { at } from "../model/collections.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { type PublicText, publicText } from "../model/public-text.js";
 import { getOwn } from "../model/records.js";
-import { ADDRESS_FAMILIES, type AddressFamily, isSameSubject, type Protocol, type Subject } from "../model/subject.js";
-import { includesEndpoint } from "../survey/compare.js";
+import { ADDRESS_FAMILIES, type AddressFamily, isSameSubject, type Subject } from "../model/subject.js";
 import type { Endpoint } from "../survey/survey.js";
 import { type AspectResult, COMPARATORS, portSubject } from "./aspects.js";
 import { type Departure, findDeparture } from "./departure.js";
@@ -248,18 +247,16 @@ function untestedOf(aspect: Aspect, result: AspectResult): UntestedAspect[] {
   return reason ? [{ aspect, reason }] : [];
 }
 
-/** Returns whether `lost` has all ports that clients are known to use. A TCP port works without its UDP namesake. */
+/** Returns whether `lost` has all ports that clients are known to use. */
 function coversService(seen: Observations, plan: StandbyPlan, holder: NodeName, lost: readonly Subject[]): boolean {
-  const isLost = (port: Endpoint, protocol: Protocol) =>
-    lost.some((each) => isSameSubject(each, portSubject(plan, port, protocol)));
+  const isLost = (port: Endpoint & Partial<ProbedPort>) =>
+    lost.some((each) => isSameSubject(each, portSubject(plan, port)));
   const probed = probeOn(seen, holder, plan.service)?.ports ?? [];
-  const udp = offerOf(seen, holder, plan)?.udpListeners ?? [];
   const tcp = tcpPortsOf(seen, plan, holder);
-  const ports = probed.length > 0 ? probed : [...tcp, ...udp];
-  return (
-    ports.length > 0 &&
-    ports.every((port) => isLost(port, "tcp") || (isLost(port, "udp") && !includesEndpoint(tcp, port)))
-  );
+  const ports = probed.length > 0 ? probed : [...tcp, ...(offerOf(seen, holder, plan)?.udpListeners ?? [])];
+  // A DNS check uses UDP, even on a port without a protocol.
+  const lacksUdp = (port: Endpoint) => !includesEndpoint(tcp, port) && isLost({ ...port, protocol: "udp" });
+  return ports.length > 0 && ports.every((port) => isLost(port) || lacksUdp(port));
 }
 
 /** Returns why the network may ignore the standby's claim to the address, unless a move has already worked. */

@@ -1,6 +1,7 @@
 /** The observations of one round, and the queries about one service. */
 
 import type { Configuration } from "../cib/configuration.js";
+import type { ClientPort } from "../cib/health/client-ports.js";
 import type { Comparison } from "../cib/health/comparisons.js";
 import type { ProbeResult } from "../cib/health/probe-results.js";
 import { latestRecords, showsRunning } from "../cib/operations/latest-records.js";
@@ -8,6 +9,7 @@ import { isFailedOperation } from "../cib/operations/operation-result.js";
 import type { ClusterStatus } from "../cib/status.js";
 import { type Name, type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { getOwn, memoize } from "../model/records.js";
+import type { Protocol } from "../model/subject.js";
 import type { FirewallResult, NodeSurvey, SurveyedInterface } from "../survey/node-survey.js";
 import type { Endpoint, Offer } from "../survey/survey.js";
 import type { StandbyPlan } from "./plan.js";
@@ -60,15 +62,19 @@ export function earlierComparison(
   return getOwn(getOwn(status.nodes, node)?.conditions?.comparisons, service);
 }
 
-/** Returns what the node offers at the addresses of the service, or undefined if it has not been surveyed. */
+/** Returns what the node offers at the addresses and the stated ports of the service, or undefined if it has not been surveyed. */
 export function offerOf({ surveys }: Observations, node: NodeName, plan: StandbyPlan): Offer | undefined {
   const offer = getOwn(surveys, node)?.groups.find(({ services }) => services.includes(plan.service))?.offer;
   if (!offer) return undefined;
-  const isOwn = ({ address }: Endpoint) => plan.addresses.some((each) => each.address === address);
+  const isUsed = (protocol: Protocol, { address, port }: Endpoint) => {
+    const isMeant = (stated: ClientPort) => stated.port === port && (stated.protocol ?? protocol) === protocol;
+    return plan.addresses.some((each) => each.address === address && (each.statedPorts?.some(isMeant) ?? true));
+  };
+  const isOwn = (each: Endpoint) => isUsed("tcp", each);
   return {
     ...offer,
     listeners: offer.listeners.filter(isOwn),
-    udpListeners: offer.udpListeners.filter(isOwn),
+    udpListeners: offer.udpListeners.flatMap((each) => (isUsed("udp", each) ? { ...each, protocol: "udp" } : [])),
     replies: offer.replies.filter(isOwn),
     certificates: offer.certificates.filter(isOwn),
   };

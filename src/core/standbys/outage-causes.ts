@@ -6,10 +6,9 @@
  */
 
 import type { OutagePort } from "../cib/health/comparisons.js";
-import { isSamePort, type ProbeResult } from "../cib/health/probe-results.js";
+import { includesEndpoint, isSamePort, type ProbeResult } from "../cib/health/probe-results.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
-import { includesEndpoint } from "../survey/compare.js";
 import type { Endpoint } from "../survey/survey.js";
 import { firewallOf } from "./firewalls.js";
 import { type Observations, offerOf } from "./observations.js";

@@ -1,7 +1,7 @@
 /** Derives from the configuration which nodes are compared for each service, and what each of them surveys. */
 
 import { type ProbePlan, planAddressProbes } from "../address-probe/plan.js";
-import { describeService } from "../address-probe/service.js";
+import { describeService, toSurveyed } from "../address-probe/service.js";
 import { isAddressAgent, isProviderAddress, traitsOf } from "../cib/agent-traits.js";
 import { listChecks } from "../cib/health/checks.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -99,11 +99,10 @@ function groupByServers(plans: readonly StandbyPlan[]): ServiceGroup[] {
     services: own.map(({ service }) => service),
     servers: own[0]?.servers ?? [],
     addresses: own.flatMap(({ addresses, servers, checks }) =>
-      addresses.map(({ address, statedPorts }) => ({
-        address,
-        ports: statedPorts,
+      addresses.map(toSurveyed).map((each) => ({
+        ...each,
         // Without a server of ours, the ports alone identify the service.
-        foreignPorts: servers.length > 0 ? [] : (statedPorts ?? checks.map(({ port }) => port)),
+        foreignPorts: servers.length > 0 ? [] : (each.ports ?? checks.map(({ port }) => port)),
       })),
     ),
   }));

@@ -5,10 +5,9 @@
  * Never: a doubt begins because an observation is missing; a doubt moves an address, or keeps it from moving.
  */
 
-import { isBlockedOnly, type ProbeDoubt, type ProbeDoubts } from "../cib/health/probe-results.js";
+import { includesEndpoint, isBlockedOnly, type ProbeDoubt, type ProbeDoubts } from "../cib/health/probe-results.js";
 import type { NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
-import { includesEndpoint } from "../survey/compare.js";
 import { probersOf, resultOf } from "./firewalls.js";
 import { type Observations, probeOn } from "./observations.js";
 import type { StandbyPlan } from "./plan.js";

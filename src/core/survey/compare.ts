@@ -20,10 +20,6 @@ import {
   type SurveyedReply,
 } from "./survey.js";
 
-export function includesEndpoint(endpoints: readonly Partial<Endpoint>[], wanted: Endpoint): boolean {
-  return endpoints.some((each) => isSamePort(each, wanted));
-}
-
 export function missingListeners<Listener extends Endpoint>(
   before: readonly Listener[],
   after: readonly Endpoint[],

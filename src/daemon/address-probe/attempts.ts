@@ -30,7 +30,7 @@ export async function tryPorts(requests: readonly PortRequest[]): Promise<PortAt
       const verdict = await tryPort(request, network).catch(
         (): AttemptOutcome => ({ outcome: "untried", reason: publicText`it cannot send to the address` }),
       );
-      return { ...pick(request, "service", "address", "port", "method"), ...verdict };
+      return { ...pick(request, "service", "address", "port", "protocol", "method"), ...verdict };
     }),
   );
   const failing = attempts.flatMap(({ outcome, address }) => (outcome === "failed" ? address : []));

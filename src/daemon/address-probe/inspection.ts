@@ -7,6 +7,7 @@ import { Network } from "../../agents/builtin/vip/network.js";
 import type { Inspection, InspectionRequest, Listener, ProbedServer } from "../../core/address-probe/tasks.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
 import type { Millis } from "../../core/model/duration.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { findClaims } from "../../linux/duplicates.js";
 import { formatHardwareAddress } from "../../linux/netlink/neighbours.js";
 import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";
@@ -27,6 +28,8 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
   const listOn = (ports?: number[]) => listListeners(addresses, ports);
   const knownPorts = [...new Set(requests.flatMap(({ ports }) => ports))];
   const known = listOn(knownPorts);
+  // The kernel may lack the module udp_diag.
+  const udp = unlessThrown(() => listListeners(addresses, knownPorts, "udp"));
   const all = requests.some(({ discovers, servers }) => discovers && servers.length > 0) ? listOn() : [];
   const tested = requests.flatMap((each) => (each.testsNetwork ? each.addresses : []));
   const [isolated, duplicates, proxies, stalled] = await Promise.all([
@@ -45,6 +48,7 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
     inspections.push({
       service: request.service,
       listeners: request.addresses.flatMap((address) => listenersOn(address, sockets, stalled)),
+      udpListeners: udp && request.addresses.flatMap((address) => listenersOn(address, udp, stalled)),
       duplicates: duplicates.filter(({ address }) => request.exclusive.includes(address)),
       connected: request.addresses.filter((address) => tested.includes(address) && !isolated.includes(address)),
       limits: own.flatMap((proxy) => limitsOf(proxy, request)),

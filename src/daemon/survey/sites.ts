@@ -1,8 +1,8 @@
 /** Chooses which sites of the proxies to try, and sends the requests and TLS handshakes. */
 
-import { isSamePort } from "../../core/cib/health/probe-results.js";
+import { includesEndpoint, isSamePort } from "../../core/cib/health/probe-results.js";
 import { unlessThrown } from "../../core/model/invariant.js";
-import { includesEndpoint, isSameSite } from "../../core/survey/compare.js";
+import { isSameSite } from "../../core/survey/compare.js";
 import {
   type Endpoint,
   type HttpEndpoint,

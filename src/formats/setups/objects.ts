@@ -26,7 +26,7 @@ import {
 import { BACKEND_EXPECT } from "../../core/cib/health/backend-expectations.js";
 import { checkMetaName } from "../../core/cib/health/check-settings.js";
 import { commandOf } from "../../core/cib/health/check-users.js";
-import { CLIENT_PORTS, formatClientPort } from "../../core/cib/health/client-ports.js";
+import { CLIENT_PORTS, formatStatedPort } from "../../core/cib/health/client-ports.js";
 import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
 import { SECRET_PLACEHOLDER } from "../../core/cib/secrets/secret-values.js";
@@ -128,7 +128,7 @@ function buildVip(
     isProviderAddress(existing.agent) === isProviderAddress(agent) ? existing : { ...existing, agent, params: [] };
   const ip = !deepEqual(addressesOf(base).toSorted(), addresses) && { ip: addresses.join(" ") };
   const own = ports?.filter(({ address }) => address === undefined || addresses.includes(address));
-  const meta = withValues(base.meta, { [CLIENT_PORTS]: own && (own.map(formatClientPort).join(" ") || "none") });
+  const meta = withValues(base.meta, { [CLIENT_PORTS]: own && (own.map(formatStatedPort).join(" ") || "none") });
   const delivery = provider ? providerParameters(provider, base) : { cidr_netmask: prefix, nic };
   return { ...base, meta, params: withValues(base.params, { ...ip, ...delivery }) };
 }

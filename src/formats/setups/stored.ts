@@ -4,7 +4,7 @@ import type { Primitive, Values } from "../../core/cib/configuration.js";
 import { BACKEND_EXPECT } from "../../core/cib/health/backend-expectations.js";
 import { type CheckOwner, checkParameters } from "../../core/cib/health/check-settings.js";
 import { commandOf } from "../../core/cib/health/check-users.js";
-import { CLIENT_PORTS, formatClientPort, parseClientPorts } from "../../core/cib/health/client-ports.js";
+import { CLIENT_PORTS, formatStatedPort, parseClientPorts } from "../../core/cib/health/client-ports.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { addressesOf, type StoredSetup } from "../../core/cib/setups/setups.js";
 import { mappingTree, printYaml } from "../common/yaml-printer.js";
@@ -62,7 +62,7 @@ export function withoutEdits(stored: StoredSetup): Setup {
 
 function readPorts(vips: readonly Primitive[]): string[] {
   const lists = vips.map(({ meta }) => parseClientPorts(effectiveValues(meta)[CLIENT_PORTS] ?? ""));
-  const ports = new Set(lists.flatMap((list) => list?.map(formatClientPort) ?? []));
+  const ports = new Set(lists.flatMap((list) => list?.map(formatStatedPort) ?? []));
   return ports.size === 0 && lists.some(Boolean) ? ["none"] : [...ports];
 }
 

@@ -17,7 +17,7 @@ export interface ServiceRow {
   /** The row of its address, or of its top-level resource. A set-up also has a row with its name. */
   readonly resource: string;
   readonly addresses: readonly string[];
-  /** The state of the assessment, `up, not probed` or `disabled`. */
+  /** The state of the assessment, `up, not probed`, `up, UDP not tested` or `disabled`. */
   readonly state: Label;
   /** The nodes that serve clients or, if none does, those on which its resource or its whole group still runs. */
   readonly nodes: readonly string[];

@@ -9,7 +9,7 @@ import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
 import type { NodeLoss } from "../../core/services/node-loss.js";
 import { listReasons, listSubjects, withCaveat } from "../../core/services/standbys.js";
-import { unprobedServices } from "../health/address-probe.js";
+import { unprobedServices, untestedPortsOf } from "../health/address-probe.js";
 import { type Assessment, worstLoss } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import type { Problem } from "../problems/problem.js";
@@ -60,7 +60,7 @@ export function serviceRows(
       name,
       resource: rows.has(first.id) ? first.id : at(own, 0).id,
       addresses: [...new Set(addressed.flatMap(({ id }) => rows.get(id)?.address?.split(" ") ?? []))],
-      state: stateOf(assessed, unprobed),
+      state: stateOf(view, assessed, unprobed),
       nodes: sortedNames(new Set(assessed.length > 0 ? reached : own.flatMap(({ id }) => rows.get(id)?.nodes ?? []))),
       ...(failover && { failover }),
     };
@@ -71,13 +71,14 @@ function isDisabled(resource: ResourceSettings): boolean {
   return primitivesIn(resource).find((each) => !isHelper(each))?.targetRole === "Stopped";
 }
 
-function stateOf(services: Assessment, unprobed: readonly string[]): Label {
+function stateOf(view: StatusModel["view"], services: Assessment, unprobed: readonly string[]): Label {
   if (services.length === 0) return { text: "disabled", tone: "quiet" };
   if (services.every(({ id }) => unprobed.includes(id))) return { text: "up, not probed", tone: "good" };
   const states = services.map(({ state }) => state);
   const impaired = states.find((state) => state !== "up") ?? "up";
   const state = impaired === "down" && states.includes("up") ? "degraded" : impaired;
-  return { text: state, tone: TONES[state] ?? "warning" };
+  const hasUntested = state === "up" && services.some((each) => untestedPortsOf(view, each).length > 0);
+  return { text: hasUntested ? "up, UDP not tested" : state, tone: TONES[state] ?? "warning" };
 }
 
 /** Returns the worst outcome of losing a node that serves clients. */

@@ -1,6 +1,6 @@
 /** Describes journal entries in one line each, for `crm history` and the live screen. */
 
-import { formatClientPort } from "../../core/cib/health/client-ports.js";
+import { formatStatedPort } from "../../core/cib/health/client-ports.js";
 import { formatVersion } from "../../core/cib/revisions/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import { type EntryId, entryKey, type JournalEntry, steadyTime } from "../../core/journal/entry.js";
@@ -96,8 +96,10 @@ function summarize(entry: JournalEntry, findEntry: FindEntry): [text: string, st
       return [describeCheckEvent(event), event.isPassing ? "good" : "bad"];
     case "address-probe":
       return [describeProbeEvent(event), event.failures.length > 0 ? "bad" : "good"];
-    case "probed-ports":
-      return [`${event.service} is probed on ${[...new Set(event.ports.map(formatClientPort))].join(", ")}`];
+    case "probed-ports": {
+      const verb = event.ports.some(({ protocol }) => protocol === "udp") ? "uses" : "is probed on";
+      return [`${event.service} ${verb} ${[...new Set(event.ports.map(formatStatedPort))].join(", ")}`];
+    }
     case "address-owner":
       return [describeOwnerEvent(event), event.owner.kind === "node" ? undefined : "warning"];
     case "provider-servers":

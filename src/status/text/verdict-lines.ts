@@ -1,7 +1,7 @@
 /** The verdict that `crm status` prints above the sections of `crm_mon`. */
 
 import { listNames } from "../../core/services/faults.js";
-import { unprobedServices } from "../health/address-probe.js";
+import { describePorts, unprobedServices, untestedPortsOf } from "../health/address-probe.js";
 import { assessmentOf } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import { buildOverview } from "../overview/overview.js";
@@ -19,6 +19,7 @@ export function levelSpan(level: Verdict["level"]): Span {
 export function verdictLines(model: StatusModel): Line[] {
   const { level, service, redundancy, problems } = buildOverview(model).verdict;
   const unprobed = unprobedServices(model.view, assessmentOf(model));
+  const untested = assessmentOf(model).flatMap((each) => untestedPortsOf(model.view, each));
   return [
     [...heading("Verdict: "), levelSpan(level)],
     item(1, styled(service.text, service.tone)),
@@ -28,5 +29,6 @@ export function verdictLines(model: StatusModel): Line[] {
       ...splitAdvice(advice).map((sentence) => item(2, sentence)),
     ]),
     ...(unprobed.length > 0 ? [item(1, `${listNames(unprobed)}: not probed from another node`)] : []),
+    ...(untested.length > 0 ? [item(1, `Not tested: ${describePorts(untested)}`)] : []),
   ];
 }

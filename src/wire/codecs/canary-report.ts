@@ -13,10 +13,11 @@ import {
   type ReportedLoss,
 } from "../../core/cib/files/canary-report.js";
 import { EXPECTATIONS } from "../../core/cib/health/backend-expectations.js";
+import { PROTOCOLS } from "../../core/model/subject.js";
 import { count, enumeration, flag, list, optional, record, text } from "../codec.js";
 
 const portFields = { address: text, port: count };
-const ports = list(record<AddressPort>(portFields));
+const ports = list(record<AddressPort>({ ...portFields, protocol: optional(enumeration(enums.Protocol, PROTOCOLS)) }));
 
 const gap = record<Gap>({
   kind: enumeration(enums.GapKind, GAP_KINDS),

@@ -51,6 +51,7 @@ import type {
   RestartRequest,
 } from "../../core/cib/status.js";
 import type { TicketArbitration, TicketStatus } from "../../core/cib/tickets.js";
+import { PROTOCOLS } from "../../core/model/subject.js";
 import {
   type Codec,
   count,
@@ -182,7 +183,13 @@ export const alertFailures = optionalItems(
   list(record<AlertFailure>({ alert: text, reason: text, isRetrying: optional(flag), hasSkipped: optional(flag) })),
 );
 
-export const probedPortFields = { address: text, port: count, method: enumeration(enums.ProbeMethod, PROBE_METHODS) };
+const protocol = optional(enumeration(enums.Protocol, PROTOCOLS));
+export const probedPortFields = {
+  address: text,
+  port: count,
+  protocol,
+  method: enumeration(enums.ProbeMethod, PROBE_METHODS),
+};
 export const probedPorts = list(record<ProbedPort>(probedPortFields));
 
 export const probeFailures = list(
@@ -191,6 +198,7 @@ export const probeFailures = list(
     resource: text,
     address: optional(text),
     port: optional(count),
+    protocol,
     backendName: optional(text),
     reason: publicText,
     since: number,

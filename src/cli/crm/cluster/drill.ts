@@ -10,6 +10,7 @@ import { portsToCarry } from "../../../core/change/moves.js";
 import { usesProvider } from "../../../core/change/provider-moves.js";
 import { hasExpired } from "../../../core/cib/constraints/constraint-expiry.js";
 import { listDrillConstraints } from "../../../core/cib/constraints/drill-constraints.js";
+import { isUdp } from "../../../core/cib/health/probe-results.js";
 import { whyCommand } from "../../../core/cib/setups/resource-names.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -167,7 +168,8 @@ async function findAnsweringPorts(session: Session, { subjects }: DrillPlan) {
   const model = buildStatusModel(await readState(session), Date.now());
   const entries = await probeAll(session, subjects, async (service) => {
     const { passed = [] } = (await probeNow(session, model, service).catch(ignoring())) ?? {};
-    const ports = passed.length > 0 ? passed : portsToCarry(model.view, service.id, service.nodes[0] ?? "");
+    const carried = portsToCarry(model.view, service.id, service.nodes[0] ?? "");
+    const ports = passed.length > 0 ? [...passed, ...carried.filter(isUdp)] : carried;
     return [service as Service, ports] as const;
   });
   return new Map(entries);

@@ -133,7 +133,7 @@ export async function reportCanary(
     printCoverage(session, before.revision.configuration, report, { touches, checks }, "result");
   }
   for (const { reason } of report.losses) session.info(`accepted loss: ${reason}`);
-  for (const port of new Set(report.closedPorts.map((each) => each.port)))
+  for (const port of new Set(report.closedPorts.flatMap((each) => (each.protocol ? [] : each.port))))
     if (!request.acceptedLosses?.includes(portLossName(port)))
       session.info(`port ${port} has closed, which is no loss, because it gave only server errors`);
   const unused = request.acceptedLosses?.filter((name) => !report.losses.some((loss) => loss.name === name)) ?? [];

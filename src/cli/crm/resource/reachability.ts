@@ -3,17 +3,17 @@
 import { ATTEMPT_TIMEOUT_MS, type PortRequest } from "../../../core/address-probe/tasks.js";
 import { traitsOf } from "../../../core/cib/agent-traits.js";
 import { formatClientPort } from "../../../core/cib/health/client-ports.js";
-import { isSamePort } from "../../../core/cib/health/probe-results.js";
+import { includesEndpoint, isSamePort } from "../../../core/cib/health/probe-results.js";
 import { at } from "../../../core/model/collections.js";
 import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { adviseOnProbe, portCommand } from "../../../core/services/fault-texts.js";
 import { EMPTY_SURVEY, type Endpoint, type Survey, urlOf } from "../../../core/survey/survey.js";
+import { describePorts } from "../../../status/health/address-probe.js";
 import type { StatusModel } from "../../../status/model.js";
 import type { Finding } from "../../../status/problems/group.js";
 import { CommandError } from "../../common/command-error.js";
 import {
   describeDoubt,
-  describePorts,
   describeRound,
   type ProbeRound,
   probeNow,
@@ -58,7 +58,7 @@ async function observe(session: Session, model: StatusModel, service: ServiceAss
     ...failures.map((failure) => `${failure.reason}; ${adviseOnProbe(configuration, failure, holder)}`),
     ...(passed.length === 0 ? doubts.map((doubt) => describeDoubt(configuration, round, doubt)) : []),
   ];
-  const added = expected.length > 0 ? passed.filter((port) => !expected.some((each) => isSamePort(each, port))) : [];
+  const added = expected.length > 0 ? passed.filter((port) => !includesEndpoint(expected, port)) : [];
   const command = portCommand(
     configuration,
     at(plan.addresses, 0).resource,
@@ -85,7 +85,7 @@ async function observe(session: Session, model: StatusModel, service: ServiceAss
 async function requestPage(session: Session, round: ProbeRound): Promise<Observation[]> {
   const { plan, holder, prober, passed } = round;
   const proxy = plan.servers.find(({ agent }) => traitsOf(agent).role === "proxy")?.resource;
-  const port = passed.find((each) => each.port === HTTP_PORT);
+  const port = passed.find((each) => each.port === HTTP_PORT && !each.protocol);
   if (!proxy || !port || !prober) return [];
   const url = new URL(`http://${formatClientPort(port)}/`).href;
   const request = async (statuses: [number, number]) => {

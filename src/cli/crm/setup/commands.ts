@@ -13,7 +13,7 @@ function setupCommand(kind: SetupKind, summary: string, defaultName: string, opt
       ...options,
       {
         flags: "--port <port...>",
-        summary: "A port that clients use, for another node to probe, or none (default: those that answer at first).",
+        summary: "A port that clients use, such as 443 or 514/udp, or none (default: those that answer at first).",
       },
       { flags: "--prefer <node>", summary: "Return to this node whenever it can serve." },
       { flags: "--nic <interface>", summary: "The interface (default: the one in the address's network)." },

@@ -10,7 +10,7 @@ import {
   portsToCarry,
 } from "../../../core/change/moves.js";
 import { portsToKeep } from "../../../core/change/watched-ports.js";
-import type { ProbedPort } from "../../../core/cib/health/probe-results.js";
+import { includesPort, isUdp, type ProbedPort } from "../../../core/cib/health/probe-results.js";
 import { at } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { NodeName } from "../../../core/model/names.js";
@@ -18,10 +18,10 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ClusterView } from "../../../core/scheduler/current.js";
 import { assessServices, type ServiceAssessment } from "../../../core/services/assessment.js";
 import { adviseOnProbe } from "../../../core/services/fault-texts.js";
-import { probeResultOf } from "../../../status/health/address-probe.js";
+import { describePorts, probeResultOf } from "../../../status/health/address-probe.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import { ignoring } from "../../common/command-error.js";
-import { describePorts, type ProbeRound, probeAll, probeNow, probePlanOf, whyNotProbed } from "../address-probe.js";
+import { describeUntested, type ProbeRound, probeAll, probeNow, probePlanOf, whyNotProbed } from "../address-probe.js";
 import type { SessionServices } from "../session-services.js";
 import { waitFor } from "./wait.js";
 
@@ -85,9 +85,14 @@ function describeArrival(
   const { answered = [], failures: confirmed = [] } = probeResultOf(view, service) ?? {};
   // Only root may probe on request. The holder's own probe shows the same a few seconds later.
   const { passed, failures } = round ?? { passed: answered, failures: confirmed };
-  const verdict = judgeArrival({ ...progress, passed, failures, confirmed }, delays);
-  if (verdict.kind === "passed")
-    return { kind: "passed", reason: `${round?.prober ?? "another node"} reaches ${describePorts(passed)}` };
+  // A UDP port is as good as it can be shown to be if it has a listener. Without one, the holder's own probe decides.
+  const listening = round?.untested.filter(({ lacksListener }) => !lacksListener);
+  const required = progress.required.filter((port) => !(listening ? includesPort(listening, port) : isUdp(port)));
+  const verdict = judgeArrival({ ...progress, required, passed, failures, confirmed }, delays);
+  if (verdict.kind === "passed") {
+    const reached = `${round?.prober ?? "another node"} reaches ${describePorts(passed)}`;
+    return { kind: "passed", reason: [reached, ...(round ? describeUntested(round) : [])].join("; ") };
+  }
   if (verdict.kind === "failed") {
     const { failure } = verdict;
     return { kind: "failed", reason: `${failure.reason}; ${adviseOnProbe(configuration, failure, holder)}` };

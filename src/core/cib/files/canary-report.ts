@@ -1,12 +1,12 @@
 /** What the canary test of a rollout has found: what passed, what was lost, and what it could not test. */
 import type { Name, ResourceId } from "../../model/names.js";
-import type { Expectation } from "../health/backend-expectations.js";
-
 /**
  * - `tls`: the proxy terminates TLS, and passes another protocol than HTTP on.
  * - `passthrough`: the proxy's servers terminate TLS.
  * - `tcp`, `udp`: the configuration does not say what the port speaks.
  */
+import type { Protocol } from "../../model/subject.js";
+import type { Expectation } from "../health/backend-expectations.js";
 export const PORT_PROTOCOLS = ["http", "https", "tls", "passthrough", "tcp", "udp"] as const;
 export type PortProtocol = (typeof PORT_PROTOCOLS)[number];
 
@@ -48,9 +48,11 @@ export interface Page {
 export interface AddressPort {
   readonly address: Name;
   readonly port: number;
+  /** Absent for TCP. */
+  readonly protocol?: Protocol;
 }
 
-export interface PortCoverage extends AddressPort {
+export interface PortCoverage extends Omit<AddressPort, "protocol"> {
   readonly protocol: PortProtocol;
   /** It has no wildcard socket, so a check cannot reach it on a standby. */
   readonly isBoundToAddress: boolean;

@@ -1,13 +1,16 @@
 /** The results of the address probe, which the holder of a service reports. See docs/internals/service-health.md. */
 import type { Name, ResourceId } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
+import type { Protocol } from "../../model/subject.js";
 
-/** `handshake`: a TCP handshake that is never completed. `check`: the service's own HTTP or DNS check. */
+/** `handshake`: a TCP handshake that is never completed. `check`: the service's own HTTP or DNS check, if it has one. */
 export const PROBE_METHODS = ["handshake", "check"] as const;
 
 export interface ProbedPort {
   readonly address: Name;
   readonly port: number;
+  /** Only ever `udp`, and only for a stated port. Its method is `check`. */
+  readonly protocol?: Protocol;
   readonly method: (typeof PROBE_METHODS)[number];
 }
 
@@ -17,7 +20,8 @@ export interface ProbedPort {
  * - `limit`: HAProxy has reached a `maxconn`.
  * - `not-accepting`: connections wait in the queue of the listener.
  * - `server-errors`: the servers of a backend pass their checks, but answer every request with a 5xx status.
- * - `no-listener`, `blocked`: the handshake fails, and nothing or something listens on the holder.
+ * - `no-listener`, `blocked`: the handshake fails, and nothing or something listens on the holder. For UDP, the
+ *   holder finds `no-listener` itself.
  * - `check`: the check fails through the address.
  */
 export const PROBE_CAUSES = [
@@ -36,6 +40,7 @@ export interface ProbeFailure {
   readonly resource: ResourceId;
   readonly address?: Name;
   readonly port?: number;
+  readonly protocol?: Protocol;
   /** Only for `server-errors`. */
   readonly backendName?: Name;
   /** A clause, such as `nothing listens on port 80 of 192.0.2.10`. */
@@ -69,10 +74,19 @@ export type ProbeDoubt = (typeof PROBE_DOUBTS)[number];
 /** By the id of the service. */
 export type ProbeDoubts = Readonly<Record<ResourceId, ProbeDoubt>>;
 
-type Place = Pick<ProbeFailure, "address" | "port">;
+/** Any protocol but `udp` is TCP. */
+type Place = Pick<ProbeFailure, "address" | "port"> & { readonly protocol?: string };
+
+export function isUdp({ protocol }: Place): boolean {
+  return protocol === "udp";
+}
 
 export function isSamePort(a: Place, b: Place): boolean {
-  return a.address === b.address && a.port === b.port;
+  return a.address === b.address && a.port === b.port && isUdp(a) === isUdp(b);
+}
+
+export function includesEndpoint(places: readonly Place[], wanted: Place): boolean {
+  return places.some((each) => isSamePort(each, wanted));
 }
 
 export function includesPort(ports: readonly ProbedPort[], wanted: ProbedPort): boolean {
@@ -80,18 +94,23 @@ export function includesPort(ports: readonly ProbedPort[], wanted: ProbedPort): 
 }
 
 /** Returns whether the holder finds such a failure, and its end, without another node. */
-export function isFoundByHolder({ cause }: ProbeFailure): boolean {
-  return cause === "duplicate" || cause === "limit" || cause === "not-accepting" || cause === "server-errors";
+export function isFoundByHolder({ cause, protocol }: ProbeFailure): boolean {
+  return cause === "no-listener" ? protocol === "udp" : cause !== "blocked" && cause !== "check";
 }
 
-/** Returns whether the probe has ports to try on this holder, and none has passed or failed yet. */
+/** Returns whether the probe has TCP ports to try on this holder, and none has passed or failed yet. */
 export function awaitsFirstResult({ ports, answered, failures }: ProbeResult): boolean {
-  return ports.length > 0 && answered.length + failures.length === 0;
+  return !ports.every(isUdp) && answered.length + failures.length === 0;
+}
+
+/** Returns the UDP ports that have neither passed nor failed. */
+export function untestedPorts({ ports, answered, failures }: ProbeResult): ProbedPort[] {
+  return ports.filter((port) => isUdp(port) && !includesEndpoint([...answered, ...failures], port));
 }
 
 /** Returns whether no port serves a new client. */
 export function isUnreachable({ ports, failures }: ProbeResult): boolean {
-  return ports.length > 0 && ports.every((port) => failures.some((failure) => isSamePort(failure, port)));
+  return ports.length > 0 && ports.every((port) => includesEndpoint(failures, port));
 }
 
 /** Returns whether every port fails, and the holder has found no cause by itself. The fault may then lie with the prober. */

@@ -451,7 +451,7 @@ export const PRIMITIVE_META = [
     CLIENT_PORTS,
     { kind: "ports" },
     "",
-    "For an address: the ports that its clients use, which another node probes. The default for ocf:quorate:vip is those of its proxy, unit or checks that answered when it first ran.",
+    "For an address: the ports that its clients use, which another node probes. A UDP port is tested only by a DNS check. The default for ocf:quorate:vip is those of its proxy, unit or checks that answered when it first ran.",
     { ignoresRules: true },
   ),
   option(

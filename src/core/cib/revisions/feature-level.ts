@@ -9,6 +9,9 @@ export const BASE_FEATURE_LEVEL = 1;
 /** From this level, a DC stores who answers a check. */
 export const LISTENER_RECORDS_LEVEL = 4;
 
+/** From this level, a port can have a protocol. */
+export const PORT_PROTOCOL_LEVEL = 7;
+
 export interface Feature {
   readonly level: number;
   /** Shown in error messages. */
@@ -55,6 +58,13 @@ export const FEATURES: readonly Feature[] = [
     except: /^(?!(inspect|clear)-keepalived$)/,
   },
   { level: 6, name: "the parameter metadata_url", path: ["configuration", "**", "metadata_url"] },
+  {
+    level: PORT_PROTOCOL_LEVEL,
+    name: "the protocol of a port",
+    path: ["configuration", "**", "client-ports"],
+    except: /^[^/]*$/,
+  },
+  { level: PORT_PROTOCOL_LEVEL, name: "a closed UDP port", path: ["files", "**", "closedPorts", "*", "protocol"] },
 ];
 
 /** Returns the level of a build that has these features. */

@@ -5,7 +5,7 @@
 
 import type { ProbePlan } from "../../address-probe/plan.js";
 import { resultOf, type Tracker } from "../../address-probe/tracker.js";
-import type { ProbeFailure } from "../../cib/health/probe-results.js";
+import { includesPort, type ProbeFailure } from "../../cib/health/probe-results.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { EventOf } from "../../journal/event.js";
@@ -55,8 +55,8 @@ export function recordRound(context: StepContext, tracker: Tracker): void {
   const { plan, learned: ports } = tracker;
   const { service, digest } = plan;
   const recorded = recordedPorts(context, plan, KEPT_ENTRIES / 2);
-  const recordedCount = recorded?.digest === digest ? recorded.ports.length : 0;
-  if (tracker.search.kind !== "redefined" && ports.length > recordedCount)
+  const known = recorded?.digest === digest ? recorded.ports : [];
+  if (tracker.search.kind !== "redefined" && !ports.every((port) => includesPort(known, port)))
     recordLocalEvent(context, { kind: "probed-ports", service, digest, ports });
   // No port can answer before a provider has switched.
   if (plan.addresses.some(({ resource }) => getOwn(context.state.providers.reports, resource)?.delivery === "waiting"))

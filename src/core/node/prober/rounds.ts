@@ -14,10 +14,13 @@ import {
 import { isFailingPort } from "../../canary/canary.js";
 import { portLossName } from "../../cib/files/canary-report.js";
 import { resourcesOf } from "../../cib/files/managed-files.js";
+import { isUdp, type ProbedPort } from "../../cib/health/probe-results.js";
+import { PORT_PROTOCOL_LEVEL } from "../../cib/revisions/feature-level.js";
 import { actingView } from "../../membership/membership.js";
 import { append } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
+import { pick } from "../../model/records.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
 import { newestRevision } from "../context/queries.js";
 import { alignedAfter, setHeld } from "./held-services.js";
@@ -59,10 +62,10 @@ export function handleInspections(context: StepContext, round: number, inspectio
     const { service } = each.tracker.plan;
     const inspection = inspections.find((found) => found.service === service);
     if (!inspection || !view) return endRound(context, each.tracker, nextAt);
-    const tracker = withInspection(each.tracker, inspection, now.wall);
+    const tracker = withInspection(each.tracker, reviseUdp(context, each.tracker, inspection), now.wall);
     const prober = chooseProber(context, tracker);
     if (!prober) return endRound(context, withoutProber(tracker), nextAt);
-    const ports = portsToTry(tracker, inspection).filter(({ port }) => !isClosing(context, tracker, port));
+    const ports = portsToTry(tracker, inspection).filter((port) => !isClosing(context, tracker, port));
     if (ports.length === 0) return endRound(context, withAttempts(tracker, inspection, [], now.wall), nextAt);
     for (const port of ports) append(portsByProber, prober, { ...port, service });
     return {
@@ -76,11 +79,24 @@ export function handleInspections(context: StepContext, round: number, inspectio
     for (const [prober, ports] of portsByProber) context.send([prober], { kind: "try-ports", view, round, ports });
 }
 
+/** Counts a UDP port that is meant to close as open. An older node would drop the protocol of a result, so it hides all. */
+function reviseUdp(context: StepContext, tracker: Tracker, inspection: Inspection): Inspection {
+  const { nodeIds, peers } = context.state;
+  const isOld = (node: NodeName) => (peers.peerInfo[node]?.featureLevel ?? Infinity) < PORT_PROTOCOL_LEVEL;
+  if (!inspection.udpListeners || Object.keys(nodeIds).some(isOld)) return { ...inspection, udpListeners: undefined };
+  const closing = tracker.learned.filter((port) => isUdp(port) && isClosing(context, tracker, port));
+  return {
+    ...inspection,
+    udpListeners: [...inspection.udpListeners, ...closing.map((each) => pick(each, "address", "port"))],
+  };
+}
+
 /** Returns whether this node is installing files that may close the port. The commit then ends its probing. */
-function isClosing({ state, self }: StepContext, { plan }: Tracker, port: number): boolean {
+function isClosing({ state, self }: StepContext, { plan }: Tracker, { port, protocol }: ProbedPort): boolean {
   const rollout = newestRevision(state).files?.rollout;
   const test = state.files.canary?.test;
-  const mayClose = rollout?.acceptedLosses?.includes(portLossName(port)) || (test && isFailingPort(test, port));
+  const mayClose =
+    rollout?.acceptedLosses?.includes(portLossName(port, protocol === "udp")) || (test && isFailingPort(test, port));
   if (!rollout || !mayClose) return false;
   const isReloaded = plan.servers.some(({ resource }) => resourcesOf(rollout.files).includes(resource));
   return isReloaded && state.status.nodes[self]?.conditions?.installing === rollout.id;

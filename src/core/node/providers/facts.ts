@@ -1,6 +1,6 @@
 /** Answers the questions that the reconciler (providers/reconciler.ts) asks about this node and the cluster. */
 
-import { isUnreachable } from "../../cib/health/probe-results.js";
+import { isUnreachable, untestedPorts } from "../../cib/health/probe-results.js";
 import { isFailing, newestSighting, providerReport } from "../../cib/health/provider-reports.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
@@ -153,8 +153,8 @@ function probeEvidence(status: NodeStatus | undefined, { service, driver }: Prov
   const perAddress = driver.addresses.map((address) => {
     const isOwn = (port: { readonly address?: string }) => port.address === address;
     const failures = result.failures.filter(isOwn);
-    if (!isUnreachable({ ...result, ports: result.ports.filter(isOwn), failures }))
-      return result.answered.some(isOwn) ? "passing" : "unknown";
+    const ports = result.ports.filter((port) => isOwn(port) && !untestedPorts(result).includes(port));
+    if (!isUnreachable({ ...result, ports, failures })) return result.answered.some(isOwn) ? "passing" : "unknown";
     return failures.some(({ cause }) => cause === "blocked" || cause === "check") ? "silent" : "unknown";
   });
   if (perAddress.includes("silent")) return "silent";

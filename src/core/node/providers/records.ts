@@ -78,8 +78,8 @@ export function recordServers(context: StepContext, target: ProviderTarget, serv
   recordLocalEvent(context, { kind: "provider-servers", resource, provider: driver.provider, servers });
 }
 
-/** Returns the ports on which clients are known to reach the address. */
+/** Returns the TCP ports on which clients are known to reach the address. */
 export function clientPorts(context: StepContext, { service, ports }: ProviderTarget): number[] {
   const probed = lastEvent(context, "probed-ports", (each) => each.service === service)?.ports ?? [];
-  return [...new Set([...ports, ...probed.map(({ port }) => port)])];
+  return [...new Set([...ports, ...probed.flatMap(({ port, protocol }) => (protocol === "udp" ? [] : port))])];
 }

@@ -1,6 +1,7 @@
 /** Derives from the configuration which addresses a provider moves, and how. */
 
 import { providerAddresses } from "../../cib/addresses/provider-addresses.js";
+import { isUdp } from "../../cib/health/probe-results.js";
 import { primitiveValues } from "../../cib/options/attribute-sets.js";
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { type Millis, parseDuration } from "../../model/duration.js";
@@ -23,14 +24,14 @@ export function findTargets(context: StepContext): ProviderTarget[] {
     const { id: resource } = primitive;
     const { params } = primitiveValues(primitive, configuration);
     const plan = services.find(({ addresses }) => addresses.some((each) => each.resource === resource));
-    const stated = plan?.addresses.flatMap(({ statedPorts = [] }) => statedPorts) ?? [];
+    const stated = plan?.addresses.flatMap(({ statedPorts = [] }) => statedPorts.filter((each) => !isUdp(each))) ?? [];
     return {
       resource,
       driver: driverOf(params),
       switchMs: parseDuration(params.switch_time ?? "") ?? DEFAULT_SWITCH_MS,
       candidates: plan?.nodes ?? nodes,
       service: plan?.service,
-      ports: [...stated, ...(plan?.checks.map(({ port }) => port) ?? [])],
+      ports: [...stated, ...(plan?.checks ?? [])].map(({ port }) => port),
     };
   });
 }
