@@ -19,7 +19,9 @@ import { SITE_PEM, stateWithFile } from "../file-states.js";
 
 test("a certificate is a warning for 14 days, and critical once it has expired", () => {
   const problemsOn = (day: string) =>
-    findProblems(buildStatusModel(stateWithFile(), Date.parse(day))).filter(({ text }) => text.includes("site.pem"));
+    findProblems(buildStatusModel(stateWithFile(), Date.parse(day)))
+      .filter(({ text }) => text.includes("site.pem"))
+      .map(({ problems, ...line }) => ({ ...line, resources: problems.flatMap(({ resources }) => resources) }));
   const advice = "renew it, and run `crm file push /etc/site.pem`";
   const common = { advice, topic: "files", subject: { kind: "resource", id: "g-web" }, resources: ["g-web"] };
   assert.deepEqual(problemsOn("2029-12-31"), []);
