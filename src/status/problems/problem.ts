@@ -153,8 +153,10 @@ export function keyOf(subject: ProblemSubject): string {
 
 /**
  * Returns the identity of a problem, which stays the same while its figures and its words change. Journals store it. A
- * server that is down is one problem, however many proxies have noticed.
+ * server that is down is one problem, however many proxies have noticed. So is a backend whose clients are not served.
  */
-export function problemId({ kind, subject, scope, node }: Problem): string {
-  return [kind, keyOf(subject), scope, kind === "server-down" ? undefined : node].filter(Boolean).join("; ");
+export function problemId(problem: Problem): string {
+  const { kind, subject, scope, node } = problem;
+  const isShared = kind === "server-down" || (subject.kind === "backend" && isCritical(problem));
+  return [kind, keyOf(subject), scope, isShared ? undefined : node].filter(Boolean).join("; ");
 }
