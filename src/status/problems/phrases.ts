@@ -156,6 +156,11 @@ export function adviseOnDifferences(
   return `${cure}; if no other node can test the repair, end this warning with \`${cleanup}\``;
 }
 
+export function describeBacklog(problems: readonly ProblemOf<"failing-alert">[]): string {
+  if (problems.some(({ failure }) => failure.isRetrying)) return " (a message is waiting)";
+  return problems.some(({ failure }) => failure.hasSkipped) ? " (a refused message was skipped)" : "";
+}
+
 export function adviseOnAlert({ failure }: ProblemOf<"failing-alert">, { name, all }: Facts<"failing-alert">): string {
   const test = `\`crm alert ${shellLine(name ? ["test", name] : ["test"])}\``;
   return all.some((each) => each.failure.isRetrying)

@@ -361,8 +361,7 @@ export const PROBLEM_TEXTS: { readonly [Kind in ProblemKind]: ProblemText<Proble
   "failing-alert": {
     topic: "cluster",
     key: sameSubject,
-    text: (_, { name, nodes, all }) =>
-      `failing alert${name && `: ${name}`} on ${nodes}${all.some(({ failure }) => failure.isRetrying) ? " (a message is waiting)" : ""}`,
+    text: (_, { name, nodes, all }) => `failing alert${name && `: ${name}`} on ${nodes}${phrases.describeBacklog(all)}`,
     advice: phrases.adviseOnAlert,
   },
   "vacant-ticket": { topic: "cluster", text: (_, { name }) => `no site is known to hold ticket ${name}` },

@@ -11,7 +11,7 @@ test("a refused message is offered once by each node, and is skipped for the nex
   assert.deepEqual(cluster.run("health lb-check fails c", "run for=24s"), []);
   assert.deepEqual(levels(cluster.run("health lb-check fails a b", "run for=14s")), ["a: CRITICAL"]);
   assert.deepEqual(levels(cluster.refused), ["a: WARNING", "b: WARNING", "c: WARNING"]);
-  assert.match(cluster.health("b"), /failing alert: ops on a\b(?! b)/);
+  assert.match(cluster.health("b"), /failing alert: ops on a \(a refused message was skipped\)/);
   const skips = cluster.history("b").journal.filter(({ event }) => "isSkipped" in event);
   assert.equal(skips.length, 1);
 });
