@@ -352,9 +352,9 @@ class Grouping {
   }
 
   #forFault(subject: string, entry: JournalEntry, hasEnded: boolean): EntryGroup | undefined {
-    if (!hasEnded) return this.#continue(subject, "fault", entry);
-    const group = this.#open.get(subject);
-    this.#open.delete(subject);
+    const group = hasEnded ? this.#open.get(subject) : this.#continue(subject, "fault", entry);
+    if (group) group.fault = hasEnded ? "ended" : "lasts";
+    if (hasEnded) this.#open.delete(subject);
     return group;
   }
 
@@ -362,6 +362,7 @@ class Grouping {
   #forCrash(entry: JournalEntry): EntryGroup {
     const group = this.#viewGroup?.kind === "node-join" ? this.#viewGroup : this.#begin("fault", entry);
     group.kind = "fault";
+    group.fault = "restarted";
     return group;
   }
 

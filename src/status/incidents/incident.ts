@@ -102,6 +102,8 @@ export interface EntryGroup {
   members?: readonly string[];
   /** For a failure: when the service last failed, or the cluster last acted on it. */
   unstableAt?: number;
+  /** For a fault whose end the journal records. A crash ends with the restart that reports it. */
+  fault?: "lasts" | "ended" | "restarted";
   /** For a loss of quorum: when its nodes had quorum again. */
   quorumRegainedAt?: number;
   /** For a rollout: when the next one began. Its last entry may have been lost with the DC. */

@@ -149,25 +149,16 @@ function finalActions(actions: readonly TimedAction[]): TimedAction[] {
 
 /** Returns phrases that summarize the actions, such as `vip started on lb1` and `proxy started on lb1, lb2`. */
 function describeActions(actions: readonly TimedAction[], nameOf: NameOf): string[] {
-  const byResource = groupValues(
-    actions.map(({ resource, operation, node, state }) => {
-      const verb = state === "done" ? (PAST_TENSE[operation] ?? `${operation} done`) : `${operation} ${state}`;
-      return [`${listResources([nameOf(resource)])} ${verb} ${verb === "migrated" ? "to" : "on"}`, node];
-    }),
+  const verbOf = ({ operation, state }: TimedAction) =>
+    state === "done" ? (PAST_TENSE[operation] ?? `${operation} done`) : `${operation} ${state}`;
+  const byResource = Map.groupBy(actions, (action) => `${listResources([nameOf(action.resource)])} ${verbOf(action)}`);
+  const byChange = Map.groupBy(byResource.values(), (same) => {
+    const verb = verbOf(at(same, 0));
+    return `${verb} ${verb === "migrated" ? "to" : "on"} ${[...new Set(same.map(({ node }) => node))].sort().join(", ")}`;
+  });
+  return [...byChange].map(
+    ([change, all]) => `${listResources(all.flat().map(({ resource }) => nameOf(resource)))} ${change}`,
   );
-  const byChange = groupValues(
-    [...byResource].map(([text, nodes]) => {
-      const [resource = "", ...verb] = text.split(" ");
-      return [`${verb.join(" ")} ${[...new Set(nodes)].sort().join(", ")}`, resource];
-    }),
-  );
-  return [...byChange].map(([change, resources]) => `${listResources(resources)} ${change}`);
-}
-
-function groupValues(pairs: readonly (readonly [string, string])[]): Map<string, string[]> {
-  const groups = new Map<string, string[]>();
-  for (const [key, value] of pairs) groups.set(key, [...(groups.get(key) ?? []), value]);
-  return groups;
 }
 
 /** Returns the last attempt to fence each node. */
@@ -191,7 +182,7 @@ function describeEnd(group: EntryGroup): string[] {
   if (quorumRegainedAt !== undefined) return ["quorum regained"];
   const last = entries.at(-1)?.event;
   if (last?.kind === "address-probe" && !last.isProbed && last.failures.length === 0) return ["no longer seen there"];
-  if (kind === "fault" && entries.some(endsFault)) return ["working again"];
+  if (kind === "fault" && group.fault === "ended") return ["working again"];
   const checks = kind === "check-failure" ? latestChecks(group) : [];
   if (checks.length > 0 && checks.every(({ isPassing }) => isPassing))
     return [checks.every(({ hasStopped }) => hasStopped) ? "the check no longer runs there" : "the check passes again"];
@@ -210,19 +201,12 @@ function latestChecks({ entries, members }: EntryGroup): EventOf<"check">[] {
   );
 }
 
-function endsFault({ event }: JournalEntry): boolean {
-  if (event.kind === "link") return event.up;
-  if (event.kind === "address-probe") return event.failures.length === 0;
-  if (event.kind === "disk") return event.condition === "works";
-  return event.kind === "scheduler" && event.error === undefined;
-}
-
 function findOutcome(
   group: EntryGroup,
   phases: readonly IncidentPhase[],
   actions: readonly TimedAction[],
 ): IncidentOutcome {
-  const { kind, first, entries, supersededAt } = group;
+  const { kind, entries, supersededAt } = group;
   const transition = entries.findLast(({ event }) => event.kind === "decided" || event.kind === "transition-ended");
   // A DC that is lost cannot record the end of its transition.
   const isInTransition =
@@ -235,7 +219,7 @@ function findOutcome(
   const steps = [...actions, ...(entries.some(isFencingConfirmation) ? [] : finalFencing(phases))];
   if (steps.some(({ state }) => state === "interrupted")) return "interrupted";
   if (steps.some(({ state }) => state === "failed")) return "unresolved";
-  if (kind === "fault") return faultOutcome(first, entries);
+  if (kind === "fault") return faultOutcome(group);
   if (kind !== "node-loss" && !isFailureGroup(group)) return "completed";
   if (actions.some(({ operation }) => operation === "stop")) return "unresolved";
   if (actions.length > 0) return "recovered";
@@ -248,15 +232,9 @@ function hasAllResults({ summary }: EventOf<"decided">, later: readonly JournalE
   return summary.every((line) => later.some(({ event }) => concludes(event, line)));
 }
 
-function faultOutcome({ event }: JournalEntry, entries: readonly JournalEntry[]): IncidentOutcome {
+function faultOutcome({ first: { event }, fault }: EntryGroup): IncidentOutcome {
   if (event.kind === "repair") return event.how === "repaired" ? "recovered" : "unresolved";
-  if (entries.some(endsFault) || entries.some(isCrash)) return "recovered";
-  const lasts =
-    event.kind === "link" ||
-    event.kind === "address-probe" ||
-    event.kind === "scheduler" ||
-    (event.kind === "disk" && event.condition === "refuses");
-  return lasts ? "unresolved" : "completed";
+  return fault === undefined ? "completed" : fault === "lasts" ? "unresolved" : "recovered";
 }
 
 function findSeverity(
