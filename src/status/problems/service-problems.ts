@@ -166,9 +166,9 @@ function faultProblem(
   }
 }
 
-function probedSubject({ resource, port, backendName }: FaultOf<"address-probe">): Subject {
+function probedSubject({ resource, port, protocol = "tcp", backendName }: FaultOf<"address-probe">): Subject {
   if (backendName !== undefined) return { kind: "backend", id: backendName };
-  return port === undefined ? { kind: "resource", id: resource } : { kind: "port", protocol: "tcp", port };
+  return port === undefined ? { kind: "resource", id: resource } : { kind: "port", protocol, port };
 }
 
 /** A difference is worse if the standby would serve nobody, or has become the holder. */
