@@ -58,11 +58,11 @@ export function summarize(
   const restart = group.entries.find(({ event }) => event.kind === "awaited" && event.announced);
   if (restart?.event.kind === "awaited" && phases.every(({ kind }) => kind === "detection"))
     return { title: `${restart.event.peer} announced a restart of its daemon`, result: "", severity: "info", outcome };
-  const title = findTitle(group, findEntry);
+  const title = findTitle(group, findEntry, nameOf);
   return { title, result: result.join("; "), severity: findSeverity(group, phases, outcome), outcome, recoveredAt };
 }
 
-function findTitle(group: EntryGroup, findEntry: FindEntry): string {
+function findTitle(group: EntryGroup, findEntry: FindEntry, nameOf: NameOf): string {
   const { kind, first, entries } = group;
   const { event, node } = first;
   const crash = entries.find(isCrash);
@@ -71,6 +71,10 @@ function findTitle(group: EntryGroup, findEntry: FindEntry): string {
   if (failures.length > 1) return describeFailures(failures);
   if (event.kind === "command" && isAttributeUpdate(first))
     return `Attribute ${event.command.names.join(", ")} changed on ${event.command.node}`;
+  if (event.kind === "command" && event.command.request === "move" && event.command.resource) {
+    const command = { ...event.command, resource: nameOf(event.command.resource) };
+    return describeEntry({ ...first, event: { ...event, command } }, findEntry).text;
+  }
   switch (event.kind) {
     case "view":
       return describeView(event, kind === "quorum-loss");

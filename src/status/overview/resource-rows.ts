@@ -25,7 +25,9 @@ export function resourceRows(model: StatusModel, services: Assessment): Resource
   const checks = checkRows(model);
   return model.view.resources.flatMap((resource) => {
     const byPrimitive = Map.groupBy(instanceViews(resource), ({ historyId }) => primitiveId(historyId));
-    const rows = [...byPrimitive].map(([id, instances]) => primitiveRow(id, instances, model, services, checks));
+    const rows = [...byPrimitive].map(([id, instances]) =>
+      withFailingCheck(primitiveRow(id, instances, model, services), checks),
+    );
     const group = rows[0]?.group;
     return group === undefined ? rows : [groupRow(group, rows), ...rows];
   });
@@ -64,13 +66,7 @@ function sumFailures(rows: readonly ResourceRow[]): number {
   return Math.min(INFINITY, sum(rows.map(({ failures }) => failures)));
 }
 
-function primitiveRow(
-  id: string,
-  instances: InstanceView[],
-  model: StatusModel,
-  services: Assessment,
-  checks: readonly CheckRow[],
-): ResourceRow {
+function primitiveRow(id: string, instances: InstanceView[], model: StatusModel, services: Assessment): ResourceRow {
   const found = model.view.settings.resourcesById.get(id);
   const settings = found?.kind === "primitive" ? found : undefined;
   const locations = instances.flatMap(({ on }) => on);
@@ -89,7 +85,7 @@ function primitiveRow(
     ...(address && { address }),
     nodes: nodesOf(locations),
     promoted: nodesOf(locations.filter(({ role }) => role === "Promoted")),
-    state: withFailingCheck(id, stateOf(id, instances, settings, model), checks),
+    state: stateOf(id, instances, settings, model),
     serving: serving.length > 0,
     servingOn: deliveredTo(id, model) ?? serving,
     disabled: instances.every(({ disabled, orphan }) => disabled || orphan),
@@ -101,10 +97,10 @@ function primitiveRow(
 }
 
 /** A check counts as started whatever its result, which would look healthy. */
-function withFailingCheck(id: string, state: Label, checks: readonly CheckRow[]): Label {
-  const nodes = checks.flatMap((check) => (check.id === id && check.status.tone === "bad" ? check.node : []));
-  if (nodes.length === 0 || state.tone === "bad") return state;
-  return { text: `${state.text}, failing on ${nodes.join(" ")}`, tone: "warning" };
+function withFailingCheck(row: ResourceRow, checks: readonly CheckRow[]): ResourceRow {
+  const nodes = checks.flatMap(({ id, status, node }) => (id === row.id && status.tone === "bad" ? node : []));
+  if (nodes.length === 0 || row.state.tone === "bad") return row;
+  return { ...row, state: { text: `${row.state.text}, failing on ${nodes.join(" ")}`, tone: "warning" } };
 }
 
 /** Returns the node that has a provider's address and gets its packets. In a planned move, that is first the source. */

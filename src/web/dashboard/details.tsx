@@ -169,14 +169,11 @@ function ServerDetails({ row, service }: { row: ServerRow; service: string | und
 }
 
 function FileDetails({ row: { path, version, resources, time, certificate } }: { row: FileRow }) {
-  const action = (description: string, command: string) => ({
-    description,
-    command: shellLine(["crm", "file", command, path]),
-  });
+  const command = (verb: string) => shellLine(["crm", "file", verb, path]);
   const actions = [
-    action("Roll out the copy on the node where you run this", "push"),
-    action("Undo local changes on all nodes", "restore"),
-    ...(version > 1 ? [action("Return to the previous version", "rollback")] : []),
+    { description: "Roll out the copy on the node where you run this", command: command("push") },
+    { description: "Undo local changes on all nodes", command: command("restore") },
+    ...(version > 1 ? [{ description: "Return to the previous version", command: command("rollback") }] : []),
   ];
   const facts = {
     Version: `${version}, from ${formatTime(time)}`,

@@ -35,19 +35,19 @@ export const IsStale = createContext(false);
 
 interface SectionProps {
   readonly title: string;
-  /** The number of rows, of which some may be scrolled out of sight. */
+  /** The number of rows. It is shown if some may be scrolled out of sight. */
   readonly count?: number;
   /** Shown beside the title. */
   readonly tools?: ComponentChildren;
   readonly children: ComponentChildren;
 }
 
-export function Section({ title, count, tools, children }: SectionProps) {
+export function Section({ title, count = 0, tools, children }: SectionProps) {
   return (
     <section class="card" aria-label={title}>
       <header>
         <h2>{title}</h2>
-        {count ? <span class="tag">{count}</span> : null}
+        {count > 5 && <span class="tag">{count}</span>}
         {useContext(IsStale) && <span class="tag">stale</span>}
         <div class="tools">{tools}</div>
       </header>
