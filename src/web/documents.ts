@@ -1,9 +1,10 @@
 /** The JSON documents that the API derives from a snapshot. */
 import { expandResourceName, nameInStatement } from "../core/cib/setups/resource-names.js";
 import { entryKey, formatEntryId } from "../core/journal/entry.js";
-import { type Availability, findAvailability } from "../status/incidents/availability.js";
+import { findAvailability } from "../status/incidents/availability.js";
 import { findIncidents } from "../status/incidents/incidents.js";
 import { describeEntry } from "../status/text/journal-entries.js";
+import type { NamedAvailability } from "./schemas.js";
 import type { Snapshot } from "./snapshot.js";
 
 export function incidentsOf(snapshot: Snapshot) {
@@ -11,8 +12,6 @@ export function incidentsOf(snapshot: Snapshot) {
     findIncidents(snapshot.journal, undefined, (id) => serviceName(snapshot, id)),
   );
 }
-
-export type NamedAvailability = Availability & { readonly name: string };
 
 /** Omits the services that have been removed. */
 export function availabilityOf(snapshot: Snapshot): NamedAvailability[] {

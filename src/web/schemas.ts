@@ -21,6 +21,7 @@ const ACTIONS = z
   .array(z.object({ description: z.string(), command: z.string() }))
   .describe("The shell commands that apply in the current state.");
 
+export type NamedAvailability = z.infer<typeof AVAILABILITY>[number];
 export type Explanation = z.infer<typeof EXPLANATION>;
 export type FailureSimulation = z.infer<typeof FAILURE_SIMULATION>;
 

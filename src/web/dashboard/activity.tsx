@@ -5,7 +5,7 @@ import { formatElapsed } from "../../core/model/duration.js";
 import { TRAFFIC_HISTORY_MS, TRAFFIC_STEP_MS } from "../../core/protocol/traffic.js";
 import type { Incident } from "../../status/incidents/incident.js";
 import { describeTraffic } from "../../status/resources/traffic.js";
-import type { NamedAvailability } from "../documents.js";
+import type { NamedAvailability } from "../schemas.js";
 import type { TrafficDocument } from "../traffic.js";
 import { formatShortTime } from "./format.js";
 import { Section } from "./widgets.js";

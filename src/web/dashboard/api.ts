@@ -2,7 +2,7 @@
 import { useContext, useEffect, useState } from "preact/hooks";
 import type { Incident } from "../../status/incidents/incident.js";
 import type { Overview } from "../../status/overview/schema.js";
-import type { NamedAvailability } from "../documents.js";
+import type { NamedAvailability } from "../schemas.js";
 import { IsStale } from "./widgets.js";
 
 /** The server writes every second. One that has lost power closes no connection, so only its silence shows that. */

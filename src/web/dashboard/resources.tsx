@@ -9,9 +9,12 @@ import { detailsButton, type Row, Section, Table } from "./widgets.js";
 const MIN_ROWS_TO_FILTER = 10;
 const COLUMNS = ["Resource", "State", "Node", "Address", "Since", "Failures", "Standby"];
 
-export function Resources({ resources }: Overview) {
+export function Resources({ resources, verdict }: Overview) {
   const [text, setText] = useState("");
   const [onlyProblems, setOnlyProblems] = useState(false);
+  const troubled = new Set(verdict.problems.flatMap((problem) => problem.resources));
+  // The problem of a service that is down does not list the check that fails, so the row's own state counts too.
+  const hasProblem = ({ id, state }: ResourceRow) => troubled.has(id) || ["bad", "warning"].includes(state.tone);
   const hits = resources.filter((row) => matches(row, text) && (!onlyProblems || hasProblem(row)));
   // Without its service and its group, a part would appear to belong to the row above it.
   const shown = new Set(hits.flatMap(({ id, service, group }) => [id, service, group]));
@@ -72,8 +75,4 @@ function matches({ id, service, group, clone, agent, address, nodes, state }: Re
     .toLowerCase()
     .split(/\s+/)
     .every((word) => text.includes(word));
-}
-
-function hasProblem({ state, failures, standby }: ResourceRow): boolean {
-  return state.tone === "bad" || state.tone === "warning" || failures > 0 || standby?.tone === "warning";
 }

@@ -119,6 +119,9 @@ test("thirty services with long names can be read on a phone and on a laptop", {
   await section(page, "Verdict").getByText("10 of 30 services").waitFor();
   await section(page, "Services").locator("header").getByText("30").waitFor();
   await section(page, "Last hour").getByText("26 more").waitFor();
+  await page.getByLabel("Problems only").check();
+  await section(page, "Resources").getByText("30 of 90").waitFor();
+  assert.equal(await section(page, "Resources").getByText("failing on").count(), 10);
   for (const width of [390, 1280]) {
     await page.setViewportSize({ width, height: 800 });
     const overflows = await page
