@@ -95,6 +95,15 @@ const STATE_OWNERSHIP = [
   }),
 ];
 
+// The visitor of swc, with which dependency-cruiser walks a module, throws on `using`. The node has its declarators in `decls`.
+const { Visitor } = require("@swc/core/Visitor");
+const { visitStatement } = Visitor.prototype;
+Visitor.prototype.visitStatement = function (statement) {
+  if (statement.type !== "UsingDeclaration") return visitStatement.call(this, statement);
+  this.visitVariableDeclarators(statement.decls);
+  return statement;
+};
+
 module.exports = {
   forbidden: [
     forbid("no-cycles", {}, { circular: true }),

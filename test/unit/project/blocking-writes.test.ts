@@ -48,6 +48,7 @@ const IN_MEMORY = [
 const NEVER_IN_A_FAILOVER = [
   "agents/builtin/servers/units/old-masks.ts",
   "agents/safe-path.ts",
+  "daemon/store/state-lock.ts",
   "daemon/takeover/keepalived-dump.ts",
   "daemon/takeover/retirement.ts",
 ];
