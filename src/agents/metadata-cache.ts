@@ -9,8 +9,5 @@ import { readAgentMetadata } from "./metadata-run.js";
 const cache = new Map<string, Promise<MetadataLookup>>();
 
 export function cachedAgentMetadata(agent: AgentName): Promise<MetadataLookup> {
-  const name = formatAgent(agent);
-  const result = cache.get(name) ?? readAgentMetadata(agent);
-  cache.set(name, result);
-  return result;
+  return cache.getOrInsertComputed(formatAgent(agent), () => readAgentMetadata(agent));
 }

@@ -58,9 +58,7 @@ export class JobOrder {
   }
 
   private predecessors(id: number): Promise<readonly Job[]> {
-    const jobs = this.known.get(id) ?? this.readPredecessors(id);
-    this.known.set(id, jobs);
-    return jobs;
+    return this.known.getOrInsertComputed(id, () => this.readPredecessors(id));
   }
 
   /**

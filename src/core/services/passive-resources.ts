@@ -22,9 +22,7 @@ const cache = new WeakMap<ClusterState, PassiveResources>();
  * A cluster that lacks no ticket costs nothing.
  */
 export function passiveResources(state: ClusterState, now: number): PassiveResources {
-  const passive = cache.get(state) ?? comparePlacements(state, now);
-  cache.set(state, passive);
-  return passive;
+  return cache.getOrInsertComputed(state, () => comparePlacements(state, now));
 }
 
 /** Returns the tickets that are revoked or in standby although a constraint names them. */

@@ -92,9 +92,7 @@ const pingsOfBatch = batched(() => new Map<string, Promise<boolean>>());
 async function pingOnce({ address, index }: Neighbour, waitMs: Millis): Promise<boolean> {
   const pings = await pingsOfBatch(undefined);
   const key = `${index} ${address} ${waitMs}`;
-  const answer = pings.get(key) ?? ping(address, index, waitMs);
-  pings.set(key, answer);
-  return answer;
+  return pings.getOrInsertComputed(key, () => ping(address, index, waitMs));
 }
 
 function kernelSpelling(words: readonly string[]): string[] {

@@ -255,9 +255,9 @@ export class AccessControl {
       return isExcluded ? { name, permissions: [], exclusion: PACEMAKER_HAS_ACLS } : undefined;
     }
     const byUser = this.permissionCache(revision);
-    const permissions =
-      byUser.get(name) ?? withWrittenMatches(granted, configuration, { nodeIds: nodeIdsByName(membership) });
-    byUser.set(name, permissions);
+    const permissions = byUser.getOrInsertComputed(name, () =>
+      withWrittenMatches(granted, configuration, { nodeIds: nodeIdsByName(membership) }),
+    );
     return { name, permissions };
   }
 
@@ -355,14 +355,9 @@ export class AccessControl {
 
   private filterConfiguration(unfiltered: Configuration, user: User): Configuration {
     const { configuration: active, nodes } = this.currentRevision();
-    const cached = unfiltered === active ? this.visibleCache.get(unfiltered)?.get(user.name) : undefined;
-    if (cached) return cached;
-    const visible = visibleConfiguration(unfiltered, toCib(unfiltered), nodes, user.permissions);
-    if (unfiltered === active) {
-      const byUser = this.visibleCache.get(unfiltered) ?? new Map<string, Configuration>();
-      this.visibleCache.set(unfiltered, byUser.set(user.name, visible));
-    }
-    return visible;
+    const filter = () => visibleConfiguration(unfiltered, toCib(unfiltered), nodes, user.permissions);
+    if (unfiltered !== active) return filter();
+    return this.visibleCache.getOrInsert(active, new Map()).getOrInsertComputed(user.name, filter);
   }
 }
 

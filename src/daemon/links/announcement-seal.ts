@@ -71,11 +71,9 @@ export class AnnouncementSeal {
   }
 
   private derive(clusterKey: ClusterKey) {
-    const cached = this.derivedKeys.get(clusterKey);
-    if (cached) return cached;
-    const key = deriveKey(Buffer.from(clusterKey, "hex"), "quorate announcement", this.cluster);
-    const derived = { id: keyId(key), key };
-    this.derivedKeys.set(clusterKey, derived);
-    return derived;
+    return this.derivedKeys.getOrInsertComputed(clusterKey, () => {
+      const key = deriveKey(Buffer.from(clusterKey, "hex"), "quorate announcement", this.cluster);
+      return { id: keyId(key), key };
+    });
   }
 }

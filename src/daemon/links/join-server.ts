@@ -137,12 +137,10 @@ export class JoinServer implements ListenerHost {
 
   private quotaFor(id: string) {
     for (const other of this.quotas.keys()) if (!this.keyFor({ keyId: other })) this.quotas.delete(other);
-    const quota = this.quotas.get(id) ?? {
+    return this.quotas.getOrInsertComputed(id, () => ({
       connections: 0,
       refusals: new FailureBudget(MAX_REFUSALS_PER_MINUTE, 60_000),
-    };
-    this.quotas.set(id, quota);
-    return quota;
+    }));
   }
 
   private async redeem(

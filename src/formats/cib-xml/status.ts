@@ -38,8 +38,7 @@ export type HistoriesByElement = Map<XmlElement | undefined, NodeHistory>;
 export function historyCollector(histories: HistoriesByElement): ElementConsumer {
   return (element, ancestors) => {
     if (element.tag !== "lrm_resource" || ancestors[1]?.tag !== "status") return false;
-    const history = histories.get(ancestors.at(-1)) ?? { operations: {}, locks: {} };
-    histories.set(ancestors.at(-1), history);
+    const history = histories.getOrInsert(ancestors.at(-1), { operations: {}, locks: {} });
     addResourceHistory(history, element);
     return true;
   };

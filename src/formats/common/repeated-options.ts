@@ -33,9 +33,8 @@ export function refuseRepeatedOptions<Each extends Option>(
       const text = value ?? "";
       const subject = isRepeatable ? `${nameOf(option)} ${text.split("=")[0]}` : nameOf(option);
       // The values are not shown, because they may be passwords.
-      if ((given.get(subject) ?? text) !== text)
+      if (given.getOrInsert(subject, text) !== text)
         parser.error(`error: ${subject} is given twice with different values: give it once`);
-      given.set(subject, text);
     });
   }
 }

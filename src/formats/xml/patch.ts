@@ -53,9 +53,8 @@ function applyPlacements(original: XmlElement, changes: readonly XmlElement[]): 
     if (isMove && target.length === 0) throw new PatchError("the root element cannot be moved");
     const address = isMove ? target.slice(0, -1) : target;
     const parent = elementAt(original, address);
-    const group = byParent.get(parent) ?? { address, placements: [] };
+    const group = byParent.getOrInsert(parent, { address, placements: [] });
     group.placements.push({ change, position: readPosition(change), from: isMove ? target.at(-1) : undefined });
-    byParent.set(parent, group);
   }
   // Deepest first, because rearranging children invalidates the addresses below them.
   return [...byParent.values()]

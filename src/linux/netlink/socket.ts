@@ -253,9 +253,7 @@ const sharedSockets = new Map<number, NetlinkSocket>();
  * Returns this process's socket for blocking calls in a protocol. It stays open, so it works when descriptors run out.
  */
 export function sharedSocket(protocol: number): NetlinkSocket {
-  const shared = sharedSockets.get(protocol) ?? NetlinkSocket.open(protocol);
-  sharedSockets.set(protocol, shared);
-  return shared;
+  return sharedSockets.getOrInsertComputed(protocol, () => NetlinkSocket.open(protocol));
 }
 
 /** Returns the result of `dumpInThread` on a socket of its own, so that any other request can run meanwhile. */

@@ -166,11 +166,9 @@ export class Network {
     const isKept = (route?: Route) =>
       route?.table === MAIN_TABLE && (route.prefix === 0 || !route.nextHops[0]?.gateway);
     const keep = (route?: Route) => (isKept(route) ? route : undefined);
-    const listed =
-      this.listedRoutes.get(family) ??
-      sharedSocket(NETLINK_ROUTE).dump({ request, decode: (payload) => keep(decode(payload)) });
-    this.listedRoutes.set(family, listed);
-    return listed;
+    return this.listedRoutes.getOrInsertComputed(family, () =>
+      sharedSocket(NETLINK_ROUTE).dump({ request, decode: (payload) => keep(decode(payload)) }),
+    );
   }
 }
 

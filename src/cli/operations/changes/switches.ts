@@ -33,8 +33,7 @@ export class SwitchTimer {
       .flatMap(({ id }) => findPendingSwitch(view, id) ?? [])
       .map((pending) => {
         const key = `${pending.resource} ${pending.node}`;
-        const startedAt = this.startedAt.get(key) ?? now;
-        this.startedAt.set(key, startedAt);
+        const startedAt = this.startedAt.getOrInsert(key, now);
         return { ...pending, kind: now - startedAt < pending.timeoutMs ? "pending" : "failed" };
       });
   }

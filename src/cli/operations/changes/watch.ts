@@ -149,8 +149,7 @@ export async function findOutage(
   const describePorts = async (state: ClusterState) => {
     const problems = await findPortProblems(session, watch, reached, state);
     for (const problem of problems.filter((each) => each.kind === "lost")) {
-      const since = failingSince.get(problem.service) ?? now();
-      failingSince.set(problem.service, since);
+      const since = failingSince.getOrInsertComputed(problem.service, now);
       if (now() - since >= problem.graceMs) outage ??= problem.reason;
     }
     if (outage || problems.length === 0) return undefined;

@@ -23,10 +23,8 @@ export function interleave<T>(wanted: readonly T[], current: readonly T[], keyOf
   let run = leading;
   for (const item of current) {
     const key = keyOf(item);
-    if (wantedKeys.has(key)) {
-      run = followers.get(key) ?? [];
-      followers.set(key, run);
-    } else run.push(item);
+    if (wantedKeys.has(key)) run = followers.getOrInsert(key, []);
+    else run.push(item);
   }
   // Several operations can have one key. Only the first takes the followers.
   return [...leading, ...wanted.flatMap((item) => [item, ...(followers.get(keyOf(item))?.splice(0) ?? [])])];

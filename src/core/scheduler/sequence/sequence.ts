@@ -117,9 +117,7 @@ function orderAcrossStoppedInstances(transition: TransitionBuilder): void {
     if (!side.instances.every(isSkipped)) return [];
     return side.instances.map((index) => {
       const key = `${side.action} ${index}`;
-      const vertex = placeholders.get(key) ?? graph.barrier("barrier");
-      placeholders.set(key, vertex);
-      return vertex;
+      return placeholders.getOrInsertComputed(key, () => graph.barrier("barrier"));
     });
   };
   const verticesOf = (side: OrderSide) =>

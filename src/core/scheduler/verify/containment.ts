@@ -53,8 +53,7 @@ function operationsByResource({ observation }: Model, graph: TransitionGraph): R
   const lists = new Map<string, Action[]>();
   for (const { historyId, resource } of observation.instances) {
     const { id } = resource.clone ?? resource.group ?? resource;
-    const list = lists.get(id) ?? [];
-    lists.set(id, list).set(historyId, list);
+    lists.set(historyId, lists.getOrInsert(id, []));
   }
   for (const action of graph.actions)
     if (action.kind === "resource" && !isProbe(action)) lists.get(action.resource)?.push(action);

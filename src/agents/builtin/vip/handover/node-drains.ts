@@ -34,10 +34,10 @@ export function nodeDrains({
   environment,
 }: Pick<AgentCall, "stateDirectory" | "environment">): NodeDrains {
   const { PATH, QUORATE_SOCKET } = environment;
-  const drains =
-    instances.get(stateDirectory) ?? new NodeDrains(new DrainFiles(stateDirectory), { PATH, QUORATE_SOCKET });
-  instances.set(stateDirectory, drains);
-  return drains;
+  return instances.getOrInsertComputed(
+    stateDirectory,
+    () => new NodeDrains(new DrainFiles(stateDirectory), { PATH, QUORATE_SOCKET }),
+  );
 }
 
 /** Records which process polls the handovers. `timer` runs the next check. */

@@ -59,7 +59,5 @@ function listThroughNat(holds: readonly Hold[], forwards: readonly Forward[]): r
 }
 
 function findResetClients(forward: Forward, network: Network): readonly Address[] {
-  const clients = resetClients.get(forward) ?? [...new Set(findUnforwarded(forward, network).map(clientOf))];
-  resetClients.set(forward, clients);
-  return clients;
+  return resetClients.getOrInsertComputed(forward, () => [...new Set(findUnforwarded(forward, network).map(clientOf))]);
 }
