@@ -13,6 +13,7 @@ import { isCliConstraintId } from "../cib/constraints/cli-constraints.js";
 import { clusterProperty } from "../cib/options/registry.js";
 import { STANDBY_ATTRIBUTES } from "../cib/standby.js";
 import { deepEqual } from "../model/deep-equal.js";
+import { areIdentical } from "../model/records.js";
 import { keyedChildren } from "./cib-element.js";
 
 export const UNRESTRICTED_USERS = ["root", "hacluster"];
@@ -97,8 +98,7 @@ function filterElement(
 ): CibElement | undefined {
   const scope = childScope(permissions, parent, element);
   const children = element.children.flatMap((child) => filterElement(permissions, scope, child) ?? []);
-  const isUnchanged =
-    children.length === element.children.length && children.every((each, index) => each === element.children[index]);
+  const isUnchanged = areIdentical(children, element.children);
   if (scope.access !== "deny") return isUnchanged ? element : { ...element, children };
   if (children.length === 0) return undefined;
   const identityAttributes = Object.entries(element.attributes).filter(([name]) => IDENTITY_ATTRIBUTES.includes(name));

@@ -6,7 +6,7 @@ import { withoutNode } from "../cib/editing/node-references.js";
 import { requestStops, withdrawStops } from "../cib/node-stops.js";
 import type { SecretValues } from "../cib/revisions/revision.js";
 import { addSecrets, changeSecret } from "../cib/secrets/secret-values.js";
-import { type ClusterStatus, type OneShotRequest, withRestartRequest } from "../cib/status.js";
+import { type OneShotRequest, withRestartRequest } from "../cib/status.js";
 import { applyChanges } from "../cib/status-changes.js";
 import { applyTicketChange, findTicket, type TicketChange } from "../cib/tickets.js";
 import { inputWithoutSecrets } from "../client/scheduler-input.js";
@@ -21,6 +21,7 @@ import { applyMembershipEdits, type MembershipEdit } from "../quorum/membership-
 import { tryView } from "../scheduler/checked-view.js";
 import { planRestartRequest } from "../scheduler/compile/changed-proxies.js";
 import { deletionsBetween } from "../scheduler/deletions.js";
+import { withStatus } from "../scheduler/input.js";
 import { resolveMove } from "../scheduler/move-request.js";
 import { hasQuorumAfter } from "../services/node-events.js";
 
@@ -155,10 +156,6 @@ export function withConfiguration(
   const deletions = [...deletionsBetween(state.revision.configuration, configuration), ...(state.deletions ?? [])];
   const revision = { ...state.revision, configuration, ...(secrets && { secrets }) };
   return { ...state, revision, ...(deletions.length > 0 && { deletions }) };
-}
-
-function withStatus(state: ClusterState, change: Partial<ClusterStatus>): ClusterState {
-  return { ...state, status: { ...state.status, ...change } };
 }
 
 function withRequest(state: ClusterState, request: Extract<OneShotRequest, { kind: "move" }>): ClusterState {

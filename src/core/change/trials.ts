@@ -12,6 +12,7 @@ import { jobTimeoutVariables } from "../cib/operations/unit-timeouts.js";
 import { SETUP_META } from "../cib/setups/setup-owner.js";
 import { addressesIn, addressesOf, findSetup, listSetups, setupContaining } from "../cib/setups/setups.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
+import { reachable } from "../model/collections.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { describeExitCode, OcfRc } from "../model/ocf.js";
@@ -215,8 +216,7 @@ function eventualPlan(view: ClusterView, node: NodeName): ReadinessPlan {
  */
 function isConclusive({ targets }: ReadinessPlan, id: ResourceId, isActive: (id: ResourceId) => boolean): boolean {
   const { spec, dependencies } = targets[id] as ReadinessPlan["targets"][string];
-  const reached = new Set(dependencies);
-  for (const each of reached) for (const next of targets[each]?.dependencies ?? []) reached.add(next);
+  const reached = reachable(dependencies, (each) => targets[each]?.dependencies ?? []);
   return [...reached].every((each) => {
     const agent = targets[each]?.spec.agent;
     // Only units and our own agents have checks that are written for standbys.

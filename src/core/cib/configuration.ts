@@ -4,6 +4,8 @@
  * Options keep Pacemaker's names, and values stay strings (`migration-threshold`, `"3"`) until they are used, so that a
  * configuration is printed as the administrator wrote it.
  */
+
+import { deepEqual } from "../model/deep-equal.js";
 import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";
 import { memoize } from "../model/records.js";
@@ -403,6 +405,11 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
   }
 }
 
+export function primitivesOnlyIn(configuration: Configuration, other: Configuration): readonly Primitive[] {
+  const ids = new Set(other.resources.flatMap(primitivesOf).map(({ id }) => id));
+  return configuration.resources.flatMap(primitivesOf).filter(({ id }) => !ids.has(id));
+}
+
 /** Returns all resources, including those in groups and clones. */
 export function allResources(configuration: Configuration): readonly Resource[] {
   return withDescendants(configuration.resources);
@@ -464,4 +471,10 @@ export function parseAgent(text: string): AgentName | undefined {
 /** Returns whether the primitive belongs to a clone. */
 export function isCloned({ resources }: Configuration, primitive: ResourceId): boolean {
   return resources.some((each) => each.kind === "clone" && primitivesOf(each).some(({ id }) => id === primitive));
+}
+
+/** Removes nodes without settings. A CIB lists every node, but a Configuration does not. */
+export function withoutEmptyNodes<T extends Configuration>(configuration: T): T {
+  const nodes = Object.entries(configuration.nodes).filter(([, node]) => !deepEqual(node, { attributes: [] }));
+  return { ...configuration, nodes: Object.fromEntries(nodes) };
 }

@@ -18,3 +18,11 @@ export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
 export function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0);
 }
+
+/** Returns `roots` and everything that can be reached from them. */
+export function reachable<T>(roots: Iterable<T>, successors: (vertex: T) => Iterable<T>): Set<T> {
+  const found = new Set(roots);
+  // Iterating over a Set also visits the items that are added during the loop.
+  for (const vertex of found) for (const successor of successors(vertex)) found.add(successor);
+  return found;
+}

@@ -73,7 +73,7 @@ export function hasLeftCleanly({ status }: ScheduleInput, node: NodeName): boole
   return !status.imported && getOwn(status.nodes, node)?.state === "left";
 }
 
-export function withStatus(input: ScheduleInput, change: Partial<ClusterStatus>): ScheduleInput {
+export function withStatus<T extends { readonly status: ClusterStatus }>(input: T, change: Partial<ClusterStatus>): T {
   return { ...input, status: { ...input.status, ...change } };
 }
 

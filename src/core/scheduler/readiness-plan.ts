@@ -4,7 +4,7 @@ import { mayBeUnit } from "../cib/agent-traits.js";
 import type { Values } from "../cib/configuration.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import { jobTimeoutVariables } from "../cib/operations/unit-timeouts.js";
-import { append, at } from "../model/collections.js";
+import { append, at, reachable } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
 import { assertWithinLimits } from "./checked-view.js";
@@ -131,8 +131,7 @@ function linkPrimitives({ observation }: Model, links: readonly Link[]): Primari
  */
 function earlierUnits(primitive: PrimitiveSettings, predecessors: PrimariesByDependent): Values {
   if (!mayBeUnit(primitive.agent)) return {};
-  const reached = new Set(predecessors.get(primitive));
-  for (const each of reached) for (const next of predecessors.get(each) ?? []) reached.add(next);
+  const reached = reachable(predecessors.get(primitive) ?? [], (each) => predecessors.get(each) ?? []);
   const types = [...reached].flatMap(({ agent }) => (mayBeUnit(agent) ? agent.type : []));
   return types.length > 0 ? { CRM_meta_earlier_units: types.sort().join(" ") } : {};
 }

@@ -98,7 +98,7 @@ export function findUnknownExpectations({
   );
 }
 
-function backendsOfMembers({ revision, status }: Pick<ClusterState, "revision" | "status">): Backend[] {
+export function backendsOfMembers({ revision, status }: Pick<ClusterState, "revision" | "status">): Backend[] {
   return Object.values(status.nodes)
     .filter(({ state }) => state === "member")
     .flatMap(({ attributes }) => reportedBackends(revision.configuration, attributes));

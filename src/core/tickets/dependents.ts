@@ -9,7 +9,7 @@ import { withoutDegraded } from "../cib/operations/operation-result.js";
 import { fenceDevices, longestFencingMs } from "../fencing/device.js";
 import { findTopologyLevels } from "../fencing/topology.js";
 import { watchdogTimeout } from "../fencing/watchdog.js";
-import { append, sum } from "../model/collections.js";
+import { append, reachable, sum } from "../model/collections.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
@@ -103,9 +103,8 @@ function findDependents(context: CompileContext, ticket: string) {
   );
   const uses = constraints.flatMap((constraint) => dependentsOf(context, constraint));
   const order = stopOrder(context);
-  // A set visits the elements that are added while it is iterated.
-  const affected = new Set(uses.flatMap(({ instances }) => instances.map(({ resource }) => resource)));
-  for (const resource of affected) for (const earlier of order.before.get(resource) ?? []) affected.add(earlier);
+  const direct = uses.flatMap(({ instances }) => instances.map(({ resource }) => resource));
+  const affected = reachable(direct, (resource) => order.before.get(resource) ?? []);
   return { constraints, uses, order, affected };
 }
 

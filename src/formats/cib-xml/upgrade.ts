@@ -10,6 +10,7 @@
  */
 import type { Values } from "../../core/cib/configuration.js";
 import { type Destination, translateOption } from "../../core/cib/legacy/options.js";
+import { areIdentical } from "../../core/model/records.js";
 import { parseScore } from "../../core/model/score.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 
@@ -209,8 +210,7 @@ function renamePairs(set: XmlElement, newNames: Values): XmlElement {
 
 function mapPairs(set: XmlElement, transform: (xmlElement: XmlElement) => readonly XmlElement[]): XmlElement {
   const children = set.children.flatMap((child) => (child.tag === "nvpair" ? transform(child) : [child]));
-  const isUnchanged =
-    children.length === set.children.length && children.every((child, index) => child === set.children[index]);
+  const isUnchanged = areIdentical(children, set.children);
   return isUnchanged ? set : { ...set, children };
 }
 

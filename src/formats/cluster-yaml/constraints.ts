@@ -11,9 +11,10 @@
  */
 import * as z from "zod/mini";
 import type { Constraint, LocationSubject, ResourceSet } from "../../core/cib/configuration.js";
+import { isRecord } from "../../core/model/records.js";
 import { DISCOVERY_MODES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { scalar, selected } from "../common/settings-schema.js";
-import { choice, convert, FLAG, hasKey, ID, isMapping, object, ROLE, SCORE, spelled, TEXT, TEXTS } from "./fields.js";
+import { choice, convert, FLAG, hasKey, ID, object, ROLE, SCORE, spelled, TEXT, TEXTS } from "./fields.js";
 import { RULE } from "./options.js";
 
 type WithoutId<T> = T extends unknown ? Omit<T, "id"> : never;
@@ -47,7 +48,7 @@ const LOCATION: ConstraintSchema = object(
 );
 
 const SUBJECT = selected<LocationSubject>((value) => {
-  if (!isMapping(value)) return convert(z.string(), (id) => ({ kind: "resource", id }) as const);
+  if (!isRecord(value)) return convert(z.string(), (id) => ({ kind: "resource", id }) as const);
   if (hasKey(value, "sets")) return convert(SETS_MAPPING, (sets) => ({ kind: "sets", sets }) as const);
   return object({ pattern: z.string() }, ({ pattern }) => ({ kind: "pattern", pattern }) as const);
 });
@@ -136,11 +137,11 @@ const TICKET: ConstraintSchema = object(
 );
 
 export const CONSTRAINT = selected<WithoutId<Constraint>>((value) => {
-  const { location, rules, lifetime, colocation, order, ticket } = isMapping(value)
+  const { location, rules, lifetime, colocation, order, ticket } = isRecord(value)
     ? value
     : ({} as Record<string, unknown>);
-  if (location !== undefined) return isMapping(location) || rules || lifetime ? RULE_LOCATION : LOCATION;
-  if (colocation !== undefined) return isMapping(colocation) ? SET_COLOCATION : COLOCATION;
-  if (order !== undefined) return isMapping(order) ? SET_ORDER : ORDER;
+  if (location !== undefined) return isRecord(location) || rules || lifetime ? RULE_LOCATION : LOCATION;
+  if (colocation !== undefined) return isRecord(colocation) ? SET_COLOCATION : COLOCATION;
+  if (order !== undefined) return isRecord(order) ? SET_ORDER : ORDER;
   return ticket === undefined ? "must be a mapping with location, colocation, order or ticket" : TICKET;
 });

@@ -2,6 +2,7 @@
 import * as z from "zod/mini";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { parseDuration } from "../../core/model/duration.js";
+import { isRecord } from "../../core/model/records.js";
 import { parseRole } from "../../core/model/role.js";
 import { parseScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
@@ -111,10 +112,6 @@ export function byId<T extends object>(schema: z.ZodMiniType<T>) {
 
 export const VALUES = orEmpty(z.record(z.string(), z.string()));
 
-export function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 export function hasKey(value: unknown, key: string): boolean {
-  return isMapping(value) && Object.hasOwn(value, key);
+  return isRecord(value) && Object.hasOwn(value, key);
 }

@@ -24,6 +24,7 @@ import {
 import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { operationPaths } from "../../core/cib/validation/resource-paths.js";
+import { isRecord } from "../../core/model/records.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
 import { mailAlert, webhookAlert } from "../common/named-alerts.js";
@@ -34,7 +35,7 @@ import { SourceMap } from "../common/source-map.js";
 import { withTemplateAgents } from "../common/template-agents.js";
 import { readYaml, type YamlItem } from "../common/yaml-item.js";
 import { CONSTRAINT } from "./constraints.js";
-import { byId, choice, convert, entries, isMapping, object, present, TEXT, TEXTS, VALUES } from "./fields.js";
+import { byId, choice, convert, entries, object, present, TEXT, TEXTS, VALUES } from "./fields.js";
 import { OPTIONS } from "./options.js";
 import { printClusterYaml } from "./printer.js";
 import { RESOURCE, TEMPLATE } from "./resources.js";
@@ -48,7 +49,7 @@ const NODE = object(
 
 /** A list of devices, or `{ id, index, devices }`. */
 const LEVEL = selected<{ id?: string; index?: number; devices: string[] }>((value) =>
-  isMapping(value)
+  isRecord(value)
     ? object({ id: TEXT, index: z.optional(integer(0, 999)), devices: z._default(TEXTS, []) }, (fields) =>
         present(fields),
       )
@@ -58,7 +59,7 @@ const LEVEL = selected<{ id?: string; index?: number; devices: string[] }>((valu
 const ALERT_OPTIONS = { description: TEXT, attributes: VALUES, meta: VALUES };
 
 const RECIPIENT = selected<AlertRecipient>((value) =>
-  isMapping(value)
+  isRecord(value)
     ? object({ id: TEXT, value: z.string(), ...ALERT_OPTIONS }, (fields) => present(fields))
     : convert(z.string(), (text) => ({ value: text, attributes: {}, meta: {} })),
 );
@@ -92,8 +93,8 @@ const WEBHOOK_ALERT = object({ webhook: z.string(), format: TEXT }, ({ webhook, 
 );
 
 const ALERT = selected<Omit<Alert, "id">>((value) => {
-  if (isMapping(value) && "mail" in value) return MAIL_ALERT;
-  return isMapping(value) && "webhook" in value ? WEBHOOK_ALERT : PROGRAM_ALERT;
+  if (isRecord(value) && "mail" in value) return MAIL_ALERT;
+  return isRecord(value) && "webhook" in value ? WEBHOOK_ALERT : PROGRAM_ALERT;
 });
 
 const CONFIGURATION = object(

@@ -15,21 +15,10 @@ import {
 } from "../../core/cib/configuration.js";
 import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
+import { isRecord } from "../../core/model/records.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
 import { selected } from "../common/settings-schema.js";
-import {
-  byId,
-  convert,
-  entries,
-  hasKey,
-  INTERVAL,
-  isMapping,
-  object,
-  orEmpty,
-  present,
-  spelled,
-  TEXT,
-} from "./fields.js";
+import { byId, convert, entries, hasKey, INTERVAL, object, orEmpty, present, spelled, TEXT } from "./fields.js";
 import { OPTIONS, SETS } from "./options.js";
 
 /** A list under `params` or `meta` holds attribute sets. Every other key is an option. */
@@ -104,7 +93,7 @@ function primitiveOrGroup(value: unknown) {
 
 const CHILDREN = byId(selected<Omit<Primitive, "id"> | Omit<Group, "id">>(primitiveOrGroup));
 const CHILD = selected((value) =>
-  isMapping(value) && Object.keys(value).length === 1
+  isRecord(value) && Object.keys(value).length === 1
     ? convert(CHILDREN, ([child]) => child as Clone["child"])
     : "must contain exactly one resource",
 );

@@ -4,7 +4,8 @@
  * Parsers collect problems and continue, so that one run reports them all. The list is capped, because a binary file
  * that is read by accident would produce millions.
  */
-import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
+export { quoteInput as quoted } from "../../core/cib/validation/issue.js";
+
 import { nameLookalike } from "./lookalikes.js";
 
 export interface Position {
@@ -54,11 +55,4 @@ export function problemText({ message, hint }: Pick<Problem, "message" | "hint">
 /** Sorts by position. */
 export function sortedProblems(problems: readonly Problem[]): Problem[] {
   return [...problems].sort((a, b) => a.line - b.line || a.column - b.column);
-}
-
-/** Quotes, escapes and truncates user input for a message. */
-export function quoted(input: string): string {
-  const text = obscureUrlPasswords(input);
-  const truncated = text.length > 60 ? `${text.slice(0, 60)}...` : text;
-  return JSON.stringify(truncated);
 }

@@ -8,16 +8,10 @@ import {
   formatExpectations,
   isBackendName,
 } from "../../../core/cib/health/backend-expectations.js";
-import {
-  type Backend,
-  backendId,
-  expectationOf,
-  expectationsOf,
-  reportedBackends,
-} from "../../../core/cib/health/backend-states.js";
+import { type Backend, backendId, expectationOf, expectationsOf } from "../../../core/cib/health/backend-states.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { findUnknownExpectations } from "../../../core/services/backend-advice.js";
+import { backendsOfMembers, findUnknownExpectations } from "../../../core/services/backend-advice.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { PendingChanges } from "../../operations/pending-changes.js";
 import type { CommandContext, Session } from "../../operations/session.js";
@@ -68,11 +62,8 @@ export function warnOfUnknownBackends(session: Session, state: ClusterState, ser
 }
 
 /** Returns whether a node reports that the backend has servers, but gets no clients. */
-function isUnusedOnAnyNode({ revision, status }: ClusterState, target: Target): boolean {
-  return Object.values(status.nodes)
-    .filter(({ state }) => state === "member")
-    .flatMap(({ attributes }) => reportedBackends(revision.configuration, attributes))
-    .some(({ id, isUnused }) => isUnused && id === backendId(target));
+function isUnusedOnAnyNode(state: ClusterState, target: Target): boolean {
+  return backendsOfMembers(state).some(({ id, isUnused }) => isUnused && id === backendId(target));
 }
 
 /** Returns the backend of that name in each selected proxy that has one. With --force, an unknown name is accepted. */

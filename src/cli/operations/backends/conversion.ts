@@ -1,7 +1,6 @@
 /** Converts between CIB XML and the cluster state that commands work on. */
 
-import { isDeepStrictEqual } from "node:util";
-import type { Configuration } from "../../../core/cib/configuration.js";
+import { type Configuration, withoutEmptyNodes } from "../../../core/cib/configuration.js";
 import { restoreIds } from "../../../core/cib/editing/restore-ids.js";
 import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js";
 import type { RevisionVersion } from "../../../core/cib/revisions/revision.js";
@@ -108,10 +107,4 @@ export function rebasedConfiguration(parsed: Configuration, { revision, membersh
   const { xmlNotes: _notes, ...restored } = restoreIds(exact, base);
   const candidates = [base, exact].map(({ xmlNotes }) => ({ ...restored, ...(xmlNotes ? { xmlNotes } : {}) }));
   return candidates.find((candidate) => print(candidate) === text) ?? exact;
-}
-
-/** Removes nodes without settings. A CIB lists every node, but a Configuration does not. */
-export function withoutEmptyNodes(configuration: Configuration): Configuration {
-  const nodes = Object.entries(configuration.nodes).filter(([, node]) => !isDeepStrictEqual(node, { attributes: [] }));
-  return { ...configuration, nodes: Object.fromEntries(nodes) };
 }

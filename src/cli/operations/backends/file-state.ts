@@ -1,6 +1,7 @@
 /** Presents a CIB document as the state that a daemon would report, so that commands need not know the difference. */
 
 import { hostname } from "node:os";
+import { withoutEmptyNodes } from "../../../core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../core/cib/membership/membership-config.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { idleStatus } from "../../../core/cib/status.js";
@@ -9,7 +10,7 @@ import { publicText } from "../../../core/model/public-text.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type CibDocument, EMPTY_DOCUMENT } from "../../../formats/cib-xml/reader.js";
 import { defined } from "../../../formats/common/defined.js";
-import { versionOf, withoutEmptyNodes } from "./conversion.js";
+import { versionOf } from "./conversion.js";
 
 export function documentState(document: CibDocument): ClusterState {
   const { attributes, configuration, status, quorate, dc } = document;

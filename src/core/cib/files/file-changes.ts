@@ -5,7 +5,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { ResourceId } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { shellQuote } from "../../model/shell.js";
-import { allResources, type Configuration, type Primitive, primitivesOf } from "../configuration.js";
+import { allResources, type Configuration, primitivesOf, primitivesOnlyIn } from "../configuration.js";
 import { nameInCommand } from "../setups/resource-names.js";
 import { quoteInput } from "../validation/issue.js";
 import { GROUP_READS, OTHERS_READ } from "./access.js";
@@ -218,11 +218,6 @@ export function followRenames(files: ManagedFiles, before: Configuration, after:
   if (renames.size === 0) return files;
   const rename = (id: ResourceId) => renames.get(id) ?? id;
   return mapFiles(files, (file) => ({ ...file, resources: [...new Set(file.resources.map(rename))] }));
-}
-
-function primitivesOnlyIn(configuration: Configuration, other: Configuration): readonly Primitive[] {
-  const ids = new Set(other.resources.flatMap(primitivesOf).map(({ id }) => id));
-  return configuration.resources.flatMap(primitivesOf).filter(({ id }) => !ids.has(id));
 }
 
 /**

@@ -7,7 +7,7 @@
 
 import { deepEqual } from "../../model/deep-equal.js";
 import { getOwn, pick } from "../../model/records.js";
-import type { Configuration } from "../configuration.js";
+import { type Configuration, withoutEmptyNodes } from "../configuration.js";
 import { mergeRecords } from "../editing/three-way-merge.js";
 import { isSameData } from "../files/file-changes.js";
 import {
@@ -162,11 +162,6 @@ function keepBackendsUsable(merged: Document, ours: Document, theirs: Document, 
 function toDocument({ configuration, secrets = {} }: Revision, nodes: readonly string[]): Document {
   const empty = Object.fromEntries(nodes.map((node) => [node, { attributes: [] }]));
   return { ...configuration, nodes: { ...empty, ...configuration.nodes }, secrets };
-}
-
-function withoutEmptyNodes(document: Document): Document {
-  const nodes = Object.entries(document.nodes).filter(([, node]) => !deepEqual(node, { attributes: [] }));
-  return { ...document, nodes: Object.fromEntries(nodes) };
 }
 
 /** The sections that are taken or left entry by entry. Any other section is one part. */

@@ -64,11 +64,11 @@ export function followAddress(context: StepContext): void {
   if (test) setFilesState(context, { canary: { ...canary, test } });
 }
 
-function isHolder(state: NodeState, { plan }: Canary): boolean {
+export function isHolder(state: NodeState, { plan }: Canary): boolean {
   return plan.addressResources.some((id) => isActive(state, id));
 }
 
-function isActive(state: NodeState, resource: ResourceId): boolean {
+export function isActive(state: NodeState, resource: ResourceId): boolean {
   return activeInstances(state, resource).length > 0;
 }
 

@@ -13,7 +13,7 @@ import type { NodeStatus, OperationRecord } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
-import { getOwn } from "../../model/records.js";
+import { areIdentical, getOwn } from "../../model/records.js";
 import { isInMaintenance, isInStandby, newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
 import { hasNoCarrier } from "../peers/links.js";
@@ -48,7 +48,7 @@ export function updateReport(context: StepContext): void {
   }
   const inputs = [catalog, status, state.membership.view, hasNoCarrier(state)];
   const hasSettled = before.settlesAt !== undefined && now.mono >= before.settlesAt;
-  if (areSame(inputs, before.inputs) && !hasSettled) return;
+  if (areIdentical(inputs, before.inputs) && !hasSettled) return;
 
   const own = { ...status, records: latestRecords(status) };
   setFitnessState(context, {
@@ -121,7 +121,7 @@ function findBans(context: StepContext, catalog: ServiceCatalog, own: OwnStatus)
   const { fitness, membership } = context.state;
   const results = catalog.services.flatMap((service) => [hasCheckResults(service, own), ...checkValues(service, own)]);
   const inputs = [catalog, membership.view, ...results];
-  if (areSame(inputs, fitness.bans.inputs)) return fitness.bans;
+  if (areIdentical(inputs, fitness.bans.inputs)) return fitness.bans;
   const { targets } = computePlan(context, "eventually");
   const addresses = catalog.services.flatMap((service) =>
     service.addresses.filter((id) => {
@@ -153,8 +153,4 @@ function holdsAddress({ addresses }: AddressService, own: OwnStatus): boolean {
 function isRunning(id: ResourceId, { records }: OwnStatus): boolean {
   const record = records.get(id);
   return record !== undefined && !isFailedOperation(record) && showsRunning(record, false);
-}
-
-function areSame(a: readonly unknown[], b: readonly unknown[]): boolean {
-  return a.length === b.length && a.every((each, index) => each === b[index]);
 }

@@ -7,6 +7,7 @@
  */
 import type { AgentName } from "../../cib/configuration.js";
 import { mayExplainFailure, mayProvideFor, type ReadinessProblem, WHOLE_NODE } from "../../cib/health/readiness.js";
+import { reachable } from "../../model/collections.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
@@ -60,8 +61,7 @@ function dependenciesOf(
   const targetOf = (id: ResourceId) => getOwn(plan?.targets ?? {}, id);
   const target = targetOf(resource);
   if (!target) return [];
-  const reached = new Set(target.dependencies);
-  for (const id of reached) for (const next of targetOf(id)?.dependencies ?? []) reached.add(next);
+  const reached = reachable(target.dependencies, (id) => targetOf(id)?.dependencies ?? []);
   reached.delete(resource);
   // A dependency that is not a target never starts here, so it cannot change the result.
   return [...reached].flatMap((id) => {

@@ -7,9 +7,10 @@ import { afterRestart, beginRestartTest } from "../../canary/restart-test.js";
 import { getOwn } from "../../model/records.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
+import { isActive, isHolder } from "../files/canary.js";
 import { queueReload } from "../files/reload.js";
 import { findClone, planOn } from "./plan.js";
-import { isActive, isHolder, newRun, unprovenTest, withTest } from "./run.js";
+import { newRun, unprovenTest, withTest } from "./run.js";
 import type { Run, StepContext } from "./state.js";
 
 /** Returns the runs after the DC's message. A reload that is not tested begins at once. */
@@ -48,7 +49,7 @@ export function followReload(context: StepContext, run: Run): Run {
     return { ...run, reload: { ...reload, hasBegun: true } };
   }
   if (test.stage === "ready" && !state.files.reloads.some((each) => each.request?.id === request.id))
-    return withTest(context, run, afterRestart(test, isHolder(state, test), now.mono));
+    return withTest(context, run, afterRestart(test, isHolder(state, test.canary), now.mono));
   if (test.stage !== "passed" && test.stage !== "worse") return run;
   // The status must have the result first, so that the command can read it, and no address moves to a node that is worse.
   const reported = getOwn(state.status.nodes[self]?.conditions?.restarts, run.clone);

@@ -2,8 +2,7 @@
 
 import { type RestartTest, samplePauseMs } from "../../canary/restart-test.js";
 import type { ResourceId } from "../../model/names.js";
-import { activeInstances } from "../files/reload.js";
-import type { NodeState, Run, StepContext } from "./state.js";
+import type { Run, StepContext } from "./state.js";
 
 export function newRun(clone: ResourceId, id: number): Run {
   return { clone, id, test: undefined, sampling: { kind: "waiting", dueAt: Infinity }, expiresAt: Infinity };
@@ -18,12 +17,4 @@ export function unprovenTest(earlier: Run | undefined): RestartTest | undefined 
 /** Returns the run with a new state of its test. A survey that is in flight no longer counts. */
 export function withTest({ now }: StepContext, run: Run, test: RestartTest): Run {
   return { ...run, test, sampling: { kind: "waiting", dueAt: now.mono + samplePauseMs(test) } };
-}
-
-export function isActive(state: NodeState, resource: ResourceId): boolean {
-  return activeInstances(state, resource).length > 0;
-}
-
-export function isHolder(state: NodeState, { canary }: RestartTest): boolean {
-  return canary.plan.addressResources.some((id) => isActive(state, id));
 }

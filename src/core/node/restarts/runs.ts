@@ -9,13 +9,14 @@ import { hasRestarted, isTestedRestart, type TestedRestart } from "../../cib/hea
 import { NEW_NODE_STATUS, pendingRequests } from "../../cib/status.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
-import { getOwn } from "../../model/records.js";
+import { areIdentical, getOwn } from "../../model/records.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
 import { EMPTY_SURVEY } from "../../survey/survey.js";
 import { newestRevision } from "../context/queries.js";
+import { isActive, isHolder } from "../files/canary.js";
 import { findClone, planOn } from "./plan.js";
 import { beginReload, followReload } from "./reloads.js";
-import { isActive, isHolder, newRun, unprovenTest, withTest } from "./run.js";
+import { newRun, unprovenTest, withTest } from "./run.js";
 import type { NodeState, Run, StepContext } from "./state.js";
 import { setRestartsState } from "./writer.js";
 
@@ -73,7 +74,7 @@ function followRequest(context: StepContext, run: Run, request: TestedRestart): 
   return withTest(
     context,
     run,
-    isBack ? afterRestart(test, isHolder(state, test), now.mono) : { ...test, stage: "ready" },
+    isBack ? afterRestart(test, isHolder(state, test.canary), now.mono) : { ...test, stage: "ready" },
   );
 }
 
@@ -107,7 +108,7 @@ export function handleSurvey(context: StepContext, correlationId: number, survey
     if (!before || sampling.kind !== "surveying" || sampling.correlationId !== correlationId) return run;
     const node = state.status.nodes[self] ?? NEW_NODE_STATUS;
     const sample = takeSample(before.canary.plan, survey, newestRevision(state).configuration, node, now.wall);
-    const test = advanceRestartTest(before, { sample, node, isHolder: isHolder(state, before) }, now.mono);
+    const test = advanceRestartTest(before, { sample, node, isHolder: isHolder(state, before.canary) }, now.mono);
     if (test.stage !== before.stage) logResult(context, run, test);
     return withTest(context, run, test);
   });
@@ -125,7 +126,7 @@ function logResult(context: StepContext, { clone, reload }: Run, { stage, loss }
 
 function setRuns(context: StepContext, runs: readonly Run[]): void {
   const before = context.state.restarts;
-  if (runs.length === before.runs.length && runs.every((run, index) => run === before.runs[index])) return;
+  if (areIdentical(runs, before.runs)) return;
   const results = Object.fromEntries(runs.flatMap((run) => resultsOf(run).map((result) => [run.clone, result])));
   setRestartsState(context, deepEqual(results, before.results) ? { runs } : { runs, results });
 }

@@ -10,12 +10,11 @@
 import type { NodeConditions } from "../../cib/health/conditions.js";
 import { obstacleToStart } from "../../cib/health/node-faults.js";
 import { resourcesWithProblems, WHOLE_NODE } from "../../cib/health/readiness.js";
-import { append, at } from "../../model/collections.js";
+import { append, at, reachable } from "../../model/collections.js";
 import { getOwn } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import type { NodeSettings } from "../resolve/settings.js";
-import { reachable } from "../solve/graphs.js";
 import type { Relation } from "../solve/problem.js";
 import type { CompileContext } from "./context.js";
 import type { CompiledInstance } from "./instances.js";

@@ -1,10 +1,9 @@
 /** Which top-level resources move together. A clone such as a proxy does not tie its addresses. */
 
-import { append } from "../../model/collections.js";
+import { append, reachable } from "../../model/collections.js";
 import type { ResourceId } from "../../model/names.js";
 import { INFINITY } from "../../model/score.js";
 import type { ResourceSettings } from "../resolve/settings.js";
-import { reachable } from "../solve/graphs.js";
 import { colocationLinks } from "./colocations.js";
 import { type CompileContext, topLevelOf } from "./context.js";
 

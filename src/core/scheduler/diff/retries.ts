@@ -11,11 +11,11 @@
 
 import { isAddressAgent } from "../../cib/agent-traits.js";
 import { guardedClones, guardsPromotion } from "../../cib/promotion-guard.js";
-import { append, at } from "../../model/collections.js";
+import { append, at, reachable } from "../../model/collections.js";
 import { compile } from "../compile/compile.js";
 import type { Model } from "../compile/model.js";
 import type { ObservedInstance } from "../observe/observation.js";
-import { connectedComponents, reachable } from "../solve/graphs.js";
+import { connectedComponents } from "../solve/graphs.js";
 import { MANDATORY_SCORE, type Placement, type Problem, type Relation } from "../solve/problem.js";
 import { solve } from "../solve/solve.js";
 import type { StepsByInstance } from "./lookup.js";

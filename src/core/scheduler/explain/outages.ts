@@ -1,6 +1,6 @@
 /** Estimates how long a transition interrupts each service, from the last measured duration of each operation. */
 
-import { type Configuration, primitivesOf } from "../../cib/configuration.js";
+import { type Configuration, primitivesOnlyIn } from "../../cib/configuration.js";
 import { primitiveValues } from "../../cib/options/attribute-sets.js";
 import { addressesOf } from "../../cib/setups/setups.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -77,13 +77,9 @@ export function outages(run: ExplainedRun, before = run.model.input.configuratio
 
 /** Maps each deleted primitive to a new one with the same agent, and the same parameters or a common address. */
 export function findRenamed(before: Configuration, after: Configuration): Map<ResourceId, ResourceId> {
-  const onlyIn = (one: Configuration, other: Configuration) => {
-    const ids = new Set(other.resources.flatMap(primitivesOf).map(({ id }) => id));
-    return one.resources.flatMap(primitivesOf).filter(({ id }) => !ids.has(id));
-  };
-  const added = new Set(onlyIn(after, before));
+  const added = new Set(primitivesOnlyIn(after, before));
   const renamed = new Map<ResourceId, ResourceId>();
-  for (const old of onlyIn(before, after)) {
+  for (const old of primitivesOnlyIn(before, after)) {
     const { params } = primitiveValues(old, before);
     const successor = [...added]
       .filter(({ agent }) => deepEqual(agent, old.agent))

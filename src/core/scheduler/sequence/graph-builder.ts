@@ -1,5 +1,5 @@
 /** Collects actions and the orderings between them, and turns them into an acyclic graph. */
-import { at } from "../../model/collections.js";
+import { at, reachable } from "../../model/collections.js";
 import { findCycles, postorder, shortestPath } from "../diff/digraph.js";
 import type { Action } from "../graph.js";
 
@@ -57,10 +57,7 @@ export class GraphBuilder {
   /** Returns the vertices, and all that they wait for so far. Every preferred ordering counts. */
   predecessorsOf(vertices: Vertices): ReadonlySet<Vertex> {
     const inputs = this.inputsWithPreferences();
-    const found = new Set(vertices);
-    // Iterating over a Set also visits the items that are added during the loop.
-    for (const vertex of found) for (const input of at(inputs, vertex)) found.add(input);
-    return found;
+    return reachable(vertices, (vertex) => at(inputs, vertex));
   }
 
   build(): Action[] {

@@ -1,6 +1,5 @@
 /** Answers "why not there?" for explanations, from the same problem that decided the placement. */
-import { append } from "../../model/collections.js";
-import { reachable } from "./graphs.js";
+import { append, reachable } from "../../model/collections.js";
 import type { Alternative, Assumption, Placement, Problem, Relation, Variable } from "./problem.js";
 import { solve } from "./solve.js";
 

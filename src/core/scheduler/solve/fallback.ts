@@ -3,8 +3,8 @@
  * component still recovers its resources and respects their priorities.
  */
 
+import { reachable } from "../../model/collections.js";
 import type { Block } from "./blocks.js";
-import { reachable } from "./graphs.js";
 import type { Incumbent } from "./incumbent.js";
 import type { Vertex } from "./network.js";
 import { findObstacles } from "./regions.js";

@@ -62,10 +62,3 @@ export function connectedComponents<T extends { readonly index: number }>(
   for (const item of items) append(components, find(item), item);
   return [...components.values()];
 }
-
-/** Returns `roots` and everything that can be reached from them. */
-export function reachable<T>(roots: Iterable<T>, successors: (vertex: T) => Iterable<T>): Set<T> {
-  const found = new Set(roots);
-  for (const vertex of found) for (const successor of successors(vertex)) found.add(successor);
-  return found;
-}

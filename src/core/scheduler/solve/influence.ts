@@ -2,8 +2,7 @@
  * Colocations without influence (Pacemaker Explained, "Colocation Influence"). The problem is first solved without
  * them. Then their running primaries are held where that put them, and the colocations are added.
  */
-import { append, at } from "../../model/collections.js";
-import { reachable } from "./graphs.js";
+import { append, at, reachable } from "../../model/collections.js";
 import { sameValue } from "./network.js";
 import { isRunning } from "./objective.js";
 import type { Colocation, Placement, Problem, Relation } from "./problem.js";
