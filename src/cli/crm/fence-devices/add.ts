@@ -33,20 +33,17 @@ import { describeChanges } from "../../operations/changes/plan-text.js";
 import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireValid } from "../../operations/configuration-issues.js";
 import { isCredential, onlineNodes, tryDevices, withSecrets } from "../../operations/fence-trials.js";
-import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { describeNewTokens } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
-import { requireLiveCluster } from "../setup/hosts.js";
+import { stateForPlanning } from "../setup/hosts.js";
 import { describeOwnActivity } from "../setup/review.js";
 import { readDeclaration } from "./arguments.js";
 import { readPassword } from "./password.js";
 
 export async function addDevices(call: Invocation): Promise<void> {
   const { session } = call;
-  requireLiveCluster(session);
-  const state = await session.state();
-  await requirePermissionToPlan(session, state);
+  const state = await stateForPlanning(session);
   const devices = await checkDevices(call, state).catch(sayNothingWasStored);
   const before = state.revision.configuration;
   const configuration = withDevices(before, devices.map(withPlaceholders));

@@ -8,14 +8,11 @@ import { suggestName } from "../../../core/model/nearest-name.js";
 import { noSuchObject, unsafe } from "../../common/command-error.js";
 import { makeChange } from "../../operations/changes/change.js";
 import { requireValid } from "../../operations/configuration-issues.js";
-import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import type { Invocation } from "../command.js";
-import { requireLiveCluster } from "../setup/hosts.js";
+import { stateForPlanning } from "../setup/hosts.js";
 
 export async function removeDevices({ args: ids, session, line }: Invocation): Promise<void> {
-  requireLiveCluster(session);
-  const state = await session.state();
-  await requirePermissionToPlan(session, state);
+  const state = await stateForPlanning(session);
   const before = state.revision.configuration;
   for (const id of ids) requireDevice(before, id);
   const { configuration, emptied, referring } = removeObjects(before, ids);

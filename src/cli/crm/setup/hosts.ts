@@ -8,6 +8,7 @@ import type { HOST_QUERIES, HostProgram, HostReport } from "../../../core/protoc
 import { currentView } from "../../../core/scheduler/current.js";
 import { CommandError, RequestError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import type { Session } from "../../operations/session.js";
 
 export interface Host extends HostReport {
@@ -21,6 +22,14 @@ export function refusal(reason: string): CommandError {
 export function requireLiveCluster(session: Session): void {
   if (!session.isLive || session.pendingChanges.hasChanges)
     throw usageError("this command changes the live cluster: leave the shadow CIB or commit your changes first");
+}
+
+/** Returns the state of the live cluster, if the user may plan a change to it. */
+export async function stateForPlanning(session: Session): Promise<ClusterState> {
+  requireLiveCluster(session);
+  const state = await session.state();
+  await requirePermissionToPlan(session, state);
+  return state;
 }
 
 /**

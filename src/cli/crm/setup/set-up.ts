@@ -22,12 +22,11 @@ import { describeChanges } from "../../operations/changes/plan-text.js";
 import { requireCarriedOut } from "../../operations/changes/result.js";
 import { readState, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { requireValid } from "../../operations/configuration-issues.js";
-import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { requireNode, requireSetup } from "../../operations/object-names.js";
 import { describeNewTokens } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
-import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
+import { refuseMaintenance, stateForPlanning } from "./hosts.js";
 import { recordUnitListener, withListenerUsers } from "./listener-users.js";
 import { describeProvider, describeSetupMode } from "./mode.js";
 import { readOptions } from "./options.js";
@@ -41,9 +40,7 @@ const CONFIRMATION = { question: "Do you want to apply this plan", hasShownChang
 export async function setUp(kind: SetupKind, call: Invocation): Promise<number> {
   const { session } = call;
   const { dryRun, force } = session.options;
-  requireLiveCluster(session);
-  const state = await session.state();
-  await requirePermissionToPlan(session, state);
+  const state = await stateForPlanning(session);
   const before = state.revision.configuration;
   const setup = await withListenerUsers(session, state, readOptions(kind, call.options, before));
   if (setup.prefer !== undefined) requireNode(state, setup.prefer);
@@ -90,9 +87,7 @@ async function requireInEffect(session: Session, { vips, server }: SetupPlan): P
 
 export async function remove(call: Invocation): Promise<number> {
   const { session } = call;
-  requireLiveCluster(session);
-  const state = await session.state();
-  await requirePermissionToPlan(session, state);
+  const state = await stateForPlanning(session);
   const { configuration: current } = state.revision;
   const { name, resources: parts } = requireSetup(state, call.args[0] ?? "");
   const ids = parts.map(({ id }) => id);
