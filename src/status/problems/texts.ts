@@ -8,7 +8,7 @@ import { describeMissingVotes, isKeptApart } from "../../core/client/missing-vot
 import { at } from "../../core/model/collections.js";
 import { formatRoundedDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
-import { shellQuote } from "../../core/model/shell.js";
+import { shellLine, shellQuote } from "../../core/model/shell.js";
 import type { Mismatch } from "../../core/protocol/client-api.js";
 import { backendCommand } from "../../core/services/backend-command.js";
 import { adviseRenewal, describeExpiry } from "../../core/services/certificates.js";
@@ -298,9 +298,9 @@ export const PROBLEM_TEXTS: { readonly [Kind in ProblemKind]: ProblemText<Proble
     text: ({ isReload, node, loss }, { name }) =>
       `worse after a ${isReload ? "reload" : "restart"}: ${name} on ${node} (${loss})`,
     advice: ({ isReload }, { configuration, name }) => {
-      const target = shellQuote(nameInCommand(configuration, name, isReload ? "server" : "restart"));
-      const command = `resource ${isReload ? "reload" : "restart"} ${target}`;
-      return `repair that and run \`crm ${command}\`; if the loss is intended, run \`crm --no-undo ${command}\``;
+      const target = nameInCommand(configuration, name, isReload ? "server" : "restart");
+      const words = ["resource", isReload ? "reload" : "restart", target];
+      return `repair that and run \`crm ${shellLine(words)}\`; if the loss is intended, run \`crm --no-undo ${shellLine(words)}\``;
     },
   },
   "halted-restart": {

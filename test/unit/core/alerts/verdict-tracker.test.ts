@@ -243,7 +243,12 @@ test("a hundred failed servers send one message, and so does each later change",
 test("a worse effect is an alarm, and a milder one is not", () => {
   const watcher = new Watcher();
   const mild = warning("lb2 has a warning");
-  const severe: ObservedProblem = { ...mild, title: "lb2 cannot take over", line: "lb2 cannot take over", effect: "defect" };
+  const severe: ObservedProblem = {
+    ...mild,
+    title: "lb2 cannot take over",
+    line: "lb2 cannot take over",
+    effect: "defect",
+  };
   watcher.observe(60, () => [mild]);
   assert.deepEqual(
     watcher.observe(60, () => [severe]),
