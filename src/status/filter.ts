@@ -28,9 +28,13 @@ export function filterResources(model: BaseStatusModel, options: DisplayOptions)
 /** Returns whether the operation history recorded under `historyId` passes the resource filter. */
 export function isHistoryShown(historyId: string, model: BaseStatusModel, options: DisplayOptions): boolean {
   if (options.onlyResource === undefined) return true;
-  const { onlyNode: _, ...withoutNodeFilter } = options;
-  const shown = filterResources(model, withoutNodeFilter);
+  const shown = filterResources(model, { ...options, onlyNode: undefined });
   return shown.flatMap(instanceViews).some((instance) => instance.historyId === historyId);
+}
+
+/** Returns whether a fact about a resource on a node passes both filters. A fact about a whole node has no resource. */
+export function isShown(fact: { node: string; resource: string }, model: BaseStatusModel, options: DisplayOptions) {
+  return isNodeShown(fact.node, model, options) && (!fact.resource || isHistoryShown(fact.resource, model, options));
 }
 
 function expandResourceFilter(word: string, configuration: Configuration | undefined): readonly string[] {
@@ -59,9 +63,9 @@ function filterByName(resource: ResourceView, names: readonly string[]): Resourc
   }
 }
 
-function filterByNode(resource: ResourceView, isShown: (node: string) => boolean): ResourceView[] {
+function filterByNode(resource: ResourceView, isWanted: (node: string) => boolean): ResourceView[] {
   const instances = instanceViews(resource);
-  const runsOnShownNode = ({ on }: InstanceView) => on.some(({ node }) => isShown(node));
+  const runsOnShownNode = ({ on }: InstanceView) => on.some(({ node }) => isWanted(node));
   if (!instances.some(({ on }) => on.length > 0)) return [resource];
   if (!instances.some(runsOnShownNode)) return [];
   if (resource.kind !== "clone") return [resource];

@@ -13,6 +13,7 @@ import { lastPassedTest } from "../core/fencing/passed-tests.js";
 import { describeSubject } from "../core/model/subject.js";
 import { MISMATCH_SETTINGS } from "../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../core/scheduler/current.js";
+import { rootId } from "../core/scheduler/resolve/settings.js";
 import { voteCounts } from "../status/cluster/membership.js";
 import { ticketViews } from "../status/cluster/tickets.js";
 import { DEFAULT_DISPLAY } from "../status/display-options.js";
@@ -21,7 +22,6 @@ import { type Assessment, assessmentOf } from "../status/health/assessment.js";
 import { backendServers, nodeBackends } from "../status/health/backends.js";
 import { checkRows } from "../status/health/checks.js";
 import { listFaults } from "../status/health/faults.js";
-import { readinessProblems } from "../status/health/readiness.js";
 import type { StatusModel } from "../status/model.js";
 import { checkHealth } from "../status/problems/summary.js";
 import { failureBans, nodeHistory } from "../status/resources/history.js";
@@ -168,8 +168,8 @@ const METRICS: Readonly<Record<string, Metric>> = {
   readiness_problem: {
     help: "Always 1, while a readiness test reports a problem. Unless the state is warning, the node cannot take over the service",
     samples: ({ view }) =>
-      readinessProblems(view).map(({ node, service, resource, state, reason }) => [
-        { node, service, resource, state, reason },
+      listFaults(view, "readiness").map(({ node, resource, state, reason }) => [
+        { node, service: rootId(view.settings, resource), resource, state, reason },
         1,
       ]),
   },

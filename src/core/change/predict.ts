@@ -14,7 +14,7 @@ import { mapValues } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
-import type { Settings } from "../scheduler/resolve/settings.js";
+import { rootId, type Settings } from "../scheduler/resolve/settings.js";
 import { isHelper } from "../scheduler/services.js";
 import { repairableFailures, resumedFailures } from "../scheduler/suspended-failures.js";
 import { type Forecast, forecast, type TrialFailure } from "../services/forecast.js";
@@ -80,7 +80,7 @@ export function predictImpact(
   });
   const failedChecks = [...new Set([...future.failures, ...checks])].flatMap((check) => {
     const isNew = !current.settings.resourcesById.has(check.resource);
-    const isToBlame = (id: ResourceId) => isNew || serviceOf(id, settings) === serviceOf(check.resource, settings);
+    const isToBlame = (id: ResourceId) => isNew || rootId(settings, id) === rootId(settings, check.resource);
     const causesOutage = future.failures.includes(check) && interrupted.some(isToBlame);
     if (!causesOutage && !checks.includes(check)) return [];
     // In maintenance, the outage would come only when that ends.
@@ -159,11 +159,6 @@ export function isInterruption(
   consequence: Consequence,
 ): consequence is Consequence & { readonly resource: ResourceId } {
   return ["stop", "demote", "restart", "move"].includes(consequence.kind);
-}
-
-function serviceOf(id: ResourceId, { resourcesById }: Settings): ResourceId {
-  const primitive = resourcesById.get(id);
-  return primitive?.kind === "primitive" ? (primitive.clone ?? primitive.group ?? primitive).id : id;
 }
 
 /**

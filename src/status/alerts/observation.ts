@@ -111,7 +111,7 @@ function observeProblems(model: StatusModel, services: readonly NamedService[], 
     return topic === "services" && primitivesWith(model, problem)?.some((id) => ofDown.has(id)) === true;
   };
   const details = writer.lines(writer.problems.filter(({ isDetail }) => isDetail));
-  return [...foldRepetitions(writer.lines()), ...details].flatMap(({ problems, topic, text }) =>
+  return [...foldRepetitions(model, writer.lines()), ...details].flatMap(({ problems, topic, text }) =>
     problems
       .filter(({ kind }) => kind !== "failing-alert")
       .map((problem) => {

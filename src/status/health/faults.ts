@@ -3,6 +3,7 @@
 import { type Backend, backendId } from "../../core/cib/health/backend-states.js";
 import { listChecks } from "../../core/cib/health/checks.js";
 import { nodeFaults, ratedBackends } from "../../core/cib/health/node-faults.js";
+import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
 import { getOwn, memoize } from "../../core/model/records.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 import type { LocatedFault } from "../../core/services/faults.js";
@@ -24,16 +25,19 @@ export const clusterFaults = memoize((view: ClusterView): readonly LocatedFault[
   const online = onlineNodes(view);
   const primaries = findPrimaries(view);
   const backends = online.flatMap((facts) => ratedBackends(configuration, facts));
-  const isExpected = (fault: LocatedFault) => {
+  const isHarmless = (fault: LocatedFault) => {
     const { kind, node, resource, effect } = fault;
     if (kind === "check") return primaries.some((each) => each.resource === resource);
+    // The primitive may have been deleted since the test.
+    if (kind === "readiness")
+      return resource !== WHOLE_NODE && view.settings.resourcesById.get(resource)?.kind !== "primitive";
     if (kind === "difference") return view.nodes.some(({ name, standby }) => name === node && standby);
     if (kind !== "backup-only" || effect !== "warning") return false;
     return !backends.some(({ id, rating }) => id === backendId(fault) && rating === "up");
   };
   return online
     .flatMap((facts) => nodeFaults(configuration, facts).map((fault) => ({ ...fault, node: facts.name })))
-    .filter((fault) => !isExpected(fault));
+    .filter((fault) => !isHarmless(fault));
 });
 
 /** Returns the nodes that pass a primary check although another node passes it too. */

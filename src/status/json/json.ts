@@ -18,6 +18,7 @@ import { formatViewId } from "../../core/model/view-id.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
 import { votersOf } from "../../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../../core/scheduler/current.js";
+import { rootId } from "../../core/scheduler/resolve/settings.js";
 import type { NodeLoss } from "../../core/services/node-loss.js";
 import { listReasons, listSubjects } from "../../core/services/standbys.js";
 import { nodeAttributes } from "../cluster/attributes.js";
@@ -27,7 +28,7 @@ import { type TicketView, ticketViews } from "../cluster/tickets.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import { type Assessment, assessmentOf, assessmentWithoutScheduler } from "../health/assessment.js";
 import { checkRows } from "../health/checks.js";
-import { readinessProblems } from "../health/readiness.js";
+import { listFaults } from "../health/faults.js";
 import type { StatusModel } from "../model.js";
 import { backendRows, serverRows } from "../overview/backend-rows.js";
 import { addressesHeldBy } from "../overview/node-rows.js";
@@ -93,7 +94,9 @@ function buildStatus(model: StatusModel, services: Assessment, explain: Explaine
     checks: checkRows(model).map((check) => ({ ...check, since: isoTime(check.since) })),
     backends: backendRows(model),
     servers: serverRows(model),
-    readiness: readinessProblems(view).map((problem) => ({ ...problem, since: isoTime(problem.since * 1000) })),
+    readiness: listFaults(view, "readiness").map(({ state, since = 0, reason, node, resource }) => {
+      return { state, since: isoTime(since), reason, node, resource, service: rootId(view.settings, resource) };
+    }),
     ...(state.revision.files ? { files: filesJson(model) } : {}),
     ...(tickets.length > 0 ? { tickets: tickets.map(ticketJson) } : {}),
     failures: failedActions(model, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),

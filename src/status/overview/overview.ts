@@ -45,7 +45,7 @@ export function buildOverview(model: StatusModel): Overview {
     quorum: state.quorumNote,
     revision: formatVersion(state.revision.version),
     time: now,
-    verdict: buildVerdict(model, resources, services, foldRepetitions(problems)),
+    verdict: buildVerdict(model, resources, services, foldRepetitions(model, problems)),
     services: serviceTable,
     checks: checkRows(model),
     nodes: nodeRows(model, resources),

@@ -3,10 +3,11 @@
 import { whyCommand } from "../../core/cib/setups/resource-names.js";
 import { at } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
+import type { Subject } from "../../core/model/subject.js";
+import { rootId } from "../../core/scheduler/resolve/settings.js";
 import { type Assessment, assessmentOf } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import { groupRepetitions, likewise, withoutTimesAndPids } from "../repetitions.js";
-import type { Subject } from "../text/lines.js";
 import { listProblems } from "./list.js";
 import { type Explainer, isCritical, type LineFacts, type Problem } from "./problem.js";
 import { PROBLEM_TEXTS, rowOf, type Topic } from "./texts.js";
@@ -19,7 +20,7 @@ export interface ProblemLine {
   readonly critical: boolean;
   readonly text: string;
   readonly advice?: string;
-  readonly subject?: Subject;
+  readonly subject?: Extract<Subject, { kind: "node" | "resource" }>;
   /** Lines with the same pattern say the same about different resources. */
   readonly pattern?: string;
 }
@@ -160,7 +161,7 @@ export function nodesOf(problems: readonly Problem[]): NodeName[] {
   return [...new Set(problems.flatMap(({ node }) => node ?? []))];
 }
 
-function linkOf(problem: Problem): Subject | undefined {
+function linkOf(problem: Problem): ProblemLine["subject"] {
   const { subject, node } = problem;
   const { link } = rowOf(problem);
   if (link) return link === "node" && node !== undefined ? { kind: "node", id: node } : undefined;
@@ -169,8 +170,9 @@ function linkOf(problem: Problem): Subject | undefined {
 }
 
 /** Returns the lines for a screen. Of many with the same pattern, the first remains and names the others. */
-export function foldRepetitions(lines: readonly ProblemLine[]): ProblemLine[] {
-  const label = (problem: Problem) => (problem.kind === "readiness" ? problem.readiness.service : nameOf(problem));
+export function foldRepetitions({ view }: StatusModel, lines: readonly ProblemLine[]): ProblemLine[] {
+  const label = (problem: Problem) =>
+    problem.kind === "readiness" ? rootId(view.settings, problem.fault.resource) : nameOf(problem);
   return groupRepetitions(lines, (line) => line.pattern ?? line).map((group) => {
     const first = at(group, 0);
     const others = group.slice(1).map(({ problems }) => label(at(problems, 0)));

@@ -19,7 +19,6 @@ import type { LocatedFault } from "../../core/services/faults.js";
 import type { Assessment } from "../health/assessment.js";
 import type { BackendServer } from "../health/backends.js";
 import type { FaultOf } from "../health/faults.js";
-import type { NodeReadinessProblem } from "../health/readiness.js";
 import type { StatusModel } from "../model.js";
 
 type ProblemSubject =
@@ -79,7 +78,7 @@ type ProblemFacts =
       readonly fault: LocatedFault;
     }
   | { readonly kind: "address-probe"; readonly fault: FaultOf<"address-probe"> }
-  | { readonly kind: "readiness"; readonly fault: FaultOf<"readiness">; readonly readiness: NodeReadinessProblem }
+  | { readonly kind: "readiness"; readonly fault: FaultOf<"readiness"> }
   | {
       readonly kind: "difference";
       readonly scope: ResourceId;

@@ -16,7 +16,6 @@ import { comparisonOf } from "../../core/services/standbys.js";
 import { type Assessment, essentialServices } from "../health/assessment.js";
 import { serverName } from "../health/backends.js";
 import { clusterFaults, competingPrimaries, type FaultOf, faultsOfBackend } from "../health/faults.js";
-import { readinessOf } from "../health/readiness.js";
 import type { StatusModel } from "../model.js";
 import { retriedFailures } from "../resources/history.js";
 import { isCritical, ofNode, ofResource, type Problem, type ProblemOf } from "./problem.js";
@@ -39,7 +38,7 @@ export function serviceProblems(model: StatusModel, services: Assessment): Probl
     ...multiplyActive(model),
     ...states,
     ...parts,
-    ...clusterFaults(model.view).flatMap((fault) =>
+    ...clusterFaults(model.view).map((fault) =>
       faultProblem(model.view, fault, noticed.has(faultKey(fault)), quotedChecks),
     ),
     ...competingPrimaries(model.view).map(
@@ -130,7 +129,7 @@ function faultProblem(
   fault: LocatedFault,
   isNoticed: boolean,
   quotedChecks: readonly ResourceId[],
-): Problem | [] {
+): Problem {
   const { resource, node, since } = fault;
   const effect: Effect = fault.effect === "warning" || fault.effect === "serves-some" ? "risk" : "defect";
   const problem = { ...(resource === WHOLE_NODE ? ofNode(node) : ofResource(resource, node)), effect, since };
@@ -151,10 +150,8 @@ function faultProblem(
       const ofPort = { ...problem, subject: probedSubject(fault), scope: resource, isDetail: true };
       return { ...ofPort, kind: fault.kind, fault, effect: isNoticed ? "degraded" : effect };
     }
-    case "readiness": {
-      const readiness = readinessOf(view, fault);
-      return readiness ? { ...problem, kind: fault.kind, fault, readiness, since: undefined } : [];
-    }
+    case "readiness":
+      return { ...problem, kind: fault.kind, fault, since: undefined };
     case "difference":
       return differenceProblem(view, fault.service, node, fault.difference);
     case "undelivered": {

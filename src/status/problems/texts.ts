@@ -17,7 +17,7 @@ import { type LocatedFault, listNames } from "../../core/services/faults.js";
 import { comparisonOf } from "../../core/services/standbys.js";
 import { ADD_WITNESS } from "../cluster/two-node.js";
 import { describeResult } from "../health/checks.js";
-import { describeReadinessProblem } from "../health/readiness.js";
+import { describeReadinessFault } from "../health/readiness.js";
 import type { StatusModel } from "../model.js";
 import { pluralize } from "../text/lines.js";
 import { timingCommand } from "../text/stall-lines.js";
@@ -315,7 +315,7 @@ export const PROBLEM_TEXTS: { readonly [Kind in ProblemKind]: ProblemText<Proble
   readiness: {
     topic: "readiness",
     link: "node",
-    text: ({ readiness }, { model }) => describeReadinessProblem(model.view, readiness),
+    text: ({ fault }, { model }) => describeReadinessFault(model.view, fault),
     pattern: ({ fault }) => fault.state,
     finding: faultFinding,
   },

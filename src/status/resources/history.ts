@@ -12,7 +12,7 @@ import { formatScore, INFINITY } from "../../core/model/score.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import type { FailureBan as ObservedBan, ObservedInstance } from "../../core/scheduler/observe/observation.js";
 import type { DisplayOptions } from "../display-options.js";
-import { isHistoryShown, isNodeShown } from "../filter.js";
+import { isHistoryShown, isShown } from "../filter.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 
 /** Pacemaker's labels for the execution status of an operation. */
@@ -84,14 +84,12 @@ export function failedActions(model: StatusModel, options: DisplayOptions): Fail
     [...retriedFailures(model, node), ...finishedRecords(nodes[node]?.operations ?? {})]
       .filter((record) => isFailedOperation(record) || isDegraded(record))
       .filter((record) => !record.notReady || isStillUnready(record, nodes[node]?.conditions))
+      .filter(({ resource }) => isShown({ node, resource }, model, options))
       .map((record) => ({ node, record })),
-  );
-  const shown = failed.filter(
-    ({ node, record }) => isNodeShown(node, model, options) && isHistoryShown(record.resource, model, options),
   );
   const showsAll =
     model.state.status.imported || options.sections.has("failcounts") || options.sections.has("operations");
-  return shown
+  return failed
     .filter(
       (action) => showsAll || model.now - action.record.lastRcChange < RESOLVED_SHOWN_MS || !isResolved(action, model),
     )

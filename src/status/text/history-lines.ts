@@ -5,7 +5,7 @@ import type { OperationRecord } from "../../core/cib/status.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { DisplayOptions } from "../display-options.js";
-import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
+import { filterNodes, isShown } from "../filter.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import {
   type FailedAction,
@@ -99,9 +99,7 @@ function failureDetail({ node, record }: FailedAction): string {
 }
 
 export function failureBanLines(model: StatusModel, options: DisplayOptions): Line[] {
-  const bans = failureBans(model).filter(
-    ({ node, resource }) => isNodeShown(node, model, options) && isHistoryShown(resource, model, options),
-  );
+  const bans = failureBans(model).filter((ban) => isShown(ban, model, options));
   const items = bans.map((ban) => item(1, styled(failureBanText(ban), "bad")));
   return section("Bans Caused by Failures:", items);
 }

@@ -14,11 +14,6 @@ export interface Span {
   readonly style?: Style;
 }
 
-export interface Subject {
-  readonly kind: "node" | "resource";
-  readonly id: string;
-}
-
 export type Line = readonly Span[];
 
 export function line(...parts: readonly (string | Span)[]): Line {

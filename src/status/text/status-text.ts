@@ -6,10 +6,10 @@ import { summarizeProtection } from "../../core/scheduler/protection-summary.js"
 import { ticketWarnings } from "../cluster/ticket-warnings.js";
 import { describeArbitration, type TicketView, ticketViews } from "../cluster/tickets.js";
 import type { DisplayOptions, Section } from "../display-options.js";
-import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
+import { filterNodes, isHistoryShown, isNodeShown, isShown } from "../filter.js";
 import { checkRows, describeResult } from "../health/checks.js";
 import { listFaults } from "../health/faults.js";
-import { describeReadinessProblem, readinessProblems } from "../health/readiness.js";
+import { describeReadinessFault } from "../health/readiness.js";
 import type { StatusModel } from "../model.js";
 import { activeCliConstraints, filterBans } from "../resources/constraints.js";
 import { describeDrain, listDrains } from "../resources/drains.js";
@@ -81,9 +81,7 @@ function nodesWithResources(model: StatusModel, options: DisplayOptions): Line[]
 }
 
 function checkLines(model: StatusModel, options: DisplayOptions): Line[] {
-  const rows = checkRows(model).filter(
-    ({ id, node }) => isNodeShown(node, model, options) && isHistoryShown(id, model, options),
-  );
+  const rows = checkRows(model).filter(({ id, node }) => isShown({ resource: id, node }, model, options));
   const items = [...Map.groupBy(rows, ({ id, description }) => `${id} (${description}):`)].flatMap(
     ([title, results]) => [
       item(1, title),
@@ -146,7 +144,7 @@ function protectionLines(model: StatusModel, options: DisplayOptions): Line[] {
 
 function addressProbeLines(model: StatusModel, options: DisplayOptions): Line[] {
   const items = listFaults(model.view, "address-probe")
-    .filter(({ node, resource }) => isNodeShown(node, model, options) && isHistoryShown(resource, model, options))
+    .filter((fault) => isShown(fault, model, options))
     .map(({ service, node, reason, since }) =>
       item(1, styled(`${service} on ${node}: ${reason}`, "bad"), `, since ${formatDate(since)}`),
     );
@@ -155,14 +153,12 @@ function addressProbeLines(model: StatusModel, options: DisplayOptions): Line[] 
 
 /** Returns the "Readiness Problems" section of the text status. */
 function readinessLines(model: StatusModel, options: DisplayOptions): Line[] {
-  const problems = readinessProblems(model.view).filter(
-    ({ node, resource }) =>
-      isNodeShown(node, model, options) && (!resource || isHistoryShown(resource, model, options)),
-  );
-  const items = problems.map((problem) => {
-    const text = styled(describeReadinessProblem(model.view, problem), problem.state === "warning" ? "warning" : "bad");
-    return item(1, text, `, since ${formatDate(problem.since * 1000)}`);
-  });
+  const items = listFaults(model.view, "readiness")
+    .filter((fault) => isShown(fault, model, options))
+    .map((fault) => {
+      const text = styled(describeReadinessFault(model.view, fault), fault.state === "warning" ? "warning" : "bad");
+      return item(1, text, `, since ${formatDate(fault.since ?? 0)}`);
+    });
   return section("Readiness Problems:", items);
 }
 

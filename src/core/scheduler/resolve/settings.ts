@@ -189,6 +189,12 @@ export function primitivesIn(resource: ResourceSettings): readonly PrimitiveSett
   return resource.kind === "group" ? resource.members : [resource];
 }
 
+/** Returns the id of the top-level resource that contains a primitive. Any other id is returned as it is. */
+export function rootId({ resourcesById }: Settings, id: ResourceId): ResourceId {
+  const primitive = resourcesById.get(id);
+  return primitive?.kind === "primitive" ? (primitive.clone ?? primitive.group ?? primitive).id : id;
+}
+
 /** Returns whether the resource may be recovered from a lost node only after that node has been fenced. */
 export function needsFencing({ requires }: PrimitiveSettings): boolean {
   return requires === "fencing" || requires === "unfencing";
