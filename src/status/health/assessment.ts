@@ -1,10 +1,12 @@
 /** The assessment of the services (core/services/assessment.ts), and its summary of what the loss of a node would do. */
 
+import { isDeepStrictEqual } from "node:util";
 import { nameInStatement } from "../../core/cib/setups/resource-names.js";
+import { subjectKey } from "../../core/model/subject.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { assessServices, type ServiceAssessment, withExpiredCertificates } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
-import { describeRisk, isFatalLoss, type NodeLoss } from "../../core/services/node-loss.js";
+import { isFatalLoss, type NodeLoss, type RiskyLoss } from "../../core/services/node-loss.js";
 import { listSubjects, mergeCaveats, withCaveat } from "../../core/services/standbys.js";
 import { isUnreachable } from "../cluster/membership.js";
 import type { StatusModel } from "../model.js";
@@ -50,7 +52,7 @@ export function describeRedundancy({ state, view }: StatusModel, services: Asses
   if (served.length === 0) return noPromise("quiet", `No service is up${where}`);
   const risks = view.nodes.flatMap(({ name }) => risksOfLosing(name, served));
   const worst = worstLoss(risks);
-  const alike = risks.filter((each) => worst && describeRisk(each) === describeRisk(worst));
+  const alike = risks.filter((each) => worst && haveSameCause(each, worst));
   const nodes = listNames(
     alike.map(({ node }) => node),
     " or ",
@@ -76,6 +78,14 @@ export function describeRedundancy({ state, view }: StatusModel, services: Asses
     return noPromise("quiet", "Only the services that are up survive the loss of a node");
   const caveats = served.flatMap(({ losses }) => losses.flatMap((loss) => ("caveat" in loss && loss.caveat) || []));
   return { survives: true, tone: "good", text: withCaveat("Survives the loss of any one node", mergeCaveats(caveats)) };
+}
+
+function haveSameCause(a: RiskyLoss, b: RiskyLoss): boolean {
+  const causeOf = (loss: RiskyLoss) =>
+    loss.outcome === "impaired"
+      ? [loss.nodes, new Set(loss.lacking.map(({ subject, reason }) => `${subjectKey(subject)} ${reason}`))]
+      : loss.reason;
+  return isDeepStrictEqual(causeOf(a), causeOf(b));
 }
 
 /** Returns the loss with the worst outcome, or undefined if there is none. */
