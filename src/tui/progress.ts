@@ -9,7 +9,7 @@ import type { StatusModel } from "../status/model.js";
 import { listDrains, summarizeDrains } from "../status/resources/drains.js";
 import { fencingActionNoun } from "../status/text/fencing-lines.js";
 import { plainText } from "../status/text/lines.js";
-import { uncleanNodeLines } from "../status/text/node-lines.js";
+import { explainFencing } from "../status/text/node-lines.js";
 import { leaseTexts, type TakeoverPlacements } from "./leases.js";
 
 export function progressTexts(status: StatusModel, successors: TakeoverPlacements): string[] {
@@ -34,9 +34,9 @@ export function progressTexts(status: StatusModel, successors: TakeoverPlacement
 /** Says why an unclean node is not being fenced. */
 function waitingTexts(status: StatusModel, fencing: readonly FencingRecord[]): string[] {
   return status.view.nodes.flatMap((node) => {
-    const reason = uncleanNodeLines(node, status, 0).at(-1);
+    const reason = explainFencing(node, status).at(-1);
     const isBeingFenced = fencing.some(({ target }) => target === node.name);
-    return reason && !isBeingFenced ? `${node.name}: ${plainText(reason.slice(1))}` : [];
+    return reason && !isBeingFenced ? `${node.name}: ${plainText([reason])}` : [];
   });
 }
 

@@ -9,12 +9,11 @@ import { before, test } from "node:test";
 import { additionalAccess } from "../../src/core/access/required-access.js";
 import { REVOKED_TICKET, type TicketArbitration, type TicketChange } from "../../src/core/cib/tickets.js";
 import { activeNodeNames } from "../../src/core/scheduler/current.js";
-import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import { statusJson } from "../../src/status/json/json.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { buildOverview } from "../../src/status/overview/overview.js";
 import { checkHealth } from "../../src/status/problems/summary.js";
-import { ticketLines } from "../../src/status/text/status-text.js";
+import { ticketItems } from "../../src/status/text/status-text.js";
 import { renderMetrics } from "../../src/web/metrics.js";
 import { openFixture } from "./support/cluster-fixture.js";
 import { runTool } from "./support/run-tool.js";
@@ -65,10 +64,7 @@ test("an automatic ticket shows its holder, and is critical without one", () => 
     checkHealth(vacant).text,
     /CRIT: no site is known to hold ticket east.*ticket east: etcd is unreachable/,
   );
-  assert.match(
-    JSON.stringify(ticketLines(vacant, DEFAULT_DISPLAY)),
-    /automatic: waiting, 12s left.*etcd is unreachable/,
-  );
+  assert.match(JSON.stringify(ticketItems(vacant)), /automatic: waiting, 12s left.*etcd is unreachable/);
 });
 
 test("a grant must be confirmed, starts the resources, and appears in every output", async () => {

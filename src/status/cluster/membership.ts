@@ -1,10 +1,8 @@
-/** Queries about the membership: node ids, votes, links, watchdogs and the witness. */
+/** Queries about the membership: node ids, votes, links and the witness. */
 
 import { ETCD_WITNESS, type MembershipConfig } from "../../core/cib/membership/membership-config.js";
-import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import { countedMembership } from "../../core/client/missing-votes.js";
 import type { LinkStatus } from "../../core/links/links.js";
-import type { NodeName } from "../../core/model/names.js";
 import { printable } from "../../core/model/printable.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
 import { expectedVotes, majority, maxWitnessVotes } from "../../core/quorum/quorum.js";
@@ -44,10 +42,6 @@ export function voteCounts(state: ClusterState): VoteCounts {
 export function failedLinks({ links }: ClusterState): readonly LinkStatus[] {
   const reachable = new Set(links.flatMap(({ peer, up }) => (up ? [peer] : [])));
   return links.filter(({ peer, up }) => !up && reachable.has(peer));
-}
-
-export function hasArmedWatchdog(node: NodeName, { status, revision }: ClusterState): boolean {
-  return status.nodes[node]?.watchdogMs !== undefined && usesWatchdogFencing(revision.configuration);
 }
 
 /** Returns a warning if the local node cannot reach the witness. */

@@ -18,15 +18,6 @@ export function mayRunResources(model: StatusModel): boolean {
 }
 
 /**
- * Returns a note on the risk of availability mode, if that is in use. It is not a warning, because the administrator
- * has chosen the mode.
- */
-export function twoNodeNotes(model: StatusModel): string[] {
-  const note = `Availability mode: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
-  return usesAvailabilityMode(model) ? [note] : [];
-}
-
-/**
  * Returns the nodes of a pair without which it would lose quorum. Two nodes without a third vote cannot fail over,
  * although nothing looks wrong while both are up.
  */

@@ -178,7 +178,7 @@ function witnessJson({ grantedVotes: votes, maxVotes, reason, ...witness }: Witn
   return { ...witness, votes, maxVotes, reason };
 }
 
-function failureBanJson({ resource, node, why: reason, until, retryAt }: FailureBan) {
+function failureBanJson({ resource, node, reason, until, retryAt }: FailureBan) {
   return {
     resource,
     node,

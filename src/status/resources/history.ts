@@ -136,7 +136,7 @@ function isStillUnready({ resource, lastRcChange }: OperationRecord, conditions:
 export interface FailureBan {
   readonly resource: string;
   readonly node: NodeName;
-  readonly why: string;
+  readonly reason: string;
   /** Expiry time in milliseconds since the epoch, or 0 if the ban lasts until cleanup. */
   readonly until: number;
   /** When the DC will lift the ban for a retry, in milliseconds since the epoch; 0 if it has no such plan. */
@@ -158,9 +158,9 @@ export function failureBans({ state, view }: BaseStatusModel): FailureBan[] {
       if (!ban) return [];
       const failure = state?.status.nodes[name]?.operations[lastFailureKey(historyId)];
       const place = { resource: historyId, node: name, until };
-      if (!failure?.isAddressConflict) return [{ ...place, why: describeBan(ban), retryAt, isConflict: false }];
-      const why = "another host answers for its address";
-      return [{ ...place, why, retryAt: Math.min(retryAt || until, until), isConflict: true }];
+      if (!failure?.isAddressConflict) return [{ ...place, reason: describeBan(ban), retryAt, isConflict: false }];
+      const reason = "another host answers for its address";
+      return [{ ...place, reason, retryAt: Math.min(retryAt || until, until), isConflict: true }];
     }),
   );
 }

@@ -14,13 +14,13 @@ import {
   serverName,
 } from "../health/backends.js";
 import type { StatusModel } from "../model.js";
-import { item, type Line, nodeItem, pluralize, section, styled } from "./lines.js";
+import { item, type Line, nodeItem, pluralize, styled } from "./lines.js";
 
-export function backendLines(model: StatusModel, options: DisplayOptions): Line[] {
+export function backendItems(model: StatusModel, options: DisplayOptions): Line[] {
   const nodes = filterNodes(model, options).flatMap(({ name }) =>
     nodeItem(name, nodeBackends(name, model).map(backendLine)),
   );
-  return section("Proxy Backends:", [...nodes, ...backendServers(model).filter(isNoteworthy).map(serverLine)]);
+  return [...nodes, ...backendServers(model).filter(isNoteworthy).map(serverLine)];
 }
 
 function isNoteworthy({ state, faultyOn, override }: BackendServer): boolean {

@@ -1,61 +1,49 @@
 /** The sections for failed, pending and successful fencing actions, newest first. */
+
 import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
 import { isResolved, visibleFencingHistory } from "../../core/fencing/summary.js";
+import { at } from "../../core/model/collections.js";
 import type { DisplayOptions } from "../display-options.js";
 import { isNodeShown } from "../filter.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
-import { heading, item, type Line, styled } from "./lines.js";
+import { item, type Line, section, styled } from "./lines.js";
 
-/**
- * Returns the "Failed Fencing Actions" section. Unresolved failures get their own section unless the full history is
- * shown.
- */
-export function failedFencingLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (showsFullHistory(options) || !options.sections.has("fencing-failed")) return [];
-  return fencingSection("Failed Fencing Actions:", model, options, ["failed"]);
+/** Returns the unresolved failures, which get their own section unless the full history is shown. */
+export function failedFencingItems(model: StatusModel, options: DisplayOptions): Line[] {
+  if (options.sections.has("fencing-succeeded")) return [];
+  const failed = fencingHistory(model, options).filter(
+    (record) => record.state === "failed" && !isResolved(record, model.state.status),
+  );
+  return fencingItems(failed, options);
 }
 
 /** Renders the full fencing history if it is enabled, or else only the pending actions. */
 export function fencingLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (showsFullHistory(options))
-    return fencingSection("Fencing History:", model, options, ["failed", "pending", "succeeded"]);
-  if (!options.sections.has("fencing-pending")) return [];
-  return fencingSection("Pending Fencing Actions:", model, options, ["pending"]);
+  const records = fencingHistory(model, options);
+  if (options.sections.has("fencing-succeeded")) return section("Fencing History:", fencingItems(records, options));
+  const pending = records.filter(({ state }) => state === "pending");
+  return options.sections.has("fencing-pending")
+    ? section("Pending Fencing Actions:", fencingItems(pending, options))
+    : [];
 }
 
-function showsFullHistory({ sections }: DisplayOptions): boolean {
-  return sections.has("fencing-succeeded");
+/** Returns the fencing actions against the nodes that are shown, newest first. */
+export function fencingHistory(model: StatusModel, options: DisplayOptions): FencingRecord[] {
+  const records = visibleFencingHistory(model.state.status).filter(({ target }) => isNodeShown(target, model, options));
+  return records.reverse();
 }
 
-function fencingSection(
-  title: string,
-  model: StatusModel,
-  options: DisplayOptions,
-  states: readonly FencingRecord["state"][],
-): Line[] {
-  const { status } = model.state;
-  const isHidden = (record: FencingRecord) =>
-    record.state === "failed" && !showsFullHistory(options) && isResolved(record, status);
-  const newestFirst = visibleFencingHistory(status)
-    .toReversed()
-    .filter((record) => states.includes(record.state) && !isHidden(record));
-  const shown = newestFirst.filter(({ target }) => isNodeShown(target, model, options));
-  const records = options.fencingLevel === 3 ? shown : lastOfEachKind(shown);
-  return records.length > 0 ? [heading(title), ...records.map((record) => fencingLine(record, options))] : [];
-}
-
-/** Keeps the newest record for each combination of target, action and state. */
-function lastOfEachKind(newestFirst: readonly FencingRecord[]): FencingRecord[] {
-  const seen = new Set<string>();
-  return newestFirst.filter((record) => {
-    const kind = JSON.stringify([record.target, record.action, record.state]);
-    return !seen.has(kind) && seen.add(kind);
-  });
+/** Below level 3, keeps only the newest record for each combination of target, action and state. */
+function fencingItems(newestFirst: readonly FencingRecord[], options: DisplayOptions): Line[] {
+  const byKind = Map.groupBy(newestFirst, ({ target, action, state }) => `${target} ${action} ${state}`);
+  const records = options.fencingLevel === 3 ? newestFirst : [...byKind.values()].map((alike) => at(alike, 0));
+  return records.map((record) => fencingLine(record, options));
 }
 
 function fencingLine(record: FencingRecord, options: DisplayOptions): Line {
-  const byDelegate = record.delegate ? ` by ${record.delegate}` : "";
+  const { delegate, progress } = record;
+  const byDelegate = delegate ? ` by ${delegate}` : "";
   const lastSuffix = options.fencingLevel === 3 ? "" : " last";
   const action = fencingActionNoun(record.action);
   const prefix = `${action} of ${record.target}${byDelegate} for ${record.origin}${lastSuffix} `;
@@ -63,14 +51,9 @@ function fencingLine(record: FencingRecord, options: DisplayOptions): Line {
   const atTime = ` at ${formatDate(record.time)}`;
   switch (record.state) {
     case "pending":
-      return item(1, prefix, styled("pending", "warning"), record.progress ? ` (${record.progress})` : "");
+      return item(1, prefix, styled("pending", "warning"), progress && ` (${progress})`);
     case "failed":
-      return item(
-        1,
-        prefix,
-        styled("failed", "bad"),
-        `${reason}${atTime}${record.progress ? `; ${record.progress}` : ""}`,
-      );
+      return item(1, prefix, styled("failed", "bad"), `${reason}${atTime}${progress && `; ${progress}`}`);
     case "succeeded":
       return item(1, prefix, styled("successful", "good"), atTime);
   }

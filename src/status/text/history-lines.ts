@@ -18,13 +18,12 @@ import {
   type ResourceHistory,
 } from "../resources/history.js";
 import { formatDate } from "./date.js";
-import { heading, item, type Line, nodeItem, type Style, section, styled } from "./lines.js";
+import { heading, item, type Line, nodeItem, styled } from "./lines.js";
 
 /** Renders "Operations" if that section is enabled, or else "Migration Summary", which has only fail counts. */
 export function historyLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const showsOperations = options.sections.has("operations");
-  const showsFailCounts = options.sections.has("failcounts");
-  if (!showsOperations && !showsFailCounts) return [];
+  if (!showsOperations && !options.sections.has("failcounts")) return [];
   const linesOn = (node: string) =>
     nodeHistory(node, model, options).flatMap((history) => resourceHistoryLines(history, options));
   const nodeItems = filterNodes(model, options).flatMap(({ name, online }) =>
@@ -61,14 +60,11 @@ function timingText(record: OperationRecord): string {
   return ` last-rc-change="${formatDate(record.lastRcChange)}" ${times} rc=${record.rc} (${describeExitCode(record.rc)})`;
 }
 
-export function failureLines(model: StatusModel, options: DisplayOptions): Line[] {
+export function failureItems(model: StatusModel, options: DisplayOptions): Line[] {
   const format = options.detail ? failureDetail : failureSentence;
-  const items = failedActions(model, options).map((action) => item(1, styled(format(action), failureStyle(action))));
-  return section("Failed Resource Actions:", items);
-}
-
-function failureStyle({ record }: FailedAction): Style {
-  return isDegraded(record) ? "warning" : "bad";
+  return failedActions(model, options).map((action) =>
+    item(1, styled(format(action), isDegraded(action.record) ? "warning" : "bad")),
+  );
 }
 
 function failureSentence({ node, record }: FailedAction): string {
@@ -98,13 +94,12 @@ function failureDetail({ node, record }: FailedAction): string {
   return `${prefix}: call=${record.callId}, ${result}, last-rc-change='${formatDate(record.lastRcChange)}', ${durations}`;
 }
 
-export function failureBanLines(model: StatusModel, options: DisplayOptions): Line[] {
+export function failureBanItems(model: StatusModel, options: DisplayOptions): Line[] {
   const bans = failureBans(model).filter((ban) => isShown(ban, model, options));
-  const items = bans.map((ban) => item(1, styled(failureBanText(ban), "bad")));
-  return section("Bans Caused by Failures:", items);
+  return bans.map((ban) => item(1, styled(failureBanText(ban), "bad")));
 }
 
-function failureBanText({ resource, node, why: reason, until, retryAt }: FailureBan): string {
+function failureBanText({ resource, node, reason, until, retryAt }: FailureBan): string {
   if (retryAt > 0) return `${resource} is banned on ${node} until the next retry at ${formatDate(retryAt)} (${reason})`;
   const expiry = until > 0 ? `${formatDate(until)} or cleanup` : "cleanup";
   return `${resource} is banned on ${node} until ${expiry} (${reason})`;

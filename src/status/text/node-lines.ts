@@ -11,7 +11,6 @@ import { compareNames, type NodeName, sortedKeys } from "../../core/model/names.
 import { shellQuote } from "../../core/model/shell.js";
 import type { NodeView } from "../../core/scheduler/current.js";
 import { userAttributes } from "../cluster/attributes.js";
-import { hasArmedWatchdog } from "../cluster/membership.js";
 import { nodeTone, plainPresence } from "../cluster/node-condition.js";
 import { standbyComment } from "../cluster/standby-comments.js";
 import type { DisplayOptions } from "../display-options.js";
@@ -27,23 +26,26 @@ export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line
   const online = grouped.filter((node) => plainPresence(node) === "online");
   const offline = grouped.filter((node) => plainPresence(node) === "offline");
   const listedSeparately = nodes.filter((node) => !online.includes(node) && !offline.includes(node));
+  const nameOf = ({ name }: NodeView) => name;
   return [
     heading("Node List:"),
-    ...listedSeparately.flatMap((node) => [
-      item(1, nodeLabel(node, model, options), ": ", nodeStateSpan(node), ...watchdogSpans(node, model, options)),
-      ...standbyCommentLines(node, model, 2),
-      ...uncleanNodeLines(node, model, 2),
-    ]),
-    ...nodeList("Online", "good", online),
-    ...nodeList("OFFLINE", "bad", offline),
-    ...offline.flatMap((node) => fencedNodeLines(node, model, 2)),
+    ...listedSeparately.flatMap((node) => nodeEntry(node, model, options, watchdogSpans(node, model, options))),
+    ...nodeList(1, "Online", "good", online.map(nameOf)),
+    ...nodeList(1, "OFFLINE", "bad", offline.map(nameOf)),
+    ...offline.flatMap((node) => explainFencing(node, model)).map((text) => item(2, text)),
     ...(isLive(model) ? describeWaits(model).map((text) => item(1, styled(text, "warning"))) : []),
   ];
 }
 
-export function standbyCommentLines({ name }: NodeView, model: BaseStatusModel, depth: number): Line[] {
-  const comment = standbyComment(name, model);
-  return comment ? [item(depth, `Comment: ${comment}`)] : [];
+/** Returns the line of a node, which ends with `suffix`, and the notes below it. */
+export function nodeEntry(node: NodeView, model: BaseStatusModel, options: DisplayOptions, suffix: Line): Line[] {
+  const id = options.detail ? ` (${model.view.settings.nodesByName.get(node.name)?.id ?? "?"})` : "";
+  const comment = standbyComment(node.name, model);
+  return [
+    item(1, `Node ${node.name}${id}: `, styled(node.statusText, nodeTone(node)), ...suffix),
+    ...(comment ? [item(2, `Comment: ${comment}`)] : []),
+    ...explainFencing(node, model).map((text) => item(2, text)),
+  ];
 }
 
 /** Returns a line for each wait for absent nodes that ends by itself. */
@@ -62,20 +64,9 @@ function describeWaits({ state, view, now }: StatusModel): string[] {
   return waits;
 }
 
-function fencedNodeLines({ name }: NodeView, { state }: BaseStatusModel, depth: number): Line[] {
-  const record = state && currentFencing(state.status, name);
-  if (!record?.cause) return [];
-  const advice = `${record.device} has only cut ${name} off from its storage: reboot ${name} to bring it back`;
-  return [
-    item(depth, `${name} was fenced at ${formatDate(record.time)} because ${record.cause}`),
-    ...(record.leavesRunning ? [item(depth, styled(advice, "warning"))] : []),
-  ];
-}
-
-function nodeList(label: string, style: Style, nodes: readonly NodeView[]): Line[] {
-  return nodes.length > 0
-    ? [item(1, styled(label, style), ": ", bracketedNodeList(nodes.map((node) => node.name)))]
-    : [];
+/** Returns a line such as `Online: [ lb1 lb2 ]`, or nothing if there are no nodes. */
+export function nodeList(depth: number, label: string, style: Style, nodes: readonly NodeName[]): Line[] {
+  return nodes.length > 0 ? [item(depth, styled(label, style), ": ", bracketedNodeList(nodes))] : [];
 }
 
 /** Formats node names as `[ lb1 lb2 ]`. */
@@ -83,19 +74,10 @@ export function bracketedNodeList(names: readonly NodeName[]): string {
   return `[ ${names.map((name) => `${name} `).join("")}]`;
 }
 
-export function nodeLabel(node: NodeView, model: BaseStatusModel, options: DisplayOptions): string {
-  const id = options.detail ? ` (${model.view.settings.nodesByName.get(node.name)?.id ?? "?"})` : "";
-  return `Node ${node.name}${id}`;
-}
-
-export function nodeStateSpan(node: NodeView): Span {
-  return styled(node.statusText, nodeTone(node));
-}
-
 /** Shows an online node's watchdog state in the detailed display, if the cluster uses watchdog fencing. */
 function watchdogSpans({ name, online }: NodeView, { state }: BaseStatusModel, options: DisplayOptions): Span[] {
   if (!options.detail || !online || !state || !usesWatchdogFencing(state.revision.configuration)) return [];
-  const armed = hasArmedWatchdog(name, state);
+  const armed = state.status.nodes[name]?.watchdogMs !== undefined;
   return [{ text: ", " }, armed ? styled("watchdog: armed", "good") : styled("watchdog: not used", "warning")];
 }
 
@@ -104,11 +86,16 @@ function isLive(model: BaseStatusModel): model is StatusModel {
 }
 
 /** Explains why the resources of an unclean node have not been recovered yet, or why a node was fenced. */
-export function uncleanNodeLines(node: NodeView, model: BaseStatusModel, depth: number): Line[] {
-  if (node.unclean === undefined || !isLive(model)) return fencedNodeLines(node, model, depth);
-  if (node.awaited) return [item(depth, styled(restartGraceText(node.name, node.awaited, model), "warning"))];
-  const reason = styled(`waiting for fencing: ${node.unclean}`, "bad");
-  return [item(depth, reason), item(depth, fencingProgress(node.name, model))];
+export function explainFencing(node: NodeView, model: BaseStatusModel): Span[] {
+  const { name, unclean, awaited } = node;
+  if (!isLive(model)) return [];
+  if (unclean !== undefined && awaited) return [styled(restartGraceText(name, awaited, model), "warning")];
+  if (unclean !== undefined) return [styled(`waiting for fencing: ${unclean}`, "bad"), fencingProgress(name, model)];
+  const record = currentFencing(model.state.status, name);
+  if (!record?.cause) return [];
+  const cause = { text: `${name} was fenced at ${formatDate(record.time)} because ${record.cause}` };
+  const advice = `${record.device} has only cut ${name} off from its storage: reboot ${name} to bring it back`;
+  return record.leavesRunning ? [cause, styled(advice, "warning")] : [cause];
 }
 
 /** Clamps durations to zero, because they compare the DC's clock with the local one. */
@@ -126,10 +113,8 @@ function fencingProgress(node: NodeName, { state, view, now }: StatusModel): Spa
     return styled("fencing requires quorum: bring more nodes online", "warning");
   if (!view.settings.hasFenceDevice)
     return styled(`${describeLackOfDevices(view.input.configuration).text}; ${confirmHint(node)}`, "warning");
-  const newest = [...state.status.fencing]
-    .filter(({ target }) => target === node)
-    .sort(byTime)
-    .at(-1);
+  const records = state.status.fencing.filter(({ target }) => target === node);
+  const newest = records.sort((a, b) => a.time - b.time || compareNames(a.id, b.id)).at(-1);
   if (newest?.state === "pending") return styled(pendingText(newest, now), "warning");
   if (newest?.state !== "failed") return styled("fencing has not started yet", "warning");
   const reason = newest.reason ? ` (${newest.reason})` : "";
@@ -152,10 +137,6 @@ function pendingText(record: FencingRecord, now: number): string {
 
 function confirmHint(node: NodeName): string {
   return `if the node is powered off, confirm with: crm node clearstate ${shellQuote(node)}`;
-}
-
-function byTime(a: FencingRecord, b: FencingRecord): number {
-  return a.time - b.time || compareNames(a.id, b.id);
 }
 
 /** Returns the "Node Attributes" section. */

@@ -12,11 +12,10 @@ import { describeRequest } from "../../core/protocol/activity.js";
 import { holdersOf } from "../../core/scheduler/move-request.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
-import { item, type Line, section, styled } from "./lines.js";
+import { item, type Line, styled } from "./lines.js";
 
-export function requestLines({ state }: StatusModel): Line[] {
-  const items = pendingRequests(state.status).map((request) => item(1, styled(describeRequest(request), "warning")));
-  return section("Pending Requests:", items);
+export function requestItems({ state }: StatusModel): Line[] {
+  return pendingRequests(state.status).map((request) => item(1, styled(describeRequest(request), "warning")));
 }
 
 export function describeCliConstraint(model: StatusModel, constraint: LocationConstraint): string {

@@ -24,7 +24,7 @@ import { filterResources } from "../filter.js";
 import type { BaseStatusModel } from "../model.js";
 import { displayRole } from "../resources/resources.js";
 import { heading, item, type Line, pluralize, type Span, type Style, styled } from "./lines.js";
-import { bracketedNodeList } from "./node-lines.js";
+import { bracketedNodeList, nodeList } from "./node-lines.js";
 
 export function resourceLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const title = options.inactive ? "Full List of Resources:" : "Active Resources:";
@@ -46,10 +46,6 @@ export function inactiveLines(model: BaseStatusModel, options: DisplayOptions): 
 /** Renders one resource with all its children, including stopped ones. */
 export function resourceTree(resource: ResourceView, model: BaseStatusModel, options: DisplayOptions): Line[] {
   return resourceItem(resource, 1, model, { ...options, inactive: true });
-}
-
-function isActive(resource: ResourceView): boolean {
-  return instanceViews(resource).some((instance) => instance.on.length > 0);
 }
 
 function resourceListLines(
@@ -80,7 +76,7 @@ function briefLines(instances: readonly InstanceView[], depth: number, inactive:
 }
 
 function resourceItem(resource: ResourceView, depth: number, model: BaseStatusModel, options: DisplayOptions): Line[] {
-  if (!options.inactive && !isActive(resource) && !hasPendingAction(resource)) return [];
+  if (!options.inactive && isIdle(resource)) return [];
   switch (resource.kind) {
     case "primitive":
       return [instanceLine(resource, depth)];
@@ -91,9 +87,11 @@ function resourceItem(resource: ResourceView, depth: number, model: BaseStatusMo
   }
 }
 
-/** Returns whether an action is starting a stopped resource. Pending probes do not count. */
-function hasPendingAction(resource: ResourceView): boolean {
-  return instanceViews(resource).some(({ pending }) => pending !== undefined && pending.task !== "Monitoring");
+/** Returns whether the resource is stopped, and no action is starting it. Pending probes do not count. */
+function isIdle(resource: ResourceView): boolean {
+  return instanceViews(resource).every(
+    ({ on, pending }) => on.length === 0 && (!pending || pending.task === "Monitoring"),
+  );
 }
 
 function groupLines(group: GroupView, depth: number, options: DisplayOptions, promotable = false): Line[] {
@@ -101,47 +99,35 @@ function groupLines(group: GroupView, depth: number, options: DisplayOptions, pr
   const hiddenCount = options.inactive ? 0 : group.members.length - active.length;
   const shown = options.inactive ? group.members : active;
   const inactiveNote = hiddenCount > 0 ? [styled(` (${pluralize(hiddenCount, "member")} inactive)`, "warning")] : [];
-  const flags = flagSpans(groupFlags(group));
+  const flags = flagSpans(sharedFlags(group));
   const title = item(depth, "Resource Group: ", group.id, ...flags, ...inactiveNote, ":");
   if (options.brief) return [title, ...briefLines(shown, depth + 1, options.inactive)];
-  return [title, ...shown.map((member) => instanceLine(member, depth + 1, { promotable }))];
+  return [title, ...shown.map((member) => instanceLine(member, depth + 1, promotable))];
 }
 
-function groupFlags(group: GroupView): string[] {
-  return [...(group.disabled ? ["disabled"] : []), ...managementFlags(group)];
-}
-
-function managementFlags(resource: GroupView | CloneView): string[] {
+/** Returns the flags that both groups and clones can have. */
+function sharedFlags(resource: GroupView | CloneView): string[] {
+  const disabled = resource.disabled ? ["disabled"] : [];
   const instances = instanceViews(resource);
-  if (instances.length > 0 && instances.every((instance) => instance.maintenance)) return ["maintenance"];
-  return resource.managed ? [] : ["unmanaged"];
+  if (instances.length > 0 && instances.every((instance) => instance.maintenance)) return [...disabled, "maintenance"];
+  return resource.managed ? disabled : [...disabled, "unmanaged"];
 }
 
 function cloneLines(clone: CloneView, depth: number, model: BaseStatusModel, options: DisplayOptions): Line[] {
-  const summarized =
-    clone.unique || options.detail ? [] : clone.replicas.filter((instance) => canShareLine(instance, clone));
-  const separate = clone.replicas.filter((instance) => !summarized.includes(instance));
-  const stopped = separate.filter((instance) => !isActive(instance) && !hasPendingAction(instance));
-  const summarizedStopped = clone.unique || options.detail ? [] : stopped;
+  const summarizable = clone.unique || options.detail ? [] : clone.replicas;
+  const healthy = summarizable.filter((instance) => canShareLine(instance, clone));
+  const stopped = summarizable.filter(isIdle);
+  const separate = clone.replicas.filter((instance) => !healthy.includes(instance) && !stopped.includes(instance));
   return [
     item(depth, "Clone Set: ", clone.id, ` [${clone.child}]`, ...flagSpans(cloneFlags(clone)), ":"),
-    ...separate
-      .filter((instance) => !summarizedStopped.includes(instance))
-      .flatMap((instance) => cloneInstanceLines(instance, clone, depth + 1, options)),
-    ...roleLines(summarized, clone, depth + 1),
-    ...(options.inactive && summarizedStopped.length > 0
-      ? stoppedLines(summarizedStopped, clone, depth + 1, model, options)
-      : []),
+    ...separate.flatMap((instance) => cloneInstanceLines(instance, clone, depth + 1, options)),
+    ...roleLines(healthy, clone, depth + 1),
+    ...(options.inactive && stopped.length > 0 ? stoppedLines(stopped, clone, depth + 1, model, options) : []),
   ];
 }
 
 function cloneFlags(clone: CloneView): string[] {
-  return [
-    ...(clone.promotable ? ["promotable"] : []),
-    ...(clone.unique ? ["unique"] : []),
-    ...(clone.disabled ? ["disabled"] : []),
-    ...managementFlags(clone),
-  ];
+  return [...(clone.promotable ? ["promotable"] : []), ...(clone.unique ? ["unique"] : []), ...sharedFlags(clone)];
 }
 
 /**
@@ -172,9 +158,9 @@ function cloneInstanceLines(
   depth: number,
   options: DisplayOptions,
 ): Line[] {
-  if (!options.inactive && !options.detail && !isActive(instance) && !hasPendingAction(instance)) return [];
+  if (!options.inactive && !options.detail && isIdle(instance)) return [];
   if (instance.kind === "group") return groupLines(instance, depth, options, clone.promotable);
-  return [instanceLine(instance, depth, { promotable: clone.promotable })];
+  return [instanceLine(instance, depth, clone.promotable)];
 }
 
 function roleLines(summarized: readonly (InstanceView | GroupView)[], clone: CloneView, depth: number): Line[] {
@@ -183,10 +169,9 @@ function roleLines(summarized: readonly (InstanceView | GroupView)[], clone: Clo
       const location = instanceViews(instance)[0]?.on[0];
       return location && displayRole(location.role, clone.promotable) === role ? [location.node] : [];
     });
-  return (["Promoted", "Started", "Unpromoted"] as const).flatMap((role) => {
-    const nodes = nodesInRole(role);
-    return nodes.length > 0 ? [item(depth, styled(role, "good"), ": ", bracketedNodeList(nodes))] : [];
-  });
+  return (["Promoted", "Started", "Unpromoted"] as const).flatMap((role) =>
+    nodeList(depth, role, "good", nodesInRole(role)),
+  );
 }
 
 /** Lists the nodes without an instance of the clone or, if every node has one, the stopped instances. */
@@ -198,46 +183,28 @@ function stoppedLines(
   options: DisplayOptions,
 ): Line[] {
   const occupied = new Set(instanceViews(clone).flatMap((instance) => instance.on.map((location) => location.node)));
-  const nodes = view.nodes.filter((node) => !occupied.has(node.name));
-  const label = clone.disabled ? "Stopped (disabled)" : "Stopped";
+  const nodes = view.nodes.map(({ name }) => name).filter((name) => !occupied.has(name));
   if (nodes.length === 0) return stopped.flatMap((instance) => cloneInstanceLines(instance, clone, depth, options));
   // crm_mon keeps Pacemaker's format, which lists an unreachable node as stopped, and has no protection section.
-  const unknown = state && options.sections.has("protection") ? nodes.filter(isUnreachable) : [];
-  const lists = { [label]: nodes.filter((node) => !unknown.includes(node)), Unknown: unknown };
-  return Object.entries(lists)
-    .filter(([, list]) => list.length > 0)
-    .map(([title, list]) =>
-      item(depth, styled(title, "warning"), ": ", bracketedNodeList(list.map(({ name }) => name))),
-    );
+  const unreachable = state && options.sections.has("protection") ? view.nodes.filter(isUnreachable) : [];
+  const unknown = nodes.filter((node) => unreachable.some(({ name }) => name === node));
+  const known = nodes.filter((node) => !unknown.includes(node));
+  const label = clone.disabled ? "Stopped (disabled)" : "Stopped";
+  return [...nodeList(depth, label, "warning", known), ...nodeList(depth, "Unknown", "warning", unknown)];
 }
 
-interface InstanceLineOptions {
-  readonly promotable?: boolean;
-  /** The node under whose heading the line appears. The line then omits the node name. */
-  readonly underNode?: NodeName;
-}
-
-function instanceLine(instance: InstanceView, depth: number, lineOptions: InstanceLineOptions = {}): Line {
-  const { promotable = false, underNode } = lineOptions;
+/** A line under the heading of `underNode` omits the name of that node. */
+function instanceLine(instance: InstanceView, depth: number, promotable = false, underNode?: NodeName): Line {
   const locations = underNode === undefined ? instance.on : instance.on.filter(({ node }) => node === underNode);
   const [activeOn, ...otherLocations] = locations;
   const flags = flagSpans(instanceFlags(instance, locations.find((location) => location.unclean) ?? activeOn));
-  const name = `${instance.id.includes(":") && !isUniqueCloneInstance(instance) ? instance.historyId : instance.id}`;
   const orphan = instance.orphan ? [styled("ORPHANED ", "warning")] : [];
-  const prefix = [name, `\t(${formatAgent(instance.agent)}):\t `, ...orphan];
+  const prefix = [instance.historyId, `\t(${formatAgent(instance.agent)}):\t `, ...orphan];
   const state = instanceState(instance, locations, promotable);
   if (activeOn === undefined || underNode !== undefined) return item(depth, ...prefix, state, ...flags);
   const nodes = locations.map(({ node }) => node);
   if (otherLocations.length > 0) return item(depth, ...prefix, state, ...flags, " ", bracketedNodeList(nodes));
   return item(depth, ...prefix, state, ` ${activeOn.node}`, ...flags);
-}
-
-/**
- * Returns whether a clone instance belongs to a unique clone. Instances of a unique clone are recorded under their
- * numbered id.
- */
-function isUniqueCloneInstance(instance: InstanceView): boolean {
-  return instance.historyId === instance.id;
 }
 
 function instanceState(instance: InstanceView, locations: readonly ActiveView[], promotable: boolean): Span {
@@ -274,9 +241,7 @@ export function nodeResourceLines(node: NodeName, model: BaseStatusModel, option
     .filter((instance) => instance.on.some((location) => location.node === node))
     .sort((a, b) => compareNames(a.id, b.id));
   if (options.brief) return briefOnNode(instances, node);
-  return instances.map((instance) =>
-    instanceLine(instance, 3, { promotable: promotableIds.has(instance.id), underNode: node }),
-  );
+  return instances.map((instance) => instanceLine(instance, 3, promotableIds.has(instance.id), node));
 }
 
 function briefOnNode(instances: readonly InstanceView[], node: NodeName): Line[] {

@@ -3,13 +3,6 @@ import { formatDuration, type Millis } from "../../core/model/duration.js";
 import { shellQuote } from "../../core/model/shell.js";
 import { MAX_TOKEN_MS } from "../../core/model/timing.js";
 import type { StallReport } from "../../core/protocol/client-api.js";
-import type { StatusModel } from "../model.js";
-import { formatDate } from "./date.js";
-import { item, type Line, styled } from "./lines.js";
-
-export function stallLines({ state }: StatusModel): Line[] {
-  return state.stalls.map((stall) => item(1, styled(describeStall(stall, ` at ${formatDate(stall.time)}`), "warning")));
-}
 
 /**
  * Returns a sentence about a stall of the daemon, with advice. `timeSuffix`, such as ` at 09:28:33`, is inserted after

@@ -4,7 +4,7 @@ import { describeSchedulerError } from "../../core/cib/status.js";
 import { describeMissingVotes } from "../../core/client/missing-votes.js";
 import { dcVersion } from "../cluster/dc-version.js";
 import { assessClusterFencing } from "../cluster/fencing-readiness.js";
-import { twoNodeNotes } from "../cluster/two-node.js";
+import { ADD_WITNESS, usesAvailabilityMode } from "../cluster/two-node.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { summaryProblems } from "../problems/cluster-problems.js";
@@ -12,8 +12,11 @@ import { ProblemWriter } from "../problems/group.js";
 import { resourceCounts } from "../resources/resources.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, line, pluralize, type Span, styled } from "./lines.js";
-import { stallLines } from "./stall-lines.js";
+import { describeStall } from "./stall-lines.js";
 import { witnessLines } from "./witness-lines.js";
+
+/** This is no warning, because the administrator has chosen the mode. */
+const AVAILABILITY_NOTE = `Availability mode: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
 
 export function summaryLines(model: StatusModel, options: DisplayOptions): Line[] {
   const ifShown = (section: Section, lines: () => readonly Line[]) => (options.sections.has(section) ? lines() : []);
@@ -86,8 +89,8 @@ function warningLines(model: StatusModel, { followsVerdict }: DisplayOptions): L
     ...missingVotes.map((sentence) => item(2, sentence)),
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
-    ...twoNodeNotes(model).map((note) => item(1, note)),
-    ...stallLines(model),
+    ...(usesAvailabilityMode(model) ? [item(1, AVAILABILITY_NOTE)] : []),
+    ...state.stalls.map((stall) => item(1, styled(describeStall(stall, ` at ${formatDate(stall.time)}`), "warning"))),
     ...(followsVerdict ? [] : problemLines(model)),
   ];
 }

@@ -1,11 +1,10 @@
 /** The XML elements for operation history, failed actions and fencing history. */
 
 import { type FencingRecord, type OperationRecord, operationKey } from "../../core/cib/status.js";
-import { visibleFencingHistory } from "../../core/fencing/summary.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import type { DisplayOptions } from "../display-options.js";
-import { filterNodes, isNodeShown } from "../filter.js";
+import { filterNodes } from "../filter.js";
 import type { StatusModel } from "../model.js";
 import {
   type FailedAction,
@@ -16,6 +15,7 @@ import {
   type ResourceHistory,
 } from "../resources/history.js";
 import { formatDate, formatUtcTimestamp } from "../text/date.js";
+import { fencingHistory } from "../text/fencing-lines.js";
 
 export function historyXml(model: StatusModel, options: DisplayOptions): XmlElement {
   const nodes = filterNodes(model, options).filter(({ online }) => online);
@@ -77,8 +77,7 @@ function failureXml({ node, record }: FailedAction): XmlElement {
 
 /** Lists fencing actions, newest first. */
 export function fencingXml(model: StatusModel, options: DisplayOptions): XmlElement {
-  const records = visibleFencingHistory(model.state.status).filter(({ target }) => isNodeShown(target, model, options));
-  return element("fence_history", { status: 0 }, [...records].reverse().map(fenceEventXml));
+  return element("fence_history", { status: 0 }, fencingHistory(model, options).map(fenceEventXml));
 }
 
 function fenceEventXml({ state, delegate, action, target, origin, time, reason }: FencingRecord): XmlElement {
