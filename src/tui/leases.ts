@@ -6,6 +6,7 @@ import { sortedNames } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { instanceViews } from "../core/scheduler/current.js";
 import { type Placement, schedule } from "../core/scheduler/schedule.js";
+import { isUnreachable } from "../status/cluster/membership.js";
 import type { StatusModel } from "../status/model.js";
 
 /** The placement of each instance after the outstanding leases have expired. */
@@ -29,9 +30,7 @@ export function predictTakeovers(state: ClusterState): TakeoverPlacements {
 export function leaseTexts({ state, view, now }: StatusModel, takeovers: TakeoverPlacements): string[] {
   const leases = awaitedLeases(state);
   if (!leases) return [];
-  const lostNodes = view.nodes
-    .filter((node) => node.state === "lost" || node.state === "unseen")
-    .map(({ name }) => name);
+  const lostNodes = view.nodes.filter(isUnreachable).map(({ name }) => name);
   const leasedIds = new Set(
     view.observation.instances.flatMap((instance) =>
       instance.resource.requires === "lease" ? instance.historyId : [],

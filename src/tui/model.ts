@@ -17,7 +17,6 @@ import type { Item, Table } from "./table.js";
 import { buildTables, type TableFilter } from "./tables.js";
 
 export interface LiveModel extends TableFilter {
-  readonly rows: number;
   readonly columns: number;
   readonly connection: Connection;
   /** Not refreshed while the connection is lost. */

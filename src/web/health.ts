@@ -85,13 +85,9 @@ function checkMembership({ state, view }: StatusModel): string | undefined {
   return node?.online ? undefined : "this node is not a cluster member";
 }
 
-function hasQuorum(model: StatusModel): boolean {
-  return model.state.quorate || usesAvailabilityMode(model);
-}
-
 /** Fails as soon as quorum is lost, without waiting for the stop, unless the policy lets the resource keep running. */
 function checkQuorum(model: StatusModel, instances: readonly InstanceView[], local: readonly ActiveView[]) {
-  if (hasQuorum(model)) return undefined;
+  if (model.state.quorate || usesAvailabilityMode(model)) return undefined;
   const { observation, settings } = model.view;
   const requirements = instances.map(({ id }) => observation.instancesOf.get(primitiveId(id))?.[0]?.resource.requires);
   if (requirements.includes("lease")) return "no quorum, so the lease is not renewed";

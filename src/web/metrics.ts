@@ -12,7 +12,7 @@ import { EXPECTATIONS } from "../core/cib/health/backend-expectations.js";
 import { lastPassedTest } from "../core/fencing/passed-tests.js";
 import { describeSubject } from "../core/model/subject.js";
 import { MISMATCH_SETTINGS } from "../core/protocol/client-api.js";
-import { type InstanceView, instanceViews } from "../core/scheduler/current.js";
+import { type ActiveView, type InstanceView, instanceViews } from "../core/scheduler/current.js";
 import { rootId } from "../core/scheduler/resolve/settings.js";
 import { voteCounts } from "../status/cluster/membership.js";
 import { ticketViews } from "../status/cluster/tickets.js";
@@ -329,9 +329,7 @@ function stateSamples(labels: Sample[0], states: readonly string[], current: str
   return states.map((state) => [{ ...labels, state }, state === current]);
 }
 
-type InstanceOnNode = InstanceView["on"][number];
-
-function countPerNode(status: StatusModel, isCounted: (activity: InstanceOnNode) => boolean): Sample[] {
+function countPerNode(status: StatusModel, isCounted: (activity: ActiveView) => boolean): Sample[] {
   const instances = new Map(groupByResource(status));
   return resourceNodePairs(status).map(([resource, node]) => {
     const activities =

@@ -51,7 +51,8 @@ export function assessClusterFencing(model: StatusModel): FencingReadiness | und
   const { state, view } = model;
   if (awaitedNodes(state).length > 0) return undefined;
   if (!view.settings.options["stonith-enabled"]) {
-    return isSafeWithoutFencing(view)
+    const isSafe = protectsAny("lease", view) && !protectsAny("nothing", view);
+    return isSafe
       ? { style: "good", text: "off (not needed: addresses are leased)" }
       : { style: "bad", text: "off (unsafe)" };
   }
@@ -95,7 +96,7 @@ function assessWithoutDevice(view: ClusterView): FencingReadiness {
     return { style: first ? "bad" : "warning", text: `${lack}${effect}${remedy}` };
   }
   if (!first) {
-    const reason = resourcesProtectedBy("lease", view).length > 0 ? "addresses are leased" : "no resource requires it";
+    const reason = protectsAny("lease", view) ? "addresses are leased" : "no resource requires it";
     return { style: "good", text: `no device (not needed: ${reason})` };
   }
   const [remedies] = waiting.flatMap((each) => pairRemedies(view, each) ?? []);
@@ -139,22 +140,16 @@ function assessTests(nodes: readonly NodeName[], model: StatusModel): FencingRea
   const oldest = tests.sort((a, b) => (a.time ?? 0) - (b.time ?? 0))[0];
   if (oldest?.time === undefined) return undefined;
   const ageMs = now - oldest.time;
-  if (ageMs < MAX_TEST_AGE_MS) return { style: "good", text: `tested ${formatRoundedDuration(ageMs)} ago` };
-  return {
-    style: "warning",
-    text: `tested ${formatRoundedDuration(ageMs)} ago on ${oldest.node} (${adviseTest([oldest.node], model)})`,
-  };
+  const text = `tested ${formatRoundedDuration(ageMs)} ago`;
+  if (ageMs < MAX_TEST_AGE_MS) return { style: "good", text };
+  return { style: "warning", text: `${text} on ${oldest.node} (${adviseTest([oldest.node], model)})` };
 }
 
-function isSafeWithoutFencing(view: ClusterView): boolean {
-  return resourcesProtectedBy("lease", view).length > 0 && resourcesProtectedBy("nothing", view).length === 0;
-}
-
-/** Returns the primitives that have this kind of protection on at least one node. */
-function resourcesProtectedBy(kind: Protection["kind"], view: ClusterView): ResourceId[] {
-  return view.settings.primitives
-    .filter((resource) => view.nodes.some(({ name }) => protectionOf(view, resource, name).kind === kind))
-    .map(({ id }) => id);
+/** Returns whether a primitive has this kind of protection on at least one node. */
+function protectsAny(kind: Protection["kind"], view: ClusterView): boolean {
+  return view.settings.primitives.some((resource) =>
+    view.nodes.some(({ name }) => protectionOf(view, resource, name).kind === kind),
+  );
 }
 
 /** Names the nodes that cannot be fenced, with the reason. Empty if there are none. */
@@ -201,10 +196,7 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
   const lastTest = lastPassedTest(view.input.configuration, state.status, node);
   if (!lastTest) return { style: "warning", text: "never tested" };
   const ageMs = now - lastTest.time;
-  return {
-    style: ageMs < MAX_TEST_AGE_MS ? "good" : "warning",
-    text: `tested ${formatRoundedDuration(ageMs)} ago`,
-  };
+  return { style: ageMs < MAX_TEST_AGE_MS ? "good" : "warning", text: `tested ${formatRoundedDuration(ageMs)} ago` };
 }
 
 /** Names the command that tests one of the nodes. The target must be online, and another node must run the command. */

@@ -43,9 +43,8 @@ export function watchdogWarnings({ revision, status, view }: ClusterState): stri
 export function constraintWarnings(state: ClusterState, ticket: string, now: number): string[] {
   if (!state.revision.configuration.constraints.some((each) => each.kind === "ticket" && each.ticket === ticket))
     return ["no resource depends on the ticket, so it stops nothing at this site: add an rsc_ticket constraint"];
-  const input = inputWithoutSecrets(state, now);
-  const view = tryView(input);
-  const unprotected = view ? findUnprotected({ ...view, input }, ticket) : [];
+  const view = tryView(inputWithoutSecrets(state, now));
+  const unprotected = view ? findUnprotected(view, ticket) : [];
   return unprotected.map(
     (id) => `${id} is only colocated with a dependent, so no other site waits for its stop: give it an rsc_ticket`,
   );

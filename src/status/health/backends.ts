@@ -118,10 +118,7 @@ export function describeServerState({ state, pendingOn }: BackendServer): string
   return pendingOn.length > 0 ? `${state} (pending on ${pendingOn.join(" ")})` : state;
 }
 
-function summarize(
-  reports: readonly ServerReport[],
-  override: ServerOverride,
-): Omit<BackendServer, "resource" | "backend" | "server" | "expectation" | "isUnused" | "faultyOn"> {
+function summarize(reports: readonly ServerReport[], override: ServerOverride) {
   const weight = override.weight ?? (override.state === "drain" ? undefined : reports[0]?.weight);
   const isCounted = reports.length > 0 && reports.every(({ sessions }) => sessions !== undefined);
   const reason = explainServer(reports, override);

@@ -1,5 +1,5 @@
 /**
- * Renders the status as JSON, as described by json-schema.ts. Times are ISO 8601 in UTC. The commands and the HTTP API
+ * Renders the status as JSON, as described by schema.ts. Times are ISO 8601 in UTC. The commands and the HTTP API
  * all publish this one document.
  *
  * `format` must change with every incompatible change. Adding a field is compatible.
@@ -94,9 +94,7 @@ function buildStatus(model: StatusModel, services: Assessment, explain: Explaine
     checks: checkRows(model).map((check) => ({ ...check, since: isoTime(check.since) })),
     backends: backendRows(model),
     servers: serverRows(model),
-    readiness: listFaults(view, "readiness").map(({ state, since = 0, reason, node, resource }) => {
-      return { state, since: isoTime(since), reason, node, resource, service: rootId(view.settings, resource) };
-    }),
+    readiness: readinessJson(model),
     ...(state.revision.files ? { files: filesJson(model) } : {}),
     ...(tickets.length > 0 ? { tickets: tickets.map(ticketJson) } : {}),
     failures: failedActions(model, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),
@@ -143,6 +141,13 @@ function quorumJson(state: ClusterState) {
     voters,
     reconfiguring: revision.previousMembership !== undefined,
   };
+}
+
+function readinessJson({ view }: StatusModel) {
+  return listFaults(view, "readiness").map(({ state, since = 0, reason, node, resource }) => {
+    const service = rootId(view.settings, resource);
+    return { state, since: isoTime(since), reason, node, resource, service };
+  });
 }
 
 function filesJson({ state, now }: StatusModel) {

@@ -4,16 +4,13 @@ import { printable } from "../../core/model/printable.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { missingTickets } from "../cluster/tickets.js";
 import { assessmentOf, describeRedundancy } from "../health/assessment.js";
+import type { StatusJson } from "../json/schema.js";
 import type { StatusModel } from "../model.js";
 import type { Verdict } from "../overview/schema.js";
 import { pluralize } from "../text/lines.js";
 import { findProblems, type ProblemLine } from "./group.js";
 
-export interface Health {
-  /** 0 is OK, 1 WARN, 2 CRIT. */
-  readonly exitCode: 0 | 1 | 2;
-  readonly text: string;
-}
+export type Health = StatusJson["health"];
 
 export function checkHealth(model: StatusModel, services = assessmentOf(model)): Health {
   const lines = findProblems(model, services);

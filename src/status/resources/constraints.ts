@@ -3,7 +3,6 @@
 import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { isCliConstraint } from "../../core/cib/constraints/cli-constraints.js";
 import { hasExpired } from "../../core/cib/constraints/constraint-expiry.js";
-import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { compareNames } from "../../core/model/names.js";
 import { expandLocation } from "../../core/scheduler/compile/locations.js";
 import type { DisplayOptions } from "../display-options.js";
@@ -17,27 +16,18 @@ export function filterBans(model: StatusModel, { banPrefix }: DisplayOptions): L
 }
 
 /** Returns the unexpired location constraints created by `move` and `ban`. */
-export function activeCliConstraints(model: StatusModel): LocationConstraint[] {
-  return locationConstraints(model).filter((location) => isCliConstraint(location) && !hasExpired(location, model.now));
-}
-
-function locationConstraints({ state }: StatusModel): LocationConstraint[] {
-  return state.revision.configuration.constraints.flatMap((constraint) =>
-    constraint.kind === "location" ? [constraint] : [],
-  );
+export function activeCliConstraints({ state, now }: StatusModel): LocationConstraint[] {
+  const locations = state.revision.configuration.constraints.filter((each) => each.kind === "location");
+  return locations.filter((location) => isCliConstraint(location) && !hasExpired(location, now));
 }
 
 /**
  * Returns the location constraints with a negative score. A constraint with rules, a pattern or sets has one entry for
  * each resource and node that it now bans.
  */
-export function negativeConstraints(model: StatusModel): LocationConstraint[] {
-  return [...locationConstraints(model), ...ruleLocations(model)].filter(({ score }) => score < 0);
-}
-
-function ruleLocations({ state, now, view }: StatusModel): LocationConstraint[] {
-  const constraints = state.revision.configuration.constraints.filter((each) => each.kind === "location-rule");
-  if (constraints.length === 0) return [];
-  const context = { ...view, input: inputWithoutSecrets(state, now) };
-  return constraints.flatMap((constraint) => expandLocation(context, constraint));
+export function negativeConstraints({ state, view }: StatusModel): LocationConstraint[] {
+  const { constraints } = state.revision.configuration;
+  const plain = constraints.filter((each) => each.kind === "location");
+  const expanded = constraints.flatMap((each) => (each.kind === "location-rule" ? expandLocation(view, each) : []));
+  return [...plain, ...expanded].filter(({ score }) => score < 0);
 }

@@ -13,6 +13,7 @@ import { findServices } from "../../core/scheduler/services.js";
 import { listNames } from "../../core/services/faults.js";
 import { groupRepetitions } from "../repetitions.js";
 import { formatDate } from "../text/date.js";
+import { pluralize } from "../text/lines.js";
 
 export interface Drain {
   readonly node: NodeName;
@@ -57,13 +58,12 @@ function shareService(state: ClusterState, ids: readonly ResourceId[]): boolean 
 }
 
 const servicesOf = memoize((state: ClusterState) => {
-  const input = inputWithoutSecrets(state, state.revision.time);
-  const view = tryView(input);
-  return view ? findServices({ ...view, input }) : [];
+  const view = tryView(inputWithoutSecrets(state, state.revision.time));
+  return view ? findServices(view) : [];
 });
 
 export function describeDrain({ node, address, connections, deadline }: Drain): string {
-  const counted = connections === 1 ? "1 connection" : `${connections} connections`;
+  const counted = pluralize(connections, "connection");
   return `${node} still serves ${counted} to ${address}, until ${formatDate(deadline)} at the latest`;
 }
 

@@ -1,13 +1,14 @@
 /** The output of corosync-quorumtool(8) and of `crm cluster quorum show`. */
 
-import { type MembershipNode, nodesById } from "../../core/cib/membership/membership-config.js";
+import { nodesById } from "../../core/cib/membership/membership-config.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/cib/options/quorum-options.js";
 import { countedMembership, describeMissingVotes } from "../../core/client/missing-votes.js";
 import { memberNames } from "../../core/membership/view.js";
+import { sum } from "../../core/model/collections.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { votersOf } from "../../core/quorum/quorum.js";
-import { voteCounts } from "../cluster/membership.js";
+import { nodeId, voteCounts } from "../cluster/membership.js";
 import { formatDate } from "./date.js";
 import { underlined } from "./lines.js";
 
@@ -22,7 +23,7 @@ export function quorumToolLines(state: ClusterState, now: number, parsable = fal
     fieldLine("Quorum provider", "quorate"),
     fieldLine("Nodes", String(members.length)),
     fieldLine("Node ID", String(membership.nodes[self]?.id ?? "")),
-    fieldLine("Ring ID", state.view ? `${membership.nodes[state.view.id.node]?.id ?? 0}.${state.view.id.epoch}` : ""),
+    fieldLine("Ring ID", state.view ? `${nodeId(state.view.id.node, membership)}.${state.view.id.epoch}` : ""),
     fieldLine("Quorate", state.quorate ? "Yes" : "No"),
     "",
     ...underlined("Votequorum information"),
@@ -38,15 +39,22 @@ export function quorumToolLines(state: ClusterState, now: number, parsable = fal
 
 /** Renders the output of `corosync-quorumtool -l`. `parsable` corresponds to `-p`, which adds the Qdevice column. */
 export function memberLines(state: ClusterState, parsable = false): string[] {
-  const members = memberNames(state.view);
-  const qdeviceColumn = (text: string) => (parsable ? ` ${text.padStart(10)}` : "");
+  const { membership, self } = state;
+  const members = nodesById(membership).filter((node) => memberNames(state.view).includes(node));
+  const voters = votersOf(countedMembership(state));
+  const votesOf = (node: NodeName) => (voters.includes(node) ? (membership.nodes[node]?.votes ?? 0) : 0);
+  const witnessVotes = Math.max(0, voteCounts(state).votes - sum(members.map(votesOf)));
+  const row = (id: string | number, votes: string | number, qdevice: string, name: string) => {
+    const cells = parsable ? [id, votes, qdevice] : [id, votes];
+    return [...cells.map((cell) => String(cell).padStart(10)), name].join(" ");
+  };
   return [
     ...underlined("Membership information"),
-    `    Nodeid      Votes${qdeviceColumn("Qdevice")} Name`,
-    ...nodesById(state.membership)
-      .filter((node) => members.includes(node))
-      .map((node) => memberLine(state, node, qdeviceColumn(witnessFlags(state)))),
-    ...witnessLine(state, voteCounts(state).votes, qdeviceColumn("")),
+    row("Nodeid", "Votes", "Qdevice", "Name"),
+    ...members.map((node) =>
+      row(nodeId(node, membership), votesOf(node), witnessFlags(state), node === self ? `${node} (local)` : node),
+    ),
+    ...(membership.quorum.witness ? [row(0, witnessVotes, "", "Qdevice")] : []),
   ];
 }
 
@@ -59,29 +67,8 @@ function witnessFlags({ witness }: ClusterState): string {
   return `${isVoting || witness.contact === "answers" ? "A" : "NA"},${isVoting ? "V" : "NV"},NMW`;
 }
 
-/**
- * Returns the `Qdevice` row of the list of members, or nothing without a witness. The witness's votes are the total
- * minus the votes of the members.
- */
-function witnessLine(state: ClusterState, votes: number, qdeviceColumn: string): string[] {
-  const { membership, view } = state;
-  if (!membership.quorum.witness) return [];
-  const voters = votersOf(countedMembership(state));
-  const votingMembers = memberNames(view).filter((node) => voters.includes(node));
-  const witnessVotes = votes - votingMembers.reduce((sum, node) => sum + (membership.nodes[node]?.votes ?? 0), 0);
-  return [`${"0".padStart(10)} ${String(Math.max(0, witnessVotes)).padStart(10)}${qdeviceColumn} Qdevice`];
-}
-
 function fieldLine(name: string, value: string): string {
   return `${`${name}:`.padEnd(18)}${value}`.trimEnd();
-}
-
-function memberLine(state: ClusterState, node: NodeName, qdeviceColumn: string): string {
-  const { membership, self } = state;
-  const { id, votes } = membership.nodes[node] as MembershipNode;
-  const countedVotes = votersOf(countedMembership(state)).includes(node) ? votes : 0;
-  const label = node === self ? `${node} (local)` : node;
-  return `${String(id).padStart(10)} ${String(countedVotes).padStart(10)}${qdeviceColumn} ${label}`;
 }
 
 function quorumFlags({ membership, quorate }: ClusterState): string[] {
@@ -102,6 +89,9 @@ export function quorumLines(state: ClusterState): string[] {
   const { membership, revision } = state;
   const values = quorumValues(membership.quorum);
   const voters = votersOf(countedMembership(state));
+  const uncounted = membership.quorum.lastManStanding
+    ? "currently excluded by last_man_standing"
+    : "counted once the node joins";
   return [
     `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${requiredVotes} needed`,
     ...(state.quorate ? [] : describeMissingVotes(state)),
@@ -114,11 +104,8 @@ export function quorumLines(state: ClusterState): string[] {
       return value === undefined ? [] : [`  ${name.padEnd(26)}${value}`];
     }),
     "votes:",
-    ...sortedKeys(membership.nodes).map((node) => {
-      const note = voters.includes(node)
-        ? ""
-        : ` ${membership.quorum.lastManStanding ? "currently excluded by last_man_standing" : "counted once the node joins"}`;
-      return `  ${node.padEnd(26)}${membership.nodes[node]?.votes}${note && ` (${note.trim()})`}`;
-    }),
+    ...sortedKeys(membership.nodes).map(
+      (node) => `  ${node.padEnd(26)}${membership.nodes[node]?.votes}${voters.includes(node) ? "" : ` (${uncounted})`}`,
+    ),
   ];
 }

@@ -8,11 +8,8 @@ import type { StatusModel } from "../model.js";
 import { displayRole } from "../resources/resources.js";
 
 export function resourcesXml(resources: readonly ResourceView[], model: StatusModel): XmlElement {
-  return element(
-    "resources",
-    {},
-    resources.map((resource) => resourceXml(resource, model)),
-  );
+  const children = resources.map((resource) => resourceXml(resource, model));
+  return element("resources", {}, children);
 }
 
 function resourceXml(resource: ResourceView, model: StatusModel, promotable = false): XmlElement {
@@ -34,9 +31,8 @@ function groupXml({ id, members, managed, disabled }: GroupView, model: StatusMo
 
 function instanceXml(instance: InstanceView, { state }: StatusModel, promotable: boolean): XmlElement {
   const { on, targetRole } = instance;
-  const uncleanNodes = new Set(on.flatMap((location) => (location.unclean ? [location.node] : [])));
-  const locations = on.map(({ node }) =>
-    element("node", { name: node, id: nodeId(node, state.membership), cached: !uncleanNodes.has(node) }),
+  const locations = on.map(({ node, unclean }) =>
+    element("node", { name: node, id: nodeId(node, state.membership), cached: !unclean }),
   );
   return element(
     "resource",

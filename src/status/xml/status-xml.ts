@@ -37,17 +37,13 @@ export function legacyStatusXml(model: StatusModel, options: DisplayOptions): st
 function statusElements(model: StatusModel, options: DisplayOptions): XmlElement[] {
   const ifShown = (section: Section, build: () => XmlElement) => (options.sections.has(section) ? [build()] : []);
   const nodes = filterNodes(model, options);
-  const perNode = (tag: string, build: (node: NodeView, model: StatusModel) => XmlElement | XmlElement[]) =>
-    element(
-      tag,
-      {},
-      nodes.flatMap((node) => build(node, model)),
-    );
+  const perNode = (build: (node: NodeView, model: StatusModel) => XmlElement | XmlElement[]) =>
+    nodes.flatMap((node) => build(node, model));
   const elements = [
-    ...summaryXml(model, options),
-    ...ifShown("nodes", () => perNode("nodes", nodeXml)),
+    summaryXml(model, options),
+    ...ifShown("nodes", () => element("nodes", {}, perNode(nodeXml))),
     ...ifShown("resources", () => resourcesXml(filterResources(model, options), model)),
-    ...ifShown("attributes", () => perNode("node_attributes", attributesXml)),
+    ...ifShown("attributes", () => element("node_attributes", {}, perNode(attributesXml))),
     ...ifShown("operations", () => historyXml(model, options)),
     ...ifShown("failures", () => failuresXml(model, options)),
     ...ifShown("fencing-succeeded", () => fencingXml(model, options)),
@@ -60,15 +56,14 @@ function statusElements(model: StatusModel, options: DisplayOptions): XmlElement
 /** Consumers expect these elements even if they are empty. */
 const REQUIRED_ELEMENTS: readonly string[] = ["nodes", "resources"];
 
-function summaryXml(model: StatusModel, { sections }: DisplayOptions): XmlElement[] {
-  const elements = [
+function summaryXml(model: StatusModel, { sections }: DisplayOptions): XmlElement {
+  return element("summary", {}, [
     ...(sections.has("stack") ? [element("stack", { type: "quorate" })] : []),
     ...(sections.has("dc") ? [dcXml(model)] : []),
     ...(sections.has("times") ? timesXml(model) : []),
     ...(sections.has("counts") ? countsXml(model) : []),
     ...(sections.has("options") ? [optionsXml(model)] : []),
-  ];
-  return elements.length > 0 ? [element("summary", {}, elements)] : [];
+  ]);
 }
 
 function dcXml({ state }: StatusModel): XmlElement {
