@@ -12,7 +12,7 @@ import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import { getOwn } from "../../core/model/records.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
-import { dcVersion } from "../../status/cluster/dc-version.js";
+import { dcVersion } from "../../status/cluster/membership.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import { ParsedOptions } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";

@@ -13,6 +13,11 @@ export function nodeId(name: string, { nodes }: MembershipConfig): number {
   return nodes[name]?.id ?? 0;
 }
 
+/** Returns the DC's version. During an upgrade, it may differ from that of the node which reports the state. */
+export function dcVersion({ dc, peers, version }: ClusterState): string {
+  return peers.find(({ node }) => node === dc)?.version ?? version;
+}
+
 /** The votes of the current partition, the expected votes of the whole cluster, and the votes needed for quorum. */
 export interface VoteCounts {
   readonly votes: number;

@@ -16,7 +16,7 @@ import { append } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { ProxyInstance } from "../../core/protocol/traffic.js";
 import { instanceViews } from "../../core/scheduler/current.js";
-import { nodeAttributes } from "../cluster/attributes.js";
+import { nodeAttributes } from "../cluster/nodes.js";
 import type { StatusModel } from "../model.js";
 import { faultsOfBackend } from "./faults.js";
 

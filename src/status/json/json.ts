@@ -21,9 +21,9 @@ import type { GroupView, InstanceView, NodeView, ResourceView } from "../../core
 import { rootId } from "../../core/scheduler/resolve/settings.js";
 import type { NodeLoss } from "../../core/services/node-loss.js";
 import { listReasons, listSubjects } from "../../core/services/standbys.js";
-import { nodeAttributes } from "../cluster/attributes.js";
 import { clusterName } from "../cluster/cluster-name.js";
 import { voteCounts } from "../cluster/membership.js";
+import { nodeAttributes } from "../cluster/nodes.js";
 import { type TicketView, ticketViews } from "../cluster/tickets.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import { type Assessment, assessmentOf, assessmentWithoutScheduler } from "../health/assessment.js";

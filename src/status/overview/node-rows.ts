@@ -3,8 +3,7 @@
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import { assessNodeFencing } from "../cluster/fencing-readiness.js";
 import { isUnreachable } from "../cluster/membership.js";
-import { nodeTone, plainPresence } from "../cluster/node-condition.js";
-import { standbyComment } from "../cluster/standby-comments.js";
+import { nodeTone, plainPresence, standbyComment } from "../cluster/nodes.js";
 import type { StatusModel } from "../model.js";
 import { listDrains, summarizeDrains } from "../resources/drains.js";
 import type { Label, LinkRow, NodeRow, ResourceRow } from "./schema.js";

@@ -3,7 +3,7 @@
 import { at, sum } from "../../core/model/collections.js";
 import { isHelper } from "../../core/scheduler/services.js";
 import { listNames } from "../../core/services/faults.js";
-import { standbyNotes } from "../cluster/standby-comments.js";
+import { standbyNotes } from "../cluster/nodes.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
 import type { StatusModel } from "../model.js";
 import { buildOverview } from "../overview/overview.js";

@@ -2,8 +2,8 @@
 
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { describeMissingVotes } from "../../core/client/missing-votes.js";
-import { dcVersion } from "../cluster/dc-version.js";
 import { assessClusterFencing } from "../cluster/fencing-readiness.js";
+import { dcVersion } from "../cluster/membership.js";
 import { ADD_WITNESS, usesAvailabilityMode } from "../cluster/two-node.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";

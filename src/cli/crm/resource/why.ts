@@ -25,7 +25,7 @@ import { adviseOnFaults, FAULT_TEXTS, textOf } from "../../../core/services/faul
 import { isAbsence } from "../../../core/services/faults.js";
 import type { NodeLoss } from "../../../core/services/node-loss.js";
 import { comparedServices } from "../../../core/services/standbys.js";
-import { standbyNotes } from "../../../status/cluster/standby-comments.js";
+import { standbyNotes } from "../../../status/cluster/nodes.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
 import { suggestPrimaryCheck } from "../../../status/health/checks.js";
 import { listFaults } from "../../../status/health/faults.js";
