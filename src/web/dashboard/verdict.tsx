@@ -1,6 +1,5 @@
 /** The banner at the top: the verdict or, during an outage, why there is none. */
 import type { ComponentChildren } from "preact";
-import { shellQuote } from "../../core/model/shell.js";
 import type { Overview, Tone } from "../../status/overview/schema.js";
 import type { Stream } from "./api.js";
 import { formatTime } from "./format.js";
@@ -79,7 +78,7 @@ function OutageAdvice({ stream: { outage, time } }: { stream: Stream }) {
         The cluster may still be serving; check on another node. This page reconnects by itself.
       </p>
       {outage?.error && <p class="muted">{outage.error}</p>}
-      <Command line={`systemctl status ${shellQuote(outage?.of === "server" ? "quorate-web" : "quorated")}`} />
+      <Command line={`systemctl status ${outage?.of === "server" ? "quorate-web" : "quorated"}`} />
     </div>
   );
 }
