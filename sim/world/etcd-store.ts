@@ -39,7 +39,6 @@ export class EtcdStore {
   /** Whether the database has exceeded its quota. Reads, deletions and keepalives still work. */
   full = false;
   #clusterId = 1;
-  #raftTerm = 2;
   #revision = 1;
   /** Not part of a snapshot: etcd derives lease ids from the time, and so never reuses one. */
   #lastLeaseId = 0;
@@ -95,7 +94,6 @@ export class EtcdStore {
   /** Elects a new leader, which gives every lease its full TTL. */
   electLeader(): void {
     this.#hasLeader = true;
-    this.#raftTerm++;
     for (const [id, { ttlSeconds }] of this.#leases) this.#renew(id, ttlSeconds);
   }
 
@@ -113,16 +111,15 @@ export class EtcdStore {
     this.#revision = revision;
     this.#entries = new Map(entries);
     this.#leases = new Map(leases);
-    this.#raftTerm = 1;
     if (this.#hasLeader) this.electLeader();
   }
 
   #transact(prefix: string, { compare, success, failure }: Transaction): EtcdResult {
     if (writesKeyTwice(success) || writesKeyTwice(failure)) return DUPLICATE_KEY;
     if (this.full && [...success, ...failure].some(({ kind }) => kind === "put")) return NO_SPACE;
-    const succeeded = compare.every(({ key, target, revision }) => {
+    const succeeded = compare.every(({ key, revision }) => {
       const entry = this.#entries.get(prefix + key);
-      return ((target === "mod" ? entry?.modRevision : entry?.createRevision) ?? 0) === revision;
+      return (entry?.modRevision ?? 0) === revision;
     });
     const operations = succeeded ? success : failure;
     const lacksLease = (each: EtcdOperation) => each.kind === "put" && each.lease && !this.#leases.has(each.lease);
@@ -142,8 +139,7 @@ export class EtcdStore {
     const existing = this.#entries.get(key);
     if (operation.kind === "put") {
       const { value, lease } = operation;
-      const createRevision = existing?.createRevision ?? revision;
-      this.#entries.set(key, { key, value, createRevision, modRevision: revision, ...(lease && { lease }) });
+      this.#entries.set(key, { key, value, modRevision: revision, ...(lease && { lease }) });
       this.#revision = revision;
       return [];
     }
@@ -174,7 +170,7 @@ export class EtcdStore {
   }
 
   #success(): EtcdSuccess {
-    const header = { clusterId: String(this.#clusterId), revision: this.#revision, raftTerm: this.#raftTerm };
+    const header = { clusterId: String(this.#clusterId), revision: this.#revision };
     return { kind: "ok", header, succeeded: true, entries: [] };
   }
 }

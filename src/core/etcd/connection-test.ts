@@ -14,7 +14,7 @@ export function testRequest(cluster: string): EtcdRequest {
   const key = ownerKey(cluster);
   return {
     kind: "txn",
-    compare: [{ key, target: "mod", revision: -1 }],
+    compare: [{ key, revision: -1 }],
     success: [{ kind: "put", key, value: "" }],
     failure: [{ kind: "get", key }],
   };

@@ -22,10 +22,9 @@ export type EtcdRequest =
   | { readonly kind: "lease-keepalive"; readonly lease: string }
   | { readonly kind: "lease-revoke"; readonly lease: string };
 
-/** Holds if the key was last modified, or created, at `revision`. Both revisions of an absent key are 0. */
+/** Holds if the key was last modified at `revision`. The revision of an absent key is 0. */
 export interface EtcdCompare {
   readonly key: string;
-  readonly target: "mod" | "create";
   readonly revision: number;
 }
 
@@ -53,13 +52,11 @@ export interface EtcdHeader {
   readonly clusterId: string;
   /** The revision of the store after the request. It may be stale in the result of a lease request. */
   readonly revision: number;
-  readonly raftTerm: number;
 }
 
 export interface EtcdEntry {
   readonly key: string;
   readonly value: string;
-  readonly createRevision: number;
   readonly modRevision: number;
   readonly lease?: string;
 }

@@ -67,7 +67,7 @@ export function registrationRequest(registration: Registration, cluster: string,
   const get = { kind: "get", key } as const;
   return {
     kind: "txn",
-    compare: [{ key, target: "mod", revision: typeof owner === "object" ? owner.modRevision : 0 }],
+    compare: [{ key, revision: typeof owner === "object" ? owner.modRevision : 0 }],
     success: [{ kind: "put", key, value: options.clusterId }, get],
     failure: [get],
   };
@@ -93,7 +93,7 @@ export function hastenCheck(registration: Registration, now: number): Registrati
 export function deregistrationRequest({ owner }: Registration, options: EtcdOptions): EtcdRequest | undefined {
   if (typeof owner !== "object" || owner.value !== options.clusterId) return undefined;
   const { key, modRevision: revision } = owner;
-  return { kind: "txn", compare: [{ key, target: "mod", revision }], success: [{ kind: "delete", key }], failure: [] };
+  return { kind: "txn", compare: [{ key, revision }], success: [{ kind: "delete", key }], failure: [] };
 }
 
 /**

@@ -359,7 +359,7 @@ function beginTenure(
   // A write that is applied late must not evict a holder that has come back.
   const predecessor = holder?.releasedTo ?? holder?.site ?? site.name;
   const revision = findSite(records, predecessor)?.revision ?? 0;
-  const guard: EtcdCompare = { key: siteKey(site.ticket, predecessor), target: "mod", revision };
+  const guard: EtcdCompare = { key: siteKey(site.ticket, predecessor), revision };
   return writeHolder({ ...state, lastSeenHeld: undefined }, tenure, guarantee, records, site, now, [guard]);
 }
 
@@ -384,7 +384,7 @@ function replaceHolder(
 ) {
   const key = holderKey(ticket);
   const put = { kind: "put", key, value: JSON.stringify(record) } as const;
-  return transaction(ticket, [{ key, target: "mod", revision }, ...guards], put);
+  return transaction(ticket, [{ key, revision }, ...guards], put);
 }
 
 /** Returns a write that also returns all records, whether or not it succeeds. */

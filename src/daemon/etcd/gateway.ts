@@ -15,11 +15,11 @@ export interface GatewayCall {
 export function encodeRequest(request: EtcdRequest, prefix: string): GatewayCall {
   switch (request.kind) {
     case "txn": {
-      const compare = request.compare.map(({ key, target, revision }) => ({
+      const compare = request.compare.map(({ key, revision }) => ({
         key: toBase64(prefix + key),
         result: "EQUAL",
-        target: target.toUpperCase(),
-        [`${target}_revision`]: revision,
+        target: "MOD",
+        mod_revision: revision,
       }));
       const encode = (operation: EtcdOperation) => encodeOperation(operation, prefix);
       const body = { compare, success: request.success.map(encode), failure: request.failure.map(encode) };
@@ -65,13 +65,12 @@ const INTEGER = z.string().check(z.regex(/^-?\d+$/));
 const KEY_VALUE = z.object({
   key: z.string(),
   value: z.optional(z.string()),
-  create_revision: INTEGER,
   mod_revision: INTEGER,
   lease: z.optional(INTEGER),
 });
 
 const RESPONSE = z.object({
-  header: z.object({ cluster_id: INTEGER, revision: INTEGER, raft_term: z.optional(INTEGER) }),
+  header: z.object({ cluster_id: INTEGER, revision: INTEGER }),
   succeeded: z.optional(z.boolean()),
   responses: z.optional(
     z.array(z.object({ response_range: z.optional(z.object({ kvs: z.optional(z.array(KEY_VALUE)) })) })),
@@ -95,11 +94,7 @@ export function decodeResponse(request: EtcdRequest, json: unknown, prefix: stri
   const { header, responses = [], ID: id } = response;
   return {
     kind: "ok",
-    header: {
-      clusterId: header.cluster_id,
-      revision: Number(header.revision),
-      raftTerm: Number(header.raft_term ?? 0),
-    },
+    header: { clusterId: header.cluster_id, revision: Number(header.revision) },
     succeeded: request.kind !== "txn" || response.succeeded === true,
     entries: responses.flatMap((each) => each.response_range?.kvs ?? []).map((each) => decodeEntry(each, prefix)),
     ...(id !== undefined && { lease: { id, ttlSeconds: Number(response.TTL ?? 0) } }),
@@ -110,7 +105,6 @@ function decodeEntry(entry: z.infer<typeof KEY_VALUE>, prefix: string): EtcdEntr
   return {
     key: fromBase64(entry.key).slice(prefix.length),
     value: fromBase64(entry.value),
-    createRevision: Number(entry.create_revision),
     modRevision: Number(entry.mod_revision),
     ...(entry.lease !== undefined && { lease: entry.lease }),
   };

@@ -170,7 +170,7 @@ function writeRequest(
     value ? [{ kind: "put", key, value: JSON.stringify(value) }] : [],
   );
   const read = { kind: "get", key: env.directory, prefix: true } as const;
-  const compare = entries.map(({ key, revision }) => ({ key, target: "mod", revision }) as const);
+  const compare = entries.map(({ key, revision }) => ({ key, revision }));
   return { kind: "txn", compare, success: [...puts, read], failure: [read] };
 }
 

@@ -67,14 +67,14 @@ describe("with a real etcd", { skip: whyEtcdUnavailable() }, () => {
     assert.equal(lease?.ttlSeconds, 600);
     const create: EtcdRequest = {
       kind: "txn",
-      compare: [{ key: "a/ü", target: "create", revision: 0 }],
+      compare: [{ key: "a/ü", revision: 0 }],
       success: [{ kind: "put", key: "a/ü", value: "ä", lease: lease.id }],
       failure: [{ kind: "get", key: "a/", prefix: true }],
     };
     const { succeeded, header } = await succeed(client, create);
     assert.ok(succeeded);
     await succeed(client, put("a0"));
-    const entry = { key: "a/ü", value: "ä", createRevision: header.revision, modRevision: header.revision };
+    const entry = { key: "a/ü", value: "ä", modRevision: header.revision };
     const repeated = await succeed(client, create);
     assert.deepEqual([repeated.succeeded, repeated.entries], [false, [{ ...entry, lease: lease.id }]]);
     assert.equal(await etcd.etcdctl(["get", "/quorate/a/ü"]), "/quorate/a/ü\nä\n");

@@ -138,7 +138,7 @@ for (const [name, start] of [
       assert.equal(outcome(await etcd.request({ kind: "lease-keepalive", lease })), "lease-not-found");
     });
 
-    test("keys and leases survive a restart, which begins a new term", async (context) => {
+    test("keys and leases survive a restart", async (context) => {
       const etcd = await start(context);
       const lease = await grant(etcd, LONG_TTL_SECONDS);
       const { header: before } = await succeed(etcd, put("key", lease));
@@ -148,8 +148,7 @@ for (const [name, start] of [
       await succeed(etcd, { kind: "lease-keepalive", lease });
       const { header, entries } = await succeed(etcd, readRequest("key"));
       assert.equal(entries[0]?.lease, lease);
-      assert.deepEqual({ ...header, raftTerm: before.raftTerm }, before);
-      assert.ok(header.raftTerm > before.raftTerm);
+      assert.deepEqual(header, before);
     });
 
     test("a restored snapshot rolls back keys, leases and the revision, and may keep the cluster id", async (context) => {
@@ -215,13 +214,7 @@ async function runRandomRequests(etcd: Subject, seed: number): Promise<readonly 
 function comparable(result: EtcdResult): unknown {
   if (result.kind === "failed") return result.cause;
   const { succeeded, entries, lease } = result;
-  const rows = entries.map(({ key, value, createRevision, modRevision, lease }) => [
-    key,
-    value,
-    createRevision,
-    modRevision,
-    { lease },
-  ]);
+  const rows = entries.map(({ key, value, modRevision, lease }) => [key, value, modRevision, { lease }]);
   return { succeeded, rows, id: lease?.id, ttlSeconds: lease?.ttlSeconds };
 }
 
@@ -245,7 +238,6 @@ function randomRequest(random: Random, leases: readonly string[], revision: numb
   }
   const compare = some(2, () => ({
     key: key(),
-    target: random.pick(["mod", "create"] as const),
     revision: random.pick([0, 0, revision, revision - 1]),
   }));
   return { kind: "txn", compare, success: some(3, operation), failure: some(2, operation) };
