@@ -9,9 +9,10 @@ import { restoreIds } from "../../src/core/cib/editing/restore-ids.js";
 import { compareNames } from "../../src/core/model/names.js";
 import { printCib } from "../../src/formats/cib-xml/printer.js";
 import { readCib } from "../../src/formats/cib-xml/reader.js";
-import { printClusterYaml, readClusterYaml } from "../../src/formats/cluster-yaml/parser.js";
+import { printClusterYaml } from "../../src/formats/cluster-yaml/parser.js";
 import { printCrmText, readCrmText } from "../../src/formats/crm/parser.js";
 import { configurationShape, readValidCib } from "../unit/formats/cib-xml/cib-comparison.js";
+import { readClusterYaml } from "../unit/formats/read-yaml.js";
 import { SUITE, skipWithoutSuite as skip } from "./suite.js";
 
 const CIBS = path.join(SUITE, "xml");

@@ -14,13 +14,7 @@
  */
 
 import * as z from "zod/mini";
-import {
-  ALERT_SUBJECTS,
-  type Alert,
-  type AlertRecipient,
-  type Configuration,
-  EMPTY_CONFIGURATION,
-} from "../../core/cib/configuration.js";
+import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type Configuration } from "../../core/cib/configuration.js";
 import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { operationPaths } from "../../core/cib/validation/resource-paths.js";
@@ -28,7 +22,7 @@ import { isRecord } from "../../core/model/records.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
 import { mailAlert, webhookAlert } from "../common/named-alerts.js";
-import { createProblemList, type Problem, type ReportProblem } from "../common/problem.js";
+import { createProblemList, type ReportProblem } from "../common/problem.js";
 import { integer, SettingsDocument, selected } from "../common/settings-schema.js";
 import { addSourceComments, type ImportSource } from "../common/source-comments.js";
 import { SourceMap } from "../common/source-map.js";
@@ -138,16 +132,6 @@ export function parseClusterYaml(text: string, file: string, context: Configurat
   return validateParsed(document.configuration, context, { file, sourceMap: document.sourceMap, problems, report });
 }
 
-/** Parses without validating. The configuration is empty if there are syntax errors. */
-export function readClusterYaml(
-  text: string,
-  file: string,
-): { readonly configuration: Configuration; readonly problems: readonly Problem[] } {
-  const { problems, report } = createProblemList(file);
-  const document = readDocument(text, report);
-  return { configuration: problems.length === 0 && document ? document.configuration : EMPTY_CONFIGURATION, problems };
-}
-
 /** Prints the configuration with a comment on each line that names its source. `findSource` takes validation paths. */
 export function printWithSources(
   configuration: Configuration,
@@ -158,7 +142,8 @@ export function printWithSources(
   return document ? addSourceComments(text, document.sourceMap.keys(), findSource) : text;
 }
 
-function readDocument(text: string, report: ReportProblem) {
+/** Parses without validating. */
+export function readDocument(text: string, report: ReportProblem) {
   const root = readYaml(text, report);
   return root && readConfigurationItem(root, report);
 }

@@ -4,8 +4,9 @@ import { isError, validateConfiguration } from "../../../src/core/cib/validation
 import { isNodeName } from "../../../src/core/model/names.js";
 import { printCib } from "../../../src/formats/cib-xml/printer.js";
 import { readCib } from "../../../src/formats/cib-xml/reader.js";
-import { printClusterYaml, readClusterYaml } from "../../../src/formats/cluster-yaml/parser.js";
+import { printClusterYaml } from "../../../src/formats/cluster-yaml/parser.js";
 import { printCrmText, readCrmText } from "../../../src/formats/crm/parser.js";
+import { readClusterYaml } from "./read-yaml.js";
 
 const RULE = "rule $id=r $role=Promoted weight: site eq east and load gt param{limit} and defined pingd";
 const DATES = "date in start=2030-01-01 hours=4 or date spec weekdays=1-5 or date lt 2031-01-01";

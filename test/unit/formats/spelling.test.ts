@@ -5,9 +5,10 @@ import type { Configuration } from "../../../src/core/cib/configuration.js";
 import { isError, validateConfiguration } from "../../../src/core/cib/validation/validate.js";
 import { printCib } from "../../../src/formats/cib-xml/printer.js";
 import { readCib } from "../../../src/formats/cib-xml/reader.js";
-import { printClusterYaml, readClusterYaml } from "../../../src/formats/cluster-yaml/parser.js";
+import { printClusterYaml } from "../../../src/formats/cluster-yaml/parser.js";
 import { printCrmText, readCrmText } from "../../../src/formats/crm/parser.js";
 import { configuration as codec } from "../../../src/wire/codecs/configuration.js";
+import { readClusterYaml } from "./read-yaml.js";
 
 function valid({ configuration, problems }: { configuration: Configuration; problems: readonly unknown[] }) {
   assert.deepEqual(problems, []);

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseCibXml } from "../../../../src/formats/cib-xml/parser.js";
-import { readClusterYaml } from "../../../../src/formats/cluster-yaml/parser.js";
 import { formatProblem, type Problem } from "../../../../src/formats/common/problem.js";
 import { printYaml } from "../../../../src/formats/common/yaml-printer.js";
 import { parseCrmText } from "../../../../src/formats/crm/parser.js";
@@ -12,6 +11,7 @@ import { withMembership } from "../../../../src/formats/node-config/quorate-yaml
 import { parseWitnessYaml } from "../../../../src/formats/node-config/witness-yaml.js";
 import { parseSetup } from "../../../../src/formats/setups/options.js";
 import { membershipConfig } from "../../core/quorum/membership-configs.js";
+import { readClusterYaml } from "../read-yaml.js";
 
 const context = { nodeIds: { lb1: 1, lb2: 2 } };
 const NODES = "nodes: [{ name: lb1, id: 1, address: 198.18.0.1 }]\n";
