@@ -39,7 +39,7 @@ export interface Confirmation {
 /** The part of a session that pending changes need. */
 interface ClusterAccess {
   state(): Promise<ClusterState>;
-  request(request: Request, confirmation?: Confirmation): Promise<string>;
+  request(request: Request): Promise<string>;
 }
 
 export class PendingChanges {
@@ -115,9 +115,9 @@ export class PendingChanges {
   }
 
   /** Commits atomically. Throws CommandError if the cluster refuses; the changes then stay pending. */
-  async commit(confirmation?: Confirmation): Promise<void> {
+  async commit(): Promise<void> {
     try {
-      await this.write(confirmation);
+      await this.write();
     } catch (error) {
       if (!(error instanceof CommandError) || error instanceof CommandEnded) throw error;
       if (error instanceof ChangeStands) this.discard();
@@ -135,16 +135,18 @@ export class PendingChanges {
     this.discard();
   }
 
-  private async write(confirmation: Confirmation | undefined): Promise<void> {
+  private async write(): Promise<void> {
     for (let attempt = 1; this.base && this.configuration && this.hasChanges; attempt++) {
       const { configuration, base, applied, secrets, restores } = this;
       const comment = this.comments.join("; ");
       try {
         const request = { kind: "replace-configuration", configuration, base: base.revision.version, comment } as const;
-        await this.cluster.request(
-          { ...request, ...(applied && { applied }), ...(secrets && { secrets }), ...(restores && { restores }) },
-          attempt === 1 ? confirmation : undefined,
-        );
+        await this.cluster.request({
+          ...request,
+          ...(applied && { applied }),
+          ...(secrets && { secrets }),
+          ...(restores && { restores }),
+        });
         return;
       } catch (error) {
         if (!(error instanceof CommandError) || error.exitCode !== ExitCode.outdated || attempt === MAX_ATTEMPTS)

@@ -4,7 +4,7 @@ import { providerAddresses, SHIPPED_DRIVERS } from "../cib/addresses/provider-ad
 import type { Configuration } from "../cib/configuration.js";
 import { effectiveValues } from "../cib/options/attribute-sets.js";
 import { deepEqual } from "../model/deep-equal.js";
-import type { NodeName, ResourceId } from "../model/names.js";
+import type { ResourceId } from "../model/names.js";
 import { type Driver, type DriverResult, driverOf } from "../providers/driver.js";
 
 export interface DriverTrial {
@@ -15,7 +15,6 @@ export interface DriverTrial {
 
 /** What the driver has answered on one node. */
 export interface DriverAnswers {
-  readonly node: NodeName;
   readonly ready: DriverResult;
   /** By address. Empty if `ready` has failed. */
   readonly owners: Readonly<Record<string, DriverResult>>;

@@ -58,15 +58,15 @@ function planLevels({ state, env }: FencerContext, attempt: FencingAttempt): Fen
   const capable = devices.filter((device) => checkTarget(device, target, state.answers[device.id]).kind === "yes");
   const unfencing = capable.filter((device) => action === "on" && device.unfences).map(({ id }) => id);
   if (unfencing.length > 0)
-    return { ...attempt, levels: [planLevel(1, unfencing, action, devices)], mayQueryDevices: false };
+    return { ...attempt, levels: [planLevel(unfencing, action, devices)], mayQueryDevices: false };
   const mayUnfence = (device: FenceDevice) =>
     device.unfences && checkTarget(device, target, state.answers[device.id]).kind === "ask";
   // Another device would report that the node is on, and leave it cut off from its storage.
   if (action === "on" && devices.some(mayUnfence)) return { ...attempt, levels: [], mayQueryDevices: true };
   const topology = findTopologyLevels(env.configuration, target);
   const levels =
-    topology?.map((level) => planLevel(level.index, level.devices, action, devices)) ??
-    capable.map(({ id }, index) => planLevel(index + 1, [id], action, devices));
+    topology?.map((level) => planLevel(level.devices, action, devices)) ??
+    capable.map(({ id }) => planLevel([id], action, devices));
   return { ...attempt, levels, mayQueryDevices: !topology };
 }
 
@@ -280,7 +280,7 @@ function planQueriedDevice(context: FencerContext, attempt: FencingAttempt, id: 
   const { target, action } = attempt.request;
   const device = findDevice(context, id);
   const canFence = device && checkTarget(device, target, context.state.answers[id]).kind === "yes";
-  if (canFence) advanceAttempt(context, { ...resetCommand(attempt), levels: [planLevel(1, [id], action, [device])] });
+  if (canFence) advanceAttempt(context, { ...resetCommand(attempt), levels: [planLevel([id], action, [device])] });
   else advanceAttempt(context, { ...resetCommand(blame(attempt, id)), levels: [] });
 }
 

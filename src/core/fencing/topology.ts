@@ -21,7 +21,6 @@ export interface LevelStep {
 }
 
 export interface PlannedLevel {
-  readonly index: number;
   /** The remaining steps, in order. */
   readonly steps: readonly LevelStep[];
   /** The devices neither restart the node nor power it on again. */
@@ -53,7 +52,6 @@ function hasAttribute(configuration: Configuration, node: NodeName, { targetAttr
 
 /** Expands a level into steps. A reboot with several devices becomes `off` on each, then `on` on each. */
 export function planLevel(
-  index: number,
   ids: readonly ResourceId[],
   action: FencingAction,
   devices: readonly FenceDevice[],
@@ -65,7 +63,6 @@ export function planLevel(
     each.map((device) => ({ device, action: stepAction }));
   const poweredOn = ids.filter((id) => !stayOff.some((device) => device.id === id));
   return {
-    index,
     steps:
       ids.length > 1 && action === "reboot"
         ? [...stepsFor("off", ids), ...stepsFor("on", poweredOn)]

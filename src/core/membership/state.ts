@@ -270,7 +270,7 @@ export type MembershipEffect =
   | { readonly kind: "restart"; readonly reason: string }
   | { readonly kind: "installed"; readonly view: View }
   /** This node must not act in any view until the next one is installed. */
-  | { readonly kind: "stopped-acting"; readonly reason: string }
+  | { readonly kind: "stopped-acting" }
   | { readonly kind: "trace"; readonly event: TraceEvent };
 
 export type MembershipStep = Step<MembershipState, MembershipEffect>;
@@ -339,7 +339,7 @@ export function stopActing(
 ): MembershipStep {
   const next = updateState(state, { acting: false, idleSince: now, candidateStale: true });
   if (!state.acting) return { state: next, effects: [trace("debug", name, fields, reason)] };
-  return { state: next, effects: [trace("info", name, fields, reason), { kind: "stopped-acting", reason }] };
+  return { state: next, effects: [trace("info", name, fields, reason), { kind: "stopped-acting" }] };
 }
 
 /** A node's flap count and probation state. */

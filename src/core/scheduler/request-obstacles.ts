@@ -27,7 +27,7 @@ export function findFencingObstacle(
       code: "failed",
       message: `${describeGap(fencing.cause)}; if the node is off, run \`crm node clearstate ${shellQuote(node)}\``,
     };
-  if (Object.keys(input.nodeIds ?? {}).length === 1)
+  if (Object.keys(input.nodeIds).length === 1)
     return { code: "failed", message: "it is the only node, and a node never fences itself" };
   if (!view) return undefined;
   const { options } = view.settings;

@@ -57,8 +57,8 @@ export class ElementReader {
     return "";
   }
 
-  score(element: XmlElement, attribute = "score"): Score | undefined {
-    return this.parse(element, attribute, "score", parseScore);
+  score(element: XmlElement): Score | undefined {
+    return this.parse(element, "score", "score", parseScore);
   }
 
   boolean(element: XmlElement, attribute: string): boolean | undefined {

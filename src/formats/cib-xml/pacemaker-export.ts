@@ -41,7 +41,7 @@ export function exportForPacemaker(
   ];
   const exported = failOpen.reduce(withStrictCheck, withoutAlertUsers(configuration));
   const section = translate(configurationElement(exported, context), "", (message) => warnings.push(message));
-  const version = { admin_epoch: 0, epoch: context.version?.epoch ?? 1, num_updates: 0, "validate-with": CIB_SCHEMA };
+  const version = { admin_epoch: 0, epoch: 1, num_updates: 0, "validate-with": CIB_SCHEMA };
   return { text: printXml(element("cib", version, [section, element("status")])), warnings };
 }
 

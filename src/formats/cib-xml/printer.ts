@@ -7,7 +7,6 @@
 
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
-import type { RevisionVersion } from "../../core/cib/revisions/revision.js";
 import type { NodeName } from "../../core/model/names.js";
 import { element, optionalElement, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
@@ -22,7 +21,6 @@ import { applyNotes } from "./xml-notes.js";
 export interface PrintContext {
   /** Numeric ids of the cluster nodes. A node that is not listed uses its name as its id. */
   readonly nodeIds?: Readonly<Record<NodeName, number | string>>;
-  readonly version?: RevisionVersion;
 }
 
 /** The schema of all printed CIBs, regardless of the schema that was read. It is the newest that Debian 12 knows. */
@@ -34,11 +32,10 @@ export const CIB_FEATURE_SET = "3.16.1";
 /** Prints a complete CIB with an empty status section. */
 export function printCib(configuration: Configuration, context: PrintContext = {}): string {
   const section = applyNotes(configurationElement(configuration, context), configuration.xmlNotes ?? []);
-  const { epoch, number: nodeId } = context.version ?? { epoch: 1, number: 0 };
   const versionAttributes = {
     admin_epoch: "0",
-    epoch: String(epoch),
-    num_updates: String(nodeId),
+    epoch: "1",
+    num_updates: "0",
     "validate-with": CIB_SCHEMA,
     crm_feature_set: CIB_FEATURE_SET,
   };
@@ -74,7 +71,7 @@ function printNodes({ nodes }: Configuration, { nodeIds = {} }: PrintContext): r
 }
 
 function printNode(name: NodeName, node: NodeConfig, nodeId: number | string | undefined): XmlElement {
-  const id = nodeId === undefined ? name : String(nodeId);
+  const id = nodeId === undefined ? name : "0";
   const setId = makeXmlId("nodes", name);
   return element("node", { id, uname: name, type: node.type }, [
     ...printSets("instance_attributes", setId, node.attributes),

@@ -263,11 +263,10 @@ async function requireMain(server: Server): Promise<ServerProcess> {
 }
 
 /** Sends a signal to the main process, once it has installed its handler. Until then the signal would kill it. */
-export async function signalMain(server: Server, signal: NodeJS.Signals): Promise<ServerProcess> {
+export async function signalMain(server: Server, signal: NodeJS.Signals): Promise<void> {
   const main = await requireMain(server);
   await waitUntil(server.call, SIGNAL_HANDLER_MS, () => handlesSignal(main.pid, signal));
   sendSignal(main.pid, signal);
-  return main;
 }
 
 /** Begins to follow a reload that is about to be requested. For most servers, a new worker proves it. */

@@ -64,8 +64,8 @@ export function describeHiddenEdits({ self }: ClusterState, paths: readonly stri
 }
 
 /** Returns a clause for a user whose rejected edit may have been displaced. */
-export function describeDisplaced(stateDir = localStateDirectory()): string {
-  return `if a later version has replaced your edit, it is below ${replacedDirectory(stateDir, "")}`;
+export function describeDisplaced(): string {
+  return `if a later version has replaced your edit, it is below ${replacedDirectory(localStateDirectory(), "")}`;
 }
 
 function discardCommand(state: ClusterState, { path, copy }: SavedEdit): string {

@@ -50,7 +50,7 @@ async function askDriver(
     // One call for all addresses would name the owner of only one.
     for (const address of "reason" in ready ? [] : driver.addresses)
       owners[address] = await run({ ...driver, addresses: [address], resource, operation: "owner" });
-    return { node, ready, owners };
+    return { ready, owners };
   } catch (error) {
     if (error instanceof CommandError) return error;
     throw error;

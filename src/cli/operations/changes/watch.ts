@@ -83,7 +83,6 @@ interface ResultOptions {
   readonly mustServe?: (service: JudgedService) => boolean;
   /** Replaces the activity of the whole cluster as the work that delays a verdict. */
   readonly describeWork?: (state: PolledState) => string | undefined;
-  readonly softTimeoutMs?: Millis;
 }
 
 /**
@@ -96,7 +95,7 @@ export async function requireServed(
   prefix: string,
   options: ResultOptions = {},
 ) {
-  const { mustServe = () => true, describeWork = describeActivity, softTimeoutMs } = options;
+  const { mustServe = () => true, describeWork = describeActivity } = options;
   const describeDoubt = trackVerdicts(session, watch);
   const switches = new SwitchTimer(session);
   let judgements: readonly Judgement[] = [];
@@ -110,7 +109,7 @@ export async function requireServed(
     const work = isFinal ? undefined : describeWork(state);
     return describeDoubt(work ? { kind: "pending", reason: work } : verdict);
   };
-  const state = await waitFor(session, judge, { announces: true, softTimeoutMs });
+  const state = await waitFor(session, judge, { announces: true });
   const errors: string[] = [];
   for (const { service, verdict } of judgements) {
     if (verdict.kind === "up") continue;

@@ -27,16 +27,16 @@ export class Issues {
   }
 
   /** Reports an invalid key, or something that is missing below it. */
-  keyError(path: Path, message: string, hint?: string): void {
-    this.add("error", "key", path, message, hint);
+  keyError(path: Path, message: string): void {
+    this.add("error", "key", path, message);
   }
 
   warning(path: Path, message: string, hint?: string): void {
     this.add("warning", "key", path, message, hint);
   }
 
-  unsupported(path: Path, message: string, part: Issue["part"] = "key"): void {
-    this.list.push({ severity: "error", path, part, message, unsupported: true });
+  unsupported(path: Path, message: string): void {
+    this.list.push({ severity: "error", path, part: "key", message, unsupported: true });
   }
 
   add(severity: Issue["severity"], part: Issue["part"], path: Path, message: string, hint?: string): void {

@@ -96,18 +96,17 @@ function buildOperationSpec(
   });
 }
 
-/** Replies to the client. Returns false if the finished operation was not a forced one. */
+/** Replies to the client. Does nothing if the finished operation was not a forced one. */
 export function handleForcedResult(
   context: StepContext,
   correlationId: number,
   { kind, rc, exitReason }: OperationResult,
-): boolean {
+): void {
   const { [correlationId]: forced, ...others } = context.state.executor.forcedOperations;
-  if (!forced) return false;
+  if (!forced) return;
   setExecutorState(context, { forcedOperations: others });
   if (kind === "exited" && rc === OcfRc.ok) trackAddress(context, forced.spec);
   context.reply(forced.requestId, { kind: "operation", timedOut: kind === "timed-out", rc, reason: exitReason });
-  return true;
 }
 
 function trackAddress(context: StepContext, { resource, operation }: OperationSpec): void {

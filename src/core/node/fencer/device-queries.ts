@@ -49,18 +49,13 @@ export function queryDevice(context: StepContext, id: number, { device: name, qu
   });
 }
 
-/** Replies to the client. Returns false if the finished agent run was not a device query. */
-export function handleDeviceQueryResult(
-  context: StepContext,
-  correlationId: number,
-  result: FenceAgentResult,
-): boolean {
+/** Replies to the client. Does nothing if the finished agent run was not a device query. */
+export function handleDeviceQueryResult(context: StepContext, correlationId: number, result: FenceAgentResult): void {
   const { [correlationId]: pending, ...others } = context.state.fencer.deviceQueries;
-  if (!pending) return false;
+  if (!pending) return;
   setFencerState(context, { deviceQueries: others });
   if (pending.query === "monitor") recordResponse(context, pending.device, !isValidAnswer("list", result));
   context.reply(pending.id, buildResponse(pending.query, result));
-  return true;
 }
 
 function recordResponse(context: StepContext, device: ResourceId, hasFailed: boolean): void {

@@ -92,7 +92,6 @@ export interface InstanceOrder {
 /** The actions of different members never run at the same time (`kind=Serialize`). Each member lists its instances. */
 export interface Serialization {
   readonly members: readonly (readonly number[])[];
-  readonly source: Source;
 }
 
 /** The instances of one clone: the scope of its notifications, its instance numbers and its life cycle order. */

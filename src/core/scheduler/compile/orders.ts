@@ -158,10 +158,9 @@ function buildSerializations(
   context: CompileContext,
   constraint: OrderConstraint | OrderSetConstraint,
 ): Serialization[] {
-  const { id, orderKind } = constraint;
+  const { orderKind } = constraint;
   const serialize = (members: readonly (readonly ResourceSettings[])[]): Serialization => ({
     members: members.map((resources) => instanceIndexes(instancesOf(context, resources))),
-    source: { kind: "constraint", id },
   });
   if (constraint.kind === "order") {
     if (orderKind !== "Serialize") return [];

@@ -53,8 +53,8 @@ export type StepCause =
   | { readonly kind: "migration-cleanup" }
   /** The node must be unfenced again, and the instance requires unfencing. */
   | { readonly kind: "unfencing"; readonly node: number }
-  /** The mandatory order `model.orders[order]` ties the step to `operation` of another instance. */
-  | { readonly kind: "order"; readonly order: number; readonly instance: number; readonly operation: StepOperation };
+  /** The mandatory order `model.orders[order]` ties the step to a step of another instance. */
+  | { readonly kind: "order"; readonly order: number; readonly instance: number };
 
 /** Why a step cannot run. A step that follows a blocked step of the same instance has the same blocker. */
 export type Blocker =

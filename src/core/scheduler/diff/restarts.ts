@@ -151,7 +151,7 @@ function newDemand(
     return disruption.isOutage || !isRemoteReplica || instance.resource.clone !== undefined;
   });
   if (!trigger) return undefined;
-  const cause = { kind: "order", order, instance: trigger.instance, operation: trigger.operation } as const;
+  const cause = { kind: "order", order, instance: trigger.instance } as const;
   if (then.action === "start") return { restart: cause };
   return activity.role === "Promoted" ? { repromote: cause } : undefined;
 }

@@ -15,7 +15,7 @@ export function* checkSingleActivity(replay: Replay): Iterable<Violation> {
     const { instance, changes } = timeline;
     const holders = [...instance.active.map(({ node }) => node), ...(recorded.get(instance.historyId) ?? [])];
     for (const [position, { action, node }] of changes.filter(({ effect }) => effect === "start").entries()) {
-      if (position > 0) yield unsafeAction("exclusion", action, "is the second start of the instance");
+      if (position > 0) yield unsafeAction(action, "is the second start of the instance");
       const resumesMigration = action.operation === "migrate_from" && instance.migration?.target === node;
       const source = resumesMigration ? instance.migration?.source : undefined;
       const holder = holders.find(
@@ -23,7 +23,7 @@ export function* checkSingleActivity(replay: Replay): Iterable<Violation> {
           holderNode !== node && holderNode !== source && !isReleased(replay, timeline, holderNode, action),
       );
       if (holder === undefined) continue;
-      yield unsafeAction("exclusion", action, `can run while the resource is active on ${nodeName(replay, holder)}`);
+      yield unsafeAction(action, `can run while the resource is active on ${nodeName(replay, holder)}`);
     }
   }
 }
@@ -80,10 +80,9 @@ export function* checkPromotionLimits(replay: Replay): Iterable<Violation> {
     for (const { action, node, effect } of timelines.flatMap(({ changes }) => changes)) {
       if (effect !== "promote") continue;
       const promoted = timelines.flatMap((timeline) => promotedDuring(replay, timeline, action));
-      if (promoted.length > (clone?.promotedMax ?? 0))
-        yield unsafeAction("exclusion", action, "can exceed promoted-max");
+      if (promoted.length > (clone?.promotedMax ?? 0)) yield unsafeAction(action, "can exceed promoted-max");
       else if (promoted.filter((other) => other === node).length > (clone?.promotedNodeMax ?? 0)) {
-        yield unsafeAction("exclusion", action, "can exceed promoted-node-max");
+        yield unsafeAction(action, "can exceed promoted-node-max");
       }
     }
   }

@@ -19,13 +19,13 @@ export function* checkFencing(replay: Replay): Iterable<Violation> {
   const { nodes } = replay.model.observation;
   for (const { index, unclean } of nodes) {
     const action = replay.fencing[index];
-    if (action && !unclean) yield unsafeAction("fencing", action, "targets a node that is not unclean");
+    if (action && !unclean) yield unsafeAction(action, "targets a node that is not unclean");
   }
   const lost = nodes.filter(({ unclean, presence }) => presence === "awaited" || (unclean && presence === "offline"));
   for (const timeline of replay.changing) {
     for (const change of activations(timeline)) {
       const problem = unmetRequirement(replay, timeline, change, lost);
-      if (problem) yield unsafeAction("fencing", change.action, problem);
+      if (problem) yield unsafeAction(change.action, problem);
     }
   }
 }

@@ -12,9 +12,9 @@ import {
 
 export function* checkGraph({ precedence, undeliverable }: Replay): Iterable<Violation> {
   for (const action of precedence.unrunnable)
-    yield unsafeAction("graph", action, "can never run because of a cycle or an invalid action id");
+    yield unsafeAction(action, "can never run because of a cycle or an invalid action id");
   for (const action of undeliverable)
-    yield unsafeAction("graph", action, "is for an unknown resource or a node that is not online");
+    yield unsafeAction(action, "is for an unknown resource or a node that is not online");
 }
 
 export function* checkLifeCycles(replay: Replay): Iterable<Violation> {
@@ -26,9 +26,9 @@ export function* checkLifeCycles(replay: Replay): Iterable<Violation> {
         ...(change.effect === "start" ? timeline.probes : []),
       ];
       const first = replay.precedence.firstNotPreceding(prerequisites, change.action);
-      if (first) yield missingOrdering("life-cycle", first, change.action);
+      if (first) yield missingOrdering(first, change.action);
       const problem = lifeCycleProblem(replay, timeline, change, previous);
-      if (problem) yield unsafeAction("life-cycle", change.action, problem);
+      if (problem) yield unsafeAction(change.action, problem);
     }
   }
 }

@@ -20,8 +20,8 @@ export function* checkOrders(replay: Replay): Iterable<Violation> {
         firstActions.filter((action) => action !== then),
         then,
       );
-      if (first) yield missingOrdering("order", first, then);
-      if (missing) yield unsafeAction("order", then, `needs ${missing} to ${order.first.action} first`);
+      if (first) yield missingOrdering(first, then);
+      if (missing) yield unsafeAction(then, `needs ${missing} to ${order.first.action} first`);
     }
   }
 }

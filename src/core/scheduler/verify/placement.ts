@@ -75,10 +75,10 @@ function* reportViolation(
   // Like any fixed instance, a restored address stays where it was.
   if (isRestoration(replay, timeline)) return;
   const cause = causes(timeline).findLast((change) => change.node === node);
-  if (cause) yield unsafeAction("placement", cause.action, `violates ${rule}`);
+  if (cause) yield unsafeAction(cause.action, `violates ${rule}`);
   else if (!excused) {
     const message = `${timeline.instance.historyId} stays on ${nodeName(replay, node)}, which violates ${rule}`;
-    yield { property: "placement", message };
+    yield { message };
   }
 }
 

@@ -132,11 +132,7 @@ export function nodeName({ model }: Replay, node: number): string {
 
 // The verifier's findings.
 
-/** The safety properties that every transition must have. */
-type SafetyProperty = "graph" | "life-cycle" | "exclusion" | "fencing" | "order" | "placement";
-
 export interface Violation {
-  readonly property: SafetyProperty;
   /** Names resources, nodes and actions, never parameter values. */
   readonly message: string;
   /** The action that is unsafe to execute. Absent if the fault is that an action is missing. */
@@ -144,12 +140,12 @@ export interface Violation {
 }
 
 /** Returns a violation that blames the action. `problem` continues a sentence whose subject is the action. */
-export function unsafeAction(property: SafetyProperty, action: Action, problem: string): Violation {
-  return { property, action, message: `"${describeAction(action)}" ${problem}` };
+export function unsafeAction(action: Action, problem: string): Violation {
+  return { action, message: `"${describeAction(action)}" ${problem}` };
 }
 
-export function missingOrdering(property: SafetyProperty, first: Action, then: Action): Violation {
-  return unsafeAction(property, then, `does not wait for "${describeAction(first)}"`);
+export function missingOrdering(first: Action, then: Action): Violation {
+  return unsafeAction(then, `does not wait for "${describeAction(first)}"`);
 }
 
 /** Returns whether the instance's only change is that a lost address starts on the holder that the status names. */
