@@ -78,7 +78,7 @@ function OutageAdvice({ stream: { outage, time } }: { stream: Stream }) {
         The cluster may still be serving; check on another node. This page reconnects by itself.
       </p>
       {outage?.error && <p class="muted">{outage.error}</p>}
-      <Command line={`systemctl status ${outage?.of === "server" ? "quorate-web" : "quorated"}`} />
+      <Command line={outage?.of === "server" ? "systemctl status quorate-web" : "systemctl status quorated"} />
     </div>
   );
 }
