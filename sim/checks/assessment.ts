@@ -11,11 +11,11 @@ import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { currentView } from "../../src/core/scheduler/current.js";
 import { assessServices, type ServiceAssessment } from "../../src/core/services/assessment.js";
-import { faultsOn } from "../../src/core/services/faults.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
 import { servingNodes } from "./client-service.js";
 import { dcStates } from "./convergence.js";
+import { haveMajority, isMigrating, sideOf, unlessExcused, whyNodeIsSuspect } from "./excuses.js";
 import { Violation } from "./violation.js";
 
 /** Enough for fencing, and for every monitor to run. */
@@ -23,6 +23,7 @@ const SETTLE_MS: Millis = 30_000;
 /** A program that disappears causes no event, and is noticed within a minute (docs/concepts/resources.md, "Readiness"). */
 const READINESS_MS: Millis = 60_000;
 const IDLE_MS: Millis = 120_000;
+const FAILED_PART = "a resource serves although it has failed";
 
 export function assess<State>(world: World<State>, state: ClusterState): ServiceAssessment[] {
   return assessServices(state, currentView(inputWithoutSecrets(state, world.machine(state.self).wall)));
@@ -33,19 +34,36 @@ export function assessmentProblems<State>(world: World<State>): string[] {
   return dcStates(world).flatMap((state) =>
     assess(world, state).flatMap((service) => {
       const served = servingNodes(world, state.revision.configuration, service.id, service.parts);
-      // A holder that waits for its provider is listed, and the service is down (providers/outside-server.scn).
-      const isUndelivered = (node: NodeName) =>
-        service.state === "down" && service.faults.some((each) => each.kind === "undelivered" && each.node === node);
-      const claimed = service.nodes.filter((node) => !served.includes(node) && !isUndelivered(node));
-      if (claimed.length > 0)
-        return `${service.id} counts as ${service.state} on ${claimed}, but serves no client there`;
-      // A resource that has failed may still answer, and so may one whose migration is stuck.
-      const isDenied =
-        service.state === "down" && service.faults.every(({ kind }) => kind !== "failed" && kind !== "migrating");
-      const clean = served.filter((node) => isClean(world, state, node));
-      return isDenied && clean.length > 0 ? `${service.id} counts as down, but serves clients on ${clean}` : [];
+      return [
+        ...service.nodes.filter((node) => !served.includes(node)).flatMap((node) => falseClaim(world, service, node)),
+        ...(service.state === "down" ? served : []).flatMap((node) => falseDenial(world, state.self, service, node)),
+      ];
     }),
   );
+}
+
+function falseClaim<State>(world: World<State>, { id, parts, state }: ServiceAssessment, node: NodeName) {
+  // A holder that waits for its provider is listed, and the service is down (providers/outside-server.scn).
+  const isUndelivered = state === "down" && parts.some((part) => !world.segment.isDeliveredTo(node, part.id));
+  const excuse = isUndelivered ? "the provider does not deliver to the holder" : undefined;
+  return unlessExcused(world, "assessment", excuse, [
+    `${id} counts as ${state} on ${node}, but serves no client there`,
+  ]);
+}
+
+/** The status makes no claim about a node that waits to be fenced. */
+function falseDenial<State>(world: World<State>, dc: NodeName, service: ServiceAssessment, node: NodeName) {
+  const isMoving = service.parts.some(({ id }) => isMigrating(world, id));
+  const excuse = hasFailedOn(world, service, node)
+    ? FAILED_PART
+    : isMoving
+      ? "a migration is stuck"
+      : whyNodeIsSuspect(world, dc, node);
+  return unlessExcused(world, "assessment", excuse, [`${service.id} counts as down, but serves clients on ${node}`]);
+}
+
+function hasFailedOn<State>(world: World<State>, { parts }: ServiceAssessment, node: NodeName): boolean {
+  return parts.some(({ id }) => world.machine(node).resources.failures.operationsOf(id).size > 0);
 }
 
 /**
@@ -62,11 +80,18 @@ export function checkAssessment<State>(world: World<State>, victim?: NodeName): 
   check(assessmentProblems(world));
   const [state] = dcStates(world);
   const services = state ? assess(world, state).filter(({ losses }) => losses.length > 0) : [];
-  if (!state || services.length === 0) return world.skip("assessment", "no service is up, so no loss is predicted");
+  if (!state || services.length === 0) {
+    // Only the machines can tell that there is nothing to predict.
+    check(dcStates(world).flatMap((dc) => unpredictedServices(world, dc)));
+    return world.skip("assessment", "no service is up, so no loss is predicted");
+  }
   const random = new Random(world.options.seed, "assessment");
   const { nodes, losses } = random.pick(services);
   const lost = victim ?? (random.chance(0.7) ? random.pick(nodes) : random.pick(losses).node);
-  const failing = new Map(services.map((service) => [service, nodesServingDespiteFailure(world, state, service)]));
+  // The forecast must not count on these nodes (readiness/ignored-failure-is-no-standby.scn).
+  const failing = new Map(
+    services.map((service) => [service, world.options.nodes.filter((node) => hasFailedOn(world, service, node))]),
+  );
   world.crash(lost);
   settle(world);
   check([
@@ -77,39 +102,26 @@ export function checkAssessment<State>(world: World<State>, victim?: NodeName): 
       if (loss?.outcome === "survives" && serving.length === 0)
         return `${service.id} was to survive the loss of ${lost}, but is down`;
       // A fencing level with several devices turns the lost node on again.
-      return loss?.outcome === "fails" && serving.some((node) => node !== lost && !failing.get(service)?.includes(node))
-        ? `${service.id} has survived the loss of ${lost}, although ${loss.reason}`
-        : [];
+      const survivors = serving.filter((node) => node !== lost);
+      if (loss?.outcome !== "fails" || survivors.length === 0) return [];
+      const excuse = survivors.every((node) => failing.get(service)?.includes(node)) ? FAILED_PART : undefined;
+      const problem = `${service.id} has survived the loss of ${lost}, although ${loss.reason}`;
+      return unlessExcused(world, "assessment", excuse, [problem]);
     }),
   ]);
 }
 
-/**
- * Returns the nodes that serve although the cluster has found a part failed there, and has left it alone. The forecast
- * must not count on them (readiness/ignored-failure-is-no-standby.scn).
- */
-function nodesServingDespiteFailure<State>(
-  world: World<State>,
-  state: ClusterState,
-  { id, parts }: ServiceAssessment,
-): NodeName[] {
-  const view = currentView(inputWithoutSecrets(state, world.machine(state.self).wall));
-  const failed = view.observation.nodes
-    .filter(({ index }) => faultsOn(view, parts, index).some(({ kind }) => kind === "failed"))
-    .map(({ name }) => name);
-  return servingNodes(world, state.revision.configuration, id, parts).filter((node) => failed.includes(node));
+/** Returns one problem for each service that a sound node of a majority provides. */
+function unpredictedServices<State>(world: World<State>, state: ClusterState): string[] {
+  if (!haveMajority(world, sideOf(world, state.self))) return [];
+  return assess(world, state).flatMap((service) =>
+    servingNodes(world, state.revision.configuration, service.id, service.parts)
+      .filter((node) => whyNodeIsSuspect(world, state.self, node) === undefined)
+      .map((node) => `${service.id} serves clients on ${node}, but has no forecast`),
+  );
 }
 
 function settle<State>(world: World<State>): void {
   world.runFor(SETTLE_MS);
   world.runUntilIdle(IDLE_MS);
-}
-
-/**
- * Returns whether the status shows the node as online and not unclean. The status makes no claim about a node that
- * waits to be fenced.
- */
-function isClean<State>(world: World<State>, state: ClusterState, node: NodeName): boolean {
-  const { nodes } = currentView(inputWithoutSecrets(state, world.machine(state.self).wall));
-  return nodes.some(({ name, online, unclean }) => name === node && online && unclean === undefined);
 }

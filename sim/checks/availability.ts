@@ -61,8 +61,8 @@ export function checkAvailability<State>(world: World<State>): void {
 function checkChanges<State>(world: World<State>, random: Random, isCut: boolean): void {
   const running = world.options.nodes.filter((node) => isRunning(world, node));
   for (const node of running.length === 2 && !isCut ? running : []) {
-    const configuration = world.stateOf(node)?.revision.configuration;
-    if (configuration) world.invariants.checkWrites(node, configuration);
+    const revision = world.stateOf(node)?.revision;
+    if (revision) world.invariants.checkWrites(node, revision);
   }
   for (const node of running.filter(() => random.chance(0.6))) {
     const before = world.invariants.acknowledgedMarks.length;

@@ -5,7 +5,6 @@
  * must really be active there, and one that it places nowhere must be active on no member.
  */
 
-import type { Configuration } from "../../src/core/cib/configuration.js";
 import { nodeIdsByName } from "../../src/core/cib/membership/membership-config.js";
 import { buildHistory } from "../../src/core/cib/revisions/history.js";
 import { formatVersion, type Revision } from "../../src/core/cib/revisions/revision.js";
@@ -13,7 +12,7 @@ import { withSecretValues } from "../../src/core/cib/secrets/secret-values.js";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
-import { type NodeName, primitiveId, sortedNames } from "../../src/core/model/names.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { currentView, type InstanceView, instanceViews } from "../../src/core/scheduler/current.js";
 import type { Action } from "../../src/core/scheduler/graph.js";
@@ -22,12 +21,25 @@ import { type Placement, schedule } from "../../src/core/scheduler/schedule.js";
 import { assessServices } from "../../src/core/services/assessment.js";
 import type { World } from "../world/world.js";
 import {
+  dependenciesOf,
   fenceDevicesOf,
+  follow,
   heldUpBy,
   reliesOnWatchdogs,
+  type WrittenCluster,
   waitingForDevice,
   waitsForUnfencing,
 } from "./documented-rules.js";
+import {
+  blockedResources,
+  hasFailed,
+  isMigrating,
+  resourcesWithIgnoredFailure,
+  unlessExcused,
+  whyNodeIsSuspect,
+} from "./excuses.js";
+
+const BLOCKED = "a resource is blocked";
 
 /** Describes how the quorate partitions differ from the scheduler's placement. Empty if they have converged. */
 export function convergenceProblems<State>(world: World<State>): readonly string[] {
@@ -90,36 +102,30 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
   const pendingActions = graph.actions.filter((action) => action.kind !== "pseudo");
   const fencing = pendingActions.filter((action) => action.kind === "fence");
   // The cluster rightly waits for the administrator if it must fence or unfence a node, and nothing can.
-  const isImpossible = ({ action, node }: (typeof fencing)[number]) =>
-    action === "on" ? waitsForUnfencing(configuration) : !canBeFenced(world, state, node);
-  if (fencing.some(isImpossible)) {
-    world.skip("convergence", "a node cannot be fenced or unfenced");
-    return [];
-  }
-  if (pendingActions.length > 0) return pendingActions.map((action) => `${self} would still ${formatAction(action)}`);
+  const findObstacle = ({ action, node }: (typeof fencing)[number]) => {
+    if (action === "on") return waitsForUnfencing(configuration) ? "nothing can unfence a node" : [];
+    const reason = canBeFenced(world, state, node) ? undefined : whyNodeIsSuspect(world, self, node);
+    return reason === undefined ? [] : `${reason}, and nothing can fence it`;
+  };
+  const unfinished = pendingActions.map((action) => `${self} would still ${formatAction(action)}`);
+  if (unfinished.length > 0) return unlessExcused(world, "convergence", fencing.flatMap(findObstacle)[0], unfinished);
   const members = memberNames(state.view);
   const view = currentView(input);
   const instances = view.resources.flatMap(instanceViews);
-  const heldUp = heldUpResources(configuration, state, instances);
-  if (heldUp.size > 0) world.skip("convergence", "the placement of resources that are blocked or wait for a device");
-  const isHeldUp = (instance: string) => heldUp.has(primitiveId(instance));
-  // A migration that the cluster may not finish counts as active on both nodes, wherever the resource really is.
-  const migrating = view.observation.instances.flatMap(({ migration, historyId }) =>
-    migration && isHeldUp(historyId) ? historyId : [],
-  );
+  const heldUp = heldUpResources(world, { configuration, membership });
+  const migrating = view.observation.instances.flatMap(({ migration, historyId }) => (migration ? historyId : []));
   const upWhileMigrating = (migrating.length > 0 ? assessServices(state, view, { maxSize: 0 }) : []).filter(
     (service) =>
       (service.state === "up" || service.state === "not monitored") &&
-      service.parts.some(({ id }) => migrating.includes(id)),
+      service.parts.some(({ id }) => migrating.includes(id) && heldUp.has(id)),
   );
-  // A blocked resource gets no new monitor, so nothing corrects a wrong probe.
-  const undecided = [...migrating, ...instances.flatMap(({ blocked, historyId }) => (blocked ? historyId : []))];
   return [
-    ...Object.entries(placements).flatMap(([instance, placement]) =>
-      isHeldUp(instance) ? [] : placementMismatches(world, members, instance, placement),
-    ),
+    ...Object.entries(placements).flatMap(([instance, placement]) => {
+      const mismatches = placementMismatches(world, members, instance, placement);
+      return unlessExcused(world, "placement", heldUp.get(primitiveId(instance)), mismatches);
+    }),
     ...upWhileMigrating.map(({ id }) => `${id} counts as up, although its migration is stuck`),
-    ...members.flatMap((node) => statusMismatches(world, instances, undecided, node)),
+    ...members.flatMap((node) => statusMismatches(world, instances, heldUp, node)),
     ...members.flatMap((node) => roleMismatches(world, instances, heldUp, node)),
   ];
 }
@@ -136,25 +142,24 @@ function canBeFenced<State>(world: World<State>, { revision, membership }: Clust
   return Object.keys(membership.nodes).length > 1 && (hasDevice || hasWatchdog);
 }
 
-/** Returns the primitives that the configuration tells the cluster to leave alone, and those that they hold up. */
-function heldUpResources(
-  configuration: Configuration,
-  { membership, deletions = [] }: ClusterState,
-  instances: readonly InstanceView[],
-): ReadonlySet<string> {
-  const idsOf = (matches: (instance: InstanceView) => boolean) =>
-    instances.filter(matches).map(({ historyId }) => primitiveId(historyId));
-  const blocked = idsOf(({ blocked, on }) => blocked || on.some(({ failureIgnored }) => failureIgnored));
-  const active = idsOf(({ on }) => on.length > 0);
-  const stuck = [...blocked, ...waitingForDevice({ configuration, membership })];
+/** The primitives that the cluster may fail to place, each with the reason. */
+type HeldUp = ReadonlyMap<ResourceId, string>;
+
+/** Returns the primitives that the manual tells the cluster to leave alone, and those that they hold up. */
+function heldUpResources<State>(world: World<State>, cluster: WrittenCluster): HeldUp {
+  const isActive = (id: ResourceId) => world.holders(id).length > 0 || hasFailed(world, id);
+  const holding = (stuck: readonly ResourceId[], reason: string) =>
+    [...heldUpBy(cluster.configuration, stuck, isActive)].map((id) => [id, reason] as const);
+  const blocked = blockedResources(world);
   // A blocked stop also holds the resources that a deleted order put after it (deletion/blocked-stop-converges.scn).
-  const deletedOrders = deletions.flatMap(({ orders }) => orders.filter(({ mandatory }) => mandatory));
-  // Iterating over a Set also visits the items that are added during the loop.
-  const held = new Set(stuck);
-  for (const id of held)
-    for (const { first, then } of deletedOrders)
-      if (first.primitives.includes(id)) for (const each of then.primitives) held.add(each);
-  return heldUpBy(configuration, [...held], (id) => active.includes(id));
+  const earlier = blocked.length > 0 ? world.invariants.configurations : [];
+  const orders = earlier.flatMap(dependenciesOf).filter(({ kind }) => kind === "order");
+  const ordered = [...follow(orders, "dependent", blocked), ...follow(orders, "primary", blocked)];
+  return new Map([
+    ...holding(waitingForDevice(cluster), "a resource waits for a fence device"),
+    ...holding(resourcesWithIgnoredFailure(world), "a failure is ignored"),
+    ...holding(ordered, BLOCKED),
+  ]);
 }
 
 /**
@@ -164,7 +169,7 @@ function heldUpResources(
 function statusMismatches<State>(
   world: World<State>,
   instances: readonly InstanceView[],
-  undecided: readonly string[],
+  heldUp: HeldUp,
   node: NodeName,
 ): readonly string[] {
   const recorded = instances.flatMap(({ historyId, on }) =>
@@ -176,12 +181,19 @@ function statusMismatches<State>(
   );
   // A member that waits to be fenced gets no new monitor, so nothing corrects a wrong probe there.
   const missing = recorded.filter(
-    ({ resource, failed, failureIgnored, unclean }) =>
-      !unclean && !failed && !failureIgnored && !active.has(resource) && !undecided.includes(resource),
+    ({ resource, failed, failureIgnored, unclean }) => !unclean && !failed && !failureIgnored && !active.has(resource),
   );
+  const findExcuse = (resource: ResourceId) => {
+    // A migration that the cluster may not finish counts as active on both nodes, wherever the resource really is.
+    if (heldUp.has(primitiveId(resource)) && isMigrating(world, resource)) return "a migration is stuck";
+    // A blocked resource gets no new monitor, so nothing corrects a wrong probe.
+    return blockedResources(world).includes(resource) ? BLOCKED : undefined;
+  };
   return [
     ...unrecorded.map((resource) => `${resource} counts as stopped on ${node}, but is running`),
-    ...missing.map(({ resource }) => `${resource} counts as running on ${node}, but is not`),
+    ...missing.flatMap(({ resource }) =>
+      unlessExcused(world, "status", findExcuse(resource), [`${resource} counts as running on ${node}, but is not`]),
+    ),
   ];
 }
 
@@ -192,22 +204,22 @@ function statusMismatches<State>(
 function roleMismatches<State>(
   world: World<State>,
   instances: readonly InstanceView[],
-  heldUp: ReadonlySet<string>,
+  heldUp: HeldUp,
   node: NodeName,
 ): readonly string[] {
   const local = instances.flatMap(({ historyId, on }) =>
     on.filter((each) => each.node === node).map((each) => ({ ...each, id: historyId })),
   );
-  const isKnown = (id: string) =>
-    !heldUp.has(primitiveId(id)) || !local.some((each) => each.id === id && (each.failed || each.failureIgnored));
-  const list = (ids: Iterable<string>) => sortedNames(new Set(ids)).filter(isKnown).join(" ") || "nothing";
-  const recorded = list(local.flatMap(({ id, role }) => (role === "Promoted" ? id : [])));
-  const actual = list(
-    [...world.machine(node).resources.promoted].filter(
-      (id) => !world.isReleased(node, id) || local.some((each) => each.id === id),
-    ),
+  const { promoted, failures } = world.machine(node).resources;
+  const recorded = new Set(local.flatMap(({ id, role }) => (role === "Promoted" ? id : [])));
+  const actual = new Set(
+    [...promoted].filter((id) => !world.isReleased(node, id) || local.some((each) => each.id === id)),
   );
-  return recorded === actual ? [] : [`promoted on ${node}: ${actual}; according to the DC: ${recorded}`];
+  return [...recorded.symmetricDifference(actual)].flatMap((id) => {
+    const excuse = failures.operationsOf(id).size > 0 ? heldUp.get(primitiveId(id)) : undefined;
+    const problem = `${id} is ${actual.has(id) ? "" : "not "}promoted on ${node}, but the DC records the opposite`;
+    return unlessExcused(world, "roles", excuse, [problem]);
+  });
 }
 
 function placementMismatches<State>(

@@ -7,6 +7,7 @@
 import type {
   Condition,
   Configuration,
+  OperationConfig,
   Options,
   Primitive,
   Resource,
@@ -25,6 +26,7 @@ interface WrittenPrimitive {
   readonly path: readonly ResourceId[];
   readonly params: Values;
   readonly meta: Values;
+  readonly operations: readonly OperationConfig[];
   /** With the default applied. */
   readonly requires: string;
   readonly isFenceDevice: boolean;
@@ -84,6 +86,7 @@ function readPrimitive(configuration: Configuration, own: Primitive, parents: re
     path: [...parents, own].map(({ id }) => id),
     params: Object.assign({}, ...layers.map((each) => valuesOf(each?.params))),
     meta,
+    operations: layers.flatMap((each) => (each && "operations" in each ? each.operations : [])),
     requires: requires === "lease" && !hasLease ? "fencing" : requires,
     isFenceDevice: own.agent.class === "stonith",
     isCloned: clone !== undefined,
@@ -100,6 +103,13 @@ export function providerAddressesOf(configuration: Configuration): ReadonlyMap<s
     if (agent === PROVIDER_VIP) for (const address of (params.ip ?? "").split(/[ ,]+/)) addresses.set(address, id);
   knownProviderAddresses.set(configuration, addresses);
   return addresses;
+}
+
+/** Returns the values of `on-fail` that are written for an operation, in any role and at any interval. */
+export function onFailPolicies(configuration: Configuration, resource: ResourceId, operation: string): string[] {
+  const operations = writtenPrimitives(configuration).find(({ id }) => id === resource)?.operations ?? [];
+  const written = operations.filter(({ name }) => name === operation).map(({ options }) => options);
+  return [...written, valuesOf(configuration.opDefaults)].flatMap((options) => options["on-fail"] ?? []);
 }
 
 /** Returns the primitives at or below the resource with this id. */

@@ -70,9 +70,15 @@ import { catchViolation, Violation } from "./violation.js";
  */
 export const MARK_PREFIX = "sim-write-";
 
+const UNPROTECTED = "the configuration allows a second instance";
+const LOST_DISKS = "the disks have lost a revision";
+const FORCED = "quorum was forced";
+
 /** The true state of the world, which no node can see. */
 export interface GroundTruth {
   now(): Millis;
+  /** Notes that an exemption has hidden a violation. */
+  skip(check: string, reason: string): void;
   readonly nodes: readonly NodeName[];
   active(node: NodeName): Iterable<ResourceId>;
   /** Returns whether the resource is active, and not silenced by the lease gate. */
@@ -159,7 +165,7 @@ export class Invariants {
 
   constructor(private readonly truth: GroundTruth) {
     this.forcedQuorum = new ForcedQuorum(truth);
-    const history = () => [...this.#revisions.values()].map((each) => each.configuration);
+    const history = () => this.configurations;
     this.#exemptions = new Exemptions(truth.nodes, history);
     this.deletionOrder = new DeletionOrder(history);
   }
@@ -203,21 +209,39 @@ export class Invariants {
     const duplicates = this.#duplicates.get(resource) ?? new Set();
     if (how === "started") this.forcedQuorum.activated(node, resource);
     if (how === "started") this.#noteDuplicates(node, resource, duplicates);
+    const findExcuse = (other: NodeName) => {
+      if (this.#falselyFenced.has(other)) return "a fence device or a watchdog has had no effect";
+      if (this.#everLeased.has(resource) && (this.#recentPauses.has(node) || this.#recentPauses.has(other)))
+        return "a paused machine may use the rest of its lease";
+      if (how === "resumed" && duplicates.has(node) && duplicates.has(other)) return UNPROTECTED;
+      return this.#whySecondInstanceIsAllowed(resource, node, other);
+    };
     const isRival = (other: NodeName) =>
       other !== node &&
-      !(how === "resumed" && duplicates.has(node) && duplicates.has(other)) &&
-      !(this.#everLeased.has(resource) && (this.#recentPauses.has(node) || this.#recentPauses.has(other))) &&
       this.truth.migrationTarget(other, resource) !== node &&
       this.truth.migrationTarget(node, resource) !== other &&
-      !this.forcedQuorum.allowsSecondInstance(resource, node, other) &&
-      !this.#exemptions.allowsSecondInstance(resource, node, other);
-    const elsewhere = this.truth.nodes.filter(
-      (other) => this.truth.answers(other, resource) && !this.#falselyFenced.has(other) && isRival(other),
-    );
+      !this.#isExcused("S1", findExcuse(other));
+    const elsewhere = this.truth.nodes.filter((other) => this.truth.answers(other, resource) && isRival(other));
     if (elsewhere.length > 0) throw new Violation("S1: active on two nodes", { resource, node, elsewhere });
     const unfenced = [...(this.#unfenced.get(resource) ?? [])].filter(isRival);
     if (unfenced.length > 0)
       throw new Violation("S1: started before fencing", { resource, node, lastSeenOn: unfenced });
+  }
+
+  /** Returns whether the resource may start on `node` while it may be active on `holder`, and records that exemption. */
+  excusesSecondInstance(resource: ResourceId, node: NodeName, holder: NodeName): boolean {
+    return this.#isExcused("S1", this.#whySecondInstanceIsAllowed(resource, node, holder));
+  }
+
+  #whySecondInstanceIsAllowed(resource: ResourceId, node: NodeName, holder: NodeName): string | undefined {
+    if (this.#exemptions.allowsSecondInstance(resource, node, holder)) return UNPROTECTED;
+    return this.forcedQuorum.allowsSecondInstance(resource, node, holder) ? FORCED : undefined;
+  }
+
+  /** Call this only for something that would otherwise be a violation. */
+  #isExcused(invariant: string, excuse: string | undefined): boolean {
+    if (excuse !== undefined) this.truth.skip(invariant, excuse);
+    return excuse !== undefined;
   }
 
   #noteDuplicates(node: NodeName, resource: ResourceId, duplicates: Set<NodeName>): void {
@@ -232,10 +256,7 @@ export class Invariants {
   becamePromoted(node: NodeName, resource: ResourceId): void {
     if (!this.#singlyPromoted.has(resource)) return;
     this.forcedQuorum.activated(node, resource);
-    const isRival = (other: NodeName) =>
-      other !== node &&
-      !this.forcedQuorum.allowsSecondInstance(resource, node, other) &&
-      !this.#exemptions.allowsSecondInstance(resource, node, other);
+    const isRival = (other: NodeName) => other !== node && !this.excusesSecondInstance(resource, node, other);
     const elsewhere = this.truth.nodes.filter((other) => this.truth.promoted(other).has(resource) && isRival(other));
     if (elsewhere.length > 0) throw new Violation("S1: promoted on two nodes", { resource, node, elsewhere });
     const unfenced = [...(this.#unfencedPromoted.get(resource) ?? [])].filter(isRival);
@@ -391,7 +412,8 @@ export class Invariants {
         return;
       case "leave": {
         const active = [...this.truth.active(node)].filter((resource) => !this.#multiInstance.has(resource));
-        if (active.length === 0 || this.#hadUnmanaged || isRestarting) return;
+        if (active.length === 0 || isRestarting) return;
+        if (this.#isExcused("departure", this.#hadUnmanaged ? "a resource has been unmanaged" : undefined)) return;
         throw new Violation("a node left with resources still active", { node, active });
       }
       default: {
@@ -442,7 +464,8 @@ export class Invariants {
       this.#lostVersions.has(`${member} ${version}`),
     );
     if (isForgotten && this.#lostVersions.has(`${node} ${version}`)) this.#reusedVersions.add(version);
-    if (existing !== undefined && !this.#reusedVersions.has(version))
+    const excuse = this.#reusedVersions.has(version) ? LOST_DISKS : undefined;
+    if (existing !== undefined && !this.#isExcused("S2", excuse))
       throw new Violation("S2: one version, two revisions", { node, version });
     this.#revisions.set(version, revision);
     this.#checkNewRevision(node, revision);
@@ -498,6 +521,17 @@ export class Invariants {
     return this.truth.revisionsOnDisk(node).some(({ configuration }) => marksIn(configuration).has(mark));
   }
 
+  /** Returns the configurations of all revisions, in the order in which they were written. */
+  get configurations(): Configuration[] {
+    return [...this.#revisions.values()].map(({ configuration }) => configuration);
+  }
+
+  /** Returns the configuration in force, or for a deleted primitive the last one that had it. */
+  lastConfigurationWith(resource: ResourceId): Configuration {
+    const has = (configuration: Configuration) => writtenPrimitives(configuration).some(({ id }) => id === resource);
+    return [...this.configurations, this.configuration].findLast(has) ?? this.configuration;
+  }
+
   /** Returns the configurations of the revisions that deleted the primitive. */
   deletionsOf(resource: ResourceId): Configuration[] {
     const has = (revision: Revision | undefined) =>
@@ -507,11 +541,16 @@ export class Invariants {
       .map(({ configuration }) => configuration);
   }
 
-  /** Checks that the configuration contains every acknowledged write and no refused one. */
-  checkWrites(node: NodeName, configuration: Configuration, mayLack = (_mark: string) => false): void {
+  /** Checks that the revision contains every acknowledged write and no refused one. */
+  checkWrites(node: NodeName, { version, configuration }: Revision, mayLack = (_mark: string) => false): void {
+    const findExcuse = (mark: string) => {
+      if (this.isDiscarded(mark, version)) return FORCED;
+      return this.#reported.has(mark) ? "a merge has reported a write as left out" : undefined;
+    };
     const marks = marksIn(configuration);
     const lost = this.acknowledgedMarks.filter(
-      (mark) => !marks.has(mark) && !this.#reported.has(mark) && !this.#deleted.has(mark) && !mayLack(mark),
+      (mark) =>
+        !marks.has(mark) && !this.#deleted.has(mark) && !mayLack(mark) && !this.#isExcused("S2", findExcuse(mark)),
     );
     if (lost.length > 0) throw new Violation("S2: lost a confirmed write", { node, lost });
     const applied = [...this.#refused].filter((mark) => marks.has(mark));
@@ -565,8 +604,8 @@ export class Invariants {
     this.#noteReportedMarks(revision);
     for (const [mark, place] of previous ? marksIn(previous.configuration) : [])
       if (place === comment.replace(/^delete /, "resources.")) this.#deleted.add(mark);
-    this.checkWrites(node, configuration, (mark) => {
-      if (isSuperseded || this.isDiscarded(mark, version)) return true;
+    this.checkWrites(node, revision, (mark) => {
+      if (isSuperseded) return true;
       if (merged || (previous && marksIn(previous.configuration).has(mark))) return false;
       // A node of a pair also writes alone if it has been removed without its knowledge.
       if (forkedFrom && !this.#writtenIn.get(mark)?.includes(node)) return true;
@@ -620,18 +659,24 @@ export class Invariants {
     const ownMembers = new Set(memberNames(view));
     for (const [other, belief] of this.#beliefs) {
       if (!belief.quorate || belief.twoNode || belief.reliesOnWitness || this.truth.isFrozen(other)) continue;
-      if (this.#recentPauses.has(node) || this.#recentPauses.has(other)) continue;
-      // A resumed DC counts the witness's votes for the rest of their lease, which is longer than that of an address.
-      if (belief.hasWitnessVotes && this.#pausedIn.get(other) === belief.view) continue;
-      if (this.#beliefs.get(node)?.hasWitnessVotes && this.#pausedIn.get(node) === view) continue;
       if (memberNames(belief.view).some((member) => ownMembers.has(member))) continue;
-      if (this.forcedQuorum.isUnaware(node) !== this.forcedQuorum.isUnaware(other)) continue;
-      // Each side has quorum by its own file, but only one may get a configuration (first-configuration/different-nodes.scn).
-      const isOneEmpty = [node, other].some((each) => this.truth.revisionsOnDisk(each).length === 0);
-      if (isOneEmpty && this.truth.haveDifferentNodeLists?.(node, other)) continue;
+      if (this.#isExcused("S3", this.#whyBothMayBeQuorate(node, other))) continue;
       const views = { [node]: formatViewId(view.id), [other]: formatViewId(belief.view.id) };
       throw new Violation("S3: two partitions are quorate", views);
     }
+  }
+
+  #whyBothMayBeQuorate(a: NodeName, b: NodeName): string | undefined {
+    // A resumed DC counts the witness's votes for the rest of their lease, which is longer than that of an address.
+    const keepsVotes = (node: NodeName) => {
+      const belief = this.#beliefs.get(node);
+      return belief?.hasWitnessVotes && this.#pausedIn.get(node) === belief.view;
+    };
+    if ([a, b].some((node) => this.#recentPauses.has(node) || keepsVotes(node))) return "a machine was paused";
+    if (this.forcedQuorum.isUnaware(a) !== this.forcedQuorum.isUnaware(b)) return FORCED;
+    // Each side has quorum by its own file, but only one may get a configuration (first-configuration/different-nodes.scn).
+    const isOneEmpty = [a, b].some((node) => this.truth.revisionsOnDisk(node).length === 0);
+    return isOneEmpty && this.truth.haveDifferentNodeLists?.(a, b) ? "new nodes have different files" : undefined;
   }
 }
 

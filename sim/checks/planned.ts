@@ -32,7 +32,7 @@ export function checkPlanned<State>(world: World<State>): undefined {
     world.runUntilIdle(LIMIT_MS);
     const via = random.pick(world.options.nodes);
     const state = world.reportOf(via);
-    if (!state?.quorate) return world.skip("planned", "the cluster has no quorum");
+    if (!state?.quorate) throw new Violation("S9: a cluster without faults has no quorum", { via });
     const command = new PlannedCommand(world, state, drawCommand(random, state));
     if (command.request.kind === "stop-nodes") command.runStop(command.request.nodes, random.chance(0.25));
     else if (!command.run(random.chance(0.15))) return;
@@ -132,14 +132,16 @@ class PlannedCommand<State> {
       return answer.kind === "activity" && answer.text === "" && wasQuorate === true && !this.#hasDeadDc();
     });
     const busy = world.machines.filter(({ resources }) => resources.busy).map(({ name }) => name);
-    if (busy.length > 0 && world.machines.every(({ powered }) => powered) && !this.#hasLostNode())
-      this.#violate("a wait has ended during an operation", { busy });
+    if (busy.length > 0 && this.#hasLostNode()) world.skip("planned", "a lost node may return during a wait");
+    else if (busy.length > 0) this.#violate("a wait has ended during an operation", { busy });
     const atEnd = this.#facts(this.#members());
     const members = this.#members();
     this.#pass(AFTERMATH_MS);
     // A fenced node that returns is a new event.
     if (members.join() === this.#members().join())
       this.#requireSame("a wait has ended before the work", atEnd, this.#facts(members));
+    else if (this.#hasLostNode()) world.skip("planned", "a lost node may return during a wait");
+    else this.#violate("the membership has changed without a fault");
   }
 
   #members(): NodeName[] {
@@ -151,7 +153,7 @@ class PlannedCommand<State> {
   }
 
   #hasLostNode(): boolean {
-    return (this.world.reportOf(this.#via)?.status.fencing.length ?? 0) > 0;
+    return this.world.machines.some(({ powered, bootCount }) => !powered || bootCount > 1);
   }
 
   #requirePrediction(): void {
@@ -164,6 +166,7 @@ class PlannedCommand<State> {
     const lacksScores = actions.some(
       (each) => each.kind === "resource" && each.operation === "start" && primitiveId(each.resource) === "db",
     );
+    if (lacksScores) this.world.skip("planned", "an instance has no promotion score yet");
     const isKnown = (fact: string) => !lacksScores || fact.startsWith("db runs");
     this.#requireSame(
       "the outcome differs from the prediction",

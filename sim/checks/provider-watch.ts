@@ -11,6 +11,7 @@ import type { Machine } from "../world/machine.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
 import { PROVIDER_VIP, writtenPrimitives } from "./documented-rules.js";
+import { haveMajority, sideOf } from "./excuses.js";
 import { Violation } from "./violation.js";
 
 /** The time within which the cluster notices and repairs a fault, by the evidence that it has. */
@@ -50,7 +51,8 @@ export class ProviderWatch<State> {
   /** Returns whether the address probe has ports, and another node to try them. */
   get hasProbe(): boolean {
     const { world } = this;
-    const hasProber = dcStates(world).some(({ quorate, view }) => quorate && (view?.members.length ?? 0) > 1);
+    const sides = world.options.nodes.map((node) => sideOf(world, node));
+    const hasProber = sides.some((side) => side.length > 1 && haveMajority(world, side));
     return world.segment.ports.listening !== undefined && hasProber;
   }
 
@@ -98,6 +100,7 @@ export class ProviderWatch<State> {
     this.#nextStatusAt = world.now + STATUS_SAMPLE_MS;
     const state = this.#findFalseState();
     const limitMs = this.#noticeMs();
+    if (state !== undefined && limitMs === undefined) world.skip("provider", "nothing shows where clients arrive");
     if (state === undefined || limitMs === undefined) this.#falseState = undefined;
     else if (state !== this.#falseState?.state) this.#falseState = { state, since: world.now };
     else if (world.now - this.#falseState.since > limitMs)

@@ -11,6 +11,7 @@ import type { World } from "../world/world.js";
 import { assess, assessmentProblems } from "./assessment.js";
 import { dcStates } from "./convergence.js";
 import { isAvailabilityMode, isTrue, PROVIDER_VIP, writtenPrimitives } from "./documented-rules.js";
+import { haveMajority } from "./excuses.js";
 import { checkCalls, ProviderWatch } from "./provider-watch.js";
 
 /** Enough for a node to join, and for the address probe to learn the ports. */
@@ -176,8 +177,9 @@ class Trial<State> {
     watch.run(5000);
     this.step(`boot ${standbys.join(" ")}`);
     watch.run(SETTLE_MS + TAKEOVER_MS);
-    if (this.isPair || dcStates(world).some(({ quorate }) => quorate))
-      watch.requireServed(this.repairMs, "after a cold start without the holder");
+    const hasQuorum = haveMajority(world, standbys) && !world.membership.quorum.waitForAll;
+    if (this.isPair || hasQuorum) watch.requireServed(this.repairMs, "after a cold start without the holder");
+    else world.skip("provider", "a cold start needs the holder's vote");
     this.step(`boot-if-off ${holder}`);
   }
 

@@ -8,13 +8,11 @@ import type { Configuration, Constraint, Options } from "../../src/core/cib/conf
 import { mapResources } from "../../src/core/cib/editing/map-resources.js";
 import { confirmedOffNodes } from "../../src/core/cib/membership/membership-config.js";
 import { changeOptions } from "../../src/core/cib/options/changes.js";
-import { inputWithoutSecrets } from "../../src/core/client/scheduler-input.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { ResourceId } from "../../src/core/model/names.js";
 import { mapValues } from "../../src/core/model/records.js";
 import { INFINITY } from "../../src/core/model/score.js";
-import { currentView, instanceViews } from "../../src/core/scheduler/current.js";
 import type { FaultInjector } from "../faults/injector.js";
 import type { World } from "../world/world.js";
 import { assessmentProblems } from "./assessment.js";
@@ -33,6 +31,7 @@ import {
   waitsForUnfencing,
   writtenPrimitives,
 } from "./documented-rules.js";
+import { blockedResources, unlessExcused } from "./excuses.js";
 import { fileProblems } from "./managed-files.js";
 import { Violation } from "./violation.js";
 
@@ -66,10 +65,7 @@ export function checkRecovery<State>(world: World<State>, faults: FaultInjector<
       return ["failures remain"];
     });
   }
-  for (const { self, revision } of dcStates(world))
-    world.invariants.checkWrites(self, revision.configuration, (mark) =>
-      world.invariants.isDiscarded(mark, revision.version),
-    );
+  for (const { self, revision } of dcStates(world)) world.invariants.checkWrites(self, revision);
 }
 
 /**
@@ -116,17 +112,17 @@ function converge<State>(
  */
 function misdeliveries<State>(world: World<State>): string[] {
   const { segment } = world;
+  const findExcuse = (resource: ResourceId) => {
+    if (segment.isDeliveredOutside(resource)) return "an outside server has the address";
+    return blockedResources(world).includes(resource) ? "the address is blocked" : undefined;
+  };
   return [...new Set(segment.providerAddresses.values())]
-    .filter((resource) => world.holders(resource).length > 0 && !segment.isDeliveredOutside(resource))
-    .filter((resource) => !segment.server(resource) && !isBlocked(world, resource))
-    .map((resource) => `the provider does not deliver ${resource} to its holder`);
-}
-
-function isBlocked<State>(world: World<State>, resource: ResourceId): boolean {
-  return dcStates(world)
-    .flatMap((state) => currentView(inputWithoutSecrets(state, world.machine(state.self).wall)).resources)
-    .flatMap(instanceViews)
-    .some(({ historyId, blocked }) => historyId === resource && blocked);
+    .filter((resource) => world.holders(resource).length > 0 && !segment.server(resource))
+    .flatMap((resource) =>
+      unlessExcused(world, "delivery", findExcuse(resource), [
+        `the provider does not deliver ${resource} to its holder`,
+      ]),
+    );
 }
 
 /**

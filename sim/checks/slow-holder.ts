@@ -36,10 +36,7 @@ export function checkSlowHolder<State>(world: World<State>, faults: FaultInjecto
     [1, nodes.map((node) => ({ kind: "frozen", node }))],
     [2, slowStandbys],
   ]);
-  const epoch = () => dcStates(world)[0]?.status.quorum?.view.epoch;
-  const firstEpoch = epoch();
   const reached = watchRounds(world, faults, slowness, clients);
-  if (epoch() !== firstEpoch) return world.skip("slow-holder", "the membership has changed");
 
   checkNeverFenced(world);
   const servers = reached.filter((node) => node !== undefined);

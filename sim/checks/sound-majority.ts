@@ -6,6 +6,7 @@ import { lossyNode } from "../faults/plan.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
+import { haveMajority } from "./excuses.js";
 import { Violation } from "./violation.js";
 
 const LOSS_TOKENS = 20;
@@ -22,13 +23,10 @@ export function checkSoundMajority<State>(world: World<State>): undefined {
   const random = new Random(seed, "sound majority");
   world.runFor(random.between(8000, 9000));
   const dc = dcStates(world).find(({ quorate }) => quorate);
-  if (!dc) return world.skip("sound-majority", "the cluster has no quorum");
+  if (!dc) throw new Violation("S9: a cluster without faults has no quorum", {});
   const fault = lossyNode(random.chance(0.5) ? dc.self : random.pick(nodes), random);
   const sound = nodes.filter((node) => node !== fault.node);
-  const votes = (voters: readonly NodeName[]) =>
-    voters.reduce((sum, node) => sum + (dc.membership.nodes[node]?.votes ?? 0), 0);
-  if (2 * votes(sound) <= Math.max(votes(nodes), dc.membership.quorum.expectedVotes ?? 0))
-    return world.skip("sound-majority", "the others have no majority");
+  if (!haveMajority(world, sound)) return world.skip("sound-majority", "the others have no majority");
 
   const observe = (durationMs: Millis) => {
     for (let elapsed = 0; elapsed < durationMs; elapsed += SAMPLE_MS) {

@@ -4,7 +4,7 @@ import { catchViolation, type Violation } from "../checks/violation.js";
 import type { NodeCore } from "../node-core.js";
 import { readConfiguration } from "../scenario/configuration-text.js";
 import { Scenario } from "../scenario/scenario.js";
-import { parseScenario } from "../scenario/syntax.js";
+import { parseScenario, skipLine, withOutput } from "../scenario/syntax.js";
 import { runVerb } from "../scenario/verbs.js";
 import { formatLogLine } from "../trace-log.js";
 import type { Environment } from "../world/environment.js";
@@ -22,18 +22,32 @@ export interface FuzzResult {
   readonly trace: () => readonly string[];
 }
 
+export interface TestCaseResult extends FuzzResult {
+  /** The text of the scenario, in which each step records the checks that it has skipped. */
+  readonly scenario: () => string;
+}
+
 export function fuzz<State>(options: FuzzOptions, core: NodeCore<State>): FuzzResult {
   return options.sites ? fuzzSitePlan(options, core) : runTestCase(drawTestCase(options), core);
 }
 
 /** Runs the case's scenario, so a file with that text behaves the same. Throws a RangeError for an invalid case. */
-export function runTestCase<State>(testCase: TestCase, core: NodeCore<State>): FuzzResult {
+export function runTestCase<State>(testCase: TestCase, core: NodeCore<State>): TestCaseResult {
   const scenario = new Scenario(core, "none");
+  const text = formatTestCase(testCase);
+  const steps = parseScenario(text);
+  const skips: string[][] = [];
   const violation = catchViolation(() => {
-    for (const { verb, words, body } of parseScenario(formatTestCase(testCase)))
+    for (const { verb, words, body } of steps) {
       runVerb(scenario, verb, words, body, readConfiguration);
+      skips.push(scenario.world.environment.takeSkippedChecks());
+    }
   });
-  return buildResult(scenario.world.environment, violation);
+  const outputs = skips.map((ofStep) => ofStep.map(skipLine));
+  return {
+    ...buildResult(scenario.world.environment, violation, skips.flat()),
+    scenario: () => withOutput(text, steps, outputs),
+  };
 }
 
 /** Runs the sites with a plan of faults, and returns the result. `plan` may be a subset of the seed's plan. */
@@ -43,10 +57,15 @@ export function fuzzSitePlan<State>(
   plan = planSiteFaults(siteOptions(options)),
 ): FuzzResult {
   const { environment, violation } = runSites(siteOptions(options), core, plan);
-  return buildResult(environment, violation);
+  return buildResult(environment, violation, []);
 }
 
-function buildResult(environment: Environment, violation: Violation | undefined): FuzzResult {
+function buildResult(
+  environment: Environment,
+  violation: Violation | undefined,
+  earlierSkips: readonly string[],
+): FuzzResult {
   const trace = () => environment.trace.map((line) => formatLogLine(line, 0, 3));
-  return { violation, simulatedMs: environment.queue.now, skippedChecks: [...environment.skippedChecks], trace };
+  const skippedChecks = [...new Set([...earlierSkips, ...environment.takeSkippedChecks()])];
+  return { violation, simulatedMs: environment.queue.now, skippedChecks, trace };
 }

@@ -14,7 +14,7 @@ import { runSeeds, type SeedRange } from "./seed-pool.js";
 import { shrinkList, shrinkTestCase } from "./shrink.js";
 import { fuzzSites } from "./site-clusters.js";
 import { planSiteFaults } from "./site-plan.js";
-import { drawTestCase, formatTestCase, type TestCase } from "./test-case.js";
+import { drawTestCase, type TestCase } from "./test-case.js";
 
 const SHRINK_RUNS = 200;
 const LAST_LINES = 40;
@@ -48,9 +48,10 @@ function summarise(outcomes: readonly SeedOutcome[], seconds: number): void {
   console.log(`${Math.round(simulated)} simulated seconds in ${seconds.toFixed(1)} s: ${speed} per second`);
   const skipping = outcomes.filter(({ skippedChecks }) => skippedChecks.length > 0);
   console.log(`${skipping.length} seeds skipped a check, or a part of one`);
-  const skipped = skipping.flatMap(({ skippedChecks }) => skippedChecks);
-  for (const check of [...new Set(skipped)].sort())
-    console.log(`${String(skipped.filter((each) => each === check).length).padStart(7)}  ${check}`);
+  for (const check of [...new Set(skipping.flatMap(({ skippedChecks }) => skippedChecks))].sort()) {
+    const seeds = skipping.filter(({ skippedChecks }) => skippedChecks.includes(check));
+    console.log(`${String(seeds.length).padStart(7)}  ${check} (--seed ${seeds[0]?.seed})`);
+  }
   console.log(`digest of all traces: ${digest.digest("hex").slice(0, 16)}`);
 }
 
@@ -83,12 +84,11 @@ interface Reduced {
   readonly result: FuzzResult;
 }
 
-function reduceTestCase(options: FuzzOptions, original: FuzzResult): Reduced {
+function reduceTestCase(options: FuzzOptions, { violation }: FuzzResult): Reduced {
   const drawn = drawTestCase(options);
-  if (!original.violation) return { description: formatTestCase(drawn), result: original };
   const core = productionCoreFor(options.seed);
-  const smallest = shrinkFailure(drawn, original.violation.rule, core);
-  return { description: formatTestCase(smallest), result: runTestCase(smallest, core) };
+  const result = runTestCase(violation ? shrinkFailure(drawn, violation.rule, core) : drawn, core);
+  return { description: result.scenario(), result };
 }
 
 /** Returns a smaller case that violates the same rule. */

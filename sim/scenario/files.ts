@@ -21,7 +21,9 @@ export function runScenarioFiles(files: readonly string[], rewrite: boolean, tra
 function runFile(file: string, rewrite: boolean, trace: boolean): boolean {
   try {
     const text = readFileSync(file, "utf8");
-    const { text: actual, differing } = runScenario(text, CORE, readConfiguration, trace);
+    const { text: actual, differing, changedSkips } = runScenario(text, CORE, readConfiguration, trace);
+    // Also with --rewrite, so that a new exemption does not hide in a large diff.
+    for (const message of changedSkips) console.log(`${file}: ${message}`);
     if (trace) console.log(actual);
     else if (rewrite) writeFileSync(file, actual);
     else

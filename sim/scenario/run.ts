@@ -4,7 +4,7 @@ import { Violation } from "../checks/violation.js";
 import type { NodeCore } from "../node-core.js";
 import { formatLogLine } from "../trace-log.js";
 import { Scenario } from "./scenario.js";
-import { parseScenario, ScenarioError, type ScenarioStep, withOutput } from "./syntax.js";
+import { parseScenario, recordedSkips, ScenarioError, type ScenarioStep, skipLine, withOutput } from "./syntax.js";
 import { type ParseConfiguration, runVerb } from "./verbs.js";
 
 export interface ScenarioResult {
@@ -12,6 +12,8 @@ export interface ScenarioResult {
   readonly text: string;
   /** The steps whose actual output differs from the expected output. */
   readonly differing: readonly ScenarioStep[];
+  /** One message for each check that a step skips without recording it, or records without skipping it. */
+  readonly changedSkips: readonly string[];
 }
 
 /**
@@ -29,14 +31,25 @@ export function runScenario<State>(
   const scenario = new Scenario(core, debug ? "log" : "events");
   const outputs = steps.map((step) => runStep(scenario, step, parse));
   const differing = steps.filter((step, index) => step.expected.join("\n") !== outputs[index]?.join("\n"));
-  return { text: withOutput(text, steps, outputs), differing };
+  const changedSkips = steps.flatMap((step, index) => compareSkips(step, outputs[index] ?? []));
+  return { text: withOutput(text, steps, outputs), differing, changedSkips };
+}
+
+function compareSkips({ line, verb, expected }: ScenarioStep, output: readonly string[]): string[] {
+  const recorded = new Set(recordedSkips(expected));
+  const needed = new Set(recordedSkips(output));
+  return [
+    ...[...needed.difference(recorded)].map((skip) => `line ${line}: ${verb} needs an unrecorded skip (${skip})`),
+    ...[...recorded.difference(needed)].map((skip) => `line ${line}: ${verb} does not need its skip (${skip})`),
+  ];
 }
 
 const TRACE_TAIL_LINES = 30;
 
 function runStep<State>(scenario: Scenario<State>, step: ScenarioStep, parse: ParseConfiguration): readonly string[] {
   try {
-    return runVerb(scenario, step.verb, step.words, step.body, parse).map((line) => line.trimEnd());
+    const output = runVerb(scenario, step.verb, step.words, step.body, parse).map((line) => line.trimEnd());
+    return [...output, ...scenario.world.environment.takeSkippedChecks().map(skipLine)];
   } catch (error) {
     if (error instanceof RangeError) throw new ScenarioError(step.line, `${step.verb}: ${error.message}`);
     if (!(error instanceof Violation)) throw error;

@@ -17,6 +17,18 @@ export interface ScenarioStep {
 const COMMENT = /^\s*(#.*)?$/;
 const INDENTED = /^\s+\S/;
 
+const SKIPPED = "skipped ";
+
+/** Returns the line of output that records a skipped check. `skip` is `CHECK: REASON`. */
+export function skipLine(skip: string): string {
+  return SKIPPED + skip;
+}
+
+/** Returns the skipped checks that the output of a step records. */
+export function recordedSkips(output: readonly string[]): string[] {
+  return output.filter((line) => line.startsWith(SKIPPED)).map((line) => line.slice(SKIPPED.length));
+}
+
 export class ScenarioError extends Error {
   constructor(line: number, problem: string) {
     super(`line ${line}: ${problem}`);

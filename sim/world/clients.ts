@@ -83,6 +83,8 @@ export class Clients<State> {
     }
     for (const offNode of nodesConfirmedOff(request))
       if (!world.machine(offNode).powered) world.invariants.knownEmpty(offNode);
+    if (request.kind === "fail")
+      world.machines.find(({ name }) => name === request.node)?.resources.failures.add(request.resource);
     const id = this.#nextId++;
     this.#noteReleased(request);
     // The start of an address is the DC's, so it needs a pending record like any other.

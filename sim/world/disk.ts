@@ -72,6 +72,10 @@ export class Disk {
     return this.#writes.length > 0 || this.#journalWrites > 0;
   }
 
+  get isImpaired(): boolean {
+    return this.full || this.syncMs !== SYNC_MS;
+  }
+
   repair(): void {
     this.full = false;
     this.syncMs = SYNC_MS;

@@ -305,6 +305,8 @@ export class Effects<State> {
     const { resource, run, resumes } = effect;
     const report = (result: CheckResult) => {
       this.world.markActivity();
+      if (run?.settings.failsMonitor && !machine.resources.checks.isSound(resource))
+        machine.resources.failures.add(resource);
       daemon.components.executor.runWhenReleased(() =>
         this.loop.deliver(daemon, { kind: "check-changed", resource, result }),
       );
@@ -426,6 +428,7 @@ export class Effects<State> {
     const hasWaited = operation.operation === "stop" && daemon.delayedResources.has(operation.resource);
     if (!isRepeat && !hasWaited) this.#checkRequest(daemon, operation);
     if (machine.shortage && !(operation.isLastAttempt && implementsLease(operation.agent))) {
+      machine.resources.failures.add(operation.resource, operation.operation);
       if (operation.interval === 0) daemon.refusedRuns.add(correlationId);
       if (operation.interval === 0) daemon.delayedResources.add(operation.resource);
       const input = { kind: "operation-finished", correlationId, result: notRun(machine.shortage) } as const;
@@ -484,7 +487,9 @@ export class Effects<State> {
     if (!resources.startGuards.permits(agent.type)) return;
     for (const [other, { state }] of Object.entries(this.world.core.clusterState(daemon.state).status.nodes)) {
       if (other === node || (state !== "member" && state !== "left")) continue;
-      if (this.world.machine(other).resources.startGuards.permits(agent.type))
+      if (!this.world.machine(other).resources.startGuards.permits(agent.type)) continue;
+      // A daemon that has left its unit running cannot withdraw the permit (maintenance/unit-left-behind.scn).
+      if (this.world.machine(other).daemon || !this.world.invariants.excusesSecondInstance(resource, node, other))
         throw new Violation("S1: two nodes have the permit of a unit", { node, other, resource });
     }
   }

@@ -12,12 +12,18 @@ export class Environment {
   readonly etcd: Etcd;
   readonly clusters: { isBusy(): boolean }[] = [];
   readonly siteInvariant = new SiteInvariant();
-  /** The checks that did not apply, or applied only in part, each with the reason. The fuzzer counts them. */
+  /** The checks that did not apply or were excused, as `CHECK: REASON`, since the last `takeSkippedChecks`. */
   readonly skippedChecks = new Set<string>();
   /** When something other than a heartbeat or a recurring monitor last happened. */
   lastActivity: Millis = 0;
 
   constructor(seed: number) {
     this.etcd = new Etcd(this.queue, new Random(seed, "etcd"));
+  }
+
+  takeSkippedChecks(): string[] {
+    const skipped = [...this.skippedChecks].sort();
+    this.skippedChecks.clear();
+    return skipped;
   }
 }

@@ -9,6 +9,7 @@
  * A session ends with either of its daemons. After a kill, a random prefix of the messages in flight still arrives.
  * After a clean exit, all of them arrive, as with a closed socket.
  */
+import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import { compareNames, type NodeName } from "../../src/core/model/names.js";
 import type { EventQueue } from "../event-queue.js";
@@ -122,6 +123,11 @@ export class Network {
     const links = this.#links.get(from)?.get(to);
     if (!links) throw new RangeError(`no link from ${from} to ${to}`);
     return links;
+  }
+
+  /** Returns whether no link between the two nodes has a fault, in either direction. */
+  isSound(a: NodeName, b: NodeName): boolean {
+    return [...this.links(a, b), ...this.links(b, a)].every((link) => deepEqual(link, HEALTHY));
   }
 
   link(from: NodeName, to: NodeName, number = 0): Link {

@@ -26,6 +26,7 @@ import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import { describeExitCode, type ExitCode, OcfRc } from "../../src/core/model/ocf.js";
 import type { OperationResult, ReadinessResult } from "../../src/core/protocol/host-io.js";
 import type { Clock } from "./clock.js";
+import { Failures } from "./failures.js";
 import { Files } from "./files.js";
 import { HealthChecks, serversOf } from "./health-checks.js";
 import { LeaseGate } from "./lease-gate.js";
@@ -118,6 +119,7 @@ export class Resources {
   readonly files: Files;
   readonly checks: HealthChecks;
   readonly startGuards = new StartGuards();
+  readonly failures = new Failures();
   /** The daemon's record of the active resources, which lasts until the power is cut. */
   readonly recorded = new Map<ResourceId, OperationSpec>();
   readonly #active = new Map<ResourceId, Activity>();
@@ -177,8 +179,10 @@ export class Resources {
 
   /** Ends an instance by a fault. Returns false if it was not active. */
   vanish(resource: ResourceId): boolean {
-    if (this.#active.has(resource)) this.#presumed.add(resource);
-    return this.kill(resource);
+    if (!this.kill(resource)) return false;
+    this.#presumed.add(resource);
+    this.failures.add(resource);
+    return true;
   }
 
   migrationTarget(resource: ResourceId): NodeName | undefined {
@@ -293,7 +297,9 @@ export class Resources {
   #endLease(resource: ResourceId, expiresAt: Millis): void {
     if (this.#leases.get(resource) !== expiresAt) return;
     this.#leases.delete(resource);
-    this.hooks.leaseExpired(resource, this.kill(resource));
+    const wasActive = this.kill(resource);
+    if (wasActive) this.failures.add(resource);
+    this.hooks.leaseExpired(resource, wasActive);
   }
 
   /** Ends an instance without an operation. Returns false if it was not active. */
@@ -307,6 +313,7 @@ export class Resources {
   killAgents(hadFinished: () => boolean): void {
     for (const [job] of [...this.#jobs.values()]) {
       if (job?.begunAt === undefined || READ_ONLY_OPERATIONS.includes(job.spec.operation)) continue;
+      this.failures.add(job.spec.resource, job.spec.operation);
       if (hadFinished()) this.#applySuccess(job);
       else this.#applyFailure(job.spec, false);
     }
@@ -317,6 +324,7 @@ export class Resources {
   powerCut(): void {
     this.recorded.clear();
     this.startGuards.powerCut();
+    this.failures.powerCut();
     this.checks.daemonExited();
     this.#addDeadlines.clear();
     this.#jobs.clear();
@@ -339,6 +347,7 @@ export class Resources {
     }
     job.begunAt = this.clock.now;
     const { spec } = job;
+    this.failures.began(spec);
     const fault = this.#missingPrecondition(spec) ?? this.#takeFault(spec);
     const failure = rejectParameters(spec) ?? fault;
     if (activatesResource(spec)) this.#migrationTargets.delete(spec.resource);
@@ -361,6 +370,8 @@ export class Resources {
         return;
       }
       const outcome = killed ? this.#timeOut(spec, failure) : this.#finish(job, failure);
+      if (outcome.rc === this.#expectedCode(spec)) this.failures.succeeded(spec);
+      else this.failures.add(spec.resource, spec.operation);
       const complete = () => {
         const queued = this.#jobs.get(spec.resource);
         if (queued?.[0] !== job) return;
@@ -499,6 +510,13 @@ export class Resources {
     this.lease(spec.resource, isLeased(spec) ? 1 : Number.POSITIVE_INFINITY);
     if (!isLeased(spec)) this.gate.releaseInherited(spec.resource);
     return OcfRc.ok;
+  }
+
+  /** Returns the exit code of an operation that has just succeeded. Only a probe may find the resource stopped. */
+  #expectedCode({ resource, operation, interval }: OperationSpec): ExitCode {
+    if (operation !== "monitor") return OcfRc.ok;
+    if (interval === 0 && !this.#active.has(resource)) return OcfRc.notRunning;
+    return this.#promoted.has(resource) ? OcfRc.promoted : OcfRc.ok;
   }
 
   #monitor(resource: ResourceId): ExitCode {

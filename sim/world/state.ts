@@ -72,6 +72,7 @@ export class WorldState<State> {
     this.witness = new Witness(this.queue, nodes, (event) => this.record("witness", event));
     const truth: GroundTruth = {
       now: () => this.now,
+      skip: (check, reason) => this.skip(check, reason),
       nodes,
       active: (node) => this.machine(node).resources.active.keys(),
       answers: (node, resource) => this.machine(node).resources.isExposed(resource),
@@ -142,7 +143,10 @@ export class WorldState<State> {
       .sort(compareNames);
   }
 
-  /** Notes that a check has not examined everything. `reason` must not depend on the seed. */
+  /**
+   * Notes that a check does not apply, or excuses something. A scenario must record that, and the fuzzer counts it, so
+   * `reason` must not depend on the seed.
+   */
   skip(check: string, reason: string): undefined {
     this.environment.skippedChecks.add(`${check}: ${reason}`);
   }

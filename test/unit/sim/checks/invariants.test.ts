@@ -22,6 +22,7 @@ class World {
     this.membership = { nodes: {}, quorum: { ...DEFAULT_QUORUM, twoNode } };
     this.invariants = new Invariants({
       now: () => 0,
+      skip: () => undefined,
       migrationTarget: () => undefined,
       nodes: ["a", "b", "c"],
       active: (node) => this.running.get(node) ?? [],

@@ -89,6 +89,18 @@ describe("running a scenario", () => {
     assert.deepEqual(runText(text).differing, []);
   });
 
+  it("fails if a skipped check is not recorded, or a recorded one is not skipped", () => {
+    const steps = "cluster a b\nrun for=1s\nforce-if-off b via=a\n";
+    const { text, changedSkips } = runText(steps);
+    assert.deepEqual(changedSkips, [
+      "line 3: force-if-off needs an unrecorded skip (forced quorum: a missing node is on)",
+    ]);
+    assert.deepEqual(runText(text).differing, []);
+    const needless = runText("cluster a b\nholders db\n| db: none\n| skipped S1: quorum was forced\n");
+    assert.deepEqual(needless.changedSkips, ["line 2: holders does not need its skip (S1: quorum was forced)"]);
+    assert.equal(needless.differing.length, 1);
+  });
+
   it("reports the line of an invalid step", () => {
     assert.throws(() => runText("cluster a b\n\nfly a"), /line 3: fly: unknown verb/);
     assert.throws(() => runText("cluster a b\ncrash c"), /line 2: crash: no node c/);
