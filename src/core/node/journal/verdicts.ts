@@ -34,7 +34,7 @@ import { getOwn, withEntry, withoutKey, withoutValues } from "../../model/record
 import type { NodeInput } from "../../protocol/host-io.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import { alertContext, startRuns } from "./alerts.js";
-import { appendEntry, flushJournal, recordLocalEvent } from "./replication.js";
+import { appendEntry, flushJournal, recordLocalEvent, writeJournal } from "./replication.js";
 import type { Delivery, NodeState, StepContext } from "./state.js";
 import { setJournalState } from "./writer.js";
 
@@ -62,6 +62,8 @@ export function journalMessage(context: StepContext, input: Extract<NodeInput, {
   const recipients = verdictRecipients(revision.configuration).filter((each) => isAddressedTo(each, concerns));
   appendEntry(context, { kind: "verdict", message, recipients: recipients.map(({ key }) => key) });
   flushJournal(context);
+  // A watchdog may reset this node at any moment. If the alarm were forgotten, nothing would report its end.
+  writeJournal(context);
 }
 
 /** Tests the mail and webhook alerts of a cluster's first configuration, for which no command can do that. DC only. */
