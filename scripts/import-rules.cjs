@@ -123,7 +123,16 @@ module.exports = {
         { path: "node_modules/", pathNot: `node_modules/${anyOf(packages)}/` },
       ),
     ]),
-    forbid("folder-layers", { path: "^sim/" }, { path: "^(src|lab|test)/", pathNot: "^src/(core|formats|wire)/" }),
+    forbid(
+      "folder-layers",
+      { path: "^sim/" },
+      { path: "^(src|lab|test)/", pathNot: "^src/(core|formats|wire|status)/" },
+    ),
+    forbid(
+      "checks-are-independent",
+      { path: "^sim/", pathNot: "^sim/world/verdict-workers\\.ts$" },
+      { path: "^src/status/" },
+    ),
     forbid(
       "md5-only-for-pacemaker-and-migrations",
       { path: "^src/", pathNot: "^src/core/(model/md5\\.ts$|scheduler/resolve/digest\\.ts$|cib/migrations/)" },

@@ -22,6 +22,8 @@ export interface NodeCore<State> {
   /** The state as reported to clients, if it differs. */
   report?(state: State): ClusterState;
   journal(state: State): readonly JournalEntry[];
+  /** Returns the messages about the verdict, and their receipts. */
+  verdictLog?(state: State): readonly JournalEntry[];
 }
 
 export const productionCore: NodeCore<NodeState> = {
@@ -32,4 +34,5 @@ export const productionCore: NodeCore<NodeState> = {
   clusterState: (state) => ({ ...clusterState(state), status: state.status }),
   report: clusterState,
   journal: ({ journal }) => journal.entries,
+  verdictLog: ({ journal }) => journal.verdictLog,
 };

@@ -9,6 +9,7 @@ import { primitivesOf } from "../../src/core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { isEmptyVersion } from "../../src/core/cib/revisions/history.js";
 import { isDown } from "../../src/core/cib/status.js";
+import type { ReportedProblem } from "../../src/core/journal/verdict-message.js";
 import { actingView } from "../../src/core/membership/membership.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import { OcfRc } from "../../src/core/model/ocf.js";
@@ -230,6 +231,23 @@ export const MUTANTS: readonly Mutant[] = [
   mutant("take-from-outside", "S13", "takes an address from a server outside the cluster", {
     select: PROVIDER_TRIAL,
     input: withoutOutsideServers,
+  }),
+  mutant("swallow-alarms", "S11", "sends no message about an outage", {
+    select: hasStep("check no-alarm"),
+    input: (input) => (input.kind === "verdict-changed" && input.message.level === "critical" ? undefined : input),
+  }),
+  mutant("swallow-all-clear", "S11", "sends no message about the end of an outage", {
+    select: hasStep("check no-alarm"),
+    input: (input) =>
+      input.kind === "verdict-changed" && !input.message.problems.some(isCritical) ? undefined : input,
+  }),
+  mutant("call-outage-ok", "S11", "gives the level OK to a message about an outage", {
+    select: hasStep("check no-alarm"),
+    input: callsOutageOk,
+  }),
+  mutant("forget-reports", "S11", "reports a problem again and again", {
+    select: hasStep("check no-alarm"),
+    input: withoutProblems,
   }),
   siteMutant("skip-ticket-wait", "uses a ticket as soon as its tenure begins", {
     before: (state) => withDelay(state, 0),
@@ -683,6 +701,22 @@ function forgetsDepartures(state: NodeState): NodeState {
   });
   const isChanged = entries.some((entry, index) => entry !== state.journal.entries[index]);
   return isChanged ? { ...state, journal: { ...state.journal, entries } } : state;
+}
+
+// --- Alerts
+
+function isCritical({ level }: ReportedProblem): boolean {
+  return level === "critical";
+}
+
+function callsOutageOk(input: NodeInput): NodeInput {
+  if (input.kind !== "verdict-changed" || !input.message.problems.some(isCritical)) return input;
+  return { ...input, message: { ...input.message, level: "ok" } };
+}
+
+/** Stores each message without its problems, so that the tracker takes them for new ones. */
+function withoutProblems(input: NodeInput): NodeInput {
+  return input.kind === "verdict-changed" ? { ...input, message: { ...input.message, problems: [] } } : input;
 }
 
 // --- Providers

@@ -3,6 +3,7 @@
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { Random, type Weighted } from "../random.js";
+import { ALERT, drawLastingOutages, withAlerts } from "./alerts.js";
 import { drawCabledCluster, drawPulledCable } from "./cables.js";
 import { clusterStep, type DrawnCluster, drawCluster, drawNodeCount } from "./cluster.js";
 import { type DrawnConfiguration, drawConfiguration } from "./configuration.js";
@@ -62,6 +63,9 @@ const STANDBYS_SHARE = 0.04;
 const PLANNED_SHARE = 0.05;
 const PROVIDER_SHARE = 0.04;
 const LISTENING_SHARE = 0.25;
+const OUTAGES_SHARE = 0.06;
+/** Of the seeds with random events. */
+const ALERTS_SHARE = 0.25;
 
 export function drawTestCase({ seed, nodes, minutes, providers }: FuzzOptions): DrawnTestCase {
   const random = new Random(seed, "test case");
@@ -93,6 +97,8 @@ export function drawTestCase({ seed, nodes, minutes, providers }: FuzzOptions): 
     const drawn = drawStandbysCheck(random, nodeCount);
     return { cluster: clusterStep(drawn.machines, seed), ...drawn };
   }
+  const alerts = new Random(seed, "alerts");
+  if (alerts.chance(OUTAGES_SHARE)) return lastingOutages(random, nodeCount, seed);
   const draws: readonly Weighted<Draw>[] = [
     [40, randomEvents],
     [2, checkOnly("service-recovery")],
@@ -112,11 +118,13 @@ export function drawTestCase({ seed, nodes, minutes, providers }: FuzzOptions): 
   const pulled =
     changes.length > 0 && cables.chance(PULLED_CABLE_SHARE) ? [drawPulledCable(cables, cluster, steps)] : [];
   const damage = draw === randomEvents && ports.chance(LISTENING_SHARE) ? drawPortDamage(ports, cluster, steps) : [];
+  const allSteps = [...damage, ...changes, ...pulled, ...steps].sort((a, b) => a.at - b.at);
+  const hasAlerts = draw === randomEvents && alerts.chance(ALERTS_SHARE);
   return {
     cluster: clusterStep(cluster, seed),
-    configuration: configuration.lines,
+    configuration: hasAlerts ? [...configuration.lines, ALERT] : configuration.lines,
     isInNodeFiles: draw === randomEvents && checks.chance(NODE_FILE_SHARE),
-    steps: [...damage, ...changes, ...pulled, ...steps].sort((a, b) => a.at - b.at),
+    steps: hasAlerts ? withAlerts(alerts, allSteps) : allSteps,
     machines: cluster,
     home: drawn.home,
   };
@@ -180,6 +188,19 @@ function assessmentCheck(random: Random, nodeCount: number): ReturnType<Draw> {
     cluster: { ...cluster, bootMs: Number.POSITIVE_INFINITY },
     configuration: { services, checks, lines },
     steps: [...faults, { at: faults.at(-1)?.at ?? 0, text: "check assessment" }],
+  };
+}
+
+/** These seeds last minutes, so their clusters are small, and send few heartbeats. */
+function lastingOutages(random: Random, nodeCount: number, seed: number): DrawnTestCase {
+  const drawn = drawCluster(random, Math.min(nodeCount, 3));
+  const machines = { ...drawn, tokenMs: 1000, links: 1, watchdogMs: drawn.watchdogMs && 6000 };
+  const configuration = random.chance(0.6) ? drawSetups(random, machines) : drawConfiguration(random, machines);
+  return {
+    cluster: clusterStep(machines, seed),
+    configuration: [...configuration.lines, ALERT],
+    steps: drawLastingOutages(random, machines, configuration),
+    machines,
   };
 }
 

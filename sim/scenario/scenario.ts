@@ -4,6 +4,7 @@ import type { Configuration } from "../../src/core/cib/configuration.js";
 import { entryKey, type JournalEntry } from "../../src/core/journal/entry.js";
 import { formatDuration, type Millis, parseDuration } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
+import { AlertWatch } from "../checks/alerts.js";
 import { convergenceProblems } from "../checks/convergence.js";
 import { Violation } from "../checks/violation.js";
 import { FaultInjector } from "../faults/injector.js";
@@ -20,6 +21,7 @@ export class Scenario<State> {
   etcdSnapshot: EtcdSnapshot | undefined;
   readonly #initiallyOff: NodeName[] = [];
   readonly #injectors = new Map<World<State>, FaultInjector<State>>();
+  readonly #alertWatches = new Map<World<State>, AlertWatch<State>>();
   #begun = false;
   #printedLines = 0;
   readonly formatter = new TraceFormatter();
@@ -42,6 +44,17 @@ export class Scenario<State> {
     const faults = this.#injectors.get(this.world) ?? new FaultInjector(this.world);
     this.#injectors.set(this.world, faults);
     return faults;
+  }
+
+  /** Returns the judge of the current cluster's alerts. */
+  get alerts(): AlertWatch<State> {
+    const watch = this.#alertWatches.get(this.world);
+    if (!watch) throw new RangeError("no alerts are sent: add the step `alerts` after `config`");
+    return watch;
+  }
+
+  startAlerts(): undefined {
+    this.#alertWatches.getOrInsertComputed(this.world, (world) => new AlertWatch(world));
   }
 
   /** Returns whether the nodes have started. From then on, `config` steps go through a request. */

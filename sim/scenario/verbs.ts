@@ -99,6 +99,9 @@
  * The fuzzer's steps
  *   fault KIND FIELD=VALUE... [for=5s]        any fault of faults/fault.ts; see faults/fault-step.ts
  *   check convergence                         end all faults, then check S5 and S9; see checks/recovery.ts
+ *   alerts                                    from now on, send the messages about the verdict, and judge them
+ *   check no-alarm                            require that those messages have raised no alarm
+ *   check alerts                              check convergence, and require a message that the faults are over
  *   check never-fenced                        require that no node was fenced
  *   check maintenance                         begin a maintenance, drop the address, and require its return
  *   check placement                           fail checks or backends on some nodes and on all, and follow the address
@@ -273,14 +276,17 @@ const CHECKS = {
 };
 
 function runCheck<State>(scenario: Scenario<State>, text: string, parse: ParseConfiguration): readonly string[] {
-  const name = oneOf(Object.keys(CHECKS) as (keyof typeof CHECKS)[], text);
+  const name = oneOf([...(Object.keys(CHECKS) as (keyof typeof CHECKS)[]), "alerts", "no-alarm"], text);
   scenario.begin();
-  CHECKS[name](scenario.world, scenario.faults, (line) => repeat(scenario, 1, [line], parse));
+  if (name === "alerts") scenario.alerts.requireAllClear(scenario.faults);
+  else if (name === "no-alarm") scenario.alerts.requireNoAlarm();
+  else CHECKS[name](scenario.world, scenario.faults, (line) => repeat(scenario, 1, [line], parse));
   return [];
 }
 
 const HANDLERS: Readonly<Record<string, Handler>> = {
   cluster: (scenario, args) => createCluster(scenario, args),
+  alerts: (scenario) => scenario.startAlerts(),
   mismatches: ({ world }, { positional }) =>
     (world.reportOf(requireArgument(positional, 0))?.mismatches ?? []).map(
       ({ node, setting }) => `${node}: ${setting}`,

@@ -26,6 +26,7 @@ export class DaemonLoop<State> {
       state,
       this.world.network.linkCount,
       machine.clock,
+      this.world.now,
     );
     machine.daemon = daemon;
     this.world.markActivity();

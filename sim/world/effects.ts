@@ -4,6 +4,7 @@
  */
 
 import { ATTEMPT_TIMEOUT_MS } from "../../src/core/address-probe/tasks.js";
+import type { AlertRun } from "../../src/core/alerts/alert-runs.js";
 import { implementsLease } from "../../src/core/cib/agent-traits.js";
 import type { CheckResult } from "../../src/core/cib/health/check-results.js";
 import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
@@ -51,6 +52,9 @@ const CODEC_SEEDS = 8;
 /** The time that the agent takes to announce an address. On a busy machine, that is longer than a stop. */
 const ANNOUNCE_MS = 100;
 const TCP_DIAGNOSIS = publicText`TCP does not answer`;
+
+/** The duration of an alert agent. */
+const ALERT_MS = 20;
 
 export class Effects<State> {
   #keysGenerated = 0;
@@ -287,9 +291,13 @@ export class Effects<State> {
         machine.resources.startGuards.set(effect.guards);
         return;
       case "alert":
+        this.#runAlert(daemon, effect.run);
+        return;
+      case "changed":
+        daemon.hasChanged = true;
+        return;
       case "keyring":
       case "release-proxy":
-      case "changed":
       case "handover-data":
         return;
       case "trace":
@@ -299,6 +307,19 @@ export class Effects<State> {
         this.lifecycle.exit(machine, daemon, effect);
         return;
     }
+  }
+
+  #runAlert(daemon: Daemon<State>, run: AlertRun): void {
+    const { receiver } = this.world;
+    if (!receiver) return;
+    const finish = () => {
+      if (daemon.lifecycle !== "running") return;
+      const { alert, recipient, topic, receipt } = run;
+      const failure = receiver.receive(this.world, daemon.node, run);
+      const result = { alert, recipient, topic, ...(receipt && { receipt }), ...failure };
+      this.loop.deliver(daemon, { kind: "alert-finished", result });
+    };
+    daemon.components.executor.runWhenReleased(() => this.world.machine(daemon.node).clock.after(ALERT_MS, finish));
   }
 
   #setCheck(machine: Machine<State>, daemon: Daemon<State>, effect: Extract<NodeEffect, { kind: "set-check" }>): void {

@@ -31,6 +31,8 @@ export class Daemon<State> implements Endpoint {
   lifecycle: Endpoint["lifecycle"] = "running";
   /** The process was stopped by a signal. Its clocks keep running. */
   isStopped = false;
+  /** The state that clients see has changed since the verdict worker has read it. */
+  hasChanged = true;
   /** The time that a slow event loop takes per input. */
   lagMs: Millis = 0;
   /** Whether the slow event loop is processing an input. */
@@ -72,6 +74,8 @@ export class Daemon<State> implements Endpoint {
     public state: State,
     linkCount: number,
     private readonly clock: Clock,
+    /** In world time. */
+    readonly startedAt: Millis,
   ) {
     this.#everyLink = Array.from({ length: linkCount }, (_, number) => number);
   }
@@ -129,6 +133,8 @@ export class Machine<State> {
   powered = false;
   poweredSince: Millis = 0;
   bootCount = 0;
+  /** Its disk has been wiped, restored or damaged. */
+  hasLostData = false;
   /** Addresses that were added to those in quorate.yaml. */
   readonly extraAddresses: string[] = [];
   /** The numbers of the links whose interface is down. */

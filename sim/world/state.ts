@@ -20,6 +20,7 @@ import type { Daemon, Machine } from "./machine.js";
 import { Network } from "./network.js";
 import { membershipConfig, type WorldOptions } from "./options.js";
 import { Provider } from "./provider.js";
+import type { Receiver } from "./receiver.js";
 import { Segment } from "./segment.js";
 import { Witness } from "./witness.js";
 
@@ -44,6 +45,8 @@ export class WorldState<State> {
   readonly nodeFiles = new Map<NodeName, { readonly membership: MembershipConfig; readonly content?: FileContent }>();
   /** The content of every key file. With one, a node without a configuration waits before it accepts its peers. */
   clusterKey: string | undefined;
+  /** Without one, alert agents never end. */
+  receiver: Receiver | undefined;
   /** The number of running fence agents, and of scheduled boots and daemon restarts. */
   pendingTasks = 0;
   /** Whether a daemon has been asked to restart or to shut down, for which the nodes may extend their leases. */
@@ -133,6 +136,11 @@ export class WorldState<State> {
   journalOf(node: NodeName): readonly JournalEntry[] {
     const { daemon } = this.machine(node);
     return daemon ? this.core.journal(daemon.state) : [];
+  }
+
+  verdictLogOf(node: NodeName): readonly JournalEntry[] {
+    const { daemon } = this.machine(node);
+    return (daemon && this.core.verdictLog?.(daemon.state)) ?? [];
   }
 
   /** Returns the nodes on which the resource really is active, sorted. */

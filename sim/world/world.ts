@@ -30,7 +30,7 @@ import { FenceDevices } from "./fence-devices.js";
 import type { HangingComponent } from "./hanging-component.js";
 import type { GateCondition } from "./lease-gate.js";
 import { Lifecycle } from "./lifecycle.js";
-import { Machine } from "./machine.js";
+import { type Daemon, Machine } from "./machine.js";
 import type { WorldOptions } from "./options.js";
 import { type AgentFault, type Precondition, Resources } from "./resources.js";
 import { WorldState } from "./state.js";
@@ -195,6 +195,7 @@ export class World<State> extends WorldState<State> {
     if (daemon) throw new RangeError(`a daemon is running on ${node}; crash or kill it first`);
     const { revisions } = disk;
     corrupt(disk);
+    this.machine(node).hasLostData = true;
     resources.files.contents.clear();
     for (const { path } of revisions.flatMap(({ files }) => files?.current ?? [])) this.pathsOnLostDisks.add(path);
     this.invariants.diskLostData(node, revisions);
@@ -214,6 +215,11 @@ export class World<State> extends WorldState<State> {
         ? { kind: "process-exited", resource }
         : { kind: "address-removed", resource, description: this.recordCause(node, ADDRESS_REMOVED) };
     this.#loop.deliverAfter(DETECTION_MS, daemon, input);
+  }
+
+  /** Passes an input from one of its workers to a daemon. */
+  notify(daemon: Daemon<State>, input: NodeInput): void {
+    this.#loop.deliverAfter(0, daemon, input);
   }
 
   // --- network

@@ -27,7 +27,7 @@ describe("a test case", () => {
       ...["two_node", "witness=198", "witness=etcd", "stonith-watchdog-timeout", "promotable=true", "  group "],
       ...["address", "service", "load-balancer"].map((kind) => `${kind}:web`),
       ...["ocf:quorate:check", "check=tcp", "passes_on=one", "quorate.yaml n1"],
-      ...["systemd:app-", "systemd:db-"],
+      ...["systemd:app-", "systemd:db-", "check no-alarm", "check alerts"],
     ];
     assert.deepEqual(
       expected.filter((word) => !text.includes(word)),
