@@ -7,7 +7,7 @@
 
 import type { NodeName } from "../model/names.js";
 import { compareViewIds, formatViewId, type ViewId, viewKey } from "../model/view-id.js";
-import type { JournalEvent } from "./event.js";
+import type { EventKind, EventOf, JournalEvent } from "./event.js";
 
 export interface EntryId {
   readonly view: ViewId;
@@ -20,6 +20,8 @@ export interface JournalEntry extends JournalNote {
   /** The entry that led to this one, such as the transition's scheduler run or an administrator's command. */
   readonly cause?: EntryId;
 }
+
+export type EntryOf<Kind extends EventKind> = JournalEntry & { readonly event: EventOf<Kind> };
 
 /** A local event to which the DC has not yet assigned an id. */
 export interface JournalNote {
@@ -35,6 +37,10 @@ export interface JournalNote {
 /** Returns the time by the cluster's steady clock, which is comparable between entries (node/journal/clock.ts). */
 export function steadyTime({ time, clockShiftMs = 0 }: JournalNote): number {
   return time - clockShiftMs;
+}
+
+export function entriesOf<Kind extends EventKind>(all: readonly JournalEntry[], kind: Kind): EntryOf<Kind>[] {
+  return all.filter((entry): entry is EntryOf<Kind> => entry.event.kind === kind);
 }
 
 export function compareEntryIds(a: EntryId, b: EntryId): number {

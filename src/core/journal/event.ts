@@ -297,4 +297,5 @@ export interface CommandSummary {
   readonly comment: string;
 }
 
-export type EventOf<Kind extends JournalEvent["kind"]> = Extract<JournalEvent, { kind: Kind }>;
+export type EventKind = JournalEvent["kind"];
+export type EventOf<Kind extends EventKind> = Extract<JournalEvent, { kind: Kind }>;

@@ -31,13 +31,8 @@ export function subtractSpans(offered: readonly JournalSpan[], known: readonly J
   for (const offer of offered) {
     let candidate = known[knownIndex];
     while (candidate && compareViewIds(candidate.view, offer.view) < 0) candidate = known[++knownIndex];
-    if (
-      candidate &&
-      candidate.first === offer.first &&
-      candidate.last === offer.last &&
-      sameViewId(candidate.view, offer.view)
-    )
-      knownIndex += 1;
+    const hasSameRange = candidate?.first === offer.first && candidate.last === offer.last;
+    if (candidate && hasSameRange && sameViewId(candidate.view, offer.view)) knownIndex += 1;
     else missing.push(...uncoveredParts(offer, known));
   }
   return missing;
@@ -90,12 +85,7 @@ export function entriesIn(
   spans: readonly JournalSpan[],
   count: number,
 ): readonly JournalEntry[] {
-  const found: JournalEntry[] = [];
-  for (const entry of entries) {
-    if (found.length >= count) break;
-    const { view, number } = entry.id;
-    if (spans.some((span) => span.first <= number && number <= span.last && sameViewId(span.view, view)))
-      found.push(entry);
-  }
-  return found;
+  const isInSpan = ({ id: { view, number } }: JournalEntry) =>
+    spans.some((span) => span.first <= number && number <= span.last && sameViewId(span.view, view));
+  return entries.values().filter(isInSpan).take(count).toArray();
 }

@@ -5,9 +5,8 @@
  * Times are in milliseconds, by the cluster's steady clock (timeline.ts).
  */
 
-import type { JournalEntry } from "../../core/journal/entry.js";
+import type { EntryOf, JournalEntry } from "../../core/journal/entry.js";
 import { MAX_MIGRATION_PAUSE_MS, type ServingEnd, type ServingPeriod } from "../../core/journal/event.js";
-import { append } from "../../core/model/collections.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { isolatedSince } from "../cluster/isolation.js";
 import { type DoubtSpan, findDoubtSpans, subtractSpans, type TimeSpan } from "./doubts.js";
@@ -59,7 +58,7 @@ interface End {
 }
 
 /** A view without some node, or a daemon's announcement that it waits for one. */
-type Absence = JournalEntry & { readonly event: { readonly kind: "view" | "awaited" } };
+type Absence = EntryOf<"view" | "awaited">;
 
 export function findOutages(entries: readonly JournalEntry[]): ServiceRecord {
   const sorted = entries.toSorted((a, b) => a.time - b.time);
@@ -117,10 +116,8 @@ function reportsByService(entries: readonly JournalEntry[]): Map<ResourceId, Rep
     for (const report of current) reports.set(`${node} ${report.service} ${report.since}`, report);
     previous.set(node, current);
   }
-  const byService = new Map<ResourceId, Report[]>();
-  for (const report of [...reports.values()].sort((a, b) => a.since - b.since))
-    append(byService, report.service, report);
-  return byService;
+  const sorted = [...reports.values()].sort((a, b) => a.since - b.since);
+  return Map.groupBy(sorted, ({ service }) => service);
 }
 
 function findGaps(reports: readonly Report[], absences: readonly Absence[]): Outage[] {

@@ -8,12 +8,11 @@ import { describeEntry, entryFinder, type FindEntry } from "../text/journal-entr
 import { findOutages } from "./availability.js";
 import { groupEntries } from "./grouping.js";
 import type { EntryGroup, Incident, NameOf } from "./incident.js";
-import { assignOutages, outageIncidents, withBackendCause, withOutages } from "./outages.js";
+import { findCause, outageIncidents, withBackendCause, withOutages } from "./outages.js";
 import { findPhases } from "./phases.js";
 import { describeRollout } from "./rollouts.js";
 import { type IncidentScope, isInScope, narrowToScope } from "./scope.js";
 import { type Summary, summarize } from "./summary.js";
-
 import { clockShiftAt, onSteadyClock } from "./timeline.js";
 
 export type { Incident } from "./incident.js";
@@ -50,7 +49,7 @@ export function groupIncidents(
   const findEntry = entryFinder(entries);
   const groups = groupEntries(entries);
   const ownOutages = findOutages(entries).outages.filter(({ service }) => !scope || scope.ids.includes(service));
-  const { byGroup, unexplained } = assignOutages(groups, ownOutages);
+  const byGroup = Map.groupBy(ownOutages, (outage) => findCause(groups, outage));
   const ownGroups = groups.filter((group) => !scope || byGroup.has(group) || isInScope(group, scope, entries));
   const all = ownGroups.map((group): GroupedIncident => {
     const outages = byGroup.get(group) ?? [];
@@ -58,6 +57,7 @@ export function groupIncidents(
     const incident = toIncident(narrowed, findEntry, entries, outages.length > 0, nameOf);
     return { incident: withOutages(withBackendCause(incident, outages, nameOf), outages), group };
   });
+  const unexplained = byGroup.get(undefined) ?? [];
   for (const incident of outageIncidents(unexplained, nameOf))
     all.splice(all.findLastIndex((each) => each.incident.time <= incident.time) + 1, 0, { incident });
   return all;

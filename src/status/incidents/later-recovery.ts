@@ -74,10 +74,8 @@ function reunitesWithHolder(
   journal: readonly JournalEntry[],
 ): boolean {
   if (view.kind !== "view" || view.joined.length === 0 || !view.members.includes(node)) return false;
-  const earlier = journal.slice(
-    0,
-    journal.findIndex(({ event }) => event === view),
-  );
+  const position = journal.findIndex(({ event }) => event === view);
+  const earlier = journal.slice(0, position);
   return view.members.some((other) => {
     const side = earlier.findLast(({ event }) => event.kind === "view" && event.members.includes(other))?.event;
     return side?.kind === "view" && !side.members.includes(node) && wasLastSeenRunning(earlier, resource, other);

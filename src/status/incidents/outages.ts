@@ -3,7 +3,7 @@ import { isAttributeUpdate } from "../../core/journal/bookkeeping.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction } from "../../core/journal/event.js";
 import { describeServingEnd } from "../../core/journal/serving-text.js";
-import { append } from "../../core/model/collections.js";
+import { at } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
 import { type Outage, totalDoubtMs, totalOutageMs } from "./availability.js";
 import { STABLE_MS } from "./grouping.js";
@@ -15,23 +15,8 @@ const MAX_DELAY_MS = 30_000;
 /** A planned change that interrupts a service for longer than this is worth a warning. */
 const NOTICEABLE_MS = 1000;
 
-export interface AssignedOutages {
-  readonly byGroup: ReadonlyMap<EntryGroup, readonly Outage[]>;
-  readonly unexplained: readonly Outage[];
-}
-
-export function assignOutages(groups: readonly EntryGroup[], outages: readonly Outage[]): AssignedOutages {
-  const byGroup = new Map<EntryGroup, Outage[]>();
-  const unexplained: Outage[] = [];
-  for (const outage of outages) {
-    const group = findCause(groups, outage);
-    if (group) append(byGroup, group, outage);
-    else unexplained.push(outage);
-  }
-  return { byGroup, unexplained };
-}
-
-function findCause(groups: readonly EntryGroup[], outage: Outage): EntryGroup | undefined {
+/** Returns the incident that has caused the outage, if one has. */
+export function findCause(groups: readonly EntryGroup[], outage: Outage): EntryGroup | undefined {
   const { start, end = Number.POSITIVE_INFINITY } = outage;
   let nearest: { readonly group: EntryGroup; readonly distance: number } | undefined;
   for (const group of lacksServers(outage) ? groups.filter(isUnexplainedChange) : groups) {
@@ -145,9 +130,8 @@ export function outageIncidents(outages: readonly Outage[], nameOf: NameOf): Inc
     if (batch) batch.push(outage);
     else batches.push([outage]);
   }
-  return batches.flatMap((batch) => {
-    const [first] = batch;
-    if (!first) return [];
+  return batches.map((batch) => {
+    const first = at(batch, 0);
     const services = listResources(batch.map(({ service }) => nameOf(service)));
     const isUnseen = first.unknownSince !== undefined && first.cause.kind !== "reported";
     const title = isUnseen ? `${services} last seen on ${first.node}` : `${services} down: ${describeCause(first)}`;

@@ -1,7 +1,7 @@
 /** Derives the timed phases of an incident from its journal entries. */
 
 import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
-import type { JournalEntry } from "../../core/journal/entry.js";
+import { entriesOf, type JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction } from "../../core/journal/event.js";
 import { at } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
@@ -52,8 +52,7 @@ function detectionPhase({ first: { event, time } }: EntryGroup): IncidentPhase[]
 
 function fencingPhases(group: EntryGroup): IncidentPhase[] {
   const phases = new Map<string, IncidentPhase>();
-  for (const entry of group.entries) {
-    if (entry.event.kind !== "fencing") continue;
+  for (const entry of entriesOf(group.entries, "fencing")) {
     const { id, action, target, state, tookMs = 0 } = entry.event.record;
     const start = phases.get(id)?.start ?? entry.time - tookMs;
     const timing: Timing =
@@ -76,8 +75,8 @@ function leasePhase(
   fencing: readonly IncidentPhase[],
 ): IncidentPhase[] {
   if (kind === "quorum-loss" || first.event.kind !== "view" || first.event.lost.length === 0) return [];
-  const decision = entries.find(({ event }) => event.kind === "decided" && event.leasesExpiredAt !== undefined);
-  if (decision?.event.kind !== "decided") return [];
+  const decision = entriesOf(entries, "decided").find(({ event }) => event.leasesExpiredAt !== undefined);
+  if (!decision) return [];
   const fencedAt = Math.min(...fencing.flatMap(({ state, end }) => (state === "done" ? (end ?? []) : [])));
   if (!actions.some(({ operation, start }) => operation === "start" && start >= decision.time && start < fencedAt))
     return [];
@@ -140,20 +139,18 @@ function actionPhases(actions: readonly TimedAction[]): IncidentPhase[] {
     if (batch?.some(follows) && !batch.some(isSeparate)) batch.push(action);
     else batches.push([action]);
   }
-  return batches.flatMap(toPhase);
+  return batches.map(toPhase);
 }
 
 function hasFailed({ state }: TimedAction): boolean {
   return state === "failed" || state === "interrupted";
 }
 
-function toPhase(batch: readonly TimedAction[]): IncidentPhase[] {
-  const [first] = batch;
-  if (!first) return [];
-  const { operation, node, start } = first;
+function toPhase(batch: readonly TimedAction[]): IncidentPhase {
+  const { operation, node, start, state } = at(batch, 0);
   const verb = operation.replace(/_(to|from)$/, "").replace(/^./, (letter) => letter.toUpperCase());
   const label = `${verb} ${listResources(batch.map(({ resource }) => resource))} ${MIGRATION_DIRECTIONS[operation] ?? "on"} ${node}`;
   const kind = (["start", "stop"] as const).find((each) => each === operation) ?? "other";
-  if (batch.some(({ state }) => state === "running")) return [{ kind, label, start, state: "running" }];
-  return [{ kind, label, start, end: Math.max(...batch.map(({ end }) => end ?? start)), state: first.state }];
+  if (batch.some((action) => action.state === "running")) return { kind, label, start, state: "running" };
+  return { kind, label, start, end: Math.max(...batch.map(({ end }) => end ?? start)), state };
 }

@@ -1,7 +1,7 @@
 /** Narrows the incidents to those of one service. */
 
 import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
-import type { JournalEntry } from "../../core/journal/entry.js";
+import { entriesOf, type JournalEntry } from "../../core/journal/entry.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import { hasDispatchEntry, isFailureGroup } from "./grouping.js";
 import type { EntryGroup } from "./incident.js";
@@ -73,10 +73,8 @@ export function isInScope(group: EntryGroup, scope: IncidentScope, journal: read
 
 /** Returns the services that the node had last reported at `time`, in milliseconds since 1970. */
 function servicesAt(journal: readonly JournalEntry[], node: NodeName, time: number): ResourceId[] {
-  const report = journal.findLast((each) => each.event.kind === "serving" && each.node === node && each.time <= time);
-  return report?.event.kind === "serving"
-    ? report.event.periods.flatMap(({ service, end }) => (end ? [] : service))
-    : [];
+  const report = entriesOf(journal, "serving").findLast((each) => each.node === node && each.time <= time);
+  return report?.event.periods.flatMap(({ service, end }) => (end ? [] : service)) ?? [];
 }
 
 /** Returns the group without the operations of other services. A failure keeps them, because they may be its cause. */

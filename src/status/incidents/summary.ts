@@ -2,7 +2,7 @@
 
 import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
 import { isAttributeUpdate } from "../../core/journal/bookkeeping.js";
-import type { JournalEntry } from "../../core/journal/entry.js";
+import { entriesOf, type JournalEntry } from "../../core/journal/entry.js";
 import type { EventOf } from "../../core/journal/event.js";
 import { at } from "../../core/model/collections.js";
 import { describeExitCode } from "../../core/model/ocf.js";
@@ -55,8 +55,8 @@ export function summarize(
     ...describeActions(actions, nameOf),
     ...describeEnd(group),
   ];
-  const restart = group.entries.find(({ event }) => event.kind === "awaited" && event.announced);
-  if (restart?.event.kind === "awaited" && phases.every(({ kind }) => kind === "detection"))
+  const restart = entriesOf(group.entries, "awaited").find(({ event }) => event.announced);
+  if (restart && phases.every(({ kind }) => kind === "detection"))
     return { title: `${restart.event.peer} announced a restart of its daemon`, result: "", severity: "info", outcome };
   const title = findTitle(group, findEntry, nameOf);
   return { title, result: result.join("; "), severity: findSeverity(group, phases, outcome), outcome, recoveredAt };
@@ -129,11 +129,9 @@ function failureReason(event: EventOf<"operation" | "check">): string {
  */
 function describeFailedMonitor(group: EntryGroup): string[] {
   if (isFailureGroup(group)) return [];
-  return group.entries
-    .flatMap(({ event }) => (event.kind === "operation" && event.operation === "monitor" ? event : []))
-    .filter((event) => isFailedOperation(event))
-    .slice(0, 1)
-    .map(describeFailure);
+  const monitors = entriesOf(group.entries, "operation").filter(({ event }) => event.operation === "monitor");
+  const failed = monitors.find(({ event }) => isFailedOperation(event));
+  return failed ? [describeFailure(failed.event)] : [];
 }
 
 /**
