@@ -31,12 +31,9 @@ export class ExternalAgent {
   async notify(state: ClusterState): Promise<void> {
     const events = this.previous ? eventsBetween(this.previous, state) : [];
     this.previous = state;
+    const { cluster, version } = state;
+    const { configuration } = state.revision;
     for (const event of events) {
-      const {
-        cluster,
-        version,
-        revision: { configuration },
-      } = state;
       const context = { time: Date.now(), cluster, version, configuration, sequence: this.sequence, once: true };
       for (const run of alertRuns([this.alert], event, context)) {
         this.sequence++;
@@ -57,11 +54,10 @@ export function eventsBetween(before: ClusterState, after: ClusterState): readon
       )
       .map(([, record]) => ({ kind: "resource" as const, node, record })),
   );
-  const fencingResults = after.status.fencing.filter(({ id, state }) => {
-    return (
-      state !== "pending" && before.status.fencing.find((previousRecord) => previousRecord.id === id)?.state !== state
-    );
-  });
+  const previousState = (id: string) => before.status.fencing.find((record) => record.id === id)?.state;
+  const fencingResults = after.status.fencing.filter(
+    ({ id, state }) => state !== "pending" && state !== previousState(id),
+  );
   return [...operations, ...fencingResults.map((record) => ({ kind: "fencing" as const, record }))];
 }
 

@@ -81,7 +81,7 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
     outputTo === undefined && process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb";
   const agent = options.agent && new (await import("./external-agent.js")).ExternalAgent(options.agent);
   const session = new Session(terminal, { ...NO_OPTIONS, colour });
-  const print = (state: Awaited<ReturnType<Session["state"]>>) => {
+  const print = (state: ClusterState) => {
     const { lines, exitCode } = renderStatus(state, Date.now(), { display, form, colour, page, refreshMs });
     if (outputTo === undefined) session.print(lines);
     else writeStatusFile(outputTo, lines.map((line) => formatOutput(line)).join(""));

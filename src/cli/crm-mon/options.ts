@@ -184,8 +184,7 @@ function readDisplay(options: ParsedOptions, format: Format): DisplayOptions {
     timing: options.has("timing-details"),
     detail: options.has("show-detail"),
     brief: options.has("brief"),
-    ...(options.has("node") ? { onlyNode: options.get("node") } : {}),
-    ...(options.has("resource") ? { onlyResource: options.get("resource") } : {}),
+    ...defined({ onlyNode: options.get("node"), onlyResource: options.get("resource") }),
   };
   if (options.has("failcounts")) display = withSections(display, ["failcounts"]);
   if (options.has("operations") || options.has("timing-details")) display = withSections(display, ["operations"]);
@@ -198,12 +197,13 @@ function readDisplay(options: ParsedOptions, format: Format): DisplayOptions {
   return level === undefined ? display : withFencingLevel(display, parseFencingLevel(level || "2"));
 }
 
-/** Applies `--include` and `--exclude` from left to right. */
+/** Applies the comma-separated lists of `--include` and `--exclude` from left to right. */
 function applySections(options: ParsedOptions, initial: DisplayOptions): DisplayOptions {
   let display = initial;
-  for (const [name, sections] of options.entries) {
-    if (name === "include") display = includeSections(display, sections);
-    if (name === "exclude") display = excludeSections(display, sections);
+  for (const [name, list] of options.entries) {
+    const items = list.split(",").filter((item) => item !== "");
+    if (name === "include") display = items.reduce(includeSection, display);
+    if (name === "exclude") display = items.reduce(excludeSection, display);
   }
   return display;
 }
@@ -220,27 +220,14 @@ function parseIntervalMs(text: string): number {
   return intervalMs;
 }
 
-/** Applies the comma-separated section lists of `crm_mon --include` and `--exclude`. */
-function includeSections(options: DisplayOptions, list: string): DisplayOptions {
-  let display = options;
-  for (const item of splitList(list)) {
-    const [name = "", prefix = ""] = item.split(":", 2);
-    if (name === "none") display = withoutSections(display, SECTIONS);
-    display = withSections(display, parseSection(name));
-    if (name === "bans") display = { ...display, banPrefix: prefix };
-  }
-  return display;
+function includeSection(display: DisplayOptions, item: string): DisplayOptions {
+  const [name = "", banPrefix = ""] = item.split(":", 2);
+  const included = withSections(name === "none" ? withoutSections(display, SECTIONS) : display, parseSection(name));
+  return name === "bans" ? { ...included, banPrefix } : included;
 }
 
-function excludeSections(options: DisplayOptions, list: string): DisplayOptions {
-  let display = options;
-  for (const item of splitList(list))
-    display = item === "none" ? withSections(display, SECTIONS) : withoutSections(display, parseSection(item));
-  return display;
-}
-
-function splitList(list: string): string[] {
-  return list.split(",").filter((item) => item !== "");
+function excludeSection(display: DisplayOptions, item: string): DisplayOptions {
+  return item === "none" ? withSections(display, SECTIONS) : withoutSections(display, parseSection(item));
 }
 
 function parseSection(name: string): readonly Section[] {

@@ -29,12 +29,11 @@ const MAX_ATTEMPTS = 10;
 type Change = (server: BackendServer) => ServerOverride;
 
 /** Gives each named server the override that `change` returns, in one revision. */
-export async function changeServers(call: Invocation, names: readonly string[], change: Change): Promise<number> {
+export async function changeServers(call: Invocation, names: readonly string[], change: Change): Promise<void> {
   const { session } = call;
   const timeoutMs = readTimeout(call);
   const targets = await retryOnConflict(() => commitChange(call, names, change));
   if (session.options.wait && session.isLive) await waitForServers(session, targets, timeoutMs);
-  return ExitCode.ok;
 }
 
 /** Returns the result of `commit`, which is repeated if another change has come first. */

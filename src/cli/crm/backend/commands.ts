@@ -67,7 +67,7 @@ function enabled({ override: { state: _, ...weight }, health }: BackendServer): 
   return health === "missing" ? {} : weight;
 }
 
-async function setWeight(call: Invocation): Promise<number> {
+async function setWeight(call: Invocation): Promise<void> {
   const [name = "", text = ""] = call.args;
   const weight = parseWeight(text);
   if (weight === undefined && text !== "default")

@@ -100,11 +100,8 @@ function withExpectation(
 ): Configuration {
   const store = (value: string) => {
     const set: Values = value ? { [BACKEND_EXPECT]: value } : {};
-    const edited = applyEdit(
-      configuration,
-      { kind: "resource-meta", resource, set, remove: value ? [] : [BACKEND_EXPECT] },
-      [],
-    );
+    const remove = value ? [] : [BACKEND_EXPECT];
+    const edited = applyEdit(configuration, { kind: "resource-meta", resource, set, remove }, []);
     if (edited.kind === "refused")
       throw commandFailed(
         `cannot set ${BACKEND_EXPECT} of ${resource}: use \`crm configure edit ${shellQuote(resource)}\``,

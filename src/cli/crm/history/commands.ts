@@ -6,9 +6,9 @@
  */
 
 import { expandResourceName } from "../../../core/cib/setups/resource-names.js";
-import type { JournalEvent } from "../../../core/journal/event.js";
+import { entriesOf } from "../../../core/journal/entry.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
-import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
+import { compilePattern } from "../../../core/model/pattern.js";
 import { defined } from "../../../formats/common/defined.js";
 import { formatDate } from "../../../status/text/date.js";
 import { ignoring, usageError } from "../../common/command-error.js";
@@ -137,14 +137,13 @@ async function infoCommand({ session, options }: Invocation): Promise<void> {
   const entries = await readJournal(session);
   const first = entries[0];
   const last = entries.at(-1);
-  const count = (kind: JournalEvent["kind"]) => entries.filter(({ event }) => event.kind === kind).length;
   const summary = {
     entries: entries.length,
     from: first ? formatIsoTime(first.time) : null,
     to: last ? formatIsoTime(last.time) : null,
-    views: count("view"),
-    transitions: count("decided"),
-    commands: count("command"),
+    views: entriesOf(entries, "view").length,
+    transitions: entriesOf(entries, "decided").length,
+    commands: entriesOf(entries, "command").length,
   };
   if (wantsJson(options)) session.print([formatJson(summary)]);
   else if (!first || !last) session.print(["The journal is empty."]);
@@ -185,20 +184,14 @@ async function excludeCommand(call: Invocation): Promise<void> {
   if (pattern === undefined) session.print(currentPattern ? [currentPattern.source] : []);
   else if (pattern === "clear") session.historyFilter = otherFilters;
   else {
-    session.historyFilter = { ...otherFilters, exclude: parsePattern(pattern) };
+    const exclude = compilePattern(pattern);
+    if (!exclude) throw usageError(`'${pattern}' is not a valid regular expression`);
+    session.historyFilter = { ...otherFilters, exclude };
     return showEntries(call, () => true);
   }
 }
 
-function parsePattern(text: string): Pattern {
-  const pattern = compilePattern(text);
-  if (!pattern) throw usageError(`'${text}' is not a valid regular expression`);
-  return pattern;
-}
-
-async function sourceCommand(call: Invocation): Promise<void> {
-  const { args, session } = call;
-  const [name] = args;
+async function sourceCommand({ args: [name], session }: Invocation): Promise<void> {
   if (name === "live") session.report = undefined;
   else if (name !== undefined) {
     const previousReport = session.report;
@@ -218,10 +211,8 @@ async function reportUpToDate({ session }: Invocation): Promise<void> {
 async function resourceCommand(call: Invocation): Promise<void> {
   // The journal can also be read from a report, or while the daemon is down.
   const state = call.session.report === undefined ? await call.session.state().catch(ignoring()) : undefined;
-  const ids = call.args.flatMap((word) => {
-    if (!state) return word;
-    return expandResourceName(state.revision.configuration, word, "all");
-  });
+  const configuration = state?.revision.configuration;
+  const ids = configuration ? call.args.flatMap((word) => expandResourceName(configuration, word, "all")) : call.args;
   return showEntries(call, (entry) => ids.some((id) => concernsResource(entry, id)));
 }
 

@@ -8,15 +8,14 @@ import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js
 import { findRevision, isEmptyVersion } from "../../../core/cib/revisions/history.js";
 import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
 import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
-import type { JournalEntry } from "../../../core/journal/entry.js";
+import { entriesOf, type JournalEntry } from "../../../core/journal/entry.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import { escapeText } from "../../../formats/xml/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { formatChanges } from "../../operations/change-lines.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
-import { findTransition } from "./find-transition.js";
-import { readJournal, showEntries } from "./journal.js";
+import { findTransition, readJournal, showSelection } from "./journal.js";
 
 const LIVE = "live";
 
@@ -32,8 +31,9 @@ async function resolveSnapshot(reference: string, session: Session): Promise<Con
   if (reference === LIVE) return { entry: undefined, revision: currentRevision };
   const journal = await readJournal(session);
   const entry = findTransition(reference, journal);
-  const revisionEvent = journal.slice(0, journal.indexOf(entry)).findLast(isCommittedRevision)?.event;
-  const eventRevision = revisionEvent?.kind === "revision" ? findRevision(revisions, revisionEvent.version) : undefined;
+  const earlier = journal.slice(0, journal.indexOf(entry));
+  const committed = entriesOf(earlier, "revision").findLast(({ event }) => !event.orphaned);
+  const eventRevision = committed && findRevision(revisions, committed.event.version);
   // Fall back to timestamps for a revision that is older than the journal.
   const revision = eventRevision ?? revisions.findLast(({ time }) => time <= entry.time);
   if (revision) return { entry, revision };
@@ -42,16 +42,10 @@ async function resolveSnapshot(reference: string, session: Session): Promise<Con
   );
 }
 
-function isCommittedRevision({ event }: JournalEntry): boolean {
-  return event.kind === "revision" && !event.orphaned;
-}
-
 /** Prints the configuration of a transition: `show N [status]`. With `status`, it prints the cluster status instead. */
 export async function showConfiguration(call: Invocation): Promise<void> {
-  const {
-    args: [reference = "", status],
-    session,
-  } = call;
+  const { args, session } = call;
+  const [reference = "", status] = args;
   if (status === "status") return (await import("./replay.js")).showStatus(reference, call);
   if (status !== undefined) throw usageError(`unexpected argument '${status}' after ${reference}`);
   const { revision } = await resolveSnapshot(reference, session);
@@ -76,11 +70,11 @@ export async function diff(call: Invocation): Promise<void> {
   const versions = [before, after].map(({ revision }) => formatVersion(revision.version));
   const lines = formatChanges(before.revision.configuration, after.revision.configuration);
   if (lines.length === 0) session.info(`the configurations are identical (${versions.join(", ")})`);
-  session.print(keywords.includes("html") ? await formatHtml(`Changes from ${versions.join(" to ")}`, lines) : lines);
-  if (keywords.includes("status")) await showOperationsBetween(before, after, call);
+  session.print(keywords.includes("html") ? formatHtml(`Changes from ${versions.join(" to ")}`, lines) : lines);
+  if (keywords.includes("status")) await showOperationsBetween([before, after], call);
 }
 
-async function formatHtml(title: string, lines: readonly string[]): Promise<readonly string[]> {
+function formatHtml(title: string, lines: readonly string[]): readonly string[] {
   return [
     "<!DOCTYPE html>",
     `<meta charset="utf-8"><title>${escapeText(title)}</title>`,
@@ -89,20 +83,14 @@ async function formatHtml(title: string, lines: readonly string[]): Promise<read
   ];
 }
 
-async function showOperationsBetween(
-  firstSnapshot: ConfigurationSnapshot,
-  secondSnapshot: ConfigurationSnapshot,
-  { session, options }: Invocation,
-): Promise<void> {
-  const journal = await readJournal(session);
-  const positions = [firstSnapshot, secondSnapshot].map(({ entry }) =>
+async function showOperationsBetween(snapshots: readonly ConfigurationSnapshot[], call: Invocation): Promise<void> {
+  const journal = await readJournal(call.session);
+  const positions = snapshots.map(({ entry }) =>
     entry ? journal.findIndex(({ id }) => id === entry.id) : journal.length,
   );
-  const idsBetween = new Set(journal.slice(Math.min(...positions), Math.max(...positions)).map(({ id }) => id));
-  return showEntries(
-    { session, options: { ...options, from: "1970-01-01" } },
-    ({ id, event }) => idsBetween.has(id) && event.kind === "operation" && event.operation !== "monitor",
-  );
+  const between = journal.slice(Math.min(...positions), Math.max(...positions));
+  const operations = entriesOf(between, "operation").filter(({ event }) => event.operation !== "monitor");
+  return showSelection(call, operations);
 }
 
 /** Saves the configuration of a transition as a shadow CIB: `transition save [N] [NAME]`. */

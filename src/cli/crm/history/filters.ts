@@ -70,6 +70,7 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
     case "check":
     case "address-probe":
     case "retry":
+    case "rollout":
       return event.node === nodeName;
     case "fencing":
       return event.record.target === nodeName || event.record.delegate === nodeName;
@@ -78,8 +79,6 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
     case "link":
     case "fault":
       return origin === nodeName || event.peer === nodeName;
-    case "rollout":
-      return event.node === nodeName;
     case "awaited":
       return event.peer === nodeName;
     case "address-owner":

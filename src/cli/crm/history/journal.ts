@@ -1,7 +1,9 @@
 /** Reads the journal and shows the entries in the selected time range: by default the last hour, or all of a report. */
-import type { JournalEntry } from "../../../core/journal/entry.js";
+import { type EntryOf, entriesOf, type JournalEntry } from "../../../core/journal/entry.js";
+import { formatViewId } from "../../../core/model/view-id.js";
 import { formatDate } from "../../../status/text/date.js";
 import { entryFinder } from "../../../status/text/journal-entries.js";
+import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 import { type Invocation, wantsJson } from "../command.js";
 import { entryJson, entryLines, formatEntries, formatJson, formatTimestamp, printLines } from "./format.js";
@@ -9,25 +11,38 @@ import { parseTimeRange, type TimeRange } from "./time.js";
 
 const HOUR_MS = 3_600_000;
 
-export async function readJournal(session: Session): Promise<readonly JournalEntry[]> {
-  return withoutDuplicates(await session.journal());
-}
+type Query = Pick<Invocation, "session" | "options">;
 
 /** Drops duplicate local events. A node sends an event again if the DC fails before acknowledging it. */
-function withoutDuplicates(entries: readonly JournalEntry[]): readonly JournalEntry[] {
+export async function readJournal(session: Session): Promise<readonly JournalEntry[]> {
   const seen = new Set<string>();
-  return entries.filter(({ node: origin, time, event }) => {
+  return (await session.journal()).filter(({ node: origin, time, event }) => {
     if (!["stall", "disk", "link", "fault", "stopping"].includes(event.kind)) return true;
     const key = JSON.stringify([origin, time, event.kind]);
     return !seen.has(key) && seen.add(key);
   });
 }
 
-export function inTimeRange<Entry extends { readonly time: number }>(
-  entries: readonly Entry[],
-  options: Invocation["options"],
-  session: Session,
-): readonly Entry[] {
+/** Finds a transition by `N`, `-N` (Nth most recent) or `VIEW#N`. Throws CommandError if there is none. */
+export function findTransition(reference: string, journal: readonly JournalEntry[]): EntryOf<"decided"> {
+  const transitions = entriesOf(journal, "decided");
+  if (transitions.length === 0) throw noSuchObject("the journal contains no transitions");
+  const fromEnd = /^-(\d+)$/.exec(reference);
+  const [, view, number = ""] = /^(?:(.+)#)?(\d+)$/.exec(reference) ?? [];
+  if (!fromEnd && number === "")
+    throw usageError(`invalid transition '${reference}': use N, -N or VIEW#N, such as 7@lb1#3`);
+  const transition = fromEnd
+    ? transitions.at(-Math.max(1, Number(fromEnd[1])))
+    : transitions.findLast(
+        ({ id, event }) =>
+          event.transition === Number(number) && (view === undefined || formatViewId(id.view) === view),
+      );
+  if (transition) return transition;
+  throw noSuchObject(`transition ${reference} is not in the journal; see \`crm history transitions\``);
+}
+
+export function inTimeRange<T extends Pick<JournalEntry, "time">>(entries: readonly T[], query: Query): T[] {
+  const { session, options } = query;
   const { from, to } = { ...session.historyFilter, ...options };
   const { since, until } = selectedRange(session, from?.toString(), to?.toString());
   const first = entries.findIndex(({ time }) => since <= time);
@@ -41,41 +56,37 @@ export function selectedRange(session: Session, from: string | undefined, to: st
   return parseTimeRange({ from, to }, Date.now(), session.report === undefined ? HOUR_MS : Number.POSITIVE_INFINITY);
 }
 
-export async function showEntries(
-  { session, options }: Pick<Invocation, "session" | "options">,
-  matches: (entry: JournalEntry) => boolean,
-): Promise<void> {
+export async function showEntries(query: Query, matches: (entry: JournalEntry) => boolean): Promise<void> {
+  const { session, options } = query;
   const journal = await readJournal(session);
-  const entries = inTimeRange(journal, options, session).filter(matches);
-  if (wantsJson(options)) session.print([formatJson({ entries: entries.map(entryJson) })]);
-  else {
-    const detailed = options.detail === true || session.historyFilter.detail === true;
-    printLines(session, formatEntries(entries, entryFinder(journal), detailed));
-    reportIfEmpty(entries, journal, session, options);
-  }
+  const entries = inTimeRange(journal, query).filter(matches);
+  if (wantsJson(options)) return session.print([formatJson({ entries: entries.map(entryJson) })]);
+  printLines(session, formatEntries(entries, entryFinder(journal), wantsDetail(query)));
+  if (entries.length === 0) reportNoEntries(journal, query);
 }
 
-export async function showChanges({ session, options }: Pick<Invocation, "session" | "options">): Promise<void> {
+/** Shows these entries of the journal, however old they are. */
+export function showSelection({ session, options }: Query, entries: readonly JournalEntry[]): Promise<void> {
+  const ids = new Set(entries.map(({ id }) => id));
+  return showEntries({ session, options: { ...options, from: "1970-01-01" } }, ({ id }) => ids.has(id));
+}
+
+export async function showChanges(query: Query): Promise<void> {
+  const { session } = query;
   const [journal, { findChanges }] = await Promise.all([readJournal(session), import("../../../status/changes.js")]);
   const now = session.report === undefined ? Date.now() : (journal.at(-1)?.time ?? 0);
-  const changes = inTimeRange(findChanges(journal, now), options, session);
-  const detailed = options.detail === true || session.historyFilter.detail === true;
-  printLines(
-    session,
-    changes.flatMap((change) => entryLines(`${formatTimestamp(change.time)}  `, change, detailed)),
-  );
-  reportIfEmpty(changes, journal, session, options);
+  const changes = inTimeRange(findChanges(journal, now), query);
+  const lines = changes.flatMap((each) => entryLines(`${formatTimestamp(each.time)}  `, each, wantsDetail(query)));
+  printLines(session, lines);
+  if (changes.length === 0) reportNoEntries(journal, query);
 }
 
-/** Tells the user which period the journal covers, if no entry was shown. */
-export function reportIfEmpty(
-  shown: readonly unknown[],
-  journal: readonly JournalEntry[],
-  session: Session,
-  options: Invocation["options"],
-): void {
-  const [first] = journal;
-  if (shown.length > 0) return;
+function wantsDetail({ session, options }: Query): boolean {
+  return options.detail === true || session.historyFilter.detail === true;
+}
+
+/** Tells the user which period the journal covers. */
+export function reportNoEntries([first]: readonly JournalEntry[], { session, options }: Query): void {
   const coverage = first ? `the journal starts at ${formatDate(first.time)}` : "the journal is empty";
   const { from, to } = { ...session.historyFilter, ...options };
   const isDefault = from === undefined && to === undefined && session.report === undefined;

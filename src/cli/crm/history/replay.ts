@@ -7,8 +7,7 @@ import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Invocation } from "../command.js";
-import { findTransition } from "./find-transition.js";
-import { readJournal } from "./journal.js";
+import { findTransition, readJournal } from "./journal.js";
 
 export async function showScores(reference: string, call: Invocation): Promise<void> {
   const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
@@ -27,10 +26,8 @@ export async function showGraph(reference: string, call: Invocation): Promise<vo
 export async function showStatus(reference: string, call: Invocation): Promise<void> {
   const { simulateCluster } = await import("../../operations/simulation/simulation.js");
   const { readSimulateOptions } = await import("../../operations/simulation/options.js");
-  const { lines } = await simulateCluster(readSimulateOptions([]), {
-    input: await loadSchedulerInput(reference, call),
-    document: undefined,
-  });
+  const input = await loadSchedulerInput(reference, call);
+  const { lines } = await simulateCluster(readSimulateOptions([]), { input, document: undefined });
   call.session.print(lines);
 }
 

@@ -2,7 +2,7 @@
  * `transitions`, `transition`, `latest` and `peinputs`: list transitions and show their triggers, actions and results.
  */
 
-import { entryKey, type JournalEntry, steadyTime } from "../../../core/journal/entry.js";
+import { type EntryOf, entriesOf, entryKey, type JournalEntry, steadyTime } from "../../../core/journal/entry.js";
 import { formatElapsed } from "../../../core/model/duration.js";
 import { getOwn } from "../../../core/model/records.js";
 import { entryFinder, formatChange, transitionName } from "../../../status/text/journal-entries.js";
@@ -10,19 +10,18 @@ import { type Line, line } from "../../../status/text/lines.js";
 import { usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 import { type Invocation, wantsJson } from "../command.js";
-import { findTransition, isTransitionEntry, type TransitionEntry } from "./find-transition.js";
 import { entryJson, formatEntries, formatIsoTime, formatJson, formatTimestamp, printLines } from "./format.js";
-import { inTimeRange, readJournal, reportIfEmpty, showEntries } from "./journal.js";
+import { findTransition, inTimeRange, readJournal, reportNoEntries, showSelection } from "./journal.js";
+
+type TransitionEntry = EntryOf<"decided">;
 
 export async function listTransitions({ session, options }: Invocation): Promise<void> {
   const journal = await readJournal(session);
-  const transitions = inTimeRange(journal, options, session).filter(isTransitionEntry);
+  const transitions = entriesOf(inTimeRange(journal, { session, options }), "decided");
   if (wantsJson(options))
-    session.print([formatJson({ transitions: transitions.map((entry) => transitionJson(entry, journal)) })]);
-  else {
-    printTransitionList(session, transitions, journal);
-    reportIfEmpty(transitions, journal, session, options);
-  }
+    return session.print([formatJson({ transitions: transitions.map((entry) => transitionJson(entry, journal)) })]);
+  printTransitionList(session, transitions, journal);
+  if (transitions.length === 0) reportNoEntries(journal, { session, options });
 }
 
 /**
@@ -30,7 +29,7 @@ export async function listTransitions({ session, options }: Invocation): Promise
  */
 export async function listTransitionNames({ args, session, options }: Invocation): Promise<void> {
   const journal = await readJournal(session);
-  const transitions = journal.filter(isTransitionEntry);
+  const transitions = entriesOf(journal, "decided");
   const ranges = args.filter((word) => !/^v+$/.test(word));
   const inRanges = ranges.flatMap((word) => {
     const [first = "", last = first] = word.split(/:(?!.*#)/);
@@ -39,7 +38,7 @@ export async function listTransitionNames({ args, session, options }: Invocation
       transitions.indexOf(findTransition(last, journal)) + 1,
     );
   });
-  const listed = ranges.length > 0 ? inRanges : inTimeRange(transitions, options, session);
+  const listed = ranges.length > 0 ? inRanges : inTimeRange(transitions, { session, options });
   const isVerbose = ranges.length < args.length;
   if (isVerbose) printTransitionList(session, listed, journal);
   else session.print(listed.map(formatTransitionName));
@@ -56,19 +55,16 @@ function formatTransitionName(entry: TransitionEntry): string {
 
 function formatTransition(entry: TransitionEntry, journal: readonly JournalEntry[]): Line {
   const end = findEndEntry(entry, journal);
-  const result =
-    end?.event.kind === "transition-ended"
-      ? `${end.event.how} after ${formatElapsed(steadyTime(end) - steadyTime(entry))}`
-      : "unfinished";
+  const result = end ? `${end.event.how} after ${formatElapsed(steadyTime(end) - steadyTime(entry))}` : "unfinished";
   const changes = entry.event.summary.map(formatChange).join("; ") || "probes and monitors only";
   return line(
     `${formatTimestamp(entry.time)}  ${formatTransitionName(entry)}  ${result}  (${entry.event.why})  ${changes}`,
   );
 }
 
-function findEndEntry(entry: JournalEntry, journal: readonly JournalEntry[]): JournalEntry | undefined {
+function findEndEntry(entry: JournalEntry, journal: readonly JournalEntry[]): EntryOf<"transition-ended"> | undefined {
   const key = entryKey(entry.id);
-  return journal.find(({ event, cause }) => event.kind === "transition-ended" && cause && entryKey(cause) === key);
+  return entriesOf(journal, "transition-ended").find(({ cause }) => cause && entryKey(cause) === key);
 }
 
 const SUBCOMMANDS: Readonly<Record<string, (reference: string, call: Invocation) => Promise<void>>> = {
@@ -101,17 +97,9 @@ export async function transitionCommand(call: Invocation): Promise<void> {
 export async function showLatestTransition(call: Invocation): Promise<void> {
   const journal = await readJournal(call.session);
   const last = findTransition("-1", journal);
-  const earlierTransitions = journal.filter(isTransitionEntry).slice(0, -1);
-  const wasAborted = (entry: TransitionEntry) => {
-    const end = findEndEntry(entry, journal)?.event;
-    return end?.kind === "transition-ended" && end.how === "stopped";
-  };
-  printTransition(
-    last,
-    earlierTransitions.slice(earlierTransitions.findLastIndex((entry) => !wasAborted(entry)) + 1),
-    journal,
-    call,
-  );
+  const earlier = entriesOf(journal, "decided").slice(0, -1);
+  const firstAborted = earlier.findLastIndex((entry) => findEndEntry(entry, journal)?.event.how !== "stopped") + 1;
+  printTransition(last, earlier.slice(firstAborted), journal, call);
 }
 
 function printTransition(
@@ -142,14 +130,11 @@ function relatedEntries(
 }
 
 /** Shows every entry written during the transition, whatever its cause. */
-async function showLog(reference: string, { session, options }: Invocation): Promise<void> {
-  const journal = await readJournal(session);
+async function showLog(reference: string, call: Invocation): Promise<void> {
+  const journal = await readJournal(call.session);
   const transition = findTransition(reference, journal);
-  const last = journal.indexOf(findEndEntry(transition, journal) ?? (journal.at(-1) as JournalEntry));
-  const entriesInTransition = new Set(journal.slice(journal.indexOf(transition), last + 1));
-  return showEntries({ session, options: { ...options, from: "1970-01-01" } }, (entry) =>
-    entriesInTransition.has(entry),
-  );
+  const end = findEndEntry(transition, journal);
+  return showSelection(call, journal.slice(journal.indexOf(transition), end && journal.indexOf(end) + 1));
 }
 
 /** Prints one line per change, such as `move vip`. */
@@ -165,6 +150,6 @@ function transitionJson(entry: TransitionEntry, journal: readonly JournalEntry[]
     trigger: entry.event.why,
     began: formatIsoTime(entry.time),
     ended: end ? formatIsoTime(end.time) : null,
-    how: end?.event.kind === "transition-ended" ? end.event.how : null,
+    how: end?.event.how ?? null,
   };
 }

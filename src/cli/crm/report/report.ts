@@ -57,7 +57,8 @@ export async function report({ args, options, session }: Invocation): Promise<vo
   }
   const range = readTimeRange(options);
   const mask = secretMask(toStringList(options.secret));
-  const folder = resolve(args[0] ?? `crm_report-${hostname()}-${formatLocalTime(Date.now()).replaceAll(":", "")}`);
+  const localTime = formatTimestamp(Date.now()).slice(0, 19).replace(" ", "T").replaceAll(":", "");
+  const folder = resolve(args[0] ?? `crm_report-${hostname()}-${localTime}`);
   const archive = `${folder}.tar.gz`;
   for (const path of [folder, archive])
     if (existsSync(path)) throw usageError(`${path} already exists; specify another destination`);
@@ -100,11 +101,6 @@ function readTimeRange({ from, to }: Invocation["options"]): TimeRange {
   const now = Date.now();
   const { since, until } = parseTimeRange({ from: from?.toString(), to: to?.toString() }, now, DEFAULT_SPAN_MS);
   return { since, until: Math.min(until, now) + 1000 };
-}
-
-/** Formats local time as `2026-11-21T09:28:33`. */
-function formatLocalTime(epochMs: number): string {
-  return formatTimestamp(epochMs).slice(0, 19).replace(" ", "T");
 }
 
 // ---- output of crm commands ----

@@ -13,17 +13,13 @@ export function secretMask(names: readonly string[]): (text: string) => string {
   const name = [WEBHOOK, ...["passw*", ...names].map(namePatternToRegex)].join("|");
   const separator = String.raw`"?\s*[=:]\s*|"\s+value=`;
   const secretPattern = new RegExp(`(?<head>(?:${name})(?:${separator}))(?:${QUOTED_VALUE}|${UNQUOTED_VALUE})`, "g");
-  return (text) => text.replace(secretPattern, (...match) => maskMatch(match.at(-1)));
+  // The quotes are kept, so that JSON stays valid.
+  return (text) => text.replace(secretPattern, `$<head>$<quote>${OBSCURED}$<quote>`);
 }
 
 /** A quoted value, including one with escaped quotes inside a JSON string: `\"a b\"`. */
 const QUOTED_VALUE = String.raw`(?<quote>\\?["'])(?:(?!\k<quote>)(?:\\.|[^\\])){0,4096}\k<quote>`;
 const UNQUOTED_VALUE = String.raw`[^\s,;"'\\]+`;
-
-/** Keeps the quotes, so that JSON stays valid. */
-function maskMatch({ head = "", quote = "" }: Readonly<Record<string, string | undefined>>): string {
-  return `${head}${quote}${OBSCURED}${quote}`;
-}
 
 function namePatternToRegex(name: string): string {
   if (!/^[\w-]+(?:\.?\*[\w-]*)*$/.test(name))
