@@ -6,7 +6,7 @@ import { withoutNode } from "../cib/editing/node-references.js";
 import { requestStops, withdrawStops } from "../cib/node-stops.js";
 import type { SecretValues } from "../cib/revisions/revision.js";
 import { addSecrets, changeSecret } from "../cib/secrets/secret-values.js";
-import { type OneShotRequest, withRestartRequest } from "../cib/status.js";
+import { withRestartRequest } from "../cib/status.js";
 import { applyChanges } from "../cib/status-changes.js";
 import { applyTicketChange, findTicket, type TicketChange } from "../cib/tickets.js";
 import { inputWithoutSecrets } from "../client/scheduler-input.js";
@@ -59,14 +59,15 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
     case "move": {
       const view = tryView(inputWithoutSecrets(state, now));
       const move = view && resolveMove(view, change);
-      return move?.kind === "move" ? withRequest(state, move) : state;
+      if (move?.kind !== "move") return state;
+      const others = status.oneShotRequests.filter((each) => each.kind !== "move" || each.resource !== move.resource);
+      return withStatus(state, { oneShotRequests: [...others, move] });
     }
     case "restart": {
       const view = tryView(inputWithoutSecrets(state, now));
       const request = view && planRestartRequest(view, change.resource);
-      return request
-        ? withStatus(state, { oneShotRequests: withRestartRequest(status.oneShotRequests, request) })
-        : state;
+      if (!request) return state;
+      return withStatus(state, { oneShotRequests: withRestartRequest(status.oneShotRequests, request) });
     }
     case "set-status-attributes": {
       const node = getOwn(status.nodes, change.node);
@@ -156,13 +157,6 @@ export function withConfiguration(
   const deletions = [...deletionsBetween(state.revision.configuration, configuration), ...(state.deletions ?? [])];
   const revision = { ...state.revision, configuration, ...(secrets && { secrets }) };
   return { ...state, revision, ...(deletions.length > 0 && { deletions }) };
-}
-
-function withRequest(state: ClusterState, request: Extract<OneShotRequest, { kind: "move" }>): ClusterState {
-  const others = state.status.oneShotRequests.filter(
-    (other) => other.kind !== request.kind || other.resource !== request.resource,
-  );
-  return withStatus(state, { oneShotRequests: [...others, request] });
 }
 
 function withTicketChange(state: ClusterState, change: TicketChange): ClusterState {

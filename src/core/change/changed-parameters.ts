@@ -2,7 +2,6 @@
 
 import type { ClusterStatus } from "../cib/status.js";
 import { deepEqual } from "../model/deep-equal.js";
-import type { ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import type { SchedulerRun } from "../scheduler/pipeline.js";
@@ -23,21 +22,17 @@ export function judgeRollingRestart(
     const request = status.oneShotRequests.find(
       (each) => each.kind === "restart" && each.parameters?.clone === clone.id,
     );
-    const loss = findNewLoss(before.status, status, clone.id);
-    if (loss) return { kind: "failed", reason: `${id} is worse on ${loss.node} after its restart (${loss.text})` };
+    const resultOn = ({ nodes }: ClusterStatus, node: string) =>
+      getOwn(getOwn(nodes, node)?.conditions?.restarts, clone.id);
+    for (const node of Object.keys(status.nodes)) {
+      const result = resultOn(status, node);
+      if (result?.state === "worse" && !result.isReload && result.test !== resultOn(before.status, node)?.test)
+        return { kind: "failed", reason: `${id} is worse on ${node} after its restart (${result.loss})` };
+    }
     if (request?.kind !== "restart" || !request.change) continue;
     if (request.change === "running") return { kind: "pending", reason: `${id} is restarting on one node at a time` };
     if (before.status.oneShotRequests.some((each) => deepEqual(each, request))) continue;
     return { kind: "failed", reason: failure ?? `the restart of ${id} has ended early` };
   }
   return undefined;
-}
-
-function findNewLoss(before: ClusterStatus, after: ClusterStatus, clone: ResourceId) {
-  const resultOn = ({ nodes }: ClusterStatus, node: string) => getOwn(getOwn(nodes, node)?.conditions?.restarts, clone);
-  return Object.keys(after.nodes).flatMap((node) => {
-    const result = resultOn(after, node);
-    const isNew = result?.state === "worse" && !result.isReload && result.test !== resultOn(before, node)?.test;
-    return isNew ? { node, text: result.loss } : [];
-  })[0];
 }

@@ -215,8 +215,9 @@ function describe(consequence: Consequence, subject: string): string {
       return `${subject} will ${outcome} on ${nodes}, and no node will take over${consequence.reason ? `: ${consequence.reason}` : ""}`;
     }
     case "move": {
-      const { from, to } = consequence;
-      return `${subject} will move from ${from.join(", ")} to ${to.join(", ")}; ${describeSessions(consequence)}`;
+      const { from, to, keepsSessions, stopLimit } = consequence;
+      const sessions = stopLimit ? describeStopLimit(stopLimit) : `sessions will ${keepsSessions ? "survive" : "end"}`;
+      return `${subject} will move from ${from.join(", ")} to ${to.join(", ")}; ${sessions}`;
     }
     case "drop-address":
       return `${consequence.addresses.join(", ")} will be removed from ${nodes}, and no longer be served`;
@@ -291,11 +292,6 @@ function describe(consequence: Consequence, subject: string): string {
     case "overwrite-file":
       return `${consequence.path} on ${consequence.node} will be overwritten, but it ${consequence.difference}`;
   }
-}
-
-function describeSessions({ keepsSessions, stopLimit }: SessionOutcome): string {
-  if (!stopLimit) return `sessions will ${keepsSessions ? "survive" : "end"}`;
-  return describeStopLimit(stopLimit);
 }
 
 function describeStopLimit({ owner, directive, limitMs }: StopLimit): string {

@@ -23,12 +23,9 @@ export function deferredOfFile(state: ClusterState, file: Configuration, now: nu
   return impact.flatMap((each): Consequence | [] => {
     if (!("resource" in each) || !declared.includes(each.resource)) return [];
     const { kind, resource } = each;
-    if (kind === "start")
-      return {
-        kind: "deferred-start",
-        resource,
-        reason: describeSuspension(view, resource) ?? adviseWhy(view, resource),
-      };
-    return kind === "restart" || kind === "reload" ? { kind: "deferred-change", resource } : [];
+    if (kind === "restart" || kind === "reload") return { kind: "deferred-change", resource };
+    if (kind !== "start") return [];
+    const reason = describeSuspension(view, resource) ?? adviseWhy(view, resource);
+    return { kind: "deferred-start", resource, reason };
   });
 }

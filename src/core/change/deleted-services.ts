@@ -3,7 +3,7 @@ import { addressesOf } from "../cib/setups/setups.js";
 import type { ResourceId } from "../model/names.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { findServices } from "../scheduler/services.js";
-import { locations } from "../services/forecast.js";
+import { activeNodes } from "../services/forecast.js";
 
 /** Returns the running services that `after` lacks. A renamed service is not deleted, if it keeps one of its addresses. */
 export function deletedServices(current: ClusterView, after: Configuration): ResourceId[] {
@@ -14,12 +14,11 @@ export function deletedServices(current: ClusterView, after: Configuration): Res
       (each) => !remainingIds.has(each.id) && !addressesOf(each).some((address) => remainingAddresses.has(address)),
     )
     .map(({ id }) => id);
-  const places = locations(current);
   // Only the first part identifies a service, because it may share the others.
   return findServices(current)
     .filter(
       ({ id, parts: [first] }) =>
-        first && deleted.includes(id) && deleted.includes(first.id) && places.get(first.id)?.active.length,
+        first && deleted.includes(id) && deleted.includes(first.id) && activeNodes(current, first.id).length > 0,
     )
     .map(({ id }) => id);
 }

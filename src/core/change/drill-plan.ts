@@ -91,10 +91,8 @@ export function planDrill(
     results.push(...judged.flatMap(({ node, found }) => (found ? { service, node, ...found } : [])));
     if (judged.every(({ found }) => found?.outcome === "skipped"))
       results.push({ service, outcome: "untested", reason: "it has no standby" });
-    standbys.set(
-      service,
-      judged.flatMap(({ node, found }) => (found ? [] : node)),
-    );
+    const candidates = judged.flatMap(({ node, found }) => (found ? [] : node));
+    standbys.set(service, candidates);
   }
 
   const isHarmed = (service: ServiceAssessment, future: Forecast) => {
@@ -122,14 +120,12 @@ export function planDrill(
     const moves = simulate(wanted).isSound ? wanted : [];
     for (const [service, target] of moves === wanted ? [] : wanted) {
       const { isSound, victim } = simulate([...moves, [service, target]]);
+      const reason =
+        victim && victim.id !== service.id
+          ? `the move would stop ${victim.id}, or take it to a node that serves less`
+          : `the cluster would not move it there; for the reason, run: ${whyCommand(view.input.configuration, service.id, target)}`;
       if (isSound) moves.push([service, target]);
-      else
-        results.push({
-          service,
-          node: target,
-          outcome: "untested",
-          reason: describeConflict(view, service, target, victim),
-        });
+      else results.push({ service, node: target, outcome: "untested", reason });
     }
     if (moves.length === 0) continue;
     futures.push(simulate(moves).future);
@@ -142,16 +138,6 @@ export function planDrill(
 function hasOneHolder({ settings }: ClusterView, { id, nodes }: ServiceAssessment): boolean {
   const top = settings.resourcesById.get(id);
   return nodes.length <= 1 && (top?.kind !== "clone" || top.promotable || top.cloneMax === 1);
-}
-
-function describeConflict(
-  { input }: ClusterView,
-  { id }: Service,
-  node: NodeName,
-  victim: Service | undefined,
-): string {
-  if (victim && victim.id !== id) return `the move would stop ${victim.id}, or take it to a node that serves less`;
-  return `the cluster would not move it there; for the reason, run: ${whyCommand(input.configuration, id, node)}`;
 }
 
 function countRestarts(view: ClusterView, homes: Placement, futures: readonly Forecast[]): Map<Service, number> {
@@ -227,19 +213,11 @@ function whyWorse(run: SchedulerRun, service: ServiceAssessment, node: ObservedN
   if (known.length > 0) return describeFaults(known);
   const losses = describeLosses(observedView(run), service.id, node.name);
   if (losses) return `it would lose ${losses}`;
-  return termsOn(run, service, node)
-    .map((term) => describeBan(run, term, service, node.name))
-    .find(Boolean);
-}
-
-function describeBan(
-  { input }: SchedulerRun,
-  { score, source }: Term,
-  { id }: Service,
-  node: NodeName,
-): string | undefined {
-  // A pin would outweigh a negative score, with which the agent says that this replica must not be promoted.
-  if (source.kind === "promotion-score" && score < 0) return `its replica on ${node} cannot be promoted`;
-  if (score > -INFINITY || (source.kind !== "fail-count" && source.kind !== "failure")) return undefined;
-  return `it has failed on ${node}; after the repair, run: ${cleanupCommand(input.configuration, id, node)}`;
+  for (const { score, source } of termsOn(run, service, node)) {
+    // A pin would outweigh a negative score, with which the agent says that this replica must not be promoted.
+    if (source.kind === "promotion-score" && score < 0) return `its replica on ${node.name} cannot be promoted`;
+    if (score <= -INFINITY && (source.kind === "fail-count" || source.kind === "failure"))
+      return `it has failed on ${node.name}; after the repair, run: ${cleanupCommand(configuration, service.id, node.name)}`;
+  }
+  return undefined;
 }

@@ -65,10 +65,8 @@ export function judgeDriver(trial: DriverTrial, own: DriverAnswers, all: readonl
 function describeFailure({ provider }: Driver, operation: string, result: DriverResult): string | undefined {
   if (result.kind === "refused") return result.reason;
   if (result.kind !== "unknown") return undefined;
-  const cure = SHIPPED_DRIVERS.includes(provider)
-    ? "check that this node reaches the provider's API"
-    : `check that this node reaches the provider's API; a driver that lacks ${operation} must exit with 3`;
-  return `${result.reason}: ${cure}`;
+  const hint = SHIPPED_DRIVERS.includes(provider) ? "" : `; a driver that lacks ${operation} must exit with 3`;
+  return `${result.reason}: check that this node reaches the provider's API${hint}`;
 }
 
 function describeForeignOwner(address: string, all: readonly DriverAnswers[]): string | undefined {

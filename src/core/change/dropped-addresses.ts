@@ -4,7 +4,7 @@ import { type Configuration, primitivesOf } from "../cib/configuration.js";
 import { addressesOf, findSetup, listSetups, setupOf } from "../cib/setups/setups.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { findRenamed } from "../scheduler/explain/outages.js";
-import { locations } from "../services/forecast.js";
+import { activeNodes } from "../services/forecast.js";
 import type { Consequence } from "./consequence.js";
 
 /**
@@ -14,10 +14,9 @@ import type { Consequence } from "./consequence.js";
 export function droppedAddresses(current: ClusterView, before: Configuration, after: Configuration): Consequence[] {
   const remaining = addressResources(after);
   const kept = new Set(remaining.flatMap(addressesOf));
-  const places = locations(current);
   return addressResources(before).flatMap((vip) => {
     const addresses = addressesOf(vip).filter((address) => !kept.has(address));
-    const nodes = places.get(vip.id)?.active ?? [];
+    const nodes = activeNodes(current, vip.id);
     if (addresses.length === 0 || nodes.length === 0) return [];
     const setup = setupOf(vip);
     const isInSetup = setup !== undefined && findSetup(after, setup.name) !== undefined;
@@ -32,9 +31,8 @@ export function droppedAddresses(current: ClusterView, before: Configuration, af
  */
 export function reassignedAddresses(current: ClusterView, before: Configuration, after: Configuration): Consequence[] {
   const remaining = addressResources(after);
-  const places = locations(current);
   return addressResources(before)
-    .filter(({ id }) => places.get(id)?.active.length)
+    .filter(({ id }) => activeNodes(current, id).length > 0)
     .flatMap((donor) => {
       const successor = remaining.find(({ id }) => id === donor.id);
       const kept = successor ? addressesOf(successor) : [];
@@ -60,14 +58,13 @@ export function withSuccessors(
   const after = future.input.configuration;
   const deleted = listSetups(before).filter(({ name, vips }) => vips.length > 0 && !findSetup(after, name));
   const renamed = findRenamed(before, after);
-  const places = locations(future);
   return consequences.map((each) => {
     if (each.kind !== "stop") return each;
     const setup = deleted.find(({ resources }) => resources.some(({ id }) => id === each.resource));
     const renamedTo = renamed.get(each.resource);
-    if (!setup) return renamedTo && places.get(renamedTo)?.active.length ? { ...each, renamedTo } : each;
+    if (!setup) return renamedTo && activeNodes(future, renamedTo).length > 0 ? { ...each, renamedTo } : each;
     const successor = listSetups(after).find(({ vips }) => {
-      const served = vips.filter(({ id }) => places.get(id)?.active.length).flatMap(addressesOf);
+      const served = vips.filter(({ id }) => activeNodes(future, id).length > 0).flatMap(addressesOf);
       return setup.vips.flatMap(addressesOf).every((address) => served.includes(address));
     });
     return successor ? { ...each, successor: successor.name } : each;

@@ -8,7 +8,7 @@ import { getOwn } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import type { ClusterView } from "../scheduler/current.js";
 import type { Service } from "../scheduler/services.js";
-import { type Forecast, locations, type TrialFailure } from "../services/forecast.js";
+import { activeNodes, type Forecast, type TrialFailure } from "../services/forecast.js";
 import { locateService } from "../services/service-location.js";
 import type { Impact } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
@@ -45,7 +45,7 @@ export function failingChecks(
     const failures = [...trials.filter(({ resource }) => resource === check.id), ...adoptedFailures(check, current)];
     if (failures.length === 0) return [];
     const fails = (node: NodeName) => failures.some((each) => each.node === node);
-    const hosts = locations(check.owner === "resource" ? current : view).get(check.id)?.active ?? [];
+    const hosts = activeNodes(check.owner === "resource" ? current : view, check.id);
     const members = view.nodes.flatMap(({ name, online }) => (online ? name : []));
     // A node in standby may have had no trial, and cannot take the service.
     const isInStandby = (node: NodeName) => view.nodes.some(({ name, standby }) => name === node && standby);
@@ -76,8 +76,6 @@ function adoptedFailures(check: ConfiguredCheck, { input, settings }: ClusterVie
   if (check.dependents.every(({ resource }) => old.dependents.some((each) => each.resource === resource))) return [];
   return settings.nodes.flatMap(({ name: node, conditions }) => {
     const result = getOwn(conditions.checks, check.id);
-    return result?.state === "failing"
-      ? ({ kind: "check", resource: check.id, node, reason: result.reason } as const)
-      : [];
+    return result?.state === "failing" ? { kind: "check", resource: check.id, node, reason: result.reason } : [];
   });
 }

@@ -10,14 +10,14 @@ import { failureAttributeResource } from "../cib/operations/failure-attributes.j
 import { changeUnconditionalSets, type ValueChanges } from "../cib/options/changes.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../cib/status.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
-import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
+import { primitiveId, type ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { mapValues } from "../model/records.js";
 import { INFINITY, type Score } from "../model/score.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import type { ResourceAction } from "../scheduler/graph.js";
-import { forecast, locations } from "../services/forecast.js";
+import { activeNodes, forecast } from "../services/forecast.js";
 
 /** An addition to the configuration that keeps a resource as it is. */
 type Pin =
@@ -164,7 +164,7 @@ function restraints(view: ClusterView, { resource: id, node, operation }: Placem
   if (primitive?.kind !== "primitive" || INTERRUPTIONS.includes(operation)) return [];
   const ban = { kind: "location", resource: primitive.clone?.id ?? primitive.id, node, score: -INFINITY } as const;
   if (operation === "promote") return [{ ...ban, role: "Promoted" }];
-  const active: readonly NodeName[] = locations(view).get(primitive.id)?.active ?? [];
+  const active = activeNodes(view, primitive.id);
   if (active.length === 0) return [metaPin(primitive.id, "target-role", "Stopped")];
   return primitive.clone && !active.includes(node) ? [ban] : [];
 }

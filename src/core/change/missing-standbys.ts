@@ -32,12 +32,10 @@ export function describeMissingStandbys(view: ClusterView, server: ResourceId, r
   return [...allowedByNode(compile(input, settings, observation))]
     .filter(([node, allowed]) => allowed.has(primitive) && !running.includes(node))
     .flatMap(([name]) => view.observation.nodes.filter((node) => node.name === name))
-    .map((node) => describeAbsence(node, server));
-}
-
-function describeAbsence({ name, presence, standby }: ObservedNode, server: ResourceId): string {
-  if (presence !== "online") return `${name} is offline`;
-  return standby ? `${name} is in standby` : `${server} does not run on ${name}`;
+    .map(({ name, presence, standby }) => {
+      if (presence !== "online") return `${name} is offline`;
+      return standby ? `${name} is in standby` : `${server} does not run on ${name}`;
+    });
 }
 
 /**

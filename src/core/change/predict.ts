@@ -89,6 +89,8 @@ export function predictImpact(
     const isDangerous = causesOutage || leavesNoNode;
     return { ...check, kind: "cannot-start", severity: isDangerous ? "dangerous" : "harmful" } as const;
   });
+  // The nodes have tested their access with the earlier token and driver.
+  const tested = services.filter((each) => !("resource" in each && redefined.includes(each.resource)));
   const explained = withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view);
   return [
     ...(losesQuorum
@@ -101,11 +103,7 @@ export function predictImpact(
     ...failingChecks(state, current, future, unhealthy),
     ...markUnaskedOutages(explained, changes, state, current.settings, at(future.runs, 0).model).map(rate),
     ...movesToWorseNodes(current, services).map(rate),
-    // The nodes have tested their access with the earlier token and driver.
-    ...movesWithoutAccess(
-      current,
-      services.filter((each) => !("resource" in each && redefined.includes(each.resource))),
-    ).map(rate),
+    ...movesWithoutAccess(current, tested).map(rate),
     ...droppedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...reassignedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...[...new Set(unmanagedPrimitives(next))]
@@ -130,12 +128,8 @@ function failedDrivers(failures: readonly TrialFailure[]): Impact {
   return [...Map.groupBy(failed, ({ resource, reason }) => `${resource} ${reason}`).values()].map((alike) => {
     const { resource: setup, reason } = at(alike, 0);
     const nodes = alike.map(({ node }) => node).join(", ");
-    return {
-      kind: "broken-setup",
-      setup,
-      reason: `the test of its provider fails on ${nodes}: ${reason}`,
-      severity: "dangerous",
-    };
+    const failure = `the test of its provider fails on ${nodes}: ${reason}`;
+    return { kind: "broken-setup", setup, reason: failure, severity: "dangerous" };
   });
 }
 
@@ -197,11 +191,8 @@ function severityOf(
     case "restart":
       // The administrator expects maintenance to keep the address up.
       if (consequence.endsLease) return "dangerous";
-      return changes.some((change) => asksForInterruption(change, consequence.resource, state))
-        ? "requested"
-        : consequence.isRolling
-          ? "expected"
-          : "harmful";
+      if (changes.some((change) => asksForInterruption(change, consequence.resource, state))) return "requested";
+      return consequence.isRolling ? "expected" : "harmful";
     case "blocked-stop":
     case "reassign-address":
       return "dangerous";

@@ -4,6 +4,7 @@ import { isProviderAddress } from "../cib/agent-traits.js";
 import {
   describeOwner,
   isFailing,
+  namesNode,
   newestSighting,
   type Owner,
   providerReport,
@@ -12,7 +13,7 @@ import { at } from "../model/collections.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterView } from "../scheduler/current.js";
-import { locations, NOWHERE } from "../services/forecast.js";
+import { activeNodes } from "../services/forecast.js";
 import type { Consequence } from "./consequence.js";
 
 /** Enough for a call that times out, and for its repetition. */
@@ -55,8 +56,7 @@ export function movesWithoutAccess(view: ClusterView, consequences: readonly Con
     if (move.kind !== "move") return [];
     const { resource } = move;
     const node = at(move.to, 0);
-    const owner = ownerOf(view, resource);
-    const needsCall = owner?.kind !== "node" || owner.node !== node;
+    const needsCall = !namesNode(newestSighting(view.settings.nodes, resource), node);
     const reason = needsCall ? describeLackOfAccess(view, resource, node) : undefined;
     const primitive = view.settings.resourcesById.get(resource);
     if (reason === undefined || primitive?.kind !== "primitive") return [];
@@ -71,7 +71,7 @@ export function movesWithoutAccess(view: ClusterView, consequences: readonly Con
 export function findPendingSwitch(view: ClusterView, resource: ResourceId): PendingSwitch | undefined {
   const primitive = view.settings.resourcesById.get(resource);
   if (primitive?.kind !== "primitive" || !isProviderAddress(primitive.agent)) return undefined;
-  const { active } = locations(view).get(resource) ?? NOWHERE;
+  const active = activeNodes(view, resource);
   const holder = view.settings.nodes.find(({ name }) => active.includes(name));
   if (!holder) return undefined;
   const { name: node } = holder;

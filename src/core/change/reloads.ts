@@ -104,17 +104,14 @@ export function describeEditsAtStart(
   { revision: { files = NO_FILES }, status }: ClusterState,
   impact: Impact,
 ): string[] {
-  const starts = impact.flatMap((each) =>
-    each.kind === "start" || each.kind === "restart"
-      ? each.nodes.map((node) => ({ node, resource: each.resource }))
-      : [],
-  );
-  return starts.flatMap(({ node, resource }) => {
-    const paths = files.current
-      .filter((file) => file.resources.includes(resource) && fileState(files, file, status, node).state === "drifted")
-      .map(({ path }) => path);
-    if (paths.length === 0) return [];
-    const remedy = `to discard it, run: crm file restore ${shellLine(paths)}`;
-    return `${resource} will start on ${node} with an edit of ${listPaths(paths)} that no rollout has tested; ${remedy}`;
+  return impact.flatMap((start) => {
+    if (start.kind !== "start" && start.kind !== "restart") return [];
+    const own = files.current.filter(({ resources }) => resources.includes(start.resource));
+    return start.nodes.flatMap((node) => {
+      const paths = own.flatMap((file) => (fileState(files, file, status, node).state === "drifted" ? file.path : []));
+      if (paths.length === 0) return [];
+      const remedy = `to discard it, run: crm file restore ${shellLine(paths)}`;
+      return `${start.resource} will start on ${node} with an edit of ${listPaths(paths)} that no rollout has tested; ${remedy}`;
+    });
   });
 }

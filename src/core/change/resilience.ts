@@ -11,25 +11,18 @@ import type { Consequence } from "./consequence.js";
 /** Every change waits for its review, so it simulates less than the status does. */
 const MAX_SIMULATION_SIZE = 5000;
 
-interface Holding {
-  readonly primitive: PrimitiveSettings;
-  readonly node: NodeName;
-}
-
 /**
  * Returns a consequence for each resource that the change leaves without protection against running twice. `baseline`
  * is the forecast without the change. It is called only if needed.
  */
 export function lostProtection(future: Forecast, baseline: () => Forecast): Consequence[] {
-  const protection = ({ view }: Forecast, { primitive, node }: Holding) => protectionOf(view, primitive, node);
-  return holdings(future).flatMap((holding) => {
-    const remaining = protection(future, holding);
+  return holdings(future).flatMap(({ primitive, node }) => {
+    const remaining = protectionOf(future.view, primitive, node);
     if (excludesSecondInstance(remaining)) return [];
-    const { id } = holding.primitive;
-    const earlier = baseline().view.settings.resourcesById.get(id);
-    if (earlier?.kind !== "primitive") return [];
-    if (!excludesSecondInstance(protection(baseline(), { ...holding, primitive: earlier }))) return [];
-    return { kind: "unprotected", resource: id, protection: remaining } as const;
+    const { view } = baseline();
+    const earlier = view.settings.resourcesById.get(primitive.id);
+    if (earlier?.kind !== "primitive" || !excludesSecondInstance(protectionOf(view, earlier, node))) return [];
+    return { kind: "unprotected", resource: primitive.id, protection: remaining } as const;
   });
 }
 
@@ -85,7 +78,7 @@ function fatalLoss({ nodes, losses }: ServiceAssessment) {
  * Returns the services that depend on one node: primitives outside clones, a clone with `clone-max=1`, and the only
  * promoted instance of a clone.
  */
-function holdings({ view }: Forecast): Holding[] {
+function holdings({ view }: Forecast): { readonly primitive: PrimitiveSettings; readonly node: NodeName }[] {
   const placed = locations(view);
   return view.settings.primitives.flatMap((primitive) => {
     const [node, other] = placed.get(primitive.id)?.serving ?? [];

@@ -10,7 +10,6 @@ import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../mod
 import type { ClusterView } from "../scheduler/current.js";
 import { summarize } from "../scheduler/explain/summary.js";
 import type { ResourceAction } from "../scheduler/graph.js";
-import type { ScheduleInput } from "../scheduler/input.js";
 import { protectionOf } from "../scheduler/protection.js";
 import { directDependencies } from "../scheduler/readiness-plan.js";
 import { isHelper } from "../scheduler/services.js";
@@ -52,12 +51,8 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
       );
       return changes.flatMap((each): Consequence | Consequence[] => {
         // The new parameters may also let a proxy start on further nodes.
-        if (
-          each.kind === "move" &&
-          each.from.length > 1 &&
-          each.from.every((node) => each.to.includes(node)) &&
-          restartsInTurn(id, future)
-        )
+        const spreads = each.kind === "move" && each.from.every((node) => each.to.includes(node));
+        if (spreads && each.from.length > 1 && restartsInTurn(id, future))
           return [
             { kind: "restart", resource: id, nodes: each.from, isRolling: true },
             { kind: "start", resource: id, nodes: each.to.filter((node) => !each.from.includes(node)) },
@@ -86,14 +81,9 @@ export function deferredStops({ settings, observation: { instances, nodes } }: C
     if (!resource.orphan || !settings.options["stop-orphan-resources"]) return [];
     const hosts = active.map(({ node }) => at(nodes, node)).filter((node) => resource.maintenance || node.maintenance);
     const names = hosts.map(({ name }) => name);
-    return names.length > 0
-      ? ({
-          kind: "deferred-stop",
-          resource: primitiveId(resource.id),
-          nodes: names,
-          deletesService: !isHelper(resource),
-        } as const)
-      : [];
+    if (names.length === 0) return [];
+    const deletesService = !isHelper(resource);
+    return { kind: "deferred-stop", resource: primitiveId(resource.id), nodes: names, deletesService } as const;
   });
 }
 
@@ -162,23 +152,16 @@ function predictSessions(
     .filter(({ operation, node }) => operation === "stop" && sources.includes(node));
   if (!stops.every(({ agent }) => isAddressAgent(agent) || isHelperAgent(agent) || waitsForDrain(agent)))
     return { keepsSessions: false };
-  const proxyLimit = shortestStopLimit(stops, at(runs, 0).input.status);
-  const standbyLimit = { owner: migration.node, directive: "--drain", limitMs: standbyMs };
-  const stopLimit = proxyLimit && proxyLimit.limitMs < standbyMs ? proxyLimit : standbyLimit;
-  return { keepsSessions: true, ...(stopLimit.limitMs < drainMs && { stopLimit }) };
-}
-
-function shortestStopLimit(
-  stops: readonly ResourceAction[],
-  { nodes }: ScheduleInput["status"],
-): SessionOutcome["stopLimit"] {
-  const limits = stops.flatMap(({ resource, agent, node }) => {
+  const { nodes } = at(runs, 0).input.status;
+  const proxyLimits = stops.flatMap(({ resource, agent, node }) => {
     const proxy = primitiveId(resource);
     const directive = traitsOf(agent).stopLimitDirective;
     const limitMs = stopLimitOf(nodes[node]?.attributes ?? {}, proxy);
     return directive && limitMs !== undefined ? { owner: proxy, directive, limitMs } : [];
   });
-  return limits.sort((a, b) => a.limitMs - b.limitMs)[0];
+  const standbyLimit = { owner: migration.node, directive: "--drain", limitMs: standbyMs };
+  const stopLimit = proxyLimits.reduce((least, each) => (each.limitMs < least.limitMs ? each : least), standbyLimit);
+  return { keepsSessions: true, ...(stopLimit.limitMs < drainMs && { stopLimit }) };
 }
 
 /** Adds the scheduler's first reason to each stop and demotion, and marks those of resources that this change deletes. */
@@ -192,23 +175,20 @@ export function withReasons(
   const reasons = new Map(
     lines.map(({ change, subject, because }) => [`${change} ${primitiveId(subject)}`, because[0]]),
   );
-  const isDeleted = (id: ResourceId) => !view.settings.resourcesById.has(id);
-  const reasonFor = (change: string, id: ResourceId) => {
-    if (isDeleted(id)) return "deleted from the configuration";
+  return consequences.map((each) => {
+    if (each.kind !== "stop" && each.kind !== "demote") return each;
+    const { kind, resource: id } = each;
+    if (!view.settings.resourcesById.has(id))
+      return {
+        ...each,
+        reason: each.reason ?? "deleted from the configuration",
+        ...(current.settings.resourcesById.has(id) && { deletesService: true }),
+        ...(releasesUnit(id, current, view) && { releasesUnit: true }),
+      };
     // The scheduler would quote a failed start that is only simulated.
-    return failures.some(({ resource }) => resource === id) ? "its check fails" : reasons.get(`${change} ${id}`);
-  };
-  return consequences.map((each) =>
-    each.kind === "stop" || each.kind === "demote"
-      ? {
-          ...each,
-          reason: each.reason ?? reasonFor(each.kind, each.resource),
-          ...(isDeleted(each.resource) &&
-            current.settings.resourcesById.has(each.resource) && { deletesService: true }),
-          ...(isDeleted(each.resource) && releasesUnit(each.resource, current, view) && { releasesUnit: true }),
-        }
-      : each,
-  );
+    const cause = failures.some(({ resource }) => resource === id) ? "its check fails" : reasons.get(`${kind} ${id}`);
+    return { ...each, reason: each.reason ?? cause };
+  });
 }
 
 /** Returns whether a deleted resource leaves an adopted unit running. A new proxy ends that (executor/deleted-proxies.ts). */

@@ -66,11 +66,8 @@ export function findShortfalls({ changes, impact = [], before }: Intent, view: C
       .filter((change) => changes.length === 1 || unmetRequest(change, outcome, view))
       .map((change) => before && describeFailedMove(change, before.status, view))
       .find(Boolean);
-    return {
-      resource,
-      problem,
-      reason: deferral?.reason ?? describeSuspension(view, resource) ?? failure ?? adviseWhy(view, resource),
-    };
+    const reason = deferral?.reason ?? describeSuspension(view, resource) ?? failure ?? adviseWhy(view, resource);
+    return { resource, problem, reason };
   });
 }
 
@@ -84,11 +81,8 @@ export function adviseWhy({ input }: ClusterView, resource: ResourceId): string 
  */
 export function deferredRequests(changes: readonly Change[], future: ClusterView): Consequence[] {
   if (!hasSuspension(future)) return [];
-  return findShortfalls({ changes }, future).map(({ resource, reason }) => ({
-    kind: "deferred-request",
-    resource,
-    reason,
-  }));
+  const shortfalls = findShortfalls({ changes }, future);
+  return shortfalls.map(({ resource, reason }) => ({ kind: "deferred-request", resource, reason }));
 }
 
 /**
@@ -180,7 +174,7 @@ function unmetRequest(change: Change, outcome: Outcome, view: ClusterView): stri
       const missing = missingInstances(outcome, view);
       if (missing.length > 0) return `is not running on ${missing.join(", ")}`;
       if (role === "promoted" && promoted.length === 0) return "is not promoted";
-      if (role === "unpromoted" && promoted.length > 0) return `is still promoted on ${promoted[0]}`;
+      if (role === "unpromoted" && promoted.length > 0) return stepsDown(promoted[0]);
       const unmonitored = unmonitoredNodes(view, primitiveId(instance.resource.id)).join(", ");
       return unmonitored ? `is not monitored on ${unmonitored}, and may not be running` : undefined;
     }

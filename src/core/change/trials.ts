@@ -23,7 +23,7 @@ import { planReadiness, type ReadinessPlan } from "../scheduler/readiness-plan.j
 import type { PrimitiveSettings, Settings } from "../scheduler/resolve/settings.js";
 import { findServices } from "../scheduler/services.js";
 import { checksOf } from "../services/faults.js";
-import { locations, type TrialFailure } from "../services/forecast.js";
+import { activeNodes, type TrialFailure } from "../services/forecast.js";
 import { withCheckResults } from "./check-results.js";
 import { type DriverTrial, planDriverTrial } from "./driver-trials.js";
 
@@ -170,22 +170,20 @@ function proxiesWithNewAddresses(before: Configuration, after: Configuration): R
 /** Returns the trials of the redefined OCF resources and units, on each member where the result is conclusive. */
 function readinessTrials(current: ClusterView, next: ClusterView): Trial[] {
   const { input, settings, nodes } = next;
-  const redefined = [
-    ...new Set([
-      ...redefinedPrimitives(current.settings, settings),
-      ...unitsWithNewTimeouts(current.settings, settings),
-      ...proxiesWithNewAddresses(current.input.configuration, input.configuration),
-    ]),
+  const changed = [
+    ...redefinedPrimitives(current.settings, settings),
+    ...unitsWithNewTimeouts(current.settings, settings),
+    ...proxiesWithNewAddresses(current.input.configuration, input.configuration),
   ];
+  const redefined = [...new Set(changed)];
   if (redefined.length === 0) return [];
-  const placed = locations(current);
   // A mistake that is made in maintenance would take effect when that ends.
   const setupParts = redefined.filter((id) => setupContaining(input.configuration, id));
   return nodes
     .filter(({ online }) => online)
     .flatMap(({ name: node }) => {
       const planNow = setupParts.length < redefined.length ? planReadiness(input, node) : undefined;
-      const isActive = (id: ResourceId) => placed.get(id)?.active.includes(node) === true;
+      const isActive = (id: ResourceId) => activeNodes(current, id).includes(node);
       return redefined.flatMap((resource): Trial[] => {
         const plan = planNow && !setupParts.includes(resource) ? planNow : eventualPlan(next, node);
         const operation = getOwn(plan.targets, resource)?.spec;
@@ -279,7 +277,6 @@ function checkTrials(redefined: readonly ConfiguredCheck[], current: ClusterView
   const dependent = checksThatMayDependOnChange(current, next);
   const checks = redefined.filter(({ id }) => !dependent.has(id));
   if (checks.length === 0) return [];
-  const placed = locations(current);
   const ofServers = checksOfServers(next);
   const standbys = current.observation.nodes.flatMap(({ name, standby }) => (standby ? name : []));
   return next.nodes
@@ -292,12 +289,10 @@ function checkTrials(redefined: readonly ConfiguredCheck[], current: ClusterView
         if (standbys.includes(node) && ofServers.has(check.id)) return [];
         const spec = getOwn(targets, check.id)?.spec;
         const isCheckOfResource = check.owner === "resource";
-        const hasSubject = !isCheckOfResource || placed.get(check.id)?.active.includes(node);
+        const hasSubject = !isCheckOfResource || activeNodes(current, check.id).includes(node);
         const operation = spec && hasSubject && attemptOf(check, spec);
-        if (!operation) return [];
-        return [
-          { kind: "check", resource: check.id, node, operation, proposal: { isStrict: true, isCheckOfResource } },
-        ];
+        const proposal = { isStrict: true, isCheckOfResource };
+        return operation ? [{ kind: "check", resource: check.id, node, operation, proposal }] : [];
       });
     });
 }
@@ -341,7 +336,7 @@ function attemptOf(check: ConfiguredCheck, spec: OperationSpec): OperationSpec |
 /** Returns whether this primitive is a part of a set-up, and runs on some node. */
 export function isActiveInSetup(id: ResourceId, view: ClusterView): boolean {
   const isInSetup = view.settings.resourcesById.get(id)?.meta[SETUP_META] !== undefined;
-  return isInSetup && (locations(view).get(id)?.active.length ?? 0) > 0;
+  return isInSetup && activeNodes(view, id).length > 0;
 }
 
 /** Returns the addresses that a primitive manages on any node, in canonical form. */

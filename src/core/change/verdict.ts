@@ -17,7 +17,7 @@ import type { Service } from "../scheduler/services.js";
 import { assessServices, type ServiceAssessment, seemsDown } from "../services/assessment.js";
 import { describeFaults, subjectOf } from "../services/fault-texts.js";
 import { checksOf, type Fault, isAbsence } from "../services/faults.js";
-import { locations } from "../services/forecast.js";
+import { activeNodes } from "../services/forecast.js";
 import { judgeRollingRestart } from "./changed-parameters.js";
 import { includesAny, type Watch, type WatchedService } from "./watch.js";
 
@@ -162,18 +162,12 @@ export function lostNodes(before: ClusterState, state: ClusterState): NodeName[]
 }
 
 /** Returns whether the loss of this node could have taken the service down without the change. */
-function isExplainedByLoss(
-  { previous, faults }: JudgedService,
-  node: NodeName,
-  before: ClusterState,
-  now: number,
-): boolean {
+function isExplainedByLoss(service: JudgedService, node: NodeName, before: ClusterState, now: number): boolean {
+  const { previous, faults } = service;
   const isStopped = faults.some(isAbsence);
   if (!previous) return isStopped;
-  const assessed = assessServices(before, currentView(inputWithSecrets(before, now))).find(
-    ({ id }) => id === previous.id,
-  );
-  const outcome = assessed?.losses.find((loss) => loss.node === node)?.outcome;
+  const earlier = assessServices(before, currentView(inputWithSecrets(before, now)));
+  const outcome = earlier.find(({ id }) => id === previous.id)?.losses.find((loss) => loss.node === node)?.outcome;
   // A service that runs again has met its conditions, such as fencing.
   return outcome === "fails" || outcome === "impaired" || (outcome !== "survives" && isStopped);
 }
@@ -228,7 +222,7 @@ const unfinishedOperations = memoize(({ input, graph }: SchedulerRun) => {
 function lacksResult(run: SchedulerRun, check: ResourceId): boolean {
   const primitive = run.settings.resourcesById.get(check);
   if (primitive?.kind !== "primitive" || !primitive.managed) return false;
-  return (locations(run).get(check)?.active ?? []).some((node) => {
+  return activeNodes(run, check).some((node) => {
     const status = getOwn(run.input.status.nodes, node);
     return status?.state === "member" && !getOwn(status.conditions?.checks, check);
   });
@@ -248,19 +242,13 @@ export function newFailures(before: ClusterState, after: ClusterState): Failure[
   const lost = lostNodes(before, after);
   return Object.entries(after.status.nodes).flatMap(([node, { conditions, operations }]) => {
     const earlier = getOwn(before.status.nodes, node);
-    const checks = Object.entries(conditions?.checks ?? {}).flatMap(
-      ([resource, { state, since, reason, attribute }]) => {
-        if (attribute || state !== "failing" || since === getOwn(earlier?.conditions?.checks, resource)?.since)
-          return [];
-        const cure = "correct the check, or give a slow service a longer start_period";
-        return {
-          resource,
-          node,
-          description: `${resource} runs on ${node}, but its check fails (${reason}): ${cure}`,
-          mayBeDueToLoss: lost.includes(node),
-        };
-      },
-    );
+    const checks = Object.entries(conditions?.checks ?? {}).flatMap(([resource, result]) => {
+      const isNew = result.since !== getOwn(earlier?.conditions?.checks, resource)?.since;
+      if (result.attribute || result.state !== "failing" || !isNew) return [];
+      const cure = "correct the check, or give a slow service a longer start_period";
+      const description = `${resource} runs on ${node}, but its check fails (${result.reason}): ${cure}`;
+      return { resource, node, description, mayBeDueToLoss: lost.includes(node) };
+    });
     const failed = Object.entries(operations).flatMap(([key, record]) => {
       if (!isFailedOperation(record) || deepEqual(record, getOwn(earlier?.operations, key))) return [];
       const resource = primitiveId(record.resource);

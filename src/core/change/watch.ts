@@ -89,9 +89,8 @@ export function planWatch(
     return (hasNewCheck || includesAny(service, touched)) && !includesAny(service, ending);
   });
   const starting = subjectsOf(impact, "start");
-  const untested = untestedServers(current.input.configuration, next.input.configuration).filter((id) =>
-    starting.includes(id),
-  );
+  const servers = untestedServers(current.input.configuration, next.input.configuration);
+  const untested = servers.filter((id) => starting.includes(id));
   const added = findServices(next)
     .filter((service) => includesAny(service, untested) && !continued.some(({ id }) => id === service.id))
     .map((service) => ({ ...service, previous: undefined }));

@@ -11,11 +11,13 @@ import { INFINITY } from "../model/score.js";
 import { shellLine } from "../model/shell.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { tryView } from "../scheduler/checked-view.js";
+import { withStatus } from "../scheduler/input.js";
 import { isAttributeSet } from "../scheduler/observe/nodes.js";
 import { forecast } from "../services/forecast.js";
 import { locateService } from "../services/service-location.js";
-import { applyChange, type Change } from "./change.js";
+import type { Change } from "./change.js";
 import type { AddressMove } from "./moves.js";
+import { applyChanges } from "./predict.js";
 
 /** The arguments of `crm`, and what they request. */
 interface Step {
@@ -64,10 +66,7 @@ function findWayBack(
     words: [...move.words, "--pin"],
     changes: [{ kind: "edit", edit: { kind: "add-location", resource, node: from, score: INFINITY }, comment: "" }],
   };
-  const run = (state: ClusterState, step: Step) => {
-    const changed = step.changes.reduce((each, change) => applyChange(each, change, now), state);
-    return forecast(changed, [], now).state;
-  };
+  const run = (state: ClusterState, step: Step) => forecast(applyChanges(state, step.changes, now), [], now).state;
   const leadsBack = (steps: readonly Step[]) => {
     // The last forecast shows whether the service stays once a request to move it is done.
     const { view } = forecast(steps.reduce(run, withEarlierFindings(after, before, from)), [], now);
@@ -119,10 +118,7 @@ function withEarlierFindings(state: ClusterState, earlier: ClusterState, node: N
   const present = getOwn(state.status.nodes, node);
   const former = getOwn(earlier.status.nodes, node);
   if (!present || !former) return state;
-  const restored = {
-    ...present,
-    attributes: { ...present.attributes, ...former.attributes },
-    conditions: former.conditions,
-  };
-  return { ...state, status: { ...state.status, nodes: { ...state.status.nodes, [node]: restored } } };
+  const attributes = { ...present.attributes, ...former.attributes };
+  const restored = { ...present, attributes, conditions: former.conditions };
+  return withStatus(state, { nodes: { ...state.status.nodes, [node]: restored } });
 }

@@ -51,7 +51,7 @@ export interface AssessmentOptions {
   readonly maxSize?: number;
 }
 
-const MAX_SIMULATION_SIZE = 50_000;
+export const MAX_SIMULATION_SIZE = 50_000;
 
 /**
  * Returns the state of each service and, if it is served, what the loss of each online node would do to it. `view` is
@@ -90,18 +90,10 @@ export function withExpiredCertificates(
   const expired = listExpiringCertificates(state, services, now).filter(({ expiresAt }) => expiresAt < now);
   if (expired.length === 0) return services;
   return services.map((service) => {
-    const own = expired
-      .filter((certificate) => certificate.services.includes(service.id))
-      .map(
-        (certificate): Fault => ({
-          kind: "expired-certificate",
-          resource: service.id,
-          effect: "serves-some",
-          certificate,
-        }),
-      );
+    const fault = { kind: "expired-certificate", resource: service.id, effect: "serves-some" } as const;
+    const own = expired.filter((each) => each.services.includes(service.id));
     if (own.length === 0 || !isServed(service)) return service;
-    const faults = [...service.faults, ...own];
+    const faults = [...service.faults, ...own.map((certificate): Fault => ({ ...fault, certificate }))];
     if (isImpaired(service)) return { ...service, faults };
     const nextStep = adviseOnFaults(state.revision.configuration, faults);
     return { ...service, faults, state: "degraded", cause: describeFaults(faults), nextStep };

@@ -48,10 +48,8 @@ export function findPossibleDesigns(
 ): BackendFault[] {
   const [first, ...others] = nodes.map((node) => {
     const faults = nodeFaults(configuration, node).filter((fault) => "backend" in fault);
-    return Map.groupBy(
-      faults.filter(({ resource }) => resource === proxy),
-      ({ backend }) => backend,
-    );
+    const own = faults.filter(({ resource }) => resource === proxy);
+    return Map.groupBy(own, ({ backend }) => backend);
   });
   const outline = (faults: readonly BackendFault[] = []) =>
     faults
@@ -77,24 +75,20 @@ interface UnknownExpectation {
  * Returns the expectations for backends that no member reports. Nothing is known of a proxy that reports no backend, as
  * when it is stopped. During a rollout, the backends are not final.
  */
-export function findUnknownExpectations({
-  revision,
-  status,
-}: Pick<ClusterState, "revision" | "status">): UnknownExpectation[] {
-  const { configuration, files } = revision;
+export function findUnknownExpectations(state: Pick<ClusterState, "revision" | "status">): UnknownExpectation[] {
+  const { configuration, files } = state.revision;
   if (files?.rollout) return [];
-  return [...Map.groupBy(backendsOfMembers({ revision, status }), ({ resource }) => resource)].flatMap(
-    ([proxy, backends]) =>
-      [...expectationsOf(configuration, proxy).keys()]
-        .filter((name) => !backends.some(({ backend }) => backend === name))
-        .map((name) => ({
-          proxy,
-          backend: name,
-          text: `expectation for an unknown backend: ${name} of ${proxy}`,
-          advice:
-            "no backend of that name has servers; to remove the expectation, run " +
-            `\`${backendCommand("expect", [name, "all"], nameInCommand(configuration, proxy, "server"))}\`, and delete it from quorate.yaml if it is there`,
-        })),
+  return [...Map.groupBy(backendsOfMembers(state), ({ resource }) => resource)].flatMap(([proxy, backends]) =>
+    [...expectationsOf(configuration, proxy).keys()]
+      .filter((name) => !backends.some(({ backend }) => backend === name))
+      .map((name) => ({
+        proxy,
+        backend: name,
+        text: `expectation for an unknown backend: ${name} of ${proxy}`,
+        advice:
+          "no backend of that name has servers; to remove the expectation, run " +
+          `\`${backendCommand("expect", [name, "all"], nameInCommand(configuration, proxy, "server"))}\`, and delete it from quorate.yaml if it is there`,
+      })),
   );
 }
 
@@ -111,16 +105,14 @@ export function backendsOfMembers({ revision, status }: Pick<ClusterState, "revi
 export function describeRevivedBackends(before: ClusterState, after: ClusterState): string[] {
   const served = (state: ClusterState) => backendsOfMembers(state).filter(({ up }) => up > 0);
   const known = new Set(served(before).map(({ id }) => id));
-  const warnings = served(after)
-    .filter(({ id }) => !known.has(id))
-    .filter(
-      ({ resource, backend }) => expectationsOf(before.revision.configuration, resource).get(backend) === "optional",
-    )
-    .map(
-      ({ resource, backend }) =>
-        `backend ${backend} has servers again, but is still optional, so its outage raises no alarm and fails no rollout; ` +
-        `to change that, run: ${backendCommand("expect", [backend, "all"], nameInCommand(after.revision.configuration, resource, "server"))}`,
+  const warnings = served(after).flatMap(({ id, resource, backend }) => {
+    if (known.has(id) || expectationsOf(before.revision.configuration, resource).get(backend) !== "optional") return [];
+    const proxy = nameInCommand(after.revision.configuration, resource, "server");
+    return (
+      `backend ${backend} has servers again, but is still optional, so its outage raises no alarm and fails no rollout; ` +
+      `to change that, run: ${backendCommand("expect", [backend, "all"], proxy)}`
     );
+  });
   return [...new Set(warnings)];
 }
 

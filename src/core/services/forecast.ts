@@ -89,8 +89,8 @@ export function afterLoss(state: ClusterState, node: NodeName, checks: readonly 
   const input = applyNodeEvents(inputWithSecrets(state, now), state, { fail: [node] });
   let phase = settle(input, checks, "first-success");
   const failures = [...phase.failures];
-  const hadBans = at(phase.runs, 0).observation.instances.some(({ retryable }) => retryable.length > 0);
-  const { model } = at(phase.runs, 0);
+  const { model, observation } = at(phase.runs, 0);
+  const hadBans = observation.instances.some(({ retryable }) => retryable.length > 0);
   if (!hadBans) return { view: phase.view, failures, model };
   // A round lifts the bans of one node for each service, and the next round tries another node.
   for (let round = 0; round < phase.view.nodes.length; round++) {
@@ -124,6 +124,11 @@ function pendingRetries({ plan, observation }: SchedulerRun, failures: readonly 
 /** Returns where each primitive runs, including deleted ones. Fence devices serve no clients, and are left out. */
 export function locations({ observation }: Pick<ClusterView, "observation">): ReadonlyMap<ResourceId, Location> {
   return observedLocations(observation);
+}
+
+/** Returns the nodes on which the primitive runs, in any role. */
+export function activeNodes(view: Pick<ClusterView, "observation">, id: ResourceId): readonly NodeName[] {
+  return locations(view).get(id)?.active ?? [];
 }
 
 const observedLocations = memoize((observation: Observation): ReadonlyMap<ResourceId, Location> => {

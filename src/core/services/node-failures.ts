@@ -1,7 +1,7 @@
 /** Predicts the loss and the standby of each node. A configuration can be sound now, and fail at the next failure. */
 import type { NodeName, ResourceId } from "../model/names.js";
 import { StatusEditor } from "../planner/status-editor.js";
-import { assessServices } from "./assessment.js";
+import { assessServices, MAX_SIMULATION_SIZE } from "./assessment.js";
 import { afterLoss, type Forecast, forecast, type Location, locations } from "./forecast.js";
 import { describeRisk } from "./node-loss.js";
 
@@ -17,16 +17,11 @@ export interface NodeFailure extends NodeEvent {
   readonly placement: ReadonlyMap<ResourceId, Location>;
 }
 
-/** Bounds primitives × nodes × simulated losses. */
-const MAX_SIMULATION_SIZE = 50_000;
-
 /** Starts from a settled cluster. Undefined if the cluster is too large. Throws if the scheduler does. */
 export function forecastNodeFailures({ state, view, observed }: Forecast): NodeFailure[] | undefined {
   const { now } = view.input;
   if (view.settings.primitives.length * view.nodes.length ** 2 > MAX_SIMULATION_SIZE) return undefined;
-  const served = assessServices(state, view, { observed, maxSize: MAX_SIMULATION_SIZE }).filter(
-    ({ nodes }) => nodes.length > 0,
-  );
+  const served = assessServices(state, view, { observed }).filter(({ nodes }) => nodes.length > 0);
   const loss = (node: NodeName): NodeFailure => {
     const risks = served.flatMap(({ id: service, losses }) =>
       losses.flatMap((each) =>

@@ -8,7 +8,7 @@ import { type ConfiguredCheck, listChecks } from "../cib/health/checks.js";
 import type { Lack } from "../cib/health/comparisons.js";
 import { obstacleToStart } from "../cib/health/node-faults.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
-import { at } from "../model/collections.js";
+import { at, reachable } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn, pick } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
@@ -22,7 +22,7 @@ import { withAssumedResults } from "./assumed-results.js";
 import { describeFaults } from "./fault-texts.js";
 import { checksOf, type Fault, faultsOn, isAbsence, listNames } from "./faults.js";
 import { isFencingUntested, whyFencingFails } from "./fence-devices.js";
-import { afterLoss, locations, type TrialFailure } from "./forecast.js";
+import { activeNodes, afterLoss, locations, type TrialFailure } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
 import { isProviderUntested, whyProviderWouldNotSwitch } from "./providers.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
@@ -331,9 +331,7 @@ function readinessConditions({ parts }: Service, nodes: readonly NodeName[], { s
  * where it runs, so the scheduler cannot foresee the promotion of a new instance.
  */
 function hasNewInstance(id: ResourceId, before: ClusterView, after: ClusterView): boolean {
-  const earlier = locations(before).get(id)?.active ?? [];
-  const later = locations(after).get(id)?.active ?? [];
-  return later.some((node) => !earlier.includes(node));
+  return activeNodes(after, id).some((node) => !activeNodes(before, id).includes(node));
 }
 
 /** Returns the likeliest reason why no survivor would provide the service. `faults` are those after the loss. */
@@ -366,8 +364,8 @@ function awaitingPromotion(id: ResourceId): LossOutcome {
 /** Returns a primitive that the service is ordered after, and that has a new instance but no promoted one. */
 function findUnpromotedPrimary({ parts }: Service, recovery: Recovery, before: ClusterView): ResourceId | undefined {
   const primaries = new Map([...directDependencies(recovery.model)].map(([{ id }, ids]) => [id, ids]));
-  const needed = new Set(parts.map(({ id }) => id));
-  for (const id of needed) for (const primary of primaries.get(id) ?? []) needed.add(primary);
+  const roots = parts.map(({ id }) => id);
+  const needed = reachable(roots, (id) => primaries.get(id) ?? []);
   const isUnpromoted = (id: ResourceId) => locations(recovery.view).get(id)?.serving.length === 0;
   return [...needed].find((id) => isUnpromoted(id) && hasNewInstance(id, before, recovery.view));
 }

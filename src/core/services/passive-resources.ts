@@ -46,8 +46,8 @@ function comparePlacements(state: ClusterState, now: number): PassiveResources {
       withStatus(input, { tickets: { ...input.status.tickets, ...Object.fromEntries(granted) } }),
     );
     return {
-      stopped: new Set([...wanted.started].filter((id) => !actual.started.has(id))),
-      unpromoted: new Set([...wanted.promoted].filter((id) => !actual.promoted.has(id))),
+      stopped: wanted.started.difference(actual.started),
+      unpromoted: wanted.promoted.difference(actual.promoted),
     };
   } catch {
     // The DC's scheduler run fails too, and the status reports that.

@@ -37,12 +37,11 @@ export function locateByProvider(
     return { nodes: reached, faults, undelivered: [] };
   }
   const others = service.parts.filter(({ id }) => !addresses.includes(id));
-  const sources = view.settings.nodes.filter((node) => {
+  const source = view.settings.nodes.find((node) => {
     const deliveries = addresses.map((id) => providerReport(node, id)?.delivery ?? "waiting");
     const isMoving = addresses.some((id) => isMovingFrom(view, id, node.index));
     return isMoving && !deliveries.includes("waiting") && !faultsOn(view, others, node.index).some(isFatal);
   });
-  const [source] = sources;
   if (source) return { nodes: [source.name], faults: faultsOn(view, others, source.index), undelivered: [] };
   return { ...location, undelivered: location.nodes.flatMap(undeliveredOn) };
 }

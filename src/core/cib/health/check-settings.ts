@@ -205,37 +205,30 @@ class CheckReader {
   }
 
   private target(): CheckTarget {
-    const { target = "", command, user } = this.params;
+    const { target = "", command, user, expect } = this.params;
     if (target && command) throw new InvalidSetting("command", "cannot be combined with target: remove one of them");
     if (!target && !command) throw new InvalidSetting("target", `is required, unless command is set: use ${FORMS}`);
     const [, kind, rest = ""] = /^([a-z]+):(.+)$/s.exec(command ? `command:${command}` : target) ?? [];
     const word = (pattern: RegExp, form: string) => (pattern.test(rest) ? rest : invalidTarget(form));
+    const withUser = user ? { user } : {};
     switch (kind) {
       case "http":
       case "https":
-        return { ...this.http(parseUrl(target, `${kind}://HOST[:PORT]/PATH`)), ...(user && { user }) };
+        return { ...this.http(parseUrl(target, `${kind}://HOST[:PORT]/PATH`)), ...withUser };
       case "tcp":
-        return { ...tcpTarget(target), ...(user && { user }) };
+        return { ...tcpTarget(target), ...withUser };
       case "dns":
-        return {
-          ...dnsTarget(target),
-          ...(this.params.expect && { expect: this.params.expect }),
-          ...(user && { user }),
-        };
+        return { ...dnsTarget(target), ...(expect && { expect }), ...withUser };
       case "systemd":
         return { kind, unit: word(/^\w[\w:.@\\-]{0,240}$/, "systemd:UNIT") };
       case "process":
-        return {
-          kind,
-          program: word(/^([^/\s]+|(\/[^/]+)+)$/, "process:NAME or process:/PATH"),
-          ...(user && { user }),
-        };
+        return { kind, program: word(/^([^/\s]+|(\/[^/]+)+)$/, "process:NAME or process:/PATH"), ...withUser };
       case "interface":
         return { kind, name: word(/^[^/\s:]{1,15}$/, "interface:NAME") };
       case "ping":
         return { kind, hosts: [word(HOST, "ping:HOST")], attempts: 1, required: 1 };
       case "command":
-        return { kind, command: rest, isSecure: this.flag("secure", false), ...(user && { user }) };
+        return { kind, command: rest, isSecure: this.flag("secure", false), ...withUser };
       default:
         return invalidTarget(`one of ${FORMS}`);
     }

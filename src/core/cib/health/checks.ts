@@ -181,16 +181,15 @@ function describe(owner: CheckOwner, { target, command, host_list: hosts }: Valu
 }
 
 function dependentsOf(configuration: Configuration, attribute: Name, failsOpen: boolean): CheckDependent[] {
-  return (readersByAttribute(configuration).get(attribute) ?? []).flatMap((constraint) => {
-    return constraint.rules
-      .filter((rule) => stance(rule, attribute) === "wants-passing")
-      .flatMap((rule) => {
-        const { role = constraint.role } = rule;
-        const kind = dependencyKind(rule, attribute, failsOpen);
-        const primitives = subjectsOf(configuration, constraint.of).flatMap(primitivesOf);
-        return primitives.map(({ id }): CheckDependent => ({ resource: id, kind, constraint: constraint.id, role }));
-      });
-  });
+  return (readersByAttribute(configuration).get(attribute) ?? []).flatMap((constraint) =>
+    constraint.rules.flatMap((rule) => {
+      if (stance(rule, attribute) !== "wants-passing") return [];
+      const { role = constraint.role } = rule;
+      const kind = dependencyKind(rule, attribute, failsOpen);
+      const primitives = subjectsOf(configuration, constraint.of).flatMap(primitivesOf);
+      return primitives.map(({ id }): CheckDependent => ({ resource: id, kind, constraint: constraint.id, role }));
+    }),
+  );
 }
 
 function dependencyKind(rule: Rule, attribute: Name, failsOpen: boolean): CheckDependent["kind"] {

@@ -166,10 +166,8 @@ export function newServerChange(
   proxy: ResourceId,
 ): EstimatedTime | undefined {
   const change = publishedServerChange(before.attributes, after.attributes, proxy);
-  if (!change) return undefined;
-  return lacksAllServers(configuration, before, proxy) === lacksAllServers(configuration, after, proxy)
-    ? undefined
-    : change;
+  const lacksServers = (node: NodeFacts) => lacksAllServers(configuration, node, proxy);
+  return change && lacksServers(before) !== lacksServers(after) ? change : undefined;
 }
 
 /** Returns the fault that is expected to make a start of the primitive fail, if there is one. */
@@ -298,9 +296,8 @@ function differenceFaults({ conditions }: NodeFacts): NodeFault[] {
   return Object.entries(conditions?.comparisons ?? {}).flatMap(([service, { differences, leavesFor }]) =>
     differences.flatMap((difference): NodeFault | [] => {
       const { resource, since, isConfirmed } = difference;
-      return isConfirmed && !leavesFor
-        ? { kind: "difference", resource, effect: "warning", since, service, difference }
-        : [];
+      if (!isConfirmed || leavesFor) return [];
+      return { kind: "difference", resource, effect: "warning", since, service, difference };
     }),
   );
 }

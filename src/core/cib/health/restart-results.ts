@@ -104,10 +104,7 @@ export function restartDoubt(
 ): "untested" | "worse" | undefined {
   const result = getOwn(getOwn(status.nodes, node)?.conditions?.restarts, clone);
   if (result?.loss !== undefined) return "worse";
-  const requests = pendingRequests(status)
-    .filter(isTestedRestart)
-    .filter(({ test }) => test.clone === clone);
-  return result?.state === "testing" || requests.some((each) => isUnproven(status, each, node))
-    ? "untested"
-    : undefined;
+  const isTesting = (each: TestedRestart) => each.test.clone === clone && isUnproven(status, each, node);
+  const requests = pendingRequests(status).filter(isTestedRestart);
+  return result?.state === "testing" || requests.some(isTesting) ? "untested" : undefined;
 }

@@ -76,23 +76,17 @@ export const serversIn = memoize((attributes: Values): readonly ServerEntry[] =>
     return entries.flatMap((entry) => {
       const [, server, state, health, weight, sessions] = ENTRY.exec(entry) ?? [];
       if (server === undefined) return [];
-      const counted = sessions === undefined ? {} : { sessions: Number(sessions) };
       const isUnresolved = health === "unresolved";
       const found = health === "down" ? reasons.get(server) : undefined;
       const reason = isUnresolved ? "no address in DNS" : found && describeDownReason(found);
-      return {
-        proxy,
-        backend,
-        server,
-        isUnresolved,
-        report: {
-          state,
-          health: isUnresolved ? "down" : health,
-          weight: Number(weight),
-          ...counted,
-          ...(reason && { reason }),
-        } as ReportedServer,
-      };
+      const report = {
+        state,
+        health: isUnresolved ? "down" : health,
+        weight: Number(weight),
+        ...(sessions !== undefined && { sessions: Number(sessions) }),
+        ...(reason && { reason }),
+      } as ReportedServer;
+      return { proxy, backend, server, isUnresolved, report };
     });
   }),
 );

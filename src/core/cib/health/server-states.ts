@@ -72,9 +72,7 @@ export function reportingProxies(configuration: Configuration): readonly Primiti
 
 /** Returns the resources whose servers the cluster can control. */
 export function haproxyResources(configuration: Configuration): readonly Primitive[] {
-  return allResources(configuration)
-    .filter((resource) => resource.kind === "primitive")
-    .filter(isHaproxy);
+  return reportingProxies(configuration).filter(isHaproxy);
 }
 
 /** Returns the value of the parameter `SERVER_STATES`, or undefined if it is not set. */
