@@ -54,15 +54,10 @@ export function judgeInspection(
       const reason = describeLimit({ section, limit });
       return { cause: "limit", resource, reason, since };
     }),
-    ...stalled.map((each) =>
-      failureOf(
-        plan,
-        each,
-        "not-accepting",
-        publicText`the server does not accept the connections to ${describePort(each)}`,
-        since,
-      ),
-    ),
+    ...stalled.map((each) => {
+      const reason = publicText`the server does not accept the connections to ${describePort(each)}`;
+      return failureOf(plan, each, "not-accepting", reason, since);
+    }),
     ...closed.map((each) => failureOf(plan, each, "no-listener", describeMissingListener(each), since)),
   ];
 }

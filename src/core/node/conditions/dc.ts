@@ -1,17 +1,15 @@
 /** The DC stores the conditions that a member reports. */
 
-import type { LateVoters, RestartResults, Slowness } from "../../cib/health/conditions.js";
+import type { RestartResults, Slowness } from "../../cib/health/conditions.js";
 import type { ProviderReports } from "../../cib/health/provider-reports.js";
 import { isTestedRestart } from "../../cib/health/restart-results.js";
-import { conditionsChange } from "../../cib/status-changes.js";
-import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { finishRound, storeReadiness } from "../readiness/dc.js";
-import { changeStatus } from "../replication/broadcast.js";
+import { setCondition } from "../replication/broadcast.js";
 import { storeCheckResults } from "./check-results.js";
 import type { StepContext } from "./state.js";
 
@@ -21,23 +19,18 @@ export function storeConditions(context: StepContext, node: NodeName, report: Me
   if (context.dc.phase === "gathering" || !status) return;
   storeReadiness(context, node, status, { readiness: problems, addresses });
   storeCheckResults(context, node, checks);
-  if (!deepEqual(status.conditions?.alerts ?? [], alerts))
-    changeStatus(context, [conditionsChange(context.state.status, node, { alerts })], { kind: "nothing" });
-  if (!deepEqual(status.conditions?.probes ?? {}, probes))
-    changeStatus(context, [conditionsChange(context.state.status, node, { probes })], { kind: "nothing" });
+  setCondition(context, node, "alerts", alerts);
+  setCondition(context, node, "probes", probes);
   storeProviderReports(context, node, report.providers ?? {});
   storeRestartResults(context, node, restarts);
   storeSlowness(context, node, slowness);
-  storeLateVoters(context, node, report.lateVoters);
+  setCondition(context, node, "lateVoters", report.lateVoters);
   finishRound(context, node, round);
 }
 
 function storeProviderReports(context: StepContext, node: NodeName, providers: ProviderReports): void {
-  const { status } = context.state;
-  const stored = status.nodes[node]?.conditions?.providers ?? {};
-  if (deepEqual(stored, providers)) return;
-  changeStatus(context, [conditionsChange(status, node, { providers })], { kind: "nothing" });
-  if (context.dc.phase !== "ready") return;
+  const stored = context.state.status.nodes[node]?.conditions?.providers;
+  if (!setCondition(context, node, "providers", providers) || context.dc.phase !== "ready") return;
   const hasLostTurn = Object.entries(providers).some(
     ([resource, { lostTurn = 0 }]) => lostTurn > (getOwn(stored, resource)?.lostTurn ?? 0),
   );
@@ -50,8 +43,7 @@ function storeProviderReports(context: StepContext, node: NodeName, providers: P
 function storeRestartResults(context: StepContext, node: NodeName, restarts: RestartResults): void {
   const { status } = context.state;
   const stored = status.nodes[node]?.conditions?.restarts ?? {};
-  if (deepEqual(stored, restarts)) return;
-  changeStatus(context, [conditionsChange(status, node, { restarts })], { kind: "nothing" });
+  if (!setCondition(context, node, "restarts", restarts)) return;
   // The expiry of a result that has passed changes nothing for the scheduler.
   const havePassed = [stored, restarts].flatMap((each) => Object.values(each)).every(({ state }) => state === "passed");
   if (context.dc.phase !== "ready" || (havePassed && !status.oneShotRequests.some(isTestedRestart))) return;
@@ -60,17 +52,10 @@ function storeRestartResults(context: StepContext, node: NodeName, restarts: Res
 
 function storeSlowness(context: StepContext, node: NodeName, slowness: Slowness | undefined): void {
   const { status } = context.state;
-  if (status.nodes[node]?.conditions?.slowness === slowness) return;
-  changeStatus(context, [conditionsChange(status, node, { slowness })], { kind: "nothing" });
+  if (!setCondition(context, node, "slowness", slowness)) return;
   // A stall affects the placement only while the leases of some node lapse.
   const reports = [slowness, ...Object.values(status.nodes).map(({ conditions }) => conditions?.slowness)];
   if (context.dc.phase !== "ready" || !reports.includes("lapsing")) return;
   const text = slowness ? `${node} is slow` : `${node} is no longer slow`;
   requestRevalidation(context, cause("slowness", [node, slowness], text));
-}
-
-function storeLateVoters(context: StepContext, node: NodeName, lateVoters: LateVoters | undefined): void {
-  const { status } = context.state;
-  if (deepEqual(status.nodes[node]?.conditions?.lateVoters, lateVoters)) return;
-  changeStatus(context, [conditionsChange(status, node, { lateVoters })], { kind: "nothing" });
 }

@@ -3,6 +3,7 @@
 import { NO_CONDITIONS } from "../../cib/health/conditions.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
+import { areIdentical } from "../../model/records.js";
 import { sameViewId } from "../../model/view-id.js";
 import { currentQuorum } from "../context/queries.js";
 import { ownCheckResults } from "../executor/checks.js";
@@ -37,14 +38,10 @@ export function reportConditions(context: StepContext): void {
   const probes = state.prober.results;
   const restarts = state.restarts.results;
   const { slowness, lateVoters } = state.leases;
+  const parts = [problems, addresses, probes, providers, restarts, slowness, lateVoters];
   const isSame =
-    sent?.problems === problems &&
-    sent.addresses === addresses &&
-    sent.probes === probes &&
-    sent.providers === providers &&
-    sent.restarts === restarts &&
-    sent.slowness === slowness &&
-    sent.lateVoters === lateVoters &&
+    sent !== undefined &&
+    areIdentical(sent.parts, parts) &&
     deepEqual(sent.checks, checks) &&
     deepEqual(sent.alerts, alerts);
   const isSent = isSame && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
@@ -66,21 +63,7 @@ export function reportConditions(context: StepContext): void {
     }
     if (isSent) return;
   }
-  setConditionsState(context, {
-    sent: {
-      problems,
-      addresses,
-      checks,
-      alerts,
-      probes,
-      providers,
-      restarts,
-      slowness,
-      lateVoters,
-      view,
-      at: now.mono,
-    },
-  });
+  setConditionsState(context, { sent: { checks, alerts, parts, view, at: now.mono } });
   context.send([view.node], {
     kind: "conditions",
     view,

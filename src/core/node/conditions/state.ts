@@ -1,7 +1,6 @@
 /** State of the reports of conditions. All times are monotonic. */
 
 import type { NodeConditions } from "../../cib/health/conditions.js";
-import type { ReadinessProblems } from "../../cib/health/readiness.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -19,21 +18,14 @@ export type StepContext = Context<NodeState>;
 
 export interface ConditionsSlice {
   /** The last report to the DC, until the status shows it. */
-  readonly sent:
-    | {
-        readonly problems: ReadinessProblems;
-        readonly addresses: NodeConditions["addresses"];
-        readonly checks: NodeConditions["checks"];
-        readonly alerts: NodeConditions["alerts"];
-        readonly probes: NodeConditions["probes"];
-        readonly providers: NodeConditions["providers"];
-        readonly restarts: NodeConditions["restarts"];
-        readonly slowness: NodeConditions["slowness"];
-        readonly lateVoters: NodeConditions["lateVoters"];
-        readonly view: ViewId;
-        readonly at: number;
-      }
-    | undefined;
+  readonly sent: SentReport | undefined;
+}
+
+interface SentReport extends Pick<NodeConditions, "checks" | "alerts"> {
+  /** The other conditions, which keep their identity while they stay the same. */
+  readonly parts: readonly unknown[];
+  readonly view: ViewId;
+  readonly at: number;
 }
 
 export interface ConditionsDcSlice {

@@ -58,7 +58,7 @@ export function alertOnOperation(context: StepContext, record: OperationRecord, 
   const { operation, outcome, rc, expectedRc } = record;
   const expected = outcome === "complete" && rc === expectedRc;
   if (operation === "notify" || (operation === "monitor" && isFirstRun && expected)) return;
-  sendAlerts(context, { kind: "resource", node: context.self, record }, { time: context.now.wall, once: true });
+  sendAlerts(context, { kind: "resource", node: context.self, record });
 }
 
 export function alertOnAttributes(context: StepContext, changes: readonly StatusChange[]): void {
@@ -66,11 +66,7 @@ export function alertOnAttributes(context: StepContext, changes: readonly Status
     if (change.kind !== "attributes" || change.node !== context.self) continue;
     const removed = change.remove.map((name) => [name, ""] as const);
     for (const [name, value] of [...removed, ...Object.entries(change.set)])
-      sendAlerts(
-        context,
-        { kind: "attribute", node: context.self, name, value },
-        { time: context.now.wall, once: true },
-      );
+      sendAlerts(context, { kind: "attribute", node: context.self, name, value });
   }
 }
 
@@ -82,7 +78,7 @@ export function prepareAlertTest(context: StepContext, id: string): readonly Ale
   return alerts
     .filter((alert) => id === "" || alert.id === id)
     .flatMap((alert) => {
-      const details = alertContext(context, { time: now.wall, once: true });
+      const details = alertContext(context);
       const runs = subjectsOf(alert).every((subject) => subject === "verdict")
         ? verdictRuns(enabledRecipients(alert), content, TEST_TOPIC, details)
         : testAlertRuns([alert], self, details);
@@ -108,13 +104,15 @@ export function ownAlertFailures(state: NodeState, stored: readonly AlertFailure
 
 type Occasion = Pick<AlertContext, "time" | "once">;
 
-export function alertContext({ state }: StepContext, occasion: Occasion): AlertContext {
+/** Without `occasion`, the event happens now, and no other node reports it. */
+export function alertContext({ state, now }: StepContext, occasion?: Occasion): AlertContext {
+  const { time = now.wall, once = true } = occasion ?? {};
   const { cluster, version } = state.settings;
   const { configuration } = newestRevision(state);
-  return { ...occasion, cluster, version, configuration, sequence: state.journal.alertSequence };
+  return { time, once, cluster, version, configuration, sequence: state.journal.alertSequence };
 }
 
-export function sendAlerts(context: StepContext, event: AlertEvent, occasion: Occasion): void {
+export function sendAlerts(context: StepContext, event: AlertEvent, occasion?: Occasion): void {
   const { alerts } = newestRevision(context.state).configuration;
   if (!alerts) return;
   const runs = alertRuns(alerts, event, alertContext(context, occasion));

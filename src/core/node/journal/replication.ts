@@ -20,17 +20,17 @@ import type { Revision } from "../../cib/revisions/revision.js";
 import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../journal/entries.js";
 import { compareEntryIds, type EntryId, type JournalEntry, type JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";
-import { entriesIn, type JournalSpan, newestSpans, spansSince, subtractSpans, toSpans } from "../../journal/span.js";
-import { INITIAL_SYNC, type JournalState, type JournalSync } from "../../journal/state.js";
+import { entriesIn, newestSpans, spansSince, subtractSpans, toSpans } from "../../journal/span.js";
+import { INITIAL_SYNC, type JournalSync } from "../../journal/state.js";
 import { actingView } from "../../membership/membership.js";
 import { silenceMs } from "../../membership/state.js";
 import { type Member, memberNames, type View } from "../../membership/view.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { Handlers } from "../context/subsystem.js";
 import { alertOnEntries } from "./alerts.js";
 import { timestamp } from "./clock.js";
-import type { StepContext } from "./state.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setJournalDcState, setJournalState } from "./writer.js";
 
 /** Maximum number of entries in one message (about 50 KiB). */
@@ -253,36 +253,31 @@ export function journalQuorumChange(context: StepContext, quorate: boolean, note
 
 // --- Messages ---
 
-export type JournalMessage = Extract<
-  PeerMessage,
-  { kind: "journal" | "journal-spans" | "fetch-journal" | "fetched-journal" | "journal-notes" }
->;
-
-/** Handles a peer's message about the journal. The caller must check that the message belongs to the active view. */
-export function handleJournalMessage(context: StepContext, message: JournalMessage, { node: from }: Member): void {
-  switch (message.kind) {
-    case "journal":
-      storeEntries(context, message.entries);
-      alertOnEntries(context, message.entries);
-      return;
-    case "fetched-journal":
-      storeEntries(context, message.entries);
-      if (context.state.journal.sync.fetchingFrom === from) onBatchReceived(context);
-      return;
-    case "journal-spans":
-      updateSync(context, { offers: { ...context.state.journal.sync.offers, [from]: message.spans } });
-      fetchJournal(context);
-      return;
-    case "fetch-journal": {
-      const entries = entriesIn(context.state.journal.entries, message.spans, BATCH_SIZE);
-      context.send([from], { kind: "fetched-journal", view: message.view, entries });
-      return;
-    }
-    case "journal-notes":
-      if (context.state.dc) createEntriesFromNotes(context, message.notes, from);
-      return;
-  }
-}
+/** The handlers of the peers' messages about the journal. They get only those of the active view. */
+export const JOURNAL_MESSAGES = {
+  journal(context, { entries }) {
+    storeEntries(context, entries);
+    alertOnEntries(context, entries);
+  },
+  "fetched-journal"(context, { entries }, from) {
+    storeEntries(context, entries);
+    const { fetchingFrom, ...sync } = context.state.journal.sync;
+    if (fetchingFrom !== from.node) return;
+    setJournalState(context, { sync });
+    fetchJournal(context);
+  },
+  "journal-spans"(context, { spans }, from) {
+    updateSync(context, { offers: { ...context.state.journal.sync.offers, [from.node]: spans } });
+    fetchJournal(context);
+  },
+  "fetch-journal"(context, { view, spans }, from) {
+    const entries = entriesIn(context.state.journal.entries, spans, BATCH_SIZE);
+    context.send([from.node], { kind: "fetched-journal", view, entries });
+  },
+  "journal-notes"(context, { notes }, from) {
+    if (context.state.dc) createEntriesFromNotes(context, notes, from.node);
+  },
+} satisfies Handlers<NodeState>["messages"];
 
 /** Creates an entry for each new note. A node resends a note until it has seen the corresponding entry. */
 function createEntriesFromNotes(context: StepContext, notes: readonly JournalNote[], from: NodeName): void {
@@ -300,50 +295,21 @@ export function fetchJournal(context: StepContext): void {
   const others = memberNames(view).filter((node) => node !== context.self);
   const awaited = context.state.dc ? others : [view.id.node];
   if (awaited.some((node) => !offers[node])) return;
-  const known =
-    context.entries.length === 0
-      ? context.state.journal.entries
-      : [...context.state.journal.entries, ...context.entries];
-  const localSpans = toSpans(known);
+  const { entries } = context.state.journal;
+  const localSpans = toSpans(context.entries.length === 0 ? entries : [...entries, ...context.entries]);
+  const oldest = entries.length < KEPT_ENTRIES ? undefined : entries[0]?.id;
   for (const [node, offer] of Object.entries(offers)) {
-    const spans = newestSpans(missingSpans(context.state.journal, offer, localSpans), BATCH_SIZE);
+    const spans = newestSpans(subtractSpans(spansSince(offer, oldest), localSpans), BATCH_SIZE);
     if (spans.length === 0) continue;
     updateSync(context, { fetchingFrom: node, offers: { ...offers, [node]: subtractSpans(offer, spans) } });
     context.send([node], { kind: "fetch-journal", view: view.id, spans });
     return;
   }
-  finishSync(context, view, others, localSpans);
-}
-
-function missingSpans(
-  { entries }: JournalState,
-  offer: readonly JournalSpan[],
-  localSpans: readonly JournalSpan[],
-): readonly JournalSpan[] {
-  const oldest = entries.length < KEPT_ENTRIES ? undefined : entries[0]?.id;
-  return subtractSpans(spansSince(offer, oldest), localSpans);
-}
-
-function onBatchReceived(context: StepContext): void {
-  const { fetchingFrom: _fetchingFrom, ...sync } = context.state.journal.sync;
-  setJournalState(context, { sync });
-  fetchJournal(context);
-}
-
-/**
- * Ends the synchronisation of the journal. The DC then announces its spans; members receive any later entries through
- * the normal broadcast.
- */
-function finishSync(
-  context: StepContext,
-  view: View,
-  others: readonly NodeName[],
-  spans: readonly JournalSpan[],
-): void {
   updateSync(context, { done: true });
   sendNotes(context);
-  if (!context.state.dc || others.length === 0) return;
-  context.send(others, { kind: "journal-spans", view: view.id, spans });
+  // The DC announces its spans once. Members receive any later entries through the normal broadcast.
+  if (context.state.dc && others.length > 0)
+    context.send(others, { kind: "journal-spans", view: view.id, spans: localSpans });
 }
 
 function sendNotes(context: StepContext): void {

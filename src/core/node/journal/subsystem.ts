@@ -4,7 +4,7 @@ import type { Subsystem } from "../context/subsystem.js";
 import { handleAlertResult } from "./alerts.js";
 import { journalLocalRefusal } from "./dc-events.js";
 import {
-  handleJournalMessage,
+  JOURNAL_MESSAGES,
   onJournalWritten,
   recordLocalEvent,
   sendJournalIfDue,
@@ -34,13 +34,7 @@ export const JOURNAL = {
       recordLocalEvent(context, { kind: "fault", peer: context.self, message });
     },
   },
-  messages: {
-    journal: handleJournalMessage,
-    "journal-spans": handleJournalMessage,
-    "fetch-journal": handleJournalMessage,
-    "fetched-journal": handleJournalMessage,
-    "journal-notes": handleJournalMessage,
-  },
+  messages: JOURNAL_MESSAGES,
   writes: { journal: (context, _, error) => onJournalWritten(context, error) },
   reconcile: deliverMessages,
   deadline: deliveryDeadline,

@@ -8,8 +8,10 @@
  * except through `takeContinuation`.
  */
 
-import type { StatusChange } from "../../cib/status-changes.js";
+import type { NodeConditions } from "../../cib/health/conditions.js";
+import { conditionsChange, type StatusChange } from "../../cib/status-changes.js";
 import { memberNames, type View } from "../../membership/view.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import { formatDuration } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
@@ -71,6 +73,21 @@ export function changeStatus(context: StepContext, changes: readonly StatusChang
   if (changes.length === 0 && continuation.kind === "nothing") return;
   applyStatusChanges(context, changes);
   replicate(context, memberNames(context.dc.view), { kind: "change-status", changes }, continuation);
+}
+
+/** Replaces one condition of a node, and returns whether it has changed. An empty one equals an absent one. */
+export function setCondition<Kind extends keyof NodeConditions>(
+  context: StepContext,
+  node: NodeName,
+  kind: Kind,
+  value: NodeConditions[Kind],
+): boolean {
+  const { status } = context.state;
+  const stored = status.nodes[node]?.conditions?.[kind];
+  const isEmpty = typeof value === "object" && Object.keys(value).length === 0;
+  if (deepEqual(stored, value) || (stored === undefined && isEmpty)) return false;
+  changeStatus(context, [conditionsChange(status, node, { [kind]: value })], { kind: "nothing" });
+  return true;
 }
 
 /**

@@ -18,7 +18,7 @@ const MAX_NAMED = 10;
  * backends, and so raises no alert.
  */
 export function alertOnBackends(context: StepContext, status: NodeStatus): void {
-  const { state, self: node, now } = context;
+  const { state, self: node } = context;
   const { configuration } = newestRevision(state);
   if (!configuration.alerts?.length) return;
   for (const resource of new Set(reportedBackends(configuration, status.attributes).map((each) => each.resource))) {
@@ -29,6 +29,6 @@ export function alertOnBackends(context: StepContext, status: NodeStatus): void 
       .slice(0, MAX_NAMED);
     if (deepEqual(failures, getOwn(state.serving.alertedBackends, resource) ?? [])) continue;
     setServingState(context, { alertedBackends: { ...state.serving.alertedBackends, [resource]: failures } });
-    sendAlerts(context, { kind: "backends", node, resource, failures }, { time: now.wall, once: true });
+    sendAlerts(context, { kind: "backends", node, resource, failures });
   }
 }

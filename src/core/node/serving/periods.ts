@@ -67,11 +67,8 @@ export function updatePeriods(context: StepContext): void {
   for (const service of services) {
     const parts = service.parts.map((part) => {
       const found = partState(context, part, records.get(part.id), ownStatus);
-      return withServerChange(
-        found,
-        newServerChange(revision.configuration, earlierStatus, ownStatus, part.id),
-        now.wall,
-      );
+      const change = newServerChange(revision.configuration, earlierStatus, ownStatus, part.id);
+      return withServerChange(found, change, now.wall);
     });
     const states = [...checkStates(context, service, ownStatus), ...parts];
     const wasRunning = before.running.includes(service.id);

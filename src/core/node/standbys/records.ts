@@ -5,9 +5,6 @@
 
 import { allResources } from "../../cib/configuration.js";
 import type { Comparison, Comparisons, Difference, HolderRecord } from "../../cib/health/comparisons.js";
-import type { ProbeDoubts } from "../../cib/health/probe-results.js";
-import type { ServedCertificates } from "../../cib/health/served-certificates.js";
-import { conditionsChange } from "../../cib/status-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -21,7 +18,7 @@ import { recalledComparison } from "../../standbys/judge.js";
 import { newestRevision } from "../context/queries.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { recordLocalEvent } from "../journal/replication.js";
-import { changeStatus } from "../replication/broadcast.js";
+import { setCondition } from "../replication/broadcast.js";
 import { currentPlan } from "./plan.js";
 import type { StepContext } from "./state.js";
 import { setStandbysState } from "./writer.js";
@@ -54,8 +51,7 @@ export function saveRecords(context: StepContext, all: readonly HolderRecord[]):
 /** Replaces the comparisons of a member, and runs the scheduler if they steer an address differently. */
 export function storeComparisons(context: StepContext, node: NodeName, comparisons: Comparisons): void {
   const stored = context.state.status.nodes[node]?.conditions?.comparisons ?? {};
-  if (deepEqual(stored, comparisons)) return;
-  changeStatus(context, [conditionsChange(context.state.status, node, { comparisons })], { kind: "nothing" });
+  if (!setCondition(context, node, "comparisons", comparisons)) return;
   const changed: ResourceId[] = [];
   for (const service of Object.keys({ ...stored, ...comparisons })) {
     const before = getOwn(stored, service);
@@ -66,20 +62,6 @@ export function storeComparisons(context: StepContext, node: NodeName, compariso
   if (changed.length === 0) return;
   const text = `the comparison of ${node} for ${changed.join(", ")} changed`;
   requestRevalidation(context, cause("comparison", [node], text));
-}
-
-/** Replaces the expiring certificates of a member. The scheduler does not read them. */
-export function storeCertificates(context: StepContext, node: NodeName, certificates: ServedCertificates): void {
-  const { status } = context.state;
-  if (deepEqual(status.nodes[node]?.conditions?.certificates ?? {}, certificates)) return;
-  changeStatus(context, [conditionsChange(status, node, { certificates })], { kind: "nothing" });
-}
-
-/** Replaces the doubts about the address probes of a member. The scheduler does not read them. */
-export function storeProbeDoubts(context: StepContext, node: NodeName, probeDoubts: ProbeDoubts): void {
-  const { status } = context.state;
-  if (deepEqual(status.nodes[node]?.conditions?.probeDoubts ?? {}, probeDoubts)) return;
-  changeStatus(context, [conditionsChange(status, node, { probeDoubts })], { kind: "nothing" });
 }
 
 function steeringOf(comparison: Comparison | undefined) {

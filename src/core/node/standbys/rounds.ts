@@ -18,9 +18,9 @@ import { findProbeDoubts } from "../../standbys/probe-doubts.js";
 import type { Endpoint } from "../../survey/survey.js";
 import { newestRevision } from "../context/queries.js";
 import { hasHungExecutor } from "../peers/fault-reports.js";
-import { changeStatus } from "../replication/broadcast.js";
+import { changeStatus, setCondition } from "../replication/broadcast.js";
 import { currentPlan } from "./plan.js";
-import { holderRecords, saveRecords, storeCertificates, storeComparisons, storeProbeDoubts } from "./records.js";
+import { holderRecords, saveRecords, storeComparisons } from "./records.js";
 import type { Round, StepContext } from "./state.js";
 import { setStandbysState } from "./writer.js";
 
@@ -126,7 +126,8 @@ export function advanceRound(context: StepContext): void {
   if (!round) return;
   const seen = { ...round, configuration: newestRevision(state).configuration, status: state.status, now: now.wall };
   // The surveys may be enough for a doubt, which should be known before an alert reports the outage.
-  for (const node of memberNames(dc.view)) storeProbeDoubts(context, node, findProbeDoubts(seen, plan.services, node));
+  for (const node of memberNames(dc.view))
+    setCondition(context, node, "probeDoubts", findProbeDoubts(seen, plan.services, node));
   if (round.step === "testing-firewalls") {
     finishRound(context, round, seen);
     return;
@@ -152,7 +153,7 @@ function finishRound(context: StepContext, { clients }: Round, seen: Observation
     });
   for (const node of members) {
     storeComparisons(context, node, Object.fromEntries(comparisonsOf(node)));
-    storeCertificates(context, node, findExpiringCertificates(seen, services, node));
+    setCondition(context, node, "certificates", findExpiringCertificates(seen, services, node));
   }
   // A service that is disabled keeps its records.
   const idle = [...before].flatMap(([service, records]) => (judgements.has(service) ? [] : records));
