@@ -74,6 +74,13 @@ export class SystemdBus {
     return callSystemd(bus, method, deadline);
   }
 
+  /** Resolves with one property of a unit. `kind` names its interface, such as `Unit` or `Service`. */
+  property(path: string, kind: string, name: string, deadline: number): Promise<unknown> {
+    const body = [`${SYSTEMD}.${kind}`, name];
+    const method = { member: "Get", interface: "org.freedesktop.DBus.Properties", path, signature: "ss", body };
+    return this.call(method, deadline);
+  }
+
   /** Subscribes to the changes of a unit for as long as the connection lasts. Resolves with the unit's object path. */
   async watchUnit(unit: string, deadline: number): Promise<string> {
     const { bus, isPrivate } = await withDeadline(this.connection(), deadline);

@@ -134,17 +134,17 @@ export class SystemdUnits {
 
   /** Returns the main process of the service with this object path, or 0. */
   async mainPid(path: string, deadline: number): Promise<number> {
-    return Number(await this.property(path, "Service", "MainPID", deadline));
+    return Number(await this.bus.property(path, "Service", "MainPID", deadline));
   }
 
   /** Returns the cgroup of the unit with this object path. It is empty unless the unit is a service that runs. */
   async controlGroup(path: string, deadline: number): Promise<string> {
-    return isService(path) ? String(await this.property(path, "Service", "ControlGroup", deadline)) : "";
+    return isService(path) ? String(await this.bus.property(path, "Service", "ControlGroup", deadline)) : "";
   }
 
   /** Returns the units that are `PartOf=` the unit with this object path. */
   async consistsOf(path: string, deadline: number): Promise<readonly string[]> {
-    return (await this.property(path, "Unit", "ConsistsOf", deadline)) as string[];
+    return (await this.bus.property(path, "Unit", "ConsistsOf", deadline)) as string[];
   }
 
   serviceProperties(path: string, deadline: number): Promise<ServiceProperties> {
@@ -338,12 +338,6 @@ export class SystemdUnits {
     // Only LoadUnit says why systemd refuses a name.
     const path = String(await this.bus.call({ member: "LoadUnit", signature: "s", body: [unit] }, deadline));
     return { path, properties: await this.properties(path, "Unit", deadline) };
-  }
-
-  private property(path: string, kind: string, name: string, deadline: number): Promise<unknown> {
-    const body = [`org.freedesktop.systemd1.${kind}`, name];
-    const method = { member: "Get", interface: "org.freedesktop.DBus.Properties", path, signature: "ss", body };
-    return this.bus.call(method, deadline);
   }
 
   private async properties(path: string, kind: string, deadline: number): Promise<Properties> {

@@ -4,30 +4,25 @@
  */
 
 import { join } from "node:path";
-import { findLocalListeners } from "../../agents/builtin/checks/listeners.js";
+import { findLocalListeners, listListeningSockets } from "../../agents/builtin/checks/listeners.js";
 import { readProcess } from "../../agents/builtin/processes.js";
 import { readKeptFile, writeKeptFile } from "../../agents/kept-files.js";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
 import type { CheckResult } from "../../core/cib/health/check-results.js";
-import { type CheckTarget, checkedPort } from "../../core/cib/health/check-settings.js";
+import { type CheckPort, type CheckTarget, checkedPort } from "../../core/cib/health/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
 import type { Excerpt } from "../../core/protocol/diagnosis.js";
-import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { findSocketOwner, socketsOf, unitOf } from "../../linux/programs.js";
 import { readUnitProperties } from "./unit-properties.js";
 import { listFailedUnits, unitExcerpts } from "./units.js";
 
 /** The search for a listener's process must not compete with the move that follows a new result. */
 const RECORD_DELAY_MS: Millis = 2000;
-const MAX_LISTENERS_PER_USER = 256;
 
-interface LocalPort {
-  readonly host: string;
-  readonly port: number;
-  readonly protocol: "tcp" | "udp";
+interface LocalPort extends CheckPort {
   readonly listener:
     | { readonly addresses: readonly string[]; readonly uid: number; readonly pid: number | undefined }
     | undefined;
@@ -88,10 +83,12 @@ export async function listenerExcerpts(target: CheckTarget, unit: string | undef
 async function inspectPort(target: CheckTarget): Promise<LocalPort | undefined> {
   const endpoint = checkedPort(target);
   if (!endpoint) return undefined;
-  const sockets = await findLocalListeners(endpoint.host, endpoint.port, endpoint.protocol);
+  const sockets = await findLocalListeners(endpoint);
   if (!sockets) return undefined;
   const [socket] = sockets;
-  const addresses = listListeners(endpoint.protocol, [endpoint.port]).map(({ local }) => local.address);
+  const addresses = listListeningSockets(endpoint.protocol, { ports: [endpoint.port] }).map(
+    ({ local }) => local.address,
+  );
   return {
     ...endpoint,
     listener: socket && { addresses: [...new Set(addresses)], uid: socket.uid, pid: findSocketOwner(socket) },
@@ -116,20 +113,10 @@ async function portExcerpt(local: LocalPort, unit: string | undefined): Promise<
 async function describeUnitListeners(unit: string, protocol: LocalPort["protocol"]): Promise<string[]> {
   const properties = await readUnitProperties(unit);
   const inodes = socketsOf(Number(properties("MainPID")[0] ?? 0));
-  const endpoints = listListeners(protocol)
+  const endpoints = listListeningSockets(protocol)
     .filter(({ inode }) => inodes.has(inode))
     .map(({ local }) => `port ${local.port} of ${local.address}`);
   return endpoints.length > 0 ? [`${unit} listens on ${[...new Set(endpoints)].join(", ")}`] : [];
-}
-
-function listListeners(protocol: LocalPort["protocol"], ports?: readonly number[]) {
-  const isUdp = protocol === "udp";
-  return listTcpSockets({
-    states: [isUdp ? "closed" : "listening"],
-    isUdp,
-    maxPerUser: MAX_LISTENERS_PER_USER,
-    ...(ports && { ports }),
-  });
 }
 
 function describeListener(local: LocalPort): string {

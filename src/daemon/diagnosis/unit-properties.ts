@@ -22,8 +22,8 @@ const NAMES = [
   "DynamicUser",
 ] as const;
 
-/** Returns the values of a property, one for each line of `systemctl show`. An empty value is left out. */
-type UnitProperties = (name: (typeof NAMES)[number]) => string[];
+/** Returns the values of these properties, one for each line of `systemctl show`. An empty value is left out. */
+type UnitProperties = (...names: (typeof NAMES)[number][]) => string[];
 
 /** Returns a lookup of the unit's properties. No property has a value if systemd does not answer. */
 export async function readUnitProperties(unit: string): Promise<UnitProperties> {
@@ -33,8 +33,9 @@ export async function readUnitProperties(unit: string): Promise<UnitProperties> 
 
 export function parseUnitProperties(output: string): UnitProperties {
   const lines = output.split("\n");
-  return (name) =>
+  const valuesOf = (name: string) =>
     lines.filter((line) => line.startsWith(`${name}=`)).flatMap((line) => line.slice(name.length + 1) || []);
+  return (...names) => names.flatMap(valuesOf);
 }
 
 /** Returns one line for each missing file, directory or account. systemd logs these errors without the name. */
@@ -42,7 +43,7 @@ export async function findMissingPrerequisites(properties: UnitProperties): Prom
   const files = properties("EnvironmentFiles").flatMap(
     (each) => /^([^*?[]+) \(ignore_errors=no\)$/.exec(each)?.[1] ?? [],
   );
-  const hasOwnRoot = [...properties("RootDirectory"), ...properties("RootImage")].length > 0;
+  const hasOwnRoot = properties("RootDirectory", "RootImage").length > 0;
   const directories = hasOwnRoot ? [] : properties("WorkingDirectory").filter((path) => path.startsWith("/"));
   const accounts = (name: "User" | "Group") =>
     properties("DynamicUser").includes("yes") ? [] : properties(name).filter((each) => !/^\d+$/.test(each));

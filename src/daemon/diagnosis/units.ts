@@ -148,12 +148,7 @@ export async function unitExcerpts(type: string, failedAt?: number): Promise<Exc
   const unit = unitName(type);
   if (unit === undefined || !isSystemdRunning()) return [];
   const [properties, failed] = await Promise.all([readUnitProperties(unit), listFailedUnits()]);
-  const needed = [
-    ...properties("Requires"),
-    ...properties("Requisite"),
-    ...properties("BindsTo"),
-    ...properties("Wants"),
-  ].flatMap((list) => list.split(" "));
+  const needed = properties("Requires", "Requisite", "BindsTo", "Wants").flatMap((list) => list.split(" "));
   const [journal, missing, ...dependencies] = await Promise.all([
     journalExcerpt(`the journal of ${unit}`, ["-u", unit], failed.includes(unit) ? undefined : failedAt),
     findMissingPrerequisites(properties),
@@ -165,8 +160,7 @@ export async function unitExcerpts(type: string, failedAt?: number): Promise<Exc
   const state = [
     ...properties("ActiveState"),
     ...properties("FreezerState").filter((each) => each !== "running"),
-    ...properties("LoadState"),
-    ...properties("UnitFileState"),
+    ...properties("LoadState", "UnitFileState"),
   ];
   const source = `${journal.source} (now ${state.join(", ") || "in an unknown state"})`;
   const lines = journal.lines.length > 0 ? journal.lines : ["no entries since the machine has booted"];

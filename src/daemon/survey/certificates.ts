@@ -3,6 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { DetailedPeerCertificate } from "node:tls";
 import { canonicalAddress } from "../../core/model/ip-address.js";
+import { pick } from "../../core/model/records.js";
 import type { Site, SurveyedCertificate } from "../../core/survey/survey.js";
 
 const MAX_NAMES = 256;
@@ -11,18 +12,13 @@ const MAX_ISSUER_LENGTH = 256;
 const DNS_NAME = /^(?=.{1,253}$)(\*\.)?[a-z\d_][a-z\d_.-]*$/;
 
 /** Returns the facts about `shown`, whose chain must have only what the server has sent. Throws if it is empty. */
-export function describeCertificate(
-  { address, port, host }: Site,
-  shown: DetailedPeerCertificate,
-): SurveyedCertificate {
+export function describeCertificate(site: Site, shown: DetailedPeerCertificate): SurveyedCertificate {
   const { subject = "", issuer = "", subjectAltName, validFrom, validTo } = new X509Certificate(shown.raw);
   const signer: DetailedPeerCertificate | undefined = shown.issuerCertificate;
   // Some clients still read the common name of a certificate that has no other.
   const names = parseAlternativeNames(subjectAltName ?? `DNS:${/^CN=(.*)/m.exec(subject)?.[1] ?? ""}`);
   return {
-    address,
-    port,
-    ...(host !== undefined && { host }),
+    ...pick(site, "address", "port", "host"),
     names: names.slice(0, MAX_NAMES),
     validFrom: Math.max(0, Date.parse(validFrom) || 0),
     validTo: Math.max(0, Date.parse(validTo) || 0),

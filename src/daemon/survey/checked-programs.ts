@@ -1,12 +1,13 @@
 /** Finds the other TCP ports of a program that the cluster knows only by the port that a check asks. */
 import { basename } from "node:path";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
+import { LISTENING_STATES } from "../../agents/builtin/checks/listeners.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { SurveyedAddress, SurveyedListener } from "../../core/survey/survey.js";
 import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";
 import { executableOf, findSocketOwner, socketsOf } from "../../linux/programs.js";
 import { LOOPBACK_ADDRESSES, privilegeOf, type Snapshot } from "./listeners.js";
-import { LISTENING_STATES, listListeners, socketsByPort } from "./server-sockets.js";
+import { listListeners, socketsByPort } from "./server-sockets.js";
 
 /** No search begins after this time. The next survey continues with the remaining programs. */
 const SEARCH_BUDGET_MS: Millis = 500;

@@ -25,7 +25,7 @@ import { printable } from "../../core/model/printable.js";
 import type { Survey, SurveyedBackend, Upstream } from "../../core/survey/survey.js";
 import { parseAlternativeNames } from "./certificates.js";
 import { tryServers } from "./handshakes.js";
-import { HOST_NAME, type LoadedPatterns, type PatternFile } from "./http-ports.js";
+import type { LoadedPatterns, PatternFile } from "./http-ports.js";
 import { lastUnit, loadedConfiguration, stateFile } from "./state-files.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 2: backends), and all servers. */
@@ -201,28 +201,7 @@ export async function listCertificateNames(proxy: ProbedServer, directory: strin
   const commands = files.slice(0, MAX_CERTIFICATES).map((file) => `show ssl cert ${file}`);
   const details = await askWorker(proxy, directory, ...commands);
   const lists = details.match(/^Subject Alternative Name: .*/gm) ?? [];
-  return lists
-    .flatMap((list) =>
-      parseAlternativeNames(list)
-        .filter((name) => !isIP(name))
-        .slice(0, 1),
-    )
-    .sort();
-}
-
-/**
- * Resolves with the complete host names among the keys that the current worker has loaded from these files, or with
- * undefined if it does not answer. A name is left out if its map selects none of `backends`, because HAProxy ignores that.
- */
-export async function listPatternHosts(
-  proxy: ProbedServer,
-  directory: string,
-  files: readonly PatternFile[],
-  backends: ReadonlySet<string>,
-): Promise<string[] | undefined> {
-  return (await readPatternFiles(proxy, directory, files))?.flatMap(({ entries, selectsBackend }) =>
-    entries.flatMap(({ key, value }) => (HOST_NAME.test(key) && !(selectsBackend && !backends.has(value)) ? key : [])),
-  );
+  return lists.flatMap((list) => parseAlternativeNames(list).find((name) => !isIP(name)) ?? []).sort();
 }
 
 /** Resolves with the entries that the current worker has loaded from these files, or with undefined if it does not answer. */

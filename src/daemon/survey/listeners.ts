@@ -1,9 +1,10 @@
 /** Finds the TCP and UDP ports on which a node would get the clients of a service address. */
 import { readFileSync } from "node:fs";
+import { LISTENING_STATES, type Protocol } from "../../agents/builtin/checks/listeners.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import { Network } from "../../agents/builtin/vip/network.js";
 import { unlessThrown } from "../../core/model/invariant.js";
-import type { Endpoint, SurveyRequest } from "../../core/survey/survey.js";
+import type { Endpoint, SurveyedListener, SurveyRequest } from "../../core/survey/survey.js";
 import { LOOPBACK_INDEX } from "../../linux/netlink/links.js";
 import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";
 import { isRoot, isSystemUser } from "../../linux/programs.js";
@@ -12,9 +13,7 @@ import { withoutComments } from "./nginx-configuration.js";
 import type { Route } from "./request.js";
 import {
   FIRST_EPHEMERAL_PORT,
-  LISTENING_STATES,
   listListeners,
-  type Protocol,
   type ServerHost,
   selectOwnSockets,
   socketsByPort,
@@ -40,9 +39,7 @@ export interface Snapshot {
   readonly firstEphemeralPort: number;
 }
 
-export interface FoundListener extends Endpoint {
-  /** All its sockets are bound to this address, and none to a wildcard. */
-  readonly isBoundToAddress: boolean;
+export interface FoundListener extends Required<SurveyedListener> {
   readonly route: Route;
 }
 

@@ -98,13 +98,8 @@ async function resolveHosts(hosts: readonly string[]): Promise<Map<string, reado
   for (const host of new Set(hosts.filter((each) => each !== "" && !isIP(each)))) {
     const found = await Promise.race([lookup(host, { all: true }).catch(() => []), timeout]);
     if (!found) break;
-    addresses.set(
-      host,
-      found
-        .map(({ address }) => address)
-        .sort()
-        .slice(0, MAX_ADDRESSES_PER_NAME),
-    );
+    const sorted = found.map(({ address }) => address).sort();
+    addresses.set(host, sorted.slice(0, MAX_ADDRESSES_PER_NAME));
   }
   return addresses;
 }

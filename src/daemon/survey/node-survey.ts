@@ -68,7 +68,7 @@ export class NodeSurveyor {
       Promise.all(groups.map(surveyGroup)),
       this.idlePorts.find(watched),
     ]);
-    this.machine ??= describeMachine();
+    this.machine ??= pick({ cloud: findCloud() }, "cloud");
     return { groups: surveyed.flat(), interfaces, ...activity, ...this.machine };
   }
 
@@ -125,11 +125,6 @@ export class NodeSurveyor {
 
 function keyOf({ services }: ServiceGroup): string {
   return services.join();
-}
-
-function describeMachine(): Pick<NodeSurvey, "cloud"> {
-  const cloud = findCloud();
-  return cloud ? { cloud } : {};
 }
 
 /** Returns a text that changes whenever the proxy starts or reloads, because both start new workers. */

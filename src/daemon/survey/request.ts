@@ -54,7 +54,7 @@ const SOUND_CLIENT_ERRORS = [401, 429];
 /** Resolves with the graded reply, and with the certificate of an HTTPS endpoint. */
 export async function requestRoot(endpoint: HttpEndpoint, context: RequestContext): Promise<Visit> {
   const url = new URL(urlOf(endpoint));
-  const visit = await withConnection(endpoint, context.route, async (socket, limit, timeout): Promise<Visit> => {
+  return withConnection(endpoint, context.route, async (socket, limit, timeout): Promise<Visit> => {
     const tls = endpoint.scheme === "https" ? await startTls(endpoint, socket) : undefined;
     const connection = tls?.connection ?? socket;
     const request = { url, connection, headers: { "User-Agent": "quorate-canary" }, needsBody: () => false };
@@ -64,7 +64,6 @@ export async function requestRoot(endpoint: HttpEndpoint, context: RequestContex
     const status = reply?.kind === "complete" ? reply.status : undefined;
     return { certificate, reply: { ...endpoint, status, ...gradeReply(reply, url, endpoint, context.listeners) } };
   });
-  return visit ?? {};
 }
 
 /**
@@ -72,7 +71,7 @@ export async function requestRoot(endpoint: HttpEndpoint, context: RequestContex
  * in TLS 1.3. After a whole handshake a proxy in TCP mode would connect to a server, which may count that as an attack.
  */
 export async function shakeHands(site: Site, route: Route, extent: "hello" | "whole"): Promise<Visit> {
-  const visit = await withConnection(site, route, async (socket, limit, timeout): Promise<Visit> => {
+  return withConnection(site, route, async (socket, limit, timeout): Promise<Visit> => {
     const tls = await (extent === "hello" ? startTls(site, passFirstWrite(socket), "TLSv1.3") : startTls(site, socket));
     limit.onEnd(() => tls.connection.destroy());
     const ended = new Promise((resolve) => tls.connection.on("secureConnect", resolve).on("close", resolve));
@@ -80,7 +79,6 @@ export async function shakeHands(site: Site, route: Route, extent: "hello" | "wh
     const certificate = tls.certificate();
     return certificate ? { certificate } : { failedHandshake: site };
   });
-  return visit ?? {};
 }
 
 /** Returns a stream that receives all that the socket does, but discards every write after the first. */
@@ -105,19 +103,19 @@ function isRepresentative(reply: HttpReply | undefined, context: RequestContext)
   return !(isTurnedAway && context.route === "loopback" && context.filtersBySource);
 }
 
-/** Resolves with the result of `use`, or with undefined if there is no connection. `use` must end at `timeout`. */
-async function withConnection<T>(
+/** Resolves with the result of `use`, or with an empty visit if there is no connection. `use` must end at `timeout`. */
+async function withConnection(
   endpoint: Endpoint,
   route: Route,
-  use: (socket: Socket, limit: AttemptLimit, timeout: Promise<undefined>) => Promise<T>,
-): Promise<T | undefined> {
+  use: (socket: Socket, limit: AttemptLimit, timeout: Promise<undefined>) => Promise<Visit>,
+): Promise<Visit> {
   const limit = new AttemptLimit();
   const timeout = new Promise<undefined>((resolve) =>
     limit.onEnd(startTimer(ATTEMPT_TIMEOUT_MS, () => resolve(undefined))),
   );
   try {
     const socket = await Promise.race([open(endpoint, route, limit).catch(() => undefined), timeout]);
-    return socket && (await use(socket, limit, timeout));
+    return socket ? await use(socket, limit, timeout) : {};
   } finally {
     // Node.js can crash if a socket is destroyed during a callback of the TLS connection that wraps it.
     await yieldToEvents();

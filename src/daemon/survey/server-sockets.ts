@@ -2,6 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
+import { listListeningSockets, type Protocol } from "../../agents/builtin/checks/listeners.js";
 import { listChildren } from "../../agents/builtin/processes.js";
 import { listBinds, listStatisticsSections } from "../../agents/builtin/servers/haproxy/configuration.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
@@ -12,12 +13,11 @@ import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
+import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
 import { isNginx, listNginxServers } from "./nginx-configuration.js";
 import { loadedConfiguration } from "./state-files.js";
 
-const MAX_LISTENERS_PER_USER = 256;
 /** A unit's listener on such a port was probably given it by the kernel, and gets another after a restart. */
 export const FIRST_EPHEMERAL_PORT = 32768;
 const MAX_PROCESSES = 32;
@@ -25,10 +25,6 @@ const MAX_PARTS = 8;
 const SYSTEMD_TIMEOUT_MS: Millis = 2000;
 /** Where systemd's hierarchy is with cgroup v2, and with v1. */
 const CGROUP_ROOTS = ["/sys/fs/cgroup", "/sys/fs/cgroup/systemd"];
-
-/** A UDP socket that is not connected has the state `closed`. */
-export const LISTENING_STATES = { tcp: "listening", udp: "closed" } as const;
-export type Protocol = keyof typeof LISTENING_STATES;
 
 export interface ServerHost {
   /** Has the state files of the built-in agents. */
@@ -40,13 +36,7 @@ export interface ServerHost {
 
 /** Returns the listeners on these addresses and on the wildcards. Without `ports`, returns those of all ports. */
 export function listListeners(addresses: readonly string[], ports?: number[], protocol: Protocol = "tcp"): TcpSocket[] {
-  return listTcpSockets({
-    isUdp: protocol === "udp",
-    states: [LISTENING_STATES[protocol]],
-    addresses: ["0.0.0.0", "::", ...addresses],
-    ports,
-    maxPerUser: MAX_LISTENERS_PER_USER,
-  });
+  return listListeningSockets(protocol, { addresses: ["0.0.0.0", "::", ...addresses], ports });
 }
 
 /**

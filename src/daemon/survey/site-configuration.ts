@@ -5,9 +5,10 @@ import { isHaproxy } from "../../core/cib/health/server-states.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { pick } from "../../core/model/records.js";
 import { MAX_HOSTS, type Survey, type SurveyedPort } from "../../core/survey/survey.js";
-import { listCertificateNames, listPatternHosts } from "./haproxy.js";
+import { listCertificateNames, readPatternFiles } from "./haproxy.js";
 import {
   type ConfiguredPort,
+  HOST_NAME,
   haproxyHostFiles,
   haproxyHosts,
   haproxyPorts,
@@ -58,15 +59,9 @@ export interface Sites extends Pick<Survey, "hosts"> {
 export async function readSites(context: SiteContext, directory: string): Promise<Sites> {
   const proxies = context.servers.filter(isHaproxy);
   const secure = proxies.filter((each) => context.listeners.tcp.length > 0 && /\sssl\s/.test(each.configuration));
-  const readPatterns = (proxy: LoadedServer) => {
-    const files = haproxyHostFiles(proxy.configuration);
-    const backends = context.backends.flatMap(({ resource, backend }) => (resource === proxy.resource ? backend : []));
-    if (backends.length === 0 && files.some(({ selectsBackend }) => selectsBackend)) return undefined;
-    return listPatternHosts(proxy, directory, files, new Set(backends));
-  };
   const [certificateNames, patternHosts] = await Promise.all([
     Promise.all(secure.map((proxy) => listCertificateNames(proxy, directory))),
-    Promise.all(proxies.map(readPatterns)),
+    Promise.all(proxies.map((proxy) => listPatternHosts(proxy, context, directory))),
   ]);
   const normalize = (names: readonly string[]) =>
     [...new Set(names.map((name) => name.toLowerCase()))].sort().slice(0, MAX_HOSTS);
@@ -81,6 +76,20 @@ export async function readSites(context: SiteContext, directory: string): Promis
     code,
     dependsOnSender: DEPENDS_ON_SENDER.some((rule) => rule.test(code)),
   };
+}
+
+/**
+ * Resolves with the complete host names among the keys that the current worker has loaded from pattern files, or with
+ * undefined if they are unknown. A name is left out if its map selects no backend, because HAProxy ignores that.
+ */
+async function listPatternHosts(proxy: LoadedServer, context: SiteContext, directory: string) {
+  const files = haproxyHostFiles(proxy.configuration);
+  const own = context.backends.filter(({ resource }) => resource === proxy.resource);
+  if (own.length === 0 && files.some(({ selectsBackend }) => selectsBackend)) return undefined;
+  const backends = new Set(own.map(({ backend }) => backend));
+  return (await readPatternFiles(proxy, directory, files))?.flatMap(({ entries, selectsBackend }) =>
+    entries.flatMap(({ key, value }) => (HOST_NAME.test(key) && !(selectsBackend && !backends.has(value)) ? key : [])),
+  );
 }
 
 /** Returns what the configurations say about each listener. */

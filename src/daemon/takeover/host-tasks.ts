@@ -2,7 +2,7 @@
 
 import { readdirSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
-import { findListenerUids } from "../../agents/builtin/checks/listeners.js";
+import { findLocalListeners, listListeningSockets } from "../../agents/builtin/checks/listeners.js";
 import { Network } from "../../agents/builtin/vip/network.js";
 import { parseAddresses } from "../../agents/builtin/vip/settings.js";
 import {
@@ -35,7 +35,6 @@ import type { DriverCall, DriverResult } from "../../core/providers/driver.js";
 import type { SurveyRequest } from "../../core/survey/survey.js";
 import type { TextFile } from "../../formats/keepalived/statements.js";
 import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
-import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
 import { tryPorts } from "../address-probe/attempts.js";
 import { userName } from "../system/accounts.js";
@@ -56,8 +55,6 @@ const PROGRAMS = [...HOST_PROGRAMS, ...PACEMAKER_PROGRAMS];
 /** A result must fit into one peer message. */
 const MAX_RESULT_LENGTH = 1024 * 1024;
 const PROBE_MS: Millis = 300;
-/** A proxy that root starts creates its listeners as root, and those are never left out. */
-const MAX_LISTENERS_PER_USER = 256;
 
 /** The tasks that need the state of the executor. */
 interface ExecutorTasks {
@@ -109,7 +106,8 @@ async function execute(
     }
     case "find-listeners": {
       const url = new URL(subject);
-      const uids = await findListenerUids(unbracketedHost(url), urlPort(url));
+      const sockets = await findLocalListeners({ host: unbracketedHost(url), port: urlPort(url), protocol: "tcp" });
+      const uids = [...new Set(sockets?.map(({ uid }) => uid))];
       return Promise.all(uids.map(async (uid) => (await userName(uid)) ?? String(uid)));
     }
     case "run-check":
@@ -171,7 +169,7 @@ function readTrustedFiles(pattern: string): readonly TextFile[] {
 }
 
 async function report(directories: Directories): Promise<HostReport> {
-  const sockets = listTcpSockets({ states: ["listening"], maxPerUser: MAX_LISTENERS_PER_USER });
+  const sockets = listListeningSockets("tcp");
   const describe = async (program: HostProgram): Promise<ProgramReport> => {
     const inodes = new Set(findHostProcesses(program).flatMap((pid) => [...socketsOf(pid)]));
     const listeners = sockets.filter(({ inode }) => inodes.has(inode));

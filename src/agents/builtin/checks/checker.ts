@@ -22,13 +22,11 @@ export type Target<Kind> = Extract<CheckTarget, { readonly kind: Kind }>;
 export class FailedAttempt extends Error {
   constructor(
     readonly reason: PublicText,
-    readonly details: Pick<CheckAttempt, "isRefused" | "hasStranger"> = {},
+    readonly details: Pick<CheckAttempt, "isRefused" | "hasStranger" | "isMisconfigured"> = {},
   ) {
     super(reason);
   }
 }
-
-export class MisconfiguredAttempt extends FailedAttempt {}
 
 /** Tests one target. It lives across attempts, which the caller makes one at a time. */
 export interface Checker {
@@ -78,10 +76,6 @@ export function failed(reason: PublicText, output?: string): CheckAttempt {
   return { hasPassed: false, reason, output };
 }
 
-function refused(reason: PublicText): CheckAttempt {
-  return { hasPassed: false, reason, isRefused: true };
-}
-
 export function misconfigured(reason: PublicText, output?: string): CheckAttempt {
   return { ...failed(reason, output), isMisconfigured: true };
 }
@@ -122,12 +116,11 @@ export async function runAttempt(
  * Node.js or OpenSSL. Its message can quote the target or its reply.
  */
 function describeError(error: unknown): CheckAttempt {
-  if (error instanceof MisconfiguredAttempt) return misconfigured(error.reason);
   if (error instanceof FailedAttempt) return { ...failed(error.reason), ...error.details };
   const code: Name = /^[A-Z\d_]{1,60}$/.exec((error as NodeJS.ErrnoException).code ?? "")?.[0] ?? "unknown";
   const shortage = shortageOf(error);
   if (shortage) return { ...failed(publicText`${describeNotRun(shortage)} (${code})`), shortage };
-  if (code === "ECONNREFUSED") return refused(publicText`connection refused`);
+  if (code === "ECONNREFUSED") return { hasPassed: false, reason: publicText`connection refused`, isRefused: true };
   const known = getOwn(ERRORS, code);
   if (known) return failed(known);
   const isTls = /CERT|SSL|TLS|SIGNATURE|EPROTO$/.test(code);

@@ -1,7 +1,7 @@
 /** Keeps a request from reaching anyone but the service. Any user can bind the port of a dead service. */
 import { type PublicText, publicText } from "../../../core/model/public-text.js";
 import type { TcpSocket } from "../../../linux/netlink/tcp-sockets.js";
-import { type CheckerContext, FailedAttempt, MisconfiguredAttempt } from "./checker.js";
+import { type CheckerContext, FailedAttempt } from "./checker.js";
 import type { ListenerTrust } from "./listener-trust.js";
 import { findListeners, hasLocalPeer, type Protocol, receiversAmong } from "./listeners.js";
 import { NO_SUCH_USER, userLookup } from "./local-checkers.js";
@@ -41,7 +41,7 @@ function userGuard(users: string, protocol: Protocol, context: CheckerContext): 
   const lookUp = uidLookup(users, context);
   return async (address, port) => {
     const uids = await lookUp();
-    if (uids.length === 0) throw new MisconfiguredAttempt(NO_SUCH_USER);
+    if (uids.length === 0) throw new FailedAttempt(NO_SUCH_USER, { isMisconfigured: true });
     const find = () => findListeners(address, port, protocol);
     const listeners = find();
     if (!listeners) throw new WrongListener("unknown", publicText`user is set, but the address is not on this node`);

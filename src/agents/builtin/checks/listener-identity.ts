@@ -50,9 +50,7 @@ async function uidOfUnit(unit: string): Promise<number> {
   const deadline = performance.now() + LOOKUP_MS;
   try {
     const path = String(await bus.call({ member: "LoadUnit", signature: "s", body: [unit] }, deadline));
-    const body = ["org.freedesktop.systemd1.Service", "UID"];
-    const method = { member: "Get", interface: "org.freedesktop.DBus.Properties", path, signature: "ss", body };
-    return Number(await bus.call(method, deadline));
+    return Number(await bus.property(path, "Service", "UID", deadline));
   } finally {
     bus.close();
   }

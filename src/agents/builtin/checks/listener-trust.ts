@@ -116,9 +116,8 @@ export class ListenerTrust {
   }
 
   private async recordFirstListener(): Promise<void> {
-    const { host, port, protocol } = this.port;
     const record = this.refresh();
-    const sockets = await findLocalListeners(host, port, protocol);
+    const sockets = await findLocalListeners(this.port);
     if (!sockets) return;
     const [socket] = receiversAmong(sockets).toSorted((a, b) => a.uid - b.uid);
     const candidate = socket && (await this.identify(socket));
@@ -194,7 +193,7 @@ export async function acceptListener(directory: string, port: number, uid: numbe
   if (checked.length === 0) throw new Error(`no check has a record for port ${port}`);
   let isFound = false;
   for (const each of checked) {
-    const socket = (await findLocalListeners(each.host, port, each.protocol))?.find((one) => one.uid === uid);
+    const socket = (await findLocalListeners(each))?.find((one) => one.uid === uid);
     if (!socket) continue;
     const { isSystemAccount: _, ...own } = await identifyListener(socket, process.env);
     await writeRecord(recordFile(directory, each), { own, peers: [] });

@@ -2,35 +2,34 @@
 import { lookup } from "node:dns/promises";
 import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
+import type { CheckPort } from "../../../core/cib/health/check-settings.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { addressBytes } from "../../../linux/inet.js";
 import { LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
 import { routeTo } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
-import { listTcpSockets, type TcpSocket } from "../../../linux/netlink/tcp-sockets.js";
+import { listTcpSockets, type SocketQuery, type TcpSocket } from "../../../linux/netlink/tcp-sockets.js";
 
+/** A proxy that root starts creates its listeners as root, and those are never left out. */
 const MAX_LISTENERS_PER_USER = 256;
 /** A connection to a wildcard address goes to the loopback address. */
 const LOOPBACK_FOR_WILDCARD: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
 
-export type Protocol = "tcp" | "udp";
+/** A UDP socket that is not connected has the state `closed`. */
+export const LISTENING_STATES = { tcp: "listening", udp: "closed" } as const;
+export type Protocol = keyof typeof LISTENING_STATES;
 
-/**
- * Returns the users who would answer a TCP connection to any address of the host, or none if the host is another
- * machine.
- */
-export async function findListenerUids(host: string, port: number): Promise<number[]> {
-  const listeners = (await findLocalListeners(host, port, "tcp")) ?? [];
-  return [...new Set(listeners.map(({ uid }) => uid))];
+export function listListeningSockets(
+  protocol: Protocol,
+  filter?: Pick<SocketQuery, "addresses" | "ports">,
+): TcpSocket[] {
+  const states = [LISTENING_STATES[protocol]];
+  return listTcpSockets({ ...filter, states, isUdp: protocol === "udp", maxPerUser: MAX_LISTENERS_PER_USER });
 }
 
 /** Returns the listeners on any address of the host, or undefined if the host is another machine. */
-export async function findLocalListeners(
-  host: string,
-  port: number,
-  protocol: Protocol,
-): Promise<TcpSocket[] | undefined> {
+export async function findLocalListeners({ host, port, protocol }: CheckPort): Promise<TcpSocket[] | undefined> {
   const addresses = await lookup(host, { all: true }).catch(() => []);
   const local = addresses
     .map(({ address }) => findListeners(address, port, protocol))
@@ -55,13 +54,8 @@ export function hasLocalPeer(destination: string, port: number): boolean {
 export function findListeners(destination: string, port: number, protocol: Protocol): TcpSocket[] | undefined {
   const address = effectiveAddress(destination);
   if (!isLocal(address)) return undefined;
-  const sockets = listTcpSockets({
-    states: [protocol === "udp" ? "closed" : "listening"],
-    isUdp: protocol === "udp",
-    addresses: isIPv4(address) ? [address, "0.0.0.0", "::"] : [address, "::"],
-    ports: [port],
-    maxPerUser: MAX_LISTENERS_PER_USER,
-  });
+  const addresses = isIPv4(address) ? [address, "0.0.0.0", "::"] : [address, "::"];
+  const sockets = listListeningSockets(protocol, { addresses, ports: [port] });
   return isIPv4(address) ? sockets.filter(({ isIpv6Only }) => !isIpv6Only) : sockets;
 }
 

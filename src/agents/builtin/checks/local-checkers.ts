@@ -116,11 +116,8 @@ export class UnitChecker implements Checker {
     const isRecent = inactive && performance.now() - inactive.at < UNLOADED_REASON_MS;
     if (isRecent && (await this.isUnloaded(unit, deadline))) return inactive.attempt;
     this.inactive = undefined;
-    const get = async (kind: string, name: string): Promise<Name> => {
-      const body = [`org.freedesktop.systemd1.${kind}`, name];
-      const method = { member: "Get", interface: "org.freedesktop.DBus.Properties", path, signature: "ss", body };
-      return String(await this.bus.call(method, deadline));
-    };
+    const get = async (kind: string, name: string): Promise<Name> =>
+      String(await this.bus.property(path, kind, name, deadline));
     const state = await get("Unit", "ActiveState");
     if (!["active", "reloading", "refreshing"].includes(state)) {
       this.mainProcess = undefined;
