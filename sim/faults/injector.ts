@@ -13,6 +13,7 @@ import type { MembershipEdit } from "../../src/core/quorum/membership-edits.js";
 import { dcStates } from "../checks/convergence.js";
 import type { Disk } from "../world/disk.js";
 import type { EtcdSnapshot } from "../world/etcd-store.js";
+import { HANGING_COMPONENTS } from "../world/hanging-component.js";
 import type { Link } from "../world/network.js";
 import type { World } from "../world/world.js";
 import { setDependencyHealth } from "./dependencies.js";
@@ -289,7 +290,9 @@ export class FaultInjector<State> {
       if (!machine.daemon) continue;
       world.slowDown(machine.name, 0);
       world.thaw(machine.name);
-      for (const component of Object.values(machine.daemon?.components ?? {})) component.release();
+      // The daemon must also learn that its executor answers again (alerts/executor-returns.scn).
+      for (const component of HANGING_COMPONENTS)
+        if (machine.daemon?.components[component].isHanging) world.setHanging(machine.name, component, false);
     }
   }
 
