@@ -1,11 +1,20 @@
 /** The mail server or webhook that gets the messages about the verdict. */
 import type { AlertRun } from "../../src/core/alerts/alert-runs.js";
 import type { AlertResult } from "../../src/core/alerts/failures.js";
-import { type MessageEntry, messagesOf } from "../../src/core/alerts/verdict-log.js";
+import { type MessageEntry, messagesOf, type VerdictLog } from "../../src/core/alerts/verdict-log.js";
 import { entryKey } from "../../src/core/journal/entry.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import type { WorldState } from "./state.js";
+import type { TraceLine } from "../trace-log.js";
+import type { Machine } from "./machine.js";
+
+/** The part of a world that the receiver needs. */
+interface Cluster {
+  readonly now: Millis;
+  machine(node: NodeName): Machine<unknown>;
+  verdictLogOf(node: NodeName): VerdictLog;
+  recordInfo(node: NodeName, name: TraceLine["name"], fields: TraceLine["fields"], text: string): void;
+}
 
 export interface Arrival {
   readonly at: Millis;
@@ -29,8 +38,8 @@ export class Receiver {
   hasFailed = false;
 
   /** Runs an alert agent. Returns its error, unless the message has arrived. */
-  receive<State>(
-    world: WorldState<State>,
+  receive(
+    world: Cluster,
     sender: NodeName,
     { receipt, environment }: AlertRun,
   ): Pick<AlertResult, "error" | "isRefused"> {
