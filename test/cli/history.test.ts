@@ -230,3 +230,7 @@ test("the journal of a report can be read without a cluster", async () => {
   assert.equal(withoutReport.exitCode, 66);
   rmSync(directory, { recursive: true });
 });
+
+test("transition log shows the entries of that transition", async () => {
+  assert.match(await runHistory("transition", "log"), /transition 7@lb2#1: fence lb1.*start vip on lb2: ok.*complete/s);
+});

@@ -8,7 +8,7 @@ import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js
 import { findRevision, isEmptyVersion } from "../../../core/cib/revisions/history.js";
 import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
 import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
-import { entriesOf, type JournalEntry } from "../../../core/journal/entry.js";
+import { entriesOf, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import { escapeText } from "../../../formats/xml/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -86,7 +86,7 @@ function formatHtml(title: string, lines: readonly string[]): readonly string[] 
 async function showOperationsBetween(snapshots: readonly ConfigurationSnapshot[], call: Invocation): Promise<void> {
   const journal = await readJournal(call.session);
   const positions = snapshots.map(({ entry }) =>
-    entry ? journal.findIndex(({ id }) => id === entry.id) : journal.length,
+    entry ? journal.findIndex(({ id }) => entryKey(id) === entryKey(entry.id)) : journal.length,
   );
   const between = journal.slice(Math.min(...positions), Math.max(...positions));
   const operations = entriesOf(between, "operation").filter(({ event }) => event.operation !== "monitor");

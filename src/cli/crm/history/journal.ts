@@ -1,5 +1,5 @@
 /** Reads the journal and shows the entries in the selected time range: by default the last hour, or all of a report. */
-import { type EntryOf, entriesOf, type JournalEntry } from "../../../core/journal/entry.js";
+import { type EntryOf, entriesOf, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
 import { formatViewId } from "../../../core/model/view-id.js";
 import { formatDate } from "../../../status/text/date.js";
 import { entryFinder } from "../../../status/text/journal-entries.js";
@@ -67,8 +67,8 @@ export async function showEntries(query: Query, matches: (entry: JournalEntry) =
 
 /** Shows these entries of the journal, however old they are. */
 export function showSelection({ session, options }: Query, entries: readonly JournalEntry[]): Promise<void> {
-  const ids = new Set(entries.map(({ id }) => id));
-  return showEntries({ session, options: { ...options, from: "1970-01-01" } }, ({ id }) => ids.has(id));
+  const ids = new Set(entries.map(({ id }) => entryKey(id)));
+  return showEntries({ session, options: { ...options, from: "1970-01-01" } }, ({ id }) => ids.has(entryKey(id)));
 }
 
 export async function showChanges(query: Query): Promise<void> {
