@@ -73,12 +73,13 @@ function isDisabled(resource: ResourceSettings): boolean {
 
 function stateOf(view: StatusModel["view"], services: Assessment, unprobed: readonly string[]): Label {
   if (services.length === 0) return { text: "disabled", tone: "quiet" };
-  if (services.every(({ id }) => unprobed.includes(id))) return { text: "up, not probed", tone: "good" };
   const states = services.map(({ state }) => state);
   const impaired = states.find((state) => state !== "up") ?? "up";
   const state = impaired === "down" && states.includes("up") ? "degraded" : impaired;
-  const hasUntested = state === "up" && services.some((each) => untestedPortsOf(view, each).length > 0);
-  return { text: hasUntested ? "up, UDP not tested" : state, tone: TONES[state] ?? "warning" };
+  if (state === "up" && services.some((each) => untestedPortsOf(view, each).length > 0))
+    return { text: "up, UDP not tested", tone: "good" };
+  if (services.every(({ id }) => unprobed.includes(id))) return { text: "up, not probed", tone: "good" };
+  return { text: state, tone: TONES[state] ?? "warning" };
 }
 
 /** Returns the worst outcome of losing a node that serves clients. */
