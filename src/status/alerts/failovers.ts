@@ -34,10 +34,10 @@ export function findFailovers(
   const failovers = groupIncidents(entries).flatMap(({ incident, group }) => {
     if (!group) return [];
     const news = group.entries.filter(isNews);
+    const crash = news.find(isCrash);
     // A service that returns to a restarted daemon has not failed over.
-    if (news.some(isCrash)) return withOutage({ id: incident.id, level: "warning", title: incident.title }, incident);
-    const arrivals = news.flatMap((entry) => arrivalOf(entry) ?? []);
-    return services.flatMap(({ name, movable, assessed }) => {
+    const arrivals = news.flatMap((entry) => arrivalOf(entry) ?? []).filter(({ node }) => node !== crash?.node);
+    const moves = services.flatMap(({ name, movable, assessed }) => {
       const arrival = arrivals.findLast(({ resource }) => movable.includes(resource));
       const level = arrival && rateIncident(incident, group, work.hadJustJoined(arrival.node, arrival.time));
       // A service that is not up again has a message of its own.
@@ -48,9 +48,23 @@ export function findFailovers(
       const title = `${describeMove(name, from, arrival.node, level)}: ${incident.title}`;
       return withOutage({ id: `${incident.id} ${name} ${arrival.node}`, service: name, level, title }, incident);
     });
+    return crash ? [...moves, ...describeCrash(incident, services)] : moves;
   });
   const reported = new Set(entries.flatMap(({ event }) => (event.kind === "verdict" ? event.message.failovers : [])));
   return failovers.filter(({ id }) => !reported.has(id));
+}
+
+/** Returns an item for each service that the crash has interrupted, or else one without a service. */
+function describeCrash(incident: Incident, services: readonly NamedService[]): Failover[] {
+  const { id, title, outage } = incident;
+  const interrupted = services.filter(({ assessed }) => assessed.some((each) => outage?.services.includes(each.id)));
+  if (interrupted.length === 0) return [{ id, level: "warning", title }];
+  return interrupted.map(({ name: service }) =>
+    withOutage(
+      { id: `${id} ${service}`, service, level: "warning", title: `${title}; ${service} was interrupted` },
+      incident,
+    ),
+  );
 }
 
 function arrivalOf({ event, time }: JournalEntry) {

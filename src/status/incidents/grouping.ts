@@ -358,9 +358,20 @@ class Grouping {
     return group;
   }
 
-  /** The view that a restarted daemon has joined is part of its crash. */
+  /** The view that a restarted daemon has joined is part of its crash. So is its loss, if the cluster was still waiting for it. */
   #forCrash(entry: JournalEntry): EntryGroup {
-    const group = this.#viewGroup?.kind === "node-join" ? this.#viewGroup : this.#begin("fault", entry);
+    const join = this.#viewGroup?.kind === "node-join" ? this.#viewGroup : undefined;
+    const isWait = ({ event, time }: JournalEntry) =>
+      event.kind === "awaited" && event.peer === entry.node && entry.time - time <= event.forMs;
+    const loss =
+      this.#lastLoss?.kind === "node-loss" && this.#lastLoss.entries.some(isWait) ? this.#lastLoss : undefined;
+    if (join && loss) {
+      this.groups.splice(this.groups.indexOf(join), 1);
+      for (const each of join.entries) this.#groupOf.set(entryKey(each.id), loss);
+      loss.entries.push(...join.entries);
+      this.#viewGroup = loss;
+    }
+    const group = (join && (loss ?? join)) ?? this.#begin("fault", entry);
     group.kind = "fault";
     group.fault = "restarted";
     return group;

@@ -38,9 +38,22 @@ for (const [nodes, node, downtime] of [
     const cluster = start(nodes);
     const sent = cluster.run(`kill ${node}`, `run for=${downtime}`, `restart ${node}`, WAIT);
     assertOnce(sent, new RegExp(`WARNING: quorated on ${node} crashed`));
-    assert.match(history(cluster), /\nquorated on . crashed or was killed, and has restarted \(recovered\)$/);
-    assert.doesNotMatch(history(cluster), /^. joined/m);
+    assert.match(history(cluster), /\nquorated on . crashed or was killed, and has restarted \(recovered.*\)$/);
+    assert.doesNotMatch(history(cluster), /^. (joined|lost)/m);
   });
+
+test("a crash that outlasts the lease is one incident, and its message has the service and the outage", () => {
+  const cluster = new AlertedCluster("a b c", [
+    "primitive fence stonith:fence_dummy params pcmk_host_list=a,b,c",
+    "primitive vip ocf:quorate:vip params ip=198.18.0.100",
+    "primitive unit ocf:heartbeat:Dummy op monitor interval=2s",
+    "group db vip unit",
+    "location db-prefer db 100: a",
+  ]);
+  const sent = cluster.run(WAIT, "kill a", "run for=3s", "restart a", WAIT);
+  assertOnce(sent, /WARNING: quorated on a crashed .*; db was interrupted \(no service for/);
+  assert.doesNotMatch(history(cluster), /a lost/);
+});
 
 test("the crash of a single node's daemon explains its outage", () => {
   const sent = start("a").run("kill a", "run for=12s", "restart a", WAIT);
