@@ -12,18 +12,15 @@ export async function runValidation(agent: AgentName, parameters: Values) {
     import("../../agents/agent-environment.js"),
     import("../../agents/agent-run.js"),
   ]);
+  const variables = Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value] as const);
   const result = await runAgent({
     path: agentPath(agent) ?? "",
     args: ["validate-all"],
-    env: { ...agentEnvironment(agent, "validate"), ...toEnvironment(parameters) },
+    env: { ...agentEnvironment(agent, "validate"), ...Object.fromEntries(variables) },
     timeLimitMs: VALIDATION_TIMEOUT_MS,
   });
   if (result.kind === "failed") throw commandFailed(`${formatAgent(agent)}: ${result.reason}`);
   return result;
-}
-
-function toEnvironment(parameters: Values): Values {
-  return Object.fromEntries(Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
 }
 
 export function parseParameters(pairs: readonly string[]): Values {

@@ -19,19 +19,16 @@ export function awaitedDrains(state: ClusterState): Drain[] {
 /** Prints each change of these drains. Call it with every state. */
 export function reportDrains(session: Pick<SessionServices, "infoOnce">, state: ClusterState): void {
   // A node needs a moment to apply a new `--drain`, and reports the former deadline until then.
-  const drains = awaitedDrains(state).filter(({ node, deadline }) => {
-    const { permanent, transient } = storedAttributes(state, node);
-    return deadline <= Date.now() + standbyDrainMs({ ...permanent, ...transient });
-  });
+  const drains = awaitedDrains(state).filter(
+    ({ node, deadline }) => deadline <= Date.now() + standbyDrainMs(storedAttributes(state, node).effective),
+  );
   for (const line of [...summarizeDrains(drains), ...adviseOnDrains(state, drains)]) session.infoOnce(line);
 }
 
 /** Returns the commands that end the drains sooner. */
 function adviseOnDrains(state: ClusterState, drains: readonly Drain[]): string[] {
-  const standbys = [...new Set(drains.map(({ node }) => node))].filter((node) => {
-    const { permanent, transient } = storedAttributes(state, node);
-    return hasStandby({ ...permanent, ...transient });
-  });
+  const nodes = [...new Set(drains.map(({ node }) => node))];
+  const standbys = nodes.filter((node) => hasStandby(storedAttributes(state, node).effective));
   const advice = standbys.map((node) => {
     // Without `reboot`, the command would make the standby permanent.
     const lifetime = hasStandby(storedAttributes(state, node).permanent) ? [] : ["reboot"];

@@ -208,10 +208,8 @@ class DeviceTrial {
 
   private async ask(node: NodeName, action: TrialAction, target?: NodeName): Promise<Answer> {
     const call = buildTrialCall(this.device, action, this.state.revision.configuration, target);
-    const subject = JSON.stringify(call);
-    const result: FenceAgentResult = JSON.parse(
-      await this.session.requestLive({ kind: "inspect-host", node, task: "try-fence-agent", subject }),
-    );
+    const request = { kind: "inspect-host", node, task: "try-fence-agent", subject: JSON.stringify(call) } as const;
+    const result: FenceAgentResult = JSON.parse(await this.session.requestLive(request));
     if (isValidAnswer(action === "status" ? "status" : "list", result)) return { result };
     if (result.kind === "timed-out") return { result, failure: `no answer within ${formatDuration(call.timeoutMs)}` };
     // An agent may quote its input, or the command that it has run.

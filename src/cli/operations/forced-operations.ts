@@ -33,10 +33,12 @@ export interface ForcedOperation {
 }
 
 export async function runForcedOperation(session: Session, request: ForcedOperation): Promise<CommandOutput> {
-  const { operation, level } = request;
+  const { operation, level, timeout } = request;
   const state = await session.state();
   const { id, agent } = requirePrimitive(state, request.resource);
-  const timeoutMs = parseTimeoutMs(request.timeout);
+  const timeoutMs = timeout === undefined ? undefined : parseDuration(timeout);
+  if (timeout !== undefined && !timeoutMs)
+    throw usageError(`invalid --timeout '${timeout}': use a duration such as 30s`);
   if (implementsLease(agent)) {
     if (operation === "start") refuseSecondHolder(state, id);
     if (operation === "stop" && !session.options.force) refuseIfHeldElsewhere(state, id);
@@ -111,10 +113,4 @@ function refuseIfHeldElsewhere(state: ClusterState, id: string): void {
   throw unsafe(
     `${id} is active on ${holders.join(" ")}, not on ${state.self}: run this command there, or use --force to run it here anyway`,
   );
-}
-
-function parseTimeoutMs(text: string | undefined): number | undefined {
-  const ms = text === undefined ? undefined : parseDuration(text);
-  if (text !== undefined && !ms) throw usageError(`invalid --timeout '${text}': use a duration such as 30s`);
-  return ms;
 }

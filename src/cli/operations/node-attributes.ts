@@ -21,8 +21,8 @@ export interface Standby {
  */
 export function standbyRequests(state: ClusterState, node: NodeName, standby: Standby, line: string): Request[] {
   const { reboot, drainMs, comment } = standby;
-  const { permanent, transient } = storedAttributes(state, node);
-  const keepsComment = comment === undefined && hasStandby({ ...permanent, ...transient });
+  const { permanent, transient, effective } = storedAttributes(state, node);
+  const keepsComment = comment === undefined && hasStandby(effective);
   const replaced = keepsComment ? [STANDBY_DRAIN] : [STANDBY_DRAIN, STANDBY_COMMENT];
   const set = {
     standby: "on",
@@ -46,7 +46,8 @@ export function onlineRequests(state: ClusterState, node: NodeName, line: string
 
 export function storedAttributes({ revision, status }: ClusterState, node: NodeName) {
   const permanent = effectiveValues(revision.configuration.nodes[node]?.attributes);
-  return { permanent, transient: status.nodes[node]?.attributes ?? {} };
+  const transient = status.nodes[node]?.attributes ?? {};
+  return { permanent, transient, effective: { ...permanent, ...transient } };
 }
 
 export function permanentAttributeRequest(

@@ -14,6 +14,7 @@ import {
   type AppliedFile,
   compareVersions,
   formatVersion,
+  type Revision,
   type RevisionVersion,
   type SecretValues,
 } from "../../core/cib/revisions/revision.js";
@@ -170,13 +171,9 @@ export class PendingChanges {
     if (this.whole) throw conflict;
     const merged = threeWayMerge(base.revision.configuration, ours, latest.revision.configuration);
     if (merged.kind === "conflict") {
-      const { author, comment, version } = latest.revision;
       const paths = merged.paths.map(formatPath).join(", ");
-      const lastChange = `${author} (${formatVersion(version)}: ${comment})`;
-      throw new CommandError(
-        conflict.exitCode,
-        `${paths} was changed concurrently; the latest change is by ${lastChange}`,
-      );
+      const message = `${paths} was changed concurrently; the latest change is by ${describeRevision(latest.revision)}`;
+      throw new CommandError(conflict.exitCode, message);
     }
     this.base = latest;
     this.configuration = merged.configuration;
@@ -193,4 +190,8 @@ export class PendingChanges {
     this.unchanged = undefined;
     this.inDoubt = false;
   }
+}
+
+export function describeRevision({ author, version, comment }: Revision): string {
+  return `${author} (${formatVersion(version)}: ${comment})`;
 }

@@ -10,8 +10,7 @@ import { formatScore } from "../../core/model/score.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { compile } from "../../core/scheduler/compile/compile.js";
 import type { Model } from "../../core/scheduler/compile/model.js";
-import { observe } from "../../core/scheduler/observe/observe.js";
-import { resolve } from "../../core/scheduler/resolve/resolve.js";
+import { currentView } from "../../core/scheduler/current.js";
 import { element } from "../../formats/xml/element.js";
 import type { CommandOutput } from "../common/output.js";
 import { requireResource } from "./object-names.js";
@@ -35,9 +34,8 @@ interface ConstraintListing {
  * resources. Throws CommandError for an unknown `id`.
  */
 export function listConstraints(state: ClusterState, id: string, recursive: boolean): CommandOutput<string> {
-  const input = inputWithSecrets(state, Date.now());
-  const settings = resolve(input);
-  const model = compile(input, settings, observe(input, settings));
+  const { input, settings, observation } = currentView(inputWithSecrets(state, Date.now()));
+  const model = compile(input, settings, observation);
   const resource = topLevelId(model, model.instancesOf(requireResource(state, id))) ?? id;
   const listing = { model, colocations: listColocations(model), recursive };
   const { lines, xml } = concatOutputs([

@@ -38,34 +38,27 @@ export function listOperations(state: ClusterState, { resource, node, all }: Ope
       const records = new Map(histories.map((history) => [history.resource, history.operations]));
       return instances
         .filter((instance) => (instance.node ?? observedNode.index) === observedNode.index)
-        .flatMap((instance) => operationsOn(instance, observedNode, records.get(instance.historyId) ?? [], all));
+        .filter((instance) => all || instance.active.some((activity) => activity.node === observedNode.index))
+        .flatMap((instance) => {
+          const selected = selectOperations(records.get(instance.historyId) ?? [], all);
+          return selected.map((operation) => describeOperation(instance, observedNode, operation));
+        });
     });
-  const described = operations.map(describeOperation);
-  const children = described.map(({ xml }) => xml);
-  return { lines: described.map(({ line }) => line), xml: [element("operations", {}, children)] };
+  const children = operations.map(({ xml }) => xml);
+  return { lines: operations.map(({ line }) => line), xml: [element("operations", {}, children)] };
 }
 
-interface ListedOperation {
-  readonly instance: ObservedInstance;
-  readonly node: ObservedNode;
-  readonly operation: OperationHistory;
+function selectOperations(records: readonly OperationHistory[], wholeHistory: boolean): OperationHistory[] {
+  const sorted = [...records].sort((a, b) => a.callId - b.callId);
+  const lastStartIndex = sorted.findLastIndex(({ operation }) => operation === "start" || operation === "migrate_from");
+  return wholeHistory ? sorted : sorted.slice(Math.max(lastStartIndex, 0));
 }
 
-function operationsOn(
+function describeOperation(
   instance: ObservedInstance,
   node: ObservedNode,
-  records: readonly OperationHistory[],
-  wholeHistory: boolean,
-): ListedOperation[] {
-  if (!wholeHistory && !instance.active.some((activity) => activity.node === node.index)) return [];
-  const sorted = [...records].sort((a, b) => a.callId - b.callId);
-  const lastStartIndex = wholeHistory
-    ? 0
-    : sorted.findLastIndex(({ operation }) => operation === "start" || operation === "migrate_from");
-  return sorted.slice(Math.max(lastStartIndex, 0)).map((operation) => ({ instance, node, operation }));
-}
-
-function describeOperation({ instance, node, operation }: ListedOperation): { line: string; xml: XmlElement } {
+  operation: OperationHistory,
+): { line: string; xml: XmlElement } {
   const { historyId: rsc, resource, active } = instance;
   const { callId: call, rc, lastRcChange, execMs } = operation;
   const op = operation.imported?.xml.id ?? operation.id;

@@ -9,7 +9,6 @@ import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import { getOwn } from "../../core/model/records.js";
 import { type ClusterState, confirmationRequest } from "../../core/protocol/client-api.js";
 import { makeXmlId } from "../../formats/cib-xml/ids.js";
-import { defined } from "../../formats/common/defined.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { buildStatusModel } from "../../status/model.js";
 import { noSuchObject } from "../common/command-error.js";
@@ -70,11 +69,9 @@ export async function changeValue(session: Session, change: ValueChange, comment
     await session.request(confirmationRequest(state));
     return [];
   }
-  await requestEdit(
-    { session, line: withoutSecret(comment, change) },
-    state,
-    valueEdit({ kind, id, name, ...defined({ value }) }),
-  );
+  const values = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
+  const edit: Edit = { kind: FIELDS_BY_KIND[kind].edit, resource: id, ...values };
+  await requestEdit({ session, line: withoutSecret(comment, change) }, state, edit);
   const setId = makeXmlId(id, FIELDS_BY_KIND[kind].set);
   const option = `'${id}' option: id=${makeXmlId(setId, name)}`;
   if (value === undefined) return [`Deleted ${option} name=${name}`];
@@ -96,9 +93,4 @@ function isConfigured({ revision }: ClusterState, { kind, id, name }: ValueChang
   const resource = allResources(revision.configuration).find((each) => each.id === id);
   const fields: Partial<Pick<Primitive, "params" | "meta" | "utilization">> = resource ?? {};
   return definedNames(fields[FIELDS_BY_KIND[kind].field]).includes(name);
-}
-
-function valueEdit({ kind, id, name, value }: ValueChange): Edit {
-  const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
-  return { kind: FIELDS_BY_KIND[kind].edit, resource: id, ...change };
 }

@@ -73,7 +73,6 @@ export interface SessionServices {
   recentState(): Promise<ClusterState>;
   activity(): Promise<Activity>;
   journal(limit?: number): Promise<readonly JournalEntry[]>;
-  states(): AsyncIterable<ClusterState>;
   validate(request: Request): Promise<void>;
   requestLive(request: Request): Promise<string>;
   runForcedOperation(request: RequestOf<"check-resource">): Promise<Extract<Response, { kind: "operation" }>>;

@@ -55,6 +55,8 @@ const MAX_STATE_AGE_MS = 500;
 /** The exit codes that describe what came of a change, so that they may follow its commit. */
 const ACTION_FAILURES: readonly number[] = [ExitCode.error, ExitCode.untested, ExitCode.timeout];
 
+type ResponseOf<Kind extends Response["kind"]> = Extract<Response, { kind: Kind }>;
+
 export { reportDeclined } from "./session-services.js";
 export type { CommonOptions, Environment };
 
@@ -205,24 +207,18 @@ export class Session implements SessionServices {
 
   /** Returns the configuration revisions stored on this node, oldest first. */
   async revisions(): Promise<readonly Revision[]> {
-    const response = await this.exchange({ kind: "get-history" });
-    if (response.kind === "history") return response.revisions;
-    throw commandFailed("unexpected response from the daemon: expected the configuration history");
+    return (await this.query({ kind: "get-history" }, "history", "the configuration history")).revisions;
   }
 
   /** Returns the DC's word on what the cluster is working on. Commands use it through activity.ts. */
-  async activity(): Promise<Activity> {
-    const response = await this.exchange({ kind: "get-activity" });
-    if (response.kind === "activity") return response;
-    throw commandFailed("unexpected response from the daemon: expected the DC's activity");
+  activity(): Promise<Activity> {
+    return this.query({ kind: "get-activity" }, "activity", "the DC's activity");
   }
 
   /** Returns all journal entries of this node or of the selected report, or this node's newest `limit`, in order. */
   async journal(limit?: number): Promise<readonly JournalEntry[]> {
     if (this.report !== undefined && !limit) return (await import("./saved-journal.js")).readReportJournal(this.report);
-    const response = await this.exchange({ kind: "get-journal", ...(limit && { limit }) });
-    if (response.kind === "journal") return response.entries;
-    throw commandFailed("unexpected response from the daemon: expected the journal");
+    return (await this.query({ kind: "get-journal", ...(limit && { limit }) }, "journal", "the journal")).entries;
   }
 
   /** Returns whether the current command has changed the cluster. */
@@ -388,19 +384,13 @@ export class Session implements SessionServices {
   }
 
   /** Runs an agent operation or a readiness test, bypassing the scheduler, and returns its result. */
-  async runForcedOperation(
-    request: RequestOf<"force-operation" | "check-resource">,
-  ): Promise<Extract<Response, { kind: "operation" }>> {
-    const response = await this.exchange(request);
-    if (response.kind === "operation") return response;
-    throw commandFailed("unexpected response from the daemon: expected an operation result");
+  runForcedOperation(request: RequestOf<"force-operation" | "check-resource">): Promise<ResponseOf<"operation">> {
+    return this.query(request, "operation", "an operation result");
   }
 
   /** Returns a file on the disk of a member, or undefined if it has none. Only root may read it. */
   async nodeFile(node: string, path: string): Promise<NodeFile | undefined> {
-    const response = await this.exchange({ kind: "read-node-file", node, path });
-    if (response.kind !== "node-file") throw commandFailed("unexpected response from the daemon: expected a file");
-    return response.file;
+    return (await this.query({ kind: "read-node-file", node, path }, "node-file", "a file")).file;
   }
 
   async joinTokens(): Promise<readonly JoinTokenInfo[]> {
@@ -411,7 +401,12 @@ export class Session implements SessionServices {
 
   /** Asks the daemon to generate a join token. The token is not yet recorded in the cluster. */
   async generateJoinToken(): Promise<string> {
-    const response = await this.callClient((client) => client.generateToken());
+    const response = await this.connect()
+      .then((client) => client.generateToken())
+      .catch((error: unknown) => {
+        throw connectionError(error);
+      });
+    if (response.kind === "refused") throw new CommandError(refusalExitCode(response.code), response.message);
     return response.kind === "done" ? response.message : "";
   }
 
@@ -467,7 +462,7 @@ export class Session implements SessionServices {
       return this.fileBackend;
     }
     return new LiveCib({
-      state: () => this.daemonState(),
+      state: async () => (await this.query({ kind: "get-state" }, "state", "the cluster state")).state,
       request: async (request) => {
         const response = await this.exchange(request);
         this.changed ||= REQUEST_CLASSES[request.kind] !== "read";
@@ -483,10 +478,11 @@ export class Session implements SessionServices {
     });
   }
 
-  private async daemonState(): Promise<ClusterState> {
-    const response = await this.exchange({ kind: "get-state" });
-    if (response.kind === "state") return response.state;
-    throw commandFailed("unexpected response from the daemon: expected the cluster state");
+  /** Returns the response, which must be of this kind. `subject` names it in the error. */
+  private async query<Kind extends Response["kind"]>(request: Request, kind: Kind, subject: string) {
+    const response = await this.exchange(request);
+    if (response.kind === kind) return response as ResponseOf<Kind>;
+    throw commandFailed(`unexpected response from the daemon: expected ${subject}`);
   }
 
   private async exchange(request: Request): Promise<Response> {
@@ -508,16 +504,6 @@ export class Session implements SessionServices {
       this.terminal.printError(`DEBUG: ${request.kind}: ${response.kind} after ${elapsedMs} ms`);
     }
     return this.filter(response);
-  }
-
-  private async callClient(send: (client: ClusterClient) => Promise<Response>): Promise<Response> {
-    const response = await this.connect()
-      .then(send)
-      .catch((error: unknown) => {
-        throw connectionError(error);
-      });
-    if (response.kind === "refused") throw new CommandError(refusalExitCode(response.code), response.message);
-    return response;
   }
 
   private async connect(): Promise<ClusterClient> {

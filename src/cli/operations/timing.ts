@@ -9,7 +9,7 @@ import { parseTiming, steadyTiming, TIMING_PROFILES, TIMING_SYNTAX, type Timing 
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
 import { waitUntilQuiet } from "./changes/wait.js";
-import type { CommandContext, Session } from "./session.js";
+import type { CommandContext } from "./session.js";
 
 /** Returns the token timeout for a profile name or a duration. Throws a usage error if `setting` is neither. */
 export function requireTiming(setting: string): Millis {
@@ -25,17 +25,13 @@ export function currentTiming({ revision, fileTokenMs = TIMING_PROFILES.default 
 
 /**
  * Sets the property `timing` to a profile name or a duration, and waits until all members use it. Idempotent. Throws
- * CommandError if the setting is invalid or the cluster refuses it.
+ * CommandError if the setting is invalid or the cluster refuses it, and with exit code 124 after five minutes.
  */
 export async function setTiming({ session, line }: CommandContext, setting: string): Promise<void> {
   requireTiming(setting);
   const edit = { kind: "property", set: { timing: setting }, remove: [] } as const;
   await session.request({ kind: "edit", edit, comment: line });
-  if (session.isLive) await waitForTiming(session);
-}
-
-/** Waits until the change of the token is complete. Throws CommandError (exit code 124) after five minutes. */
-async function waitForTiming(session: Session): Promise<void> {
+  if (!session.isLive) return;
   const state = await session.liveState();
   const work = describeTimingChange(state);
   if (!work) return;

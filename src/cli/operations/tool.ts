@@ -21,7 +21,7 @@ import {
 } from "../common/command-line.js";
 import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
-import { type CommandOutput, formatOutput, multiLine, type Output } from "../common/output.js";
+import { type CommandOutput, formatOutput, multiLine } from "../common/output.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { type Environment, Session } from "./session.js";
 import { NO_OPTIONS } from "./session-services.js";
@@ -87,30 +87,24 @@ async function runAndPrint(
 ): Promise<number> {
   const { terminal } = caller;
   const asXml = wantsXml(options);
-  const commandLine = [tool.name, ...argv].join(" ");
+  const printXml = async (content: CommandOutput["xml"], code: number, error?: string) => {
+    const { resultXml } = await import("../../status/xml/envelope.js");
+    const commandLine = [tool.name, ...argv].join(" ");
+    terminal.print(multiLine(resultXml(commandLine, content, { code, message: exitCodeText(code), error })));
+  };
   try {
     refuseUnsupportedOptions(tool, options);
     const result = await runInSession(tool, options, caller);
     if (typeof result === "number") return result;
-    if (asXml) terminal.print(await formatXml(commandLine, result.xml, result.exitCode ?? ExitCode.ok));
+    if (asXml) await printXml(result.xml, result.exitCode ?? ExitCode.ok);
     else for (const text of result.lines) terminal.print(text);
     return result.exitCode ?? ExitCode.ok;
   } catch (error) {
     const failure = asCommandError(error);
     if (!asXml) throw failure;
-    terminal.print(await formatXml(commandLine, [], failure.exitCode, failure.message));
+    await printXml([], failure.exitCode, failure.message);
     return failure.exitCode;
   }
-}
-
-async function formatXml(
-  commandLine: string,
-  content: CommandOutput["xml"],
-  code: number,
-  error?: string,
-): Promise<Output> {
-  const { resultXml } = await import("../../status/xml/envelope.js");
-  return multiLine(resultXml(commandLine, content, { code, message: exitCodeText(code), error }));
 }
 
 async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller): Promise<CommandOutput | number> {

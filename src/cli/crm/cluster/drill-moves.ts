@@ -103,7 +103,8 @@ export class DrillMoves {
 
     const describeWork = async (state: PolledState) => {
       this.yieldToOthers(state);
-      await this.renew();
+      const mayExpire = this.constraints.length > 0 && session.clock.now() - this.writtenAt > DRILL_LIFETIME_MS / 2;
+      if (mayExpire) await this.write();
       for (const service of [...open.keys()].filter((each) => this.yielded.has(each))) conclude(service, YIELDED);
       const judgements = judgeEachService({ ...watch, awaitsOperations: true }, state, Date.now());
       const snapshot = { state, judgements, model: buildStatusModel(state, Date.now()) };
@@ -184,22 +185,15 @@ export class DrillMoves {
     await this.write();
   }
 
-  /** Keeps the constraints from expiring. */
-  private async renew(): Promise<void> {
-    const age = this.setting.session.clock.now() - this.writtenAt;
-    if (this.constraints.length > 0 && age > DRILL_LIFETIME_MS / 2) await this.write();
-  }
-
   private async write(): Promise<void> {
     const { session, send, line: comment } = this.setting;
     this.writtenAt = session.clock.now();
     for (let attempt = 1; ; attempt++) {
       const state = await readState(session);
       this.yieldToOthers(state);
-      const { constraints } = this;
       const { configuration: latest, version: base } = state.revision;
-      if (constraints.length === 0 && !latest.constraints.some(isDrillConstraint)) return;
-      const configuration = withDrillConstraints(latest, constraints, Date.now());
+      if (this.constraints.length === 0 && !latest.constraints.some(isDrillConstraint)) return;
+      const configuration = withDrillConstraints(latest, this.constraints, Date.now());
       try {
         await send({ kind: "replace-configuration", configuration, base, comment });
         this.written = { base, waysBack: listDrillConstraints(configuration.constraints).filter(isWayBack) };
@@ -231,7 +225,7 @@ export class DrillMoves {
         (each) => each.node === node && includesAny(service, [each.resource]),
       );
       if (failure) return failed(failure.description);
-      const awaited = switches.judgeService(state, service);
+      const [awaited] = switches.judgeService(state, service);
       if (awaited) return awaited.kind === "failed" ? failed(awaited.reason) : awaited.reason;
       const [holder] = assessed.nodes;
       if (holder !== node && arrival?.kind === "pending" && arrival.isFailing) return failed(arrival.reason);

@@ -212,19 +212,19 @@ class Drill {
   /** Takes all services back, removes the constraints, and tests each service that then moves again. */
   private async finish(): Promise<void> {
     const { session, plan, moves } = this;
-    const displacedIn = (view: ClusterView, from: Placement) =>
-      [...from].flatMap(([service, node]) =>
-        holderOf(service, view) === node || moves.yielded.has(service) ? [] : service,
+    const displacedIn = (view: ClusterView) =>
+      [...plan.homes.keys()].filter(
+        (each) => holderOf(each, view) !== plan.homes.get(each) && !moves.yielded.has(each),
       );
     try {
       // A service that is still at home may be about to leave.
-      const away = displacedIn(viewOf(await readState(session)), plan.homes);
+      const away = displacedIn(viewOf(await readState(session)));
       await this.bringBack([...new Set([...away, ...moves.placedAwayFrom(plan.homes)])]);
     } finally {
       await moves.release();
     }
     const view = viewOf(await waitUntilQuiet(session, describeActivityExceptDrains));
-    for (const service of displacedIn(view, plan.homes)) {
+    for (const service of displacedIn(view)) {
       const holder = holderOf(service, view);
       const hasPassed = this.passedStandbys(service).includes(holder ?? "");
       const place = holder ? `on ${holder}` : "down";
@@ -286,10 +286,8 @@ function summarize(results: readonly DrillResult[], wanted: "failed" | "untested
   const subjects = (critical.length > 0 ? critical : results)
     .filter(({ outcome }) => outcome === wanted)
     .map(describeSubject);
-  if (subjects.length === 0) return [];
-  return [
-    `the drill ${wanted === "failed" ? "has failed for" : "has found no fault, but could not test"} ${listNames(subjects)}`,
-  ];
+  const finding = wanted === "failed" ? "has failed for" : "has found no fault, but could not test";
+  return subjects.length > 0 ? [`the drill ${finding} ${listNames(subjects)}`] : [];
 }
 
 function requirePassed(results: readonly DrillResult[]): void {

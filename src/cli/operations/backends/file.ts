@@ -128,22 +128,23 @@ export class CibFile implements CibBackend {
     return rewriteFile(this.path, text, expected);
   }
 
-  private update(change: Change): Promise<void> {
-    return withFileLock(this.path, () => this.updateLocked(change));
-  }
-
   /** Reads, changes, checks and writes the file. Starts again if another program has written it in the meantime. */
-  private async updateLocked(change: Change): Promise<void> {
-    for (;;) {
-      const text = await this.text();
-      const original = parseText(text, this.path, STRUCTURE_ONLY);
-      const before = rootOf(text);
-      const after = change(before, () => parseText(text, this.path));
-      refuseControlCharacters(after);
-      if (printXml(after) === printXml(before)) return;
-      refuseNewDanglingReferences(original, parseElement(after, STRUCTURE_ONLY));
-      const result = withCommentsOf(rootOf(text, true), this.versioned(after, before));
-      if (await this.store(printXml(result), text)) return;
+  private async update(change: Change): Promise<void> {
+    const lock = await lockFile(this.path);
+    try {
+      for (;;) {
+        const text = await this.text();
+        const original = parseText(text, this.path, STRUCTURE_ONLY);
+        const before = rootOf(text);
+        const after = change(before, () => parseText(text, this.path));
+        refuseControlCharacters(after);
+        if (printXml(after) === printXml(before)) return;
+        refuseNewDanglingReferences(original, parseElement(after, STRUCTURE_ONLY));
+        const result = withCommentsOf(rootOf(text, true), this.versioned(after, before));
+        if (await this.store(printXml(result), text)) return;
+      }
+    } finally {
+      lock?.close();
     }
   }
 
@@ -183,17 +184,9 @@ function rootOf(text: string, comments = false): XmlElement {
  * Serializes the writers of a file on this machine. Node.js has no flock(2), so the lock is an abstract Unix socket,
  * which needs no writable directory and which the kernel releases when its holder exits.
  */
-async function withFileLock(path: string, action: () => Promise<void>): Promise<void> {
+async function lockFile(path: string): Promise<Server | undefined> {
   const target = await realpath(path).catch(() => path);
-  const lock = await acquire(`\0quorate-file-${createHash("sha256").update(target).digest("hex")}`);
-  try {
-    await action();
-  } finally {
-    lock?.close();
-  }
-}
-
-async function acquire(name: string): Promise<Server | undefined> {
+  const name = `\0quorate-file-${createHash("sha256").update(target).digest("hex")}`;
   const deadline = performance.now() + MAX_WAIT_MS;
   while (performance.now() < deadline) {
     const server = createServer((connection) => connection.destroy());

@@ -89,13 +89,13 @@ export class ShadowCib extends CibFile {
     return { ...after, attributes: { ...after.attributes, admin_epoch, epoch } };
   }
 
+  /** Quorate has written the file, so a replacement character in it is a stored value. */
+  protected override checkEncoding(): void {}
+
   /**
    * Replaces the shadow file, or returns false if its content is not `expected`. CIB_shadow_dir may be shared, so this
    * never writes into an existing file or through a link.
    */
-  /** Quorate has written the file, so a replacement character in it is a stored value. */
-  protected override checkEncoding(): void {}
-
   protected override async store(text: string, expected?: string): Promise<boolean> {
     try {
       if (expected !== undefined && (await this.text()) !== expected) return false;

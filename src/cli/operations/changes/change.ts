@@ -45,7 +45,7 @@ import { currentView } from "../../../core/scheduler/current.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { asCommandError, ChangeStands, CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Confirmation } from "../pending-changes.js";
+import { type Confirmation, describeRevision } from "../pending-changes.js";
 import type { SessionServices } from "../session-services.js";
 import { readState, waitFor } from "./wait.js";
 import { findOutage, findReachedPorts, type ReachedPorts } from "./watch.js";
@@ -84,10 +84,6 @@ export async function findBase(
   const after = applyChanges(before, [request], Date.now());
   if (changesDefinitions(configuration, after.revision.configuration)) return before;
   return unlessThrown(() => endsMaintenance(before, after, Date.now())) ? before : undefined;
-}
-
-function resultOf({ before, request }: Candidate): Configuration {
-  return applyChanges(before, [request], Date.now()).revision.configuration;
 }
 
 /** Returns the requests that lead to `configuration`, for a prediction. */
@@ -304,10 +300,11 @@ class WatchedCommit {
   private writeOriginal(): Promise<string> {
     const { before, request } = this.candidate;
     const { configuration, secrets, applied = NO_APPLIED_FILE } = before.revision;
+    const changed = applyChanges(before, [request], Date.now()).revision.configuration;
     const ownSecrets = (request.kind === "replace-configuration" && request.secrets) || {};
     const laterSecrets = (latest: Revision, id: string) => (id in ownSecrets ? {} : latest.secrets?.[id]);
     return this.commit((latest) =>
-      replacing(latest, resultOf(this.candidate), {
+      replacing(latest, changed, {
         configuration,
         comment: `undo: ${this.comment}`,
         restores: before.revision.version,
@@ -367,10 +364,6 @@ function replacing(latest: Revision, expected: Configuration, content: Content):
   if (differingObjects(latest.configuration, expected).length === 0) return content;
   if (isDeepStrictEqual(latest.configuration, content.configuration)) return undefined;
   throw new CommandError(ExitCode.outdated, `the configuration was changed meanwhile by ${describeRevision(latest)}`);
-}
-
-function describeRevision({ author, version, comment }: Revision): string {
-  return `${author} (${formatVersion(version)}: ${comment})`;
 }
 
 function describeCheckStart(state: ClusterState, checks: readonly Resource[]): string | undefined {

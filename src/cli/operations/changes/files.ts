@@ -10,6 +10,7 @@ import {
   NO_FILES,
   valuesOn,
 } from "../../../core/cib/files/managed-files.js";
+import { at } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -18,7 +19,7 @@ import { certificateValidity, contentHash, type Validity } from "../../../format
 import { placeholdersIn, renderTemplate } from "../../../formats/managed-files/template.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { compareVersions } from "../file-differences.js";
+import { compareVersions, type FileVersion } from "../file-differences.js";
 import type { SessionServices } from "../session-services.js";
 
 /** A renewal is pushed seconds after it was issued, and the issuer's clock may be ahead of this node's. */
@@ -48,11 +49,9 @@ export function readCopies(session: SessionServices, { membership }: ClusterStat
 }
 
 /** A content that copies are compared with. A large copy is known only by its hash. */
-interface Reference {
-  readonly label: string;
+interface Reference extends Omit<FileVersion, "content"> {
   readonly hash: string;
   readonly content: Buffer | undefined;
-  readonly secret: boolean;
 }
 
 /** Prints one diff for each distinct content among `copies` that differs from `reference`. Returns their nodes. */
@@ -63,17 +62,12 @@ export function printDifferences(
   copies: readonly NodeCopy[],
 ): NodeName[] {
   const others = copies.filter((copy) => copy.kind === "read").filter(({ hash }) => hash !== reference.hash);
-  for (const copy of others) {
-    const same = others.filter(({ hash }) => hash === copy.hash);
-    if (same[0] !== copy) continue;
+  for (const same of Map.groupBy(others, ({ hash }) => hash).values()) {
+    const { content } = at(same, 0);
     const label = `on ${same.map(({ node }) => node).join(", ")}`;
     session.print(
-      reference.content && copy.content
-        ? compareVersions(
-            path,
-            { ...reference, content: reference.content },
-            { label, content: copy.content, secret: false },
-          )
+      reference.content && content
+        ? compareVersions(path, { ...reference, content: reference.content }, { label, content, secret: false })
         : [`Files ${path} (${reference.label}) and (${label}) differ`],
     );
   }

@@ -207,9 +207,8 @@ function emptiedBackends(before: ClusterState, after: ClusterState): Impact {
     const [{ resource, backend }] = servers as [BackendServer];
     const served = remaining.get(key)?.flatMap(usableOn);
     const nodes = sortedNames(new Set(servers.flatMap(usableOn))).filter((node) => served && !served.includes(node));
-    return nodes.length > 0
-      ? ({ kind: "empty-backend", resource, backend, nodes, severity: "dangerous" } as const)
-      : [];
+    if (nodes.length === 0) return [];
+    return { kind: "empty-backend", resource, backend, nodes, severity: "dangerous" };
   });
 }
 

@@ -43,12 +43,10 @@ export async function requireResult(session: Session): Promise<void> {
   await waitUntilDelivered(session, describeActivityExceptDrains, arrivals);
   const results = await awaitArrivals(session, view, moves);
   const failed = results.filter(({ arrival }) => arrival.kind === "failed");
-  const failWithWayBack = async (errors: readonly string[], suspects: readonly AddressMove[]) =>
-    commandFailed(
-      [...errors, ...describeWaysBack(suspects, session.changes, before, await readState(session), Date.now())].join(
-        "\n",
-      ),
-    );
+  const failWithWayBack = async (errors: readonly string[], suspects: readonly AddressMove[]) => {
+    const waysBack = describeWaysBack(suspects, session.changes, before, await readState(session), Date.now());
+    return commandFailed([...errors, ...waysBack].join("\n"));
+  };
   if (failed.length > 0)
     throw await failWithWayBack(
       failed.map(({ move, holder, arrival }) => `${PREFIX} ${move.service.id} fails on ${holder}: ${arrival.reason}`),

@@ -1,7 +1,8 @@
 /** Waits for a provider to deliver an address to its new node. See docs/internals/changes.md. */
 
 import { findPendingSwitch, ownerOf, type PendingSwitch } from "../../../core/change/provider-moves.js";
-import type { Judgement } from "../../../core/change/verdict.js";
+import { type Judgement, judgeEachService } from "../../../core/change/verdict.js";
+import type { Watch } from "../../../core/change/watch.js";
 import { providerAddresses } from "../../../core/cib/addresses/provider-addresses.js";
 import { whyCommand } from "../../../core/cib/setups/resource-names.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
@@ -38,23 +39,22 @@ export class SwitchTimer {
       });
   }
 
-  /** Returns the first switch that the service waits for, or undefined. */
-  judgeService(state: ClusterState, { parts }: Service): TimedSwitch | undefined {
+  /** Returns the switches that the service waits for. */
+  judgeService(state: ClusterState, { parts }: Service): TimedSwitch[] {
     const ids = parts.map(({ id }) => id);
-    return this.judge(state, ids)[0];
+    return this.judge(state, ids);
   }
 
   /**
-   * Returns the judgements, in which a pending switch replaces any verdict but `failed`. Ignores an address that an outside
-   * server has had since `before`, because the cluster leaves it there.
+   * Judges the watched services. A pending switch replaces any verdict but `failed`. Ignores an address that an outside
+   * server has had since the watch began, because the cluster leaves it there.
    */
-  amend(before: ClusterState, state: ClusterState, judgements: readonly Judgement[]): Judgement[] {
+  judgeWatch(watch: Watch, state: ClusterState): Judgement[] {
     const staysOutside = ({ resource }: TimedSwitch) =>
-      [state, before].every((each) => outsideOwner(each, resource) !== undefined);
-    return judgements.map(({ service, verdict }) => {
+      [state, watch.before].every((each) => outsideOwner(each, resource) !== undefined);
+    return judgeEachService(watch, state, Date.now()).map(({ service, verdict }) => {
       if (verdict.kind === "failed") return { service, verdict };
-      const ids = service.parts.map(({ id }) => id);
-      return { service, verdict: this.judge(state, ids).find((each) => !staysOutside(each)) ?? verdict };
+      return { service, verdict: this.judgeService(state, service).find((each) => !staysOutside(each)) ?? verdict };
     });
   }
 }

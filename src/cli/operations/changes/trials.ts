@@ -1,5 +1,6 @@
-/** Has the nodes run trials. Nothing else sends `check-resource`. */
+/** Has the nodes try resources, and the drivers of providers. Nothing else sends `check-resource` or `try-driver`. */
 
+import { type DriverAnswers, type DriverTrial, judgeDriver } from "../../../core/change/driver-trials.js";
 import {
   judgeTrial,
   operationOf,
@@ -7,10 +8,10 @@ import {
   type TrialResult,
   type TrialVerdict,
 } from "../../../core/change/trials.js";
+import type { DriverCall, DriverResult } from "../../../core/providers/driver.js";
 import { CommandError } from "../../common/command-error.js";
 import { mapConcurrently } from "../../common/concurrency.js";
 import type { SessionServices } from "../session-services.js";
-import { withDriverTrials } from "./driver-trials.js";
 
 /** The trial of an address mostly waits for a conflict. A node accepts this many trials from each of several commands. */
 const MAX_TRIALS_PER_NODE = 8;
@@ -40,4 +41,52 @@ async function runTrial(session: SessionServices, trial: Trial): Promise<TrialVe
 /** Returns whether the trial has shown that the resource can start. A migration to Quorate relies on nothing less. */
 export function isProven({ outcome }: TrialResult): boolean {
   return outcome === "passed" || outcome === "warning";
+}
+
+/** Returns the results, completed by the trial of the driver wherever one is due and the agent's trial has passed. */
+async function withDriverTrials(session: SessionServices, results: readonly TrialResult[]): Promise<TrialResult[]> {
+  const completed = new Map<TrialResult, TrialResult>();
+  const due = results.flatMap((result) =>
+    result.driverTrial && isProven(result) ? { result, trial: result.driverTrial } : [],
+  );
+  for (const ofResource of Map.groupBy(due, ({ result }) => result.resource).values()) {
+    const replies = await Promise.all(
+      ofResource.map(async (each) => ({ ...each, answers: await askDriver(session, each.result, each.trial) })),
+    );
+    const all = replies.flatMap(({ answers }) => (answers instanceof CommandError ? [] : answers));
+    for (const { result, trial, answers } of replies) {
+      if (answers instanceof CommandError) {
+        const reason = `cannot try the driver of ${result.resource}: ${answers.message}`;
+        completed.set(result, { ...result, outcome: "inconclusive", reason });
+        continue;
+      }
+      const verdict = judgeDriver(trial, answers, all);
+      if (verdict.outcome === "failed" || result.outcome === "passed")
+        completed.set(result, { ...result, ...verdict, isOfDriver: true });
+    }
+  }
+  return results.map((result) => completed.get(result) ?? result);
+}
+
+/** Returns the answers of the node's driver, or the error of a request. Only root may ask. */
+async function askDriver(
+  session: SessionServices,
+  { node, resource }: TrialResult,
+  { driver }: DriverTrial,
+): Promise<DriverAnswers | CommandError> {
+  const run = async (call: DriverCall): Promise<DriverResult> =>
+    JSON.parse(
+      await session.requestLive({ kind: "inspect-host", node, task: "try-driver", subject: JSON.stringify(call) }),
+    );
+  try {
+    const ready = await run({ ...driver, resource, operation: "ready" });
+    const owners: Record<string, DriverResult> = {};
+    // One call for all addresses would name the owner of only one.
+    for (const address of "reason" in ready ? [] : driver.addresses)
+      owners[address] = await run({ ...driver, addresses: [address], resource, operation: "owner" });
+    return { ready, owners };
+  } catch (error) {
+    if (error instanceof CommandError) return error;
+    throw error;
+  }
 }

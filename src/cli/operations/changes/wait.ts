@@ -65,10 +65,8 @@ async function poll(session: SessionServices, describeWork: DescribeWork, option
   // A daemon that has never answered is not restarting.
   for (let hasAnswered = session.hasChanged; ; hasAnswered = true) {
     const readAt = now();
-    const state = await pollState(
-      session,
-      hasAnswered && reconnects ? Math.min(RECONNECT_MS, startedAt + limitMs - readAt) : 0,
-    );
+    const reconnectMs = hasAnswered && reconnects ? Math.min(RECONNECT_MS, startedAt + limitMs - readAt) : 0;
+    const state = await pollState(session, reconnectMs);
     const work = await describeWork(state);
     const elapsedMs = now() - startedAt;
     if (timeoutMs === undefined && hasOwnLimit(state)) limitMs = Math.ceil(elapsedMs) + softTimeoutMs;

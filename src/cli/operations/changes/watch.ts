@@ -6,7 +6,6 @@ import {
   firstVerdict,
   type JudgedService,
   type Judgement,
-  judgeEachService,
   lostNodes,
   type ServiceVerdict,
   worstVerdict,
@@ -93,16 +92,13 @@ export async function requireServed(
   session: SessionServices,
   watch: Watch,
   prefix: string,
-  options: ResultOptions = {},
+  { mustServe = () => true, describeWork = describeActivity }: ResultOptions = {},
 ) {
-  const { mustServe = () => true, describeWork = describeActivity } = options;
   const describeDoubt = trackVerdicts(session, watch);
   const switches = new SwitchTimer(session);
   let judgements: readonly Judgement[] = [];
   const judge = (state: PolledState) => {
-    judgements = switches
-      .amend(watch.before, state, judgeEachService(watch, state, Date.now()))
-      .map(withoutWaitForQuorum);
+    judgements = switches.judgeWatch(watch, state).map(withoutWaitForQuorum);
     const verdict = firstVerdict(judgements, ["failed", "pending", "down", "inconclusive", "unserved"]);
     // The recoveries of a service that keeps failing would never end, and neither might a wait for quorum.
     const isFinal = verdict.kind === "failed" || (verdict.kind === "inconclusive" && state.work.text === "");
@@ -156,10 +152,7 @@ export async function findOutage(
     return problems[0]?.reason;
   };
   const describeWork = (state: ClusterState) => {
-    const verdict = worstVerdict(
-      state,
-      switches.amend(watch.before, state, judgeEachService(watch, state, Date.now())),
-    );
+    const verdict = worstVerdict(state, switches.judgeWatch(watch, state));
     if (verdict.kind !== "up") failingSince.clear();
     const doubt = describeDoubt(verdict);
     if (doubt) return doubt;

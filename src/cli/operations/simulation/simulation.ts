@@ -46,7 +46,9 @@ export async function simulateCluster(options: SimulateOptions, loaded?: LoadedC
   const run = options.run ? runScheduler(input) : undefined;
   const applied = run && options.simulate ? simulateTransition(run, options.failing) : undefined;
   if (run) await saveGraphs(options, run);
-  await saveResult(options, source, applied?.input ?? input);
+  const inPlacePath = options.inPlace && options.source.kind === "file" ? options.source.path : undefined;
+  for (const path of [options.saveOutput, inPlacePath])
+    if (path !== undefined) writeOutput(path, await cibText(source, applied?.input ?? input));
 
   const placement = run ? placementSection(run, options) : undefined;
   if (options.quiet) return { lines: placement?.lines ?? [], ...diagnostics(run) };
@@ -124,14 +126,6 @@ function blockedSteps({ plan, observation: { instances, nodes } }: SchedulerRun)
     .flat()
     .filter(({ blocked }) => blocked)
     .map(({ operation, instance, node }) => `${operation} ${instances[instance]?.historyId} on ${nodes[node]?.name}`);
-}
-
-async function saveResult(options: SimulateOptions, source: LoadedCluster, input: ScheduleInput): Promise<void> {
-  const paths = [
-    options.saveOutput,
-    options.inPlace && options.source.kind === "file" ? options.source.path : undefined,
-  ];
-  for (const path of paths) if (path !== undefined) writeOutput(path, await cibText(source, input));
 }
 
 async function cibText({ document }: LoadedCluster, input: ScheduleInput): Promise<string> {
