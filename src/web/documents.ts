@@ -28,19 +28,17 @@ function serviceName({ state: { revision } }: Snapshot, id: string): string {
 
 /** Returns the journal's entries as the API's events, oldest first. */
 export function eventsOf(snapshot: Snapshot) {
-  return snapshot.cached("events", () => {
-    const entries = new Map(snapshot.journal.map((entry) => [entryKey(entry.id), entry]));
-    return snapshot.journal.map((entry) => {
-      const { text, details } = describeEntry(entry, (id) => entries.get(entryKey(id)));
-      return {
-        id: formatEntryId(entry.id),
-        cause: entry.cause ? formatEntryId(entry.cause) : null,
-        time: new Date(entry.time).toISOString(),
-        node: entry.node,
-        kind: entry.event.kind,
-        text,
-        details,
-      };
-    });
+  const entries = new Map(snapshot.journal.map((entry) => [entryKey(entry.id), entry]));
+  return snapshot.journal.map((entry) => {
+    const { text, details } = describeEntry(entry, (id) => entries.get(entryKey(id)));
+    return {
+      id: formatEntryId(entry.id),
+      cause: entry.cause ? formatEntryId(entry.cause) : null,
+      time: new Date(entry.time).toISOString(),
+      node: entry.node,
+      kind: entry.event.kind,
+      text,
+      details,
+    };
   });
 }

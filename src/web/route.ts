@@ -42,7 +42,7 @@ export function route<Query extends z.ZodObject>(definition: Route<Query>): Rout
 export function addRoutes(app: FastifyInstance, routes: readonly Route[]): void {
   for (const { path, isHealthCheck = false, query, contentType = "application/json", handle } of routes) {
     app.route<{ Params: Record<string, string> }>({
-      method: methodsOf(isHealthCheck),
+      method: isHealthCheck ? ["GET", "HEAD", "OPTIONS"] : ["GET", "HEAD"],
       url: path,
       config: { isPublic: isHealthCheck },
       handler: async (request, reply) => {
@@ -51,10 +51,6 @@ export function addRoutes(app: FastifyInstance, routes: readonly Route[]): void 
       },
     });
   }
-}
-
-function methodsOf(isHealthCheck = false) {
-  return isHealthCheck ? ["GET", "HEAD", "OPTIONS"] : ["GET", "HEAD"];
 }
 
 function parseQuery(schema: z.ZodObject | undefined, query: unknown): Record<string, unknown> {

@@ -87,12 +87,8 @@ const NO_RECIPIENT: AlertRecipient = { value: "", attributes: {}, meta: {} };
 export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: AlertContext): readonly AlertRun[] {
   const fields = eventFields(event);
   const topic = [fields.kind, fields.rsc, fields.task, fields.rc ?? fields.desc, context.once].join(" ");
-  return buildRuns(
-    alerts.filter((alert) => selectsEvent(alert, event)).flatMap(enabledRecipients),
-    fields,
-    topic,
-    context,
-  );
+  const recipients = alerts.filter((alert) => selectsEvent(alert, event)).flatMap(enabledRecipients);
+  return buildRuns(recipients, fields, topic, context);
 }
 
 /**
@@ -100,12 +96,8 @@ export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: 
  * unknown kinds.
  */
 export function testAlertRuns(alerts: readonly Alert[], node: NodeName, context: AlertContext): readonly AlertRun[] {
-  return buildRuns(
-    alerts.flatMap(enabledRecipients),
-    { kind: "node", node, desc: "sending a test alert" },
-    TEST_TOPIC,
-    context,
-  );
+  const fields = { kind: "node", node, desc: "sending a test alert" };
+  return buildRuns(alerts.flatMap(enabledRecipients), fields, TEST_TOPIC, context);
 }
 
 /**
@@ -200,13 +192,8 @@ function eventFields(event: AlertEvent): Values {
     }
     case "fencing": {
       const { target, action, state } = event.record;
-      return {
-        kind,
-        node: target,
-        task: action,
-        rc: state === "succeeded" ? "0" : "1",
-        desc: describeFencing(event.record),
-      };
+      const rc = state === "succeeded" ? "0" : "1";
+      return { kind, node: target, task: action, rc, desc: describeFencing(event.record) };
     }
     case "resource":
       return { kind, node: event.node, ...operationFields(event.record) };
@@ -227,10 +214,8 @@ function eventFields(event: AlertEvent): Values {
       const rc = event.failures.length > 0 ? "1" : "0";
       return { ...AS_OPERATION, node: event.node, rsc: event.service, task: kind, rc, desc: describeProbeState(event) };
     }
-    case "attribute": {
-      const { node, name, value } = event;
-      return { kind, node, attribute_name: name, attribute_value: value };
-    }
+    case "attribute":
+      return { kind, node: event.node, attribute_name: event.name, attribute_value: event.value };
   }
 }
 

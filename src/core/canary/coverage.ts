@@ -5,6 +5,7 @@
  */
 import type { CanaryReport, Gap, Page, PortCoverage } from "../cib/files/canary-report.js";
 import { isSamePort } from "../cib/health/probe-results.js";
+import { at } from "../model/collections.js";
 import { pick } from "../model/records.js";
 import { missingListeners } from "../survey/compare.js";
 import type { Site, SurveyedPort } from "../survey/survey.js";
@@ -72,11 +73,8 @@ function findGaps(port: SurveyedPort, sample: Sample, baseline: Sample, checks: 
   const isUnstated = sample.ports.includes(port) && missingListeners([port], compared).length > 0;
   if (isUnstated && checks.length === 0) return [{ kind: "unstated", examples: [], count: 0 }];
   const hasReplies = onPort(port, sample).replies.length > 0 || checks.length > 0;
-  const toGap = (kind: Gap["kind"], pages: readonly Page[]): Gap[] =>
-    gapOf(
-      kind,
-      pages.filter((page) => !checks.some((check) => asksFor(check, page, sample.hosts))),
-    );
+  const isUnchecked = (page: Page) => !checks.some((check) => asksFor(check, page, sample.hosts));
+  const toGap = (kind: Gap["kind"], pages: readonly Page[]): Gap[] => gapOf(kind, pages.filter(isUnchecked));
   return [
     ...(hasReplies ? [] : [{ kind: "replies", examples: [], count: 0 } as const]),
     ...toGap("failing-sites", failingSites(port, sample)),
@@ -90,12 +88,9 @@ function findGaps(port: SurveyedPort, sample: Sample, baseline: Sample, checks: 
 
 /** Returns the gap of these pages, or none if there are none. */
 export function gapOf(kind: Gap["kind"], pages: readonly Page[]): Gap[] {
-  const distinct = [...Map.groupBy(pages, ({ host, path }) => `${host} ${path}`).values()].flatMap((same) =>
-    same.slice(0, 1),
-  );
-  return distinct.length > 0
-    ? [{ kind, examples: distinct.slice(0, MAX_EXAMPLES).map(shorten), count: distinct.length }]
-    : [];
+  const alike = Map.groupBy(pages, ({ host, path }) => `${host} ${path}`);
+  const examples = [...alike.values()].slice(0, MAX_EXAMPLES).map((same) => shorten(at(same, 0)));
+  return alike.size > 0 ? [{ kind, examples, count: alike.size }] : [];
 }
 
 /** Returns the paths that have lost their rules on this port. Those of a removed site are part of that loss. */

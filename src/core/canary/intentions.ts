@@ -32,10 +32,8 @@ export function findPortChanges(
 ): Pick<CanaryReport, "closedPorts" | "openedPorts"> {
   const plain = (endpoint: Endpoint) => pick(endpoint, "address", "port");
   const udp = (endpoint: Endpoint) => ({ ...plain(endpoint), protocol: "udp" }) as const;
-  const closed = missingListeners(
-    [...before.listeners, ...probedPorts.filter((each) => !isUdp(each))],
-    after.listeners,
-  );
+  const expected = [...before.listeners, ...probedPorts.filter((each) => !isUdp(each))];
+  const closed = missingListeners(expected, after.listeners);
   const mayClose = (endpoint: Endpoint) =>
     names.includes(portLossName(endpoint.port)) || includesEndpoint(before.failingPorts ?? [], endpoint);
   const closedUdp = missingListeners(probedPorts.filter(isUdp), after.udpListeners).filter(({ port }) =>

@@ -141,18 +141,14 @@ function closedServers(before: Sample, after: Sample): Loss[] {
   // The loss of a whole backend includes its servers.
   const lost = new Set(failingBackends(before.backends, after.backends).map(backendId));
   return requiredUpstreams(after)
-    .filter(
-      ({ state, endpoint, resource }) => state === "closed" && !doubtful.has(endpoint) && !unseen.includes(resource),
-    )
-    .filter((each) => !lost.has(backendId(each)))
+    .filter(({ state, endpoint }) => state === "closed" && !doubtful.has(endpoint))
+    .filter((each) => !unseen.includes(each.resource) && !lost.has(backendId(each)))
     .map(({ endpoint: id }) => namedLoss("server", { kind: "server", id }, `the server ${id} accepts no connection`));
 }
 
 function failingBackend(lost: SurveyedBackend): Loss {
-  const statement = FAULT_TEXTS[lost.state === "backup-only" ? lost.state : "empty-backend"].statement(
-    lost.backend,
-    "",
-  );
+  const kind = lost.state === "backup-only" ? lost.state : "empty-backend";
+  const statement = FAULT_TEXTS[kind].statement(lost.backend, "");
   return backendLoss(lost, lost.detail ? `${statement}: ${lost.detail}` : statement);
 }
 

@@ -73,12 +73,8 @@ function probeLoss(failure: Omit<ProbeFailure, "since">): Loss {
   const subject: Subject =
     address && port ? endpointSubject({ address, port }, protocol) : { kind: "resource", id: resource };
   if (kind !== "address-probe") return { kind, subject, name: `${kind}:${resource}`, reason };
-  return {
-    kind,
-    subject,
-    name: cause === "check" || !port ? undefined : portLossName(port, protocol === "udp"),
-    reason,
-  };
+  const name = cause === "check" || !port ? undefined : portLossName(port, protocol === "udp");
+  return { kind, subject, name, reason };
 }
 
 /** Returns the backends that are optional only because they get no clients. */

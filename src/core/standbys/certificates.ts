@@ -39,11 +39,10 @@ export function findExpiringCertificates(
 function selectExpiring(all: readonly SurveyedCertificate[], now: number): ServedCertificate[] {
   const expiring = all
     .filter((each) => each.validTo < now + EXPIRY_WARNING_MS && isMeantForClients(each, all))
-    .flatMap((each) =>
-      siteNamesOf(each)
-        .slice(0, 1)
-        .map((site) => ({ site, expiresAt: each.validTo })),
-    )
+    .flatMap((each) => {
+      const [site] = siteNamesOf(each);
+      return site === undefined ? [] : { site, expiresAt: each.validTo };
+    })
     .sort((a, b) => a.expiresAt - b.expiresAt || (a.site < b.site ? -1 : 1));
   const alike = Map.groupBy(expiring, ({ site, expiresAt }) => `${site} ${expiresAt}`);
   return [...alike.values()].map((group) => at(group, 0)).slice(0, MAX_CERTIFICATES);

@@ -13,7 +13,8 @@ import type { Endpoint } from "../survey/survey.js";
 import { BLOCKED, CUT_OFF, NO_LISTENER, portSubject } from "./aspects.js";
 import { firewallOf, firewallSeenBy, isCutOff, probersOf } from "./firewalls.js";
 import { unreachablePorts } from "./holder-records.js";
-import { type Observations, offerOf, probeOn } from "./observations.js";
+import { type Observations, probeOn } from "./observations.js";
+import { isListening } from "./outage-causes.js";
 import type { StandbyPlan } from "./plan.js";
 
 export interface Departure {
@@ -45,8 +46,7 @@ export function findDeparture(
     const verdict = firewallOf(seen, node, port);
     return verdict === "passed" || (verdict === "untried" && isCutOff(seen, plan, holder, node) === true);
   };
-  const wouldServe = (node: NodeName, port: Endpoint) =>
-    includesEndpoint(offerOf(seen, node, plan)?.listeners ?? [], port) && mayAdmit(node, port);
+  const wouldServe = (node: NodeName, port: Endpoint) => isListening(seen, plan, node, port) && mayAdmit(node, port);
   const targets = plan.nodes.filter((node) => node !== holder && ports.every((port) => wouldServe(node, port)));
   if (targets.length === 0) return undefined;
   const isHolderCutOff = targets.some((node) => isCutOff(seen, plan, holder, node));
@@ -61,9 +61,9 @@ function explainOutage(
   endpoint: Endpoint,
 ): Departure["lacks"][number] | undefined {
   const subject = portSubject(plan, endpoint);
-  const offer = offerOf(seen, holder, plan);
-  if (!offer) return undefined;
-  if (!includesEndpoint(offer.listeners, endpoint)) return { kind: "listeners", subject, reason: NO_LISTENER };
+  const listens = isListening(seen, plan, holder, endpoint);
+  if (listens === undefined) return undefined;
+  if (!listens) return { kind: "listeners", subject, reason: NO_LISTENER };
   const verdicts = probersOf(seen, plan, holder, holder).map((each) => firewallSeenBy(seen, each, holder, endpoint));
   const isBlocked = verdicts.length > 0 && verdicts.every((verdict) => verdict === "blocked");
   return isBlocked ? { kind: "firewall", subject, reason: BLOCKED } : undefined;

@@ -46,23 +46,14 @@ export function updateRecords(
     .map((record) => withoutPorts(record, (port) => hasCauseEnded(seen, plan, record.node, port)))
     .map((record) => afterHandover(isMoving ? record : withoutRequest(record), reachable, seen.now));
   if (holder === undefined) return others;
-  const routed = withRoutes(own, seen, plan, holder);
+  // A lost default route stays in the record.
+  const routes = defaultRoutesOf(seen, plan, holder);
+  const routedFamilies = ADDRESS_FAMILIES.filter((each) => routes.get(each) || own?.routedFamilies?.includes(each));
+  const routed = routedFamilies.length > 0 ? { ...(own ?? newRecord(plan, holder)), routedFamilies } : own;
   const updated = probe ? whileHolding(routed ?? newRecord(plan, holder), seen, plan, probe) : routed;
   if (!updated) return others;
   const isExcused = !updated.outage?.isBlamed && mayBeUndelivered(seen, plan, holder);
   return [...others, isExcused ? withoutOutage(updated) : updated];
-}
-
-/** Adds the default routes that the holder has now. A lost one stays in the record. */
-function withRoutes(
-  record: HolderRecord | undefined,
-  seen: Observations,
-  plan: StandbyPlan,
-  holder: NodeName,
-): HolderRecord | undefined {
-  const routes = defaultRoutesOf(seen, plan, holder);
-  const routedFamilies = ADDRESS_FAMILIES.filter((each) => routes.get(each) || record?.routedFamilies?.includes(each));
-  return routedFamilies.length > 0 ? { ...(record ?? newRecord(plan, holder)), routedFamilies } : record;
 }
 
 /** Returns whether a provider, and not the holder, may be the reason why no client arrives. */

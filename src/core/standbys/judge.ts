@@ -62,18 +62,12 @@ export function judgeService(seen: Observations, plan: StandbyPlan, before: read
   return { comparisons, records: concluded };
 }
 
-function explainDeparture(
-  seen: Observations,
-  plan: StandbyPlan,
-  holder: NodeName,
-  { lacks, targets }: Departure,
-): Comparison {
+function explainDeparture(seen: Observations, plan: StandbyPlan, holder: NodeName, departure: Departure): Comparison {
   const earlier = earlierComparison(seen, plan, holder)?.differences ?? [];
-  const differences = lacks.map((each) => ({
-    ...toDifference(seen, plan, each.kind, each, earlier),
-    isConfirmed: true,
-  }));
-  return { ...uncompared(holder), differences, servesNobody: true, leavesFor: targets };
+  const differences = departure.lacks
+    .map((each) => toDifference(seen, plan, each.kind, each, earlier))
+    .map((each) => ({ ...each, isConfirmed: true }));
+  return { ...uncompared(holder), differences, servesNobody: true, leavesFor: departure.targets };
 }
 
 /**
@@ -165,9 +159,12 @@ function compareStandby(
     return applies || aspect === "firewall" ? { kind: "unobserved", reason } : { kind: "inapplicable" };
   };
   const results = ASPECTS.map((aspect) => ({ aspect, result: compareAspect(aspect) }));
-  const observed = results.flatMap(({ aspect, result }) =>
-    differencesOf(seen, plan, aspect, result, earlier?.differences ?? []),
-  );
+  const known = earlier?.differences ?? [];
+  const observed = results.flatMap(({ aspect, result }): Difference[] => {
+    if (result.kind === "unobserved") return known.filter(({ kind }) => kind === aspect);
+    if (result.kind !== "compared") return [];
+    return result.lacks.slice(0, MAX_DIFFERENCES).map((each) => toDifference(seen, plan, aspect, each, known));
+  });
   const outage = record?.outage;
   const explains = ({ kind, subject, isConfirmed }: Difference, port: Endpoint) =>
     isConfirmed && (kind === "network" || isSameSubject(subject, portSubject(plan, port)));
@@ -194,18 +191,6 @@ function compareStandby(
     ...(arpDoubt && { arpDoubt }),
     ...(record?.servedAt !== undefined && { servedAt: record.servedAt }),
   };
-}
-
-function differencesOf(
-  seen: Observations,
-  plan: StandbyPlan,
-  aspect: Aspect,
-  result: AspectResult,
-  earlier: readonly Difference[],
-): Difference[] {
-  if (result.kind === "unobserved") return earlier.filter(({ kind }) => kind === aspect);
-  if (result.kind !== "compared") return [];
-  return result.lacks.slice(0, MAX_DIFFERENCES).map((each) => toDifference(seen, plan, aspect, each, earlier));
 }
 
 function toDifference(

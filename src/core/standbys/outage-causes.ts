@@ -58,7 +58,12 @@ export function hasCauseEnded(seen: Observations, plan: StandbyPlan, node: NodeN
 }
 
 /** Returns undefined if the node has not been surveyed. */
-function isListening(seen: Observations, plan: StandbyPlan, node: NodeName, port: Endpoint): boolean | undefined {
+export function isListening(
+  seen: Observations,
+  plan: StandbyPlan,
+  node: NodeName,
+  port: Endpoint,
+): boolean | undefined {
   const offer = offerOf(seen, node, plan);
   return offer && includesEndpoint(offer.listeners, port);
 }

@@ -52,12 +52,6 @@ function upCount(up: number, total: number): Label {
 }
 
 export function linkRows({ state }: StatusModel): LinkRow[] {
-  return state.links.map(({ peer, link, address, up, since }) => ({
-    from: state.self,
-    to: peer,
-    link,
-    address,
-    up,
-    since,
-  }));
+  const from = state.self;
+  return state.links.map(({ peer, link, address, up, since }) => ({ from, to: peer, link, address, up, since }));
 }

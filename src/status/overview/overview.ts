@@ -31,12 +31,8 @@ export function buildOverview(model: StatusModel): Overview {
   const services = assessmentOf(model);
   const resources = resourceRows(model, services);
   const problems = findProblems(model, services, stopExplainer(model));
-  const serviceTable = serviceRows(
-    model,
-    resources,
-    services,
-    problems.flatMap((line) => line.problems),
-  );
+  const allProblems = problems.flatMap((line) => line.problems);
+  const serviceTable = serviceRows(model, resources, services, allProblems);
   return {
     cluster: clusterName(state),
     self: state.self,
