@@ -175,8 +175,9 @@ export function differenceProblem(
   node: NodeName,
   difference: Difference,
 ): Problem {
-  const { servesNobody, isInherited } = comparisonOf(view, service, node) ?? {};
-  const effect = servesNobody || isInherited ? "defect" : "risk";
+  const { servesNobody, isInherited, differences = [] } = comparisonOf(view, service, node) ?? {};
+  // The last port counts only once it is confirmed, so that one message has both the port and the worse effect.
+  const effect = isInherited || (servesNobody && differences.every((each) => each.isConfirmed)) ? "defect" : "risk";
   const { subject, since } = difference;
   return { kind: "difference", subject, scope: service, node, effect, since, resources: [service], difference };
 }

@@ -172,6 +172,7 @@ test("each port that a standby lacks has its own identity, and losing the last o
   const http: Difference = { ...BLOCKED, subject: { kind: "port", protocol: "tcp", port: 80 } };
   const line = (ports: string) => `vip would lose ${ports} on b: blocked by its firewall`;
   assert.deepEqual(observe(WORSE), [["difference; port 443/tcp; vip; b", "risk", line("port 443")]]);
+  assert.deepEqual(observe({ ...CLOSED, differences: [BLOCKED, { ...http, isConfirmed: false }] }), observe(WORSE));
   assert.deepEqual(observe({ ...CLOSED, differences: [BLOCKED, http] }), [
     ["difference; port 443/tcp; vip; b", "defect", line("port 443, port 80")],
     ["difference; port 80/tcp; vip; b", "defect", line("port 443, port 80")],
