@@ -47,12 +47,8 @@ async function addPresentFiles(call: Invocation, state: ClusterState): Promise<n
   if (args.length === 0) {
     const proposal = await proposeProxyFiles(call, state);
     if (proposal.updates.length > 0) return rollOutEdits(call, state, proposal);
-    return endWithoutRollout(
-      call,
-      state,
-      managedFiles(state),
-      "nothing to add: there are no new or changed files to manage",
-    );
+    const text = "nothing to add: there are no new or changed files to manage";
+    return endWithoutRollout(call, state, managedFiles(state), text);
   }
   const paths = args.map((name) => resolve(name));
   const updates: FileUpdate[] = [];
@@ -135,11 +131,8 @@ export async function pushFiles(call: Invocation): Promise<number> {
 async function pushSelected(call: Invocation, state: ClusterState, files: readonly ManagedFile[]): Promise<number> {
   const { args, options, session } = call;
   const quota = new FileQuota(managedFiles(state));
-  const sources = await chooseSources(
-    call,
-    files.map(({ path }) => path),
-    quota,
-  );
+  const paths = files.map(({ path }) => path);
+  const sources = await chooseSources(call, paths, quota);
   const unsettled = fileProblems(state, Date.now()).flatMap(({ kind, path }) =>
     (kind === "outdated" && args.length > 0) || (kind === "refused-renewal" && options.from !== undefined) ? path : [],
   );

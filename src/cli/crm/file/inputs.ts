@@ -24,6 +24,11 @@ export function listProxies({ revision }: ClusterState): ResourceId[] {
   return primitives.filter(({ agent }) => inputListerOf(agent) !== undefined).map(({ id }) => id);
 }
 
+/** Returns null if the constraints keep the proxy off the node. Throws CommandError unless the user is root. */
+export async function readInputs(session: Session, node: NodeName, proxy: ResourceId): Promise<ProxyInputs | null> {
+  return JSON.parse(await session.requestLive({ kind: "inspect-host", node, task: "list-inputs", subject: proxy }));
+}
+
 /** Returns the answer of each online node. Throws CommandError unless the user is root. */
 export async function queryInputs(
   session: Session,
@@ -33,8 +38,7 @@ export async function queryInputs(
   if (!view) return [{ node: self, kind: "unknown", reason: "it has not joined the cluster yet" }];
   const query = async (node: NodeName): Promise<NodeInputs> => {
     try {
-      const reply = await session.requestLive({ kind: "inspect-host", node, task: "list-inputs", subject: proxy });
-      const inputs: ProxyInputs | null = JSON.parse(reply);
+      const inputs = await readInputs(session, node, proxy);
       return inputs ? { node, kind: "listed", ...inputs } : { node, kind: "not-allowed" };
     } catch (error) {
       if (!(error instanceof CommandError) || error.exitCode === ExitCode.notPermitted) throw error;

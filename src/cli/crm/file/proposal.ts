@@ -116,11 +116,8 @@ async function propose(
     const resource = [...(findFile(managedFiles(state), path)?.resources ?? []), ...readers.map(({ proxy }) => proxy)];
     updates.push(await registration(session, state, path, [], { resource, secret: isSecret }));
   }
-  printTable(
-    session,
-    "Files to roll out:",
-    updates.map((update) => [update.path, describeUpdate(update, added.get(update.path))]),
-  );
+  const rows = updates.map((update) => [update.path, describeUpdate(update, added.get(update.path))]);
+  printTable(session, "Files to roll out:", rows);
   const asks = session.terminal.isTty || session.options.no;
   const question = `Do you want to keep these files as they are on ${state.self} on all nodes`;
   return { updates, confirmation: asks ? { question } : await confirmDeletions(session, state, updates) };
@@ -135,11 +132,8 @@ function describeUpdate({ data }: FileUpdate, added: ProposedFile | undefined): 
 }
 
 function printOmissions(session: Session, state: ClusterState, { proxy, omitted, isComplete }: Listing): void {
-  printTable(
-    session,
-    `Files of ${proxy} that are left out:`,
-    omitted.map(({ path, reason }) => [path, reason]),
-  );
+  const rows = omitted.map(({ path, reason }) => [path, reason]);
+  printTable(session, `Files of ${proxy} that are left out:`, rows);
   if (omitted.some(({ kind }) => kind === "different"))
     session.warn(
       `the nodes have different files, so a failover may change what clients get; ${adviseOnDifference(state, proxy)}`,

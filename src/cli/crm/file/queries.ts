@@ -112,14 +112,10 @@ async function lastChange(session: Session, state: ClusterState, file: ManagedFi
   const previous = previousVersion(state, file);
   const before = await fetchVersion(session, previous);
   const after = await fetchVersion(session, file);
-  const values = (version: FileVersion, each: ManagedFile) => ({
-    ...version,
-    content: Buffer.from(
-      valueLines(each)
-        .map((line) => `${line}\n`)
-        .join(""),
-    ),
-  });
+  const values = (version: FileVersion, each: ManagedFile) => {
+    const lines = valueLines(each).map((line) => `${line}\n`);
+    return { ...version, content: Buffer.from(lines.join("")) };
+  };
   return [
     ...compareVersions(file.path, before, after),
     ...compareVersions(`values of ${file.path}`, values(before, previous), values(after, file)),
@@ -129,7 +125,9 @@ async function lastChange(session: Session, state: ClusterState, file: ManagedFi
 async function localChange(session: Session, { self }: ClusterState, file: ManagedFile): Promise<string[]> {
   const current = await fetchVersion(session, file);
   const expected = { ...current, content: renderFor(file, current.content, self) };
-  return compareVersions(file.path, expected, await localVersion(file.path, self));
+  const { content, special } = await readLocalEntry(file.path);
+  const label = `${special?.kind === "deleted" ? "missing " : ""}on ${self}`;
+  return compareVersions(file.path, expected, { label, content, secret: false });
 }
 
 function previousVersion({ revision }: ClusterState, file: ManagedFile): ManagedFile {
@@ -154,9 +152,4 @@ function valueLines({ template }: ManagedFile): string[] {
   return Object.entries(template?.values ?? {})
     .map(([key, value]) => `${key}=${value}`)
     .sort();
-}
-
-async function localVersion(path: string, node: string): Promise<FileVersion> {
-  const { content, special } = await readLocalEntry(path);
-  return { label: `${special?.kind === "deleted" ? "missing " : ""}on ${node}`, content, secret: false };
 }

@@ -112,11 +112,12 @@ function addContent(
   return { ...session.contents.add(content), ...(template && { template }) };
 }
 
+/** Returns the settings, tightened if the file is secret. A private key makes a file secret, and others may not read one. */
 function secure(session: Session, path: string, settings: FileSettings, content: Buffer): FileSettings {
-  const secured = protectSecret(settings, content);
-  if (secured.secret && !settings.secret)
-    session.info(`${path} contains a private key: it is secret, and gets mode ${secured.mode.toString(8)}`);
-  return secured;
+  if (!settings.secret && !containsPrivateKey(content)) return settings;
+  const mode = settings.mode & ~OTHERS;
+  if (!settings.secret) session.info(`${path} contains a private key: it is secret, and gets mode ${mode.toString(8)}`);
+  return { ...settings, secret: true, mode };
 }
 
 const OTHERS = 0o007;
@@ -135,15 +136,6 @@ function applyOptions(settings: FileSettings, options: Invocation["options"]): F
     ...(secret === true && { secret }),
     ...(Array.isArray(resource) && { resources: resource.map(String) }),
   };
-}
-
-/**
- * Returns the settings, tightened if the file is secret. A private key makes a file secret, and a secret file is not
- * readable by everyone.
- */
-function protectSecret(settings: FileSettings, content: Buffer): FileSettings {
-  if (!settings.secret && !containsPrivateKey(content)) return settings;
-  return { ...settings, secret: true, mode: settings.mode & ~OTHERS };
 }
 
 function parseOwner(text: string): { owner: string; group?: string } {

@@ -144,16 +144,10 @@ async function endMaintenance({ args, session, line }: Invocation): Promise<void
   const node = nodeOrLocal(args, state);
   const requests: Request[] = [];
   for (const { id, name } of findUnmanagedSettings(state)) {
-    if (
-      !(await session.offer(
-        `Resource ${id} has its own ${name} setting and would stay unmanaged. Do you want to remove the setting`,
-      ))
-    ) {
-      session.warn(`${id} stays unmanaged because of its own ${name} setting`);
-      continue;
-    }
+    const question = `Resource ${id} has its own ${name} setting and would stay unmanaged. Do you want to remove the setting`;
     const edit = { kind: "resource-meta" as const, resource: id, set: {}, remove: [name] };
-    requests.push({ kind: "edit", edit, comment: line });
+    if (await session.offer(question)) requests.push({ kind: "edit", edit, comment: line });
+    else session.warn(`${id} stays unmanaged because of its own ${name} setting`);
   }
   await session.requestAll([...requests, ...removeAttributeRequests(state, node, "maintenance", line)]);
 }
@@ -232,16 +226,13 @@ export function attributeRequest(
 }
 
 function attributeChange(action: string, name: string, value: string | undefined) {
-  switch (action) {
-    case "set":
-      if (value === undefined) throw usageError(`the value of ${name} is missing: set ATTRIBUTE VALUE`);
-      return { set: { [name]: value }, remove: [] };
-    case "delete":
-      if (value !== undefined) throw usageError(`unexpected argument '${value}' after delete ${name}`);
-      return { set: {}, remove: [name] };
-    default:
-      throw usageError(`unknown action '${action}': use set, delete or show`);
+  if (action === "set") {
+    if (value === undefined) throw usageError(`the value of ${name} is missing: set ATTRIBUTE VALUE`);
+    return { set: { [name]: value }, remove: [] };
   }
+  if (action !== "delete") throw usageError(`unknown action '${action}': use set, delete or show`);
+  if (value !== undefined) throw usageError(`unexpected argument '${value}' after delete ${name}`);
+  return { set: {}, remove: [name] };
 }
 
 async function acceptListener({ args: [name = "", port = "", uid = ""], session }: Invocation): Promise<void> {

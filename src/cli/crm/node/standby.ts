@@ -54,15 +54,7 @@ function warnOfShorterTimeouts(session: Session, state: ClusterState, nodes: rea
       .map((node) => parseDuration(address.parametersOn(node).drain_timeout ?? "") ?? DEFAULT_DRAIN_TIMEOUT_MS);
     const timeoutMs = Math.min(...timeouts);
     if (timeoutMs >= drainMs) continue;
-    const command = shellLine([
-      "crm",
-      "resource",
-      "param",
-      address.id,
-      "set",
-      "drain_timeout",
-      formatDuration(drainMs),
-    ]);
+    const command = `crm resource param ${shellLine([address.id, "set", "drain_timeout", formatDuration(drainMs)])}`;
     session.warn(
       `--drain only shortens a drain, so that of ${address.id} ends after ${formatDuration(timeoutMs)}; ` +
         `for a longer one, first run: ${command}`,

@@ -252,16 +252,9 @@ async function setMetaAttribute({ args, session, line }: Invocation, option: str
     else requests.push(metaAttributeRequest(id, option, value, line));
   }
   await session.requestAll(requests);
-  if (resumes)
-    warnIfStillUnmanaged(
-      session,
-      requests.reduce((each, request) => applyChange(each, request, Date.now()), state),
-      ids,
-    );
-}
-
-function warnIfStillUnmanaged(session: Session, state: ClusterState, ids: readonly string[]): void {
-  const { view } = buildStatusModel(state, Date.now());
+  if (!resumes) return;
+  const after = requests.reduce((each, request) => applyChange(each, request, Date.now()), state);
+  const { view } = buildStatusModel(after, Date.now());
   for (const id of ids) {
     const suspension = describeSuspension(view, id);
     if (suspension) session.warn(`${id} stays unmanaged: ${suspension}`);

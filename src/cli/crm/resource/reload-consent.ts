@@ -4,7 +4,6 @@ import { fileState } from "../../../core/cib/files/file-status.js";
 import { forNode, listPaths, type ManagedFile, NO_FILES } from "../../../core/cib/files/managed-files.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { ProxyInputs } from "../../../core/protocol/file-tasks.js";
 import { contentHash } from "../../../formats/managed-files/content.js";
 import { renderTemplate } from "../../../formats/managed-files/template.js";
 import { editedPaths, findUnloaded } from "../../../status/resources/unloaded-files.js";
@@ -12,7 +11,7 @@ import { ignoring } from "../../common/command-error.js";
 import type { Confirmation } from "../../operations/pending-changes.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
-import { listProxies } from "../file/inputs.js";
+import { listProxies, readInputs } from "../file/inputs.js";
 
 /**
  * Returns a question if the reload would load an edit of a managed file. A renewal hook reloads for its certificate, and
@@ -37,7 +36,8 @@ export async function confirmLoad(
         // A drift may be older than the last reload, so only the proxy can tell.
         const isNew =
           (known === "current" && (await isEdited(session, file, node).catch(ignoring()))) ||
-          (known === "drifted" && (await isUnloaded(session, proxy, file, node).catch(ignoring())));
+          (known === "drifted" &&
+            (await readInputs(session, node, proxy).catch(ignoring()))?.unloaded?.includes(file.path));
         if (isNew) edits.push(`${file.path} on ${node}`);
       }
   if (edits.length === 0) return undefined;
@@ -47,18 +47,6 @@ export async function confirmLoad(
     ],
     question: `Do you want to load the edit of ${listPaths([...new Set(edits)])}`,
   };
-}
-
-/** Throws CommandError unless the user is root. */
-async function isUnloaded(
-  session: Session,
-  proxy: ResourceId,
-  { path }: ManagedFile,
-  node: NodeName,
-): Promise<boolean> {
-  const reply = await session.requestLive({ kind: "inspect-host", node, task: "list-inputs", subject: proxy });
-  const inputs: ProxyInputs | null = JSON.parse(reply);
-  return inputs?.unloaded?.includes(path) === true;
 }
 
 /** Throws CommandError if the user may not read the file, which only root may. */

@@ -52,7 +52,8 @@ export async function restartResource(
       hasPassed ||= request !== undefined && hasPassedEverywhere(state.status, request);
       // A halt may end while the request lasts, as when a node returns at once.
       halt = (request && findRestartHalt(state.status, request)) ?? (pending ? undefined : halt);
-      return describePendingRestart(id, state) ?? describeActivityExceptDrains(state);
+      const isRequested = pendingRequests(state.status).some((each) => each.kind === "restart" && each.resource === id);
+      return isRequested ? `restart ${id}` : describeActivityExceptDrains(state);
     },
     timeoutMs,
   );
@@ -102,13 +103,6 @@ function skippedTestsOf({ test }: TestedRestart, { status }: ClusterState): Node
     const { skippedTests = [] } = getOwn(status.nodes[node]?.conditions?.restarts, test.clone) ?? {};
     return skippedTests.map((each) => ({ ...each, node }));
   });
-}
-
-function describePendingRestart(id: string, state: ClusterState): string | undefined {
-  const isRequested = pendingRequests(state.status).some(
-    (request) => request.kind === "restart" && request.resource === id,
-  );
-  return isRequested ? `restart ${id}` : undefined;
 }
 
 interface Step {

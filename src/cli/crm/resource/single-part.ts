@@ -4,7 +4,6 @@ import { builtInDescription } from "../../../agents/builtin/descriptions.js";
 import type { Primitive } from "../../../core/cib/configuration.js";
 import { definedNames } from "../../../core/cib/options/attribute-sets.js";
 import { setupNamed } from "../../../core/cib/setups/resource-names.js";
-import type { StoredSetup } from "../../../core/cib/setups/setups.js";
 import { at } from "../../../core/model/collections.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -23,16 +22,12 @@ export function requireSinglePart(
 ): string {
   const setup = setupNamed(revision.configuration, word);
   if (!setup) return word;
-  const parts = listParts(setup);
+  const parts = [...setup.vips, ...(setup.server ? [setup.server] : []), ...setup.checks];
   const fitting = [parts.filter(matches), parts.filter((part) => !setup.checks.includes(part)), parts];
   const ids = fitting.find((each) => each.length > 0)?.map(({ id }) => id) ?? [word];
   if (ids.length === 1) return at(ids, 0);
   const commands = ids.map((id) => `  ${shellLine(["crm", ...commandFor(id)])}`);
   throw usageError([`this command acts on one part of ${word}; run one of these:`, ...commands].join("\n"));
-}
-
-function listParts({ vips, server, checks }: StoredSetup): Primitive[] {
-  return [...vips, ...(server ? [server] : []), ...checks];
 }
 
 /** Returns whether the parameter is set, or belongs to the primitive's built-in agent. */

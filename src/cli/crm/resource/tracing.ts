@@ -21,7 +21,7 @@ import { setupNamed } from "../../../core/cib/setups/resource-names.js";
 import { formatDuration, type Millis, parseDuration } from "../../../core/model/duration.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { alreadyExists, type CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { alreadyExists, noSuchObject, usageError } from "../../common/command-error.js";
 import { requirePrimitives } from "../../operations/object-names.js";
 import type { Commands, Invocation } from "../command.js";
 
@@ -67,13 +67,12 @@ async function untrace(call: Invocation): Promise<void> {
   for (const primitive of findTraceable(call, state, id)) {
     const selector = parseSelector(primitive, state, operation, extraArgs);
     const activeSelectors = currentSelectors(primitive, state);
-    if (selector !== ALL_RUNS && !activeSelectors.includes(selector))
-      throw notTracedError(primitive, selector, activeSelectors);
-    await setSelectors(
-      call,
-      primitive,
-      selector === ALL_RUNS ? [] : activeSelectors.filter((each) => each !== selector),
-    );
+    if (selector !== ALL_RUNS && !activeSelectors.includes(selector)) {
+      const hint = activeSelectors.length > 0 ? `; traced operations: ${activeSelectors.join(" ")}` : "";
+      throw alreadyExists(`${selector} of ${primitive.id} is not traced individually${hint}`);
+    }
+    const remaining = selector === ALL_RUNS ? [] : activeSelectors.filter((each) => each !== selector);
+    await setSelectors(call, primitive, remaining);
     call.session.info(`Stop tracing ${traceName(primitive, selector)}`);
   }
 }
@@ -85,11 +84,6 @@ function findTraceable({ session }: Invocation, state: ClusterState, word: strin
   if (unit?.agent.class !== "systemd") return primitives;
   session.warn(`${unit.id} has no trace, because it is a systemd unit: read the unit's journal instead`);
   return primitives.filter(({ id }) => id !== unit.id);
-}
-
-function notTracedError({ id }: Primitive, selector: string, activeSelectors: readonly string[]): CommandError {
-  const hint = activeSelectors.length > 0 ? `; traced operations: ${activeSelectors.join(" ")}` : "";
-  return alreadyExists(`${selector} of ${id} is not traced individually${hint}`);
 }
 
 function traceName({ id }: Primitive, selector: string): string {

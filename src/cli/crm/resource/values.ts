@@ -11,17 +11,14 @@ import { hasParameter, requireSinglePart } from "./single-part.js";
 /** Shows or changes a value of a resource: `RSC show|delete NAME` or `RSC set NAME VALUE`. */
 export async function valueCommand({ args, session, line }: Invocation, kind: ValueKind): Promise<void> {
   const [, action = "", name = "", value] = args;
-  if (action === "set") {
-    if (value === undefined) throw usageError(`the value of ${name} is missing: set ${name} VALUE`);
-    const id = findOwner(await session.state(), kind, args);
-    session.print(await changeValue(session, { kind, id, name, value }, line));
-    return;
-  }
-  if (action !== "show" && action !== "delete") throw usageError(`unknown action '${action}': use set, delete or show`);
-  if (value !== undefined) throw usageError(`unexpected argument '${value}' after ${action} ${name}`);
+  if (!["set", "show", "delete"].includes(action))
+    throw usageError(`unknown action '${action}': use set, delete or show`);
+  if (action === "set" && value === undefined) throw usageError(`the value of ${name} is missing: set ${name} VALUE`);
+  if (action !== "set" && value !== undefined)
+    throw usageError(`unexpected argument '${value}' after ${action} ${name}`);
   const id = findOwner(await session.state(), kind, args);
-  if (action === "delete") session.print(await changeValue(session, { kind, id, name }, line));
-  else session.print(queryValue(await session.state(), kind, id, name).lines);
+  if (action === "show") session.print(queryValue(await session.state(), kind, id, name).lines);
+  else session.print(await changeValue(session, { kind, id, name, value }, line));
 }
 
 /** Returns the resource that has the value. A group passes its meta-attributes on to its members, so it can have them. */
